@@ -203,7 +203,7 @@ linters:
         data:
           list-mode: lax
           files: ["${config-path}/internal/data/**", "!$test"]
-          allow: [hearth/internal/base, hearth/internal/data, hearth/relay/console$, hearth/relay/durable$]
+          allow: [hearth/internal/base, hearth/internal/data, hearth/relay/admin$, hearth/relay/durable$]
           deny: [{pkg: hearth}]
         connect:
           list-mode: lax
@@ -217,21 +217,21 @@ linters:
           deny: [{pkg: hearth}]
         admin:
           list-mode: lax
-          files: ["${config-path}/internal/admin/**", "!$test"]
-          allow: [hearth/internal/admin, hearth/internal/automation, hearth/internal/base, hearth/internal/connect, hearth/internal/data, hearth/internal/retention$, hearth/internal/series$, hearth/relay/console$, hearth/relay/console/render$, hearth/relay/protocol$, hearth/relay/store$]
+          files: ["${config-path}/relay/admin/**", "!$test"]
+          allow: [hearth/relay/admin, hearth/internal/automation, hearth/internal/base, hearth/internal/connect, hearth/internal/data, hearth/internal/retention$, hearth/internal/series$, hearth/relay/admin$, hearth/relay/admin/render$, hearth/relay/protocol$, hearth/relay/store$]
           deny: [{pkg: hearth}]
         owner-interface:
           list-mode: lax
-          files: ["${config-path}/internal/admin/*.go", "!$test"]
-          allow: [hearth/internal/retention$, hearth/internal/series$, hearth/relay/console$, hearth/relay/protocol$]
+          files: ["${config-path}/relay/admin/*.go", "!$test"]
+          allow: [hearth/internal/retention$, hearth/internal/series$, hearth/relay/admin$, hearth/relay/protocol$]
           deny: [{pkg: hearth}]
         no-net-or-os:
           list-mode: lax
-          files: ["${config-path}/internal/admin/*.go", "${config-path}/internal/admin/browse/**", "!$test"]
+          files: ["${config-path}/relay/admin/*.go", "${config-path}/relay/browse/**", "!$test"]
           deny: [{pkg: net}, {pkg: os}]
         pure:
           list-mode: lax
-          files: ["${config-path}/relay/protocol/**", "${config-path}/relay/console/**", "!$test"]
+          files: ["${config-path}/relay/protocol/**", "${config-path}/relay/admin/**", "!$test"]
           allow: [hearth/internal, hearth/relay/protocol$]
           deny: [{pkg: hearth}, {pkg: io/fs}, {pkg: net$}, {pkg: os}, {pkg: syscall}]
         storage:
@@ -241,12 +241,12 @@ linters:
           deny: [{pkg: hearth}]
         services:
           list-mode: lax
-          files: ["${config-path}/relay/reflex/**", "${config-path}/relay/streamhttp/**", "${config-path}/relay/consolehttp/**", "!$test"]
-          allow: [hearth/internal, hearth/relay/access$, hearth/relay/console$, hearth/relay/console/render$, hearth/relay/guard$, hearth/relay/internal/blobstore$, hearth/relay/internal/httpkit$, hearth/relay/internal/outbox$, hearth/relay/notify$, hearth/relay/protocol$, hearth/relay/reflex, hearth/relay/store$]
+          files: ["${config-path}/relay/reflex/**", "${config-path}/relay/streamhttp/**", "${config-path}/relay/adminhttp/**", "!$test"]
+          allow: [hearth/internal, hearth/relay/access$, hearth/relay/admin$, hearth/relay/admin/render$, hearth/relay/guard$, hearth/relay/internal/blobstore$, hearth/relay/internal/httpkit$, hearth/relay/internal/outbox$, hearth/relay/notify$, hearth/relay/protocol$, hearth/relay/reflex, hearth/relay/store$]
           deny: [{pkg: hearth}]
         transport-free:
           list-mode: lax
-          files: ["${config-path}/relay/store/**", "${config-path}/relay/console/**", "${config-path}/relay/reflex/*.go", "${config-path}/relay/reflex/engine/**", "!$test"]
+          files: ["${config-path}/relay/store/**", "${config-path}/relay/admin/**", "${config-path}/relay/reflex/*.go", "${config-path}/relay/reflex/engine/**", "!$test"]
           deny: [{pkg: net/http}, {pkg: hearth/relay/reflex/reflexhttp}, {pkg: hearth/relay/reflex/reflexmcp}]
         relay:
           list-mode: lax
@@ -261,7 +261,7 @@ linters:
         ui:
           list-mode: lax
           files: ["${config-path}/ui/**", "!$test", "!**/uitest/**"]
-          allow: [hearth/internal, hearth/assets$, hearth/ui, hearth/relay/console$, hearth/relay/console/render$, hearth/relay/durable$]
+          allow: [hearth/internal, hearth/assets$, hearth/ui, hearth/relay/admin$, hearth/relay/admin/render$, hearth/relay/durable$]
           deny: [{pkg: hearth}, {pkg: net/http}, {pkg: github.com/fxamacker/cbor}]
         commands:
           list-mode: lax
@@ -278,7 +278,7 @@ linters:
         folder-engine:
           list-mode: lax
           files: ["${config-path}/app/internal/folders/foldersync/**", "!$test"]
-          deny: [{pkg: hearth/app/internal/link}, {pkg: hearth/app/internal/remote}, {pkg: hearth/relay/consolehttp}]
+          deny: [{pkg: hearth/app/internal/link}, {pkg: hearth/app/internal/remote}, {pkg: hearth/relay/adminhttp}]
         bench:
           list-mode: lax
           files: ["${config-path}/bench/**", "!$test"]

@@ -13,10 +13,9 @@ import (
 	"hearth/app/internal/config"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin"
-	"hearth/internal/admin/problem"
 	"hearth/internal/base/escape"
-	"hearth/relay/console"
+	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 )
 
 // maxAlertLines limits the listed text of one alert, so that a log does not hide the others.
@@ -41,11 +40,11 @@ Examples:
 // alertJSON is an element of the --json output.
 type alertJSON struct {
 	ID string `json:"id"`
-	console.Alert
+	admin.Alert
 }
 
 // alertID returns an alert's position in _relay, after its space unless that is the default.
-func alertID(a console.Alert) string {
+func alertID(a admin.Alert) string {
 	id := strconv.FormatUint(a.Position, 10)
 	if a.Space == "default" {
 		return id
@@ -55,7 +54,7 @@ func alertID(a console.Alert) string {
 
 // currentAlerts lists the alerts after the relay has read its whole backlog, which is long
 // if no window was ever open.
-func currentAlerts(ctx context.Context, o admin.Owner) ([]console.Alert, error) {
+func currentAlerts(ctx context.Context, o admin.Owner) ([]admin.Alert, error) {
 	for {
 		done, err := o.CatchUpAlerts(ctx)
 		if err != nil {
@@ -74,7 +73,7 @@ type alertsListCommand struct {
 
 // Run lists the alerts, and then the warnings about their delivery and about quotas.
 func (c alertsListCommand) Run(ctx context.Context, out io.Writer) error {
-	var alerts []console.Alert
+	var alerts []admin.Alert
 	err := server.WithOwner(ctx, c.FolderFlag, server.Maintain, func(o admin.Owner) (err error) {
 		alerts, err = currentAlerts(ctx, o)
 		return err
@@ -90,19 +89,19 @@ func (c alertsListCommand) Run(ctx context.Context, out io.Writer) error {
 		overview, err := o.Overview(ctx)
 		for _, w := range overview.Warnings {
 			switch w.Code {
-			case console.WarningAlertsWaiting, console.WarningAlertsUndelivered, problem.QuotaFull, problem.QuotaLow:
+			case admin.WarningAlertsWaiting, admin.WarningAlertsUndelivered, problem.QuotaFull, problem.QuotaLow:
 				terminal.PrintWarning(os.Stderr, w.Title+" "+w.Advice)
 			}
 		}
 
-		if slices.ContainsFunc(overview.Damaged, func(d console.Damage) bool { return d.Name == console.RelayStream }) {
+		if slices.ContainsFunc(overview.Damaged, func(d admin.Damage) bool { return d.Name == admin.RelayStream }) {
 			terminal.PrintWarning(os.Stderr, "Alerts may be missing, because their stream is corrupt. Stop the relay and run hearth verify --repair.")
 		}
 		return err
 	})
 }
 
-func (c alertsListCommand) print(out io.Writer, alerts []console.Alert) error {
+func (c alertsListCommand) print(out io.Writer, alerts []admin.Alert) error {
 	if c.JSON {
 		list := make([]alertJSON, len(alerts))
 		for i, a := range alerts {
@@ -158,12 +157,12 @@ func (c alertsDismissCommand) Run(ctx context.Context, out io.Writer) error {
 			return err
 		}
 		for _, id := range c.IDs {
-			if !slices.ContainsFunc(alerts, func(a console.Alert) bool { return alertID(a) == id }) {
+			if !slices.ContainsFunc(alerts, func(a admin.Alert) bool { return alertID(a) == id }) {
 				return terminal.WithHint(fmt.Errorf("no alert has the ID %.80q", id), `"hearth alerts" shows the IDs`)
 			}
 		}
 
-		refs := []console.AlertRef{}
+		refs := []admin.AlertRef{}
 		for _, a := range alerts {
 			if c.All || slices.Contains(c.IDs, alertID(a)) {
 				refs = append(refs, a.AlertRef)

@@ -10,8 +10,7 @@ import (
 	"hearth/app/internal/remote"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 const replaceCAEffects = `Browsers, phones, scripts, sensors and webhook senders that trust the old CA cannot connect until you install the new CA on them.
@@ -36,7 +35,7 @@ func (c caCommand) replace(ctx context.Context, out io.Writer, folder string) er
 // replaceCA replaces a relay's CA and prints the next steps.
 func replaceCA(ctx context.Context, out io.Writer, relay admin.CAReplacer) error {
 	replaced, err := relay.ReplaceCA(ctx)
-	if errors.Is(err, console.ErrNotFound) {
+	if errors.Is(err, admin.ErrNotFound) {
 		return terminal.WithHint(errors.New("the running relay is too old to replace its CA"), "restart the relay with this version of Hearth, and try again")
 	}
 	if err != nil {

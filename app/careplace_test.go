@@ -7,16 +7,16 @@ import (
 	"strings"
 	"testing"
 
-	"hearth/internal/admin"
-	"hearth/relay/consolehttp"
+	"hearth/relay/admin"
+	"hearth/relay/adminhttp"
 )
 
 func TestReplaceCAOfOlderRelay(t *testing.T) {
 	older := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		consolehttp.Refuse(w, &consolehttp.Refusal{Status: http.StatusNotFound, Code: "not_found", Message: "no such route"})
+		adminhttp.Refuse(w, &adminhttp.Refusal{Status: http.StatusNotFound, Code: "not_found", Message: "no such route"})
 	}))
 	defer older.Close()
-	client := consolehttp.NewClient(consolehttp.At(older.URL, ""))
+	client := adminhttp.NewClient(adminhttp.At(older.URL, ""))
 	defer client.Close()
 
 	owner, _ := admin.Adapt(client)

@@ -12,8 +12,7 @@ import (
 	"hearth/app/internal/config"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/reflex/actions"
 )
 
@@ -67,7 +66,7 @@ func (c channelsAddCommand) Run(ctx context.Context, out io.Writer) error {
 		if request.Type == "" {
 			request.Type = channelType(request.URL, before)
 		}
-		if err := o.ChangeResources(ctx, console.ResourceChange{PutChannel: &request}); err != nil {
+		if err := o.ChangeResources(ctx, admin.ResourceChange{PutChannel: &request}); err != nil {
 			return withURLHint(err, request, before)
 		}
 
@@ -89,7 +88,7 @@ func (c channelsAddCommand) Run(ctx context.Context, out io.Writer) error {
 
 // withURLHint adds examples to the error of a request with a new URL that is invalid or incomplete.
 // It checks the request itself, because a running relay sends only the error's text.
-func withURLHint(err error, r console.ChannelRequest, stored console.Channel) error {
+func withURLHint(err error, r admin.ChannelRequest, stored admin.Channel) error {
 	_, invalid := actions.Settings{}.ResolveChannel(r)
 	sameServer := stored.URL != "" && strings.TrimRight(r.URL, "/") == stored.URL
 	if invalid == nil || sameServer {
@@ -100,11 +99,11 @@ func withURLHint(err error, r console.ChannelRequest, stored console.Channel) er
 
 // request reads the URL and the token. It runs before the relay is opened, so that a
 // prompt does not keep a stopped relay from starting.
-func (c channelsAddCommand) request(ctx context.Context) (r console.ChannelRequest, err error) {
+func (c channelsAddCommand) request(ctx context.Context) (r admin.ChannelRequest, err error) {
 	if strings.Contains(c.Name, "://") { // names are shown, and the URL holds a secret
 		return r, errors.New("give the channel's name before its URL")
 	}
-	r = console.ChannelRequest{Name: strings.TrimSpace(c.Name), Type: c.Type, URL: c.URL}
+	r = admin.ChannelRequest{Name: strings.TrimSpace(c.Name), Type: c.Type, URL: c.URL}
 
 	if c.URL == terminal.Stdio {
 		r.URL, err = readSecret(ctx, terminal.Stdio, "URL with topic or token: ")
@@ -119,16 +118,16 @@ func (c channelsAddCommand) request(ctx context.Context) (r console.ChannelReque
 }
 
 // channelType infers the service from a URL. stored is the channel that it replaces, if any.
-func channelType(address string, stored console.Channel) string {
+func channelType(address string, stored admin.Channel) string {
 	address = strings.TrimRight(strings.TrimSpace(address), "/")
 	u, err := url.Parse(address)
 	switch {
 	case stored.Type != "" && address == strings.TrimRight(stored.URL, "/"):
 		return stored.Type
 	case err == nil && (u.Query().Has("token") || strings.HasSuffix(u.Path, "/message")):
-		return console.ChannelGotify
+		return admin.ChannelGotify
 	}
-	return console.ChannelNtfy
+	return admin.ChannelNtfy
 }
 
 type channelsListCommand struct {
@@ -146,7 +145,7 @@ func (c channelsListCommand) Run(ctx context.Context, out io.Writer) error {
 		empty  = `No channels. Add one with "hearth channels add NAME URL".`
 		header = "NAME\tTYPE\tSERVER\tOWN PROBLEMS\tSTATUS"
 	)
-	return terminal.PrintList(out, c.JSON, r.Channels, empty, header, func(t io.Writer, channel console.Channel) {
+	return terminal.PrintList(out, c.JSON, r.Channels, empty, header, func(t io.Writer, channel admin.Channel) {
 		problems := "-"
 		if channel.Problems {
 			problems = "sent"
@@ -176,7 +175,7 @@ func (c channelsTestCommand) Run(ctx context.Context, out io.Writer) error {
 			return errors.New(channel.Warning)
 		}
 
-		err = o.TestChannel(ctx, console.ChannelRequest{Name: channel.Name, Type: channel.Type, URL: channel.URL})
+		err = o.TestChannel(ctx, admin.ChannelRequest{Name: channel.Name, Type: channel.Type, URL: channel.URL})
 		if err != nil {
 			return fmt.Errorf("the test was not sent: %w", err)
 		}
@@ -207,7 +206,7 @@ func (c channelsDeleteCommand) Run(ctx context.Context, out io.Writer) error {
 				"remove it from each rule first, or delete it anyway with --force")
 		}
 
-		if err := o.ChangeResources(ctx, console.ResourceChange{DeleteChannel: channel.Name}); err != nil {
+		if err := o.ChangeResources(ctx, admin.ResourceChange{DeleteChannel: channel.Name}); err != nil {
 			return err
 		}
 		message := fmt.Sprintf("Deleted channel %s.", channel.Name)
@@ -223,24 +222,24 @@ var errNoChannel = errors.New("no channel has this name")
 
 // findChannel returns a channel, or errNoChannel. The error omits the name, which can be a
 // URL that was pasted by mistake.
-func findChannel(ctx context.Context, o admin.Owner, name string) (console.Channel, error) {
+func findChannel(ctx context.Context, o admin.Owner, name string) (admin.Channel, error) {
 	r, err := o.Resources(ctx)
 	if err != nil {
-		return console.Channel{}, err
+		return admin.Channel{}, err
 	}
-	i := slices.IndexFunc(r.Channels, func(c console.Channel) bool { return c.Name == name })
+	i := slices.IndexFunc(r.Channels, func(c admin.Channel) bool { return c.Name == name })
 	if i < 0 {
-		return console.Channel{}, terminal.WithHint(errNoChannel, `"hearth channels" shows the names`)
+		return admin.Channel{}, terminal.WithHint(errNoChannel, `"hearth channels" shows the names`)
 	}
 	return r.Channels[i], nil
 }
 
-func describeChannel(c console.Channel) string {
+func describeChannel(c admin.Channel) string {
 	return terminal.Printable(fmt.Sprintf("%s (%s at %s)", c.Name, c.Type, c.URL))
 }
 
 // describeRules counts rules and names the first few.
-func describeRules(rules []console.RuleRef) string {
+func describeRules(rules []admin.RuleRef) string {
 	const maxNames = 5
 	var names []string
 	for _, r := range rules[:min(len(rules), maxNames)] {

@@ -12,7 +12,7 @@ import (
 
 	"hearth/app/internal/apptest"
 	"hearth/internal/bucket/buckettest"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 func TestDisasterRecovery(t *testing.T) {
@@ -115,10 +115,10 @@ func testDisasterRecovery(t *testing.T, s site, blobStore string) {
 
 	restored.Run(1, "hearth takeover", "backup", backupsURL)
 	if blobStore != "" {
-		awaitStatus(t, restored, `"`+console.WarningTakeover+`"`, true)
+		awaitStatus(t, restored, `"`+admin.WarningTakeover+`"`, true)
 	}
 	restored.Run(0, backupsURL+" now belongs", "takeover")
-	awaitStatus(t, restored, `"`+console.WarningTakeover+`"`, false)
+	awaitStatus(t, restored, `"`+admin.WarningTakeover+`"`, false)
 
 	// The laptop continues where it was. New directories get everything from the relay.
 	putFile(t, notes, "new.txt", []byte("after the restore"))

@@ -13,9 +13,8 @@ import (
 	"hearth/app/internal/restore"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin"
 	"hearth/internal/base/cause"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 type eraseCommand struct {
@@ -49,7 +48,7 @@ func (c eraseCommand) Run(ctx context.Context, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	err = backupcmd.RefuseIfLinked(ctx, folder, func(s restore.Service) string { return s.EraseCommand(console.StreamRef(name)) })
+	err = backupcmd.RefuseIfLinked(ctx, folder, func(s restore.Service) string { return s.EraseCommand(admin.StreamRef(name)) })
 	if err != nil {
 		return err
 	}
@@ -62,7 +61,7 @@ func (c eraseCommand) Run(ctx context.Context, out io.Writer) error {
 		if err := c.confirm(ctx); err != nil {
 			return err
 		}
-		if err := server.Erase(ctx, folder, console.StreamRef(name)); err != nil {
+		if err := server.Erase(ctx, folder, admin.StreamRef(name)); err != nil {
 			return remote.AlreadyRunning(folder, err)
 		}
 	}
@@ -107,12 +106,12 @@ func (c eraseCommand) preview(ctx context.Context, out io.Writer, folder string,
 
 	err = server.WithOwner(ctx, c.FolderFlag, server.Configure, func(o admin.Owner) error {
 		e, err := o.PreviewErasure(ctx, name)
-		if errors.Is(err, console.ErrNotFound) {
+		if errors.Is(err, admin.ErrNotFound) {
 			erased, err := o.ErasedStreams(ctx)
 			if err != nil || slices.ContainsFunc(erased, func(s admin.ErasedStream) bool { return s.StreamName == name }) {
 				return err
 			}
-			return terminal.StreamNotFound(console.StreamRef(name))
+			return terminal.StreamNotFound(admin.StreamRef(name))
 		}
 		if err != nil {
 			return err

@@ -22,7 +22,7 @@ import (
 	"hearth/app/internal/apptest"
 	"hearth/app/internal/config"
 	"hearth/app/internal/link"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // originals is a running relay with backups, and the running link of an administrator whose
@@ -42,7 +42,7 @@ func newOriginals(t *testing.T) *originals {
 		t: t, relay: apptest.NewComputer(t, headlessBinary(t), home), link: apptest.NewComputer(t, headlessBinary(t), guest),
 		relayNotes: t.TempDir(), linkNotes: t.TempDir(), files: t.TempDir(), backups: t.TempDir(),
 	}
-	o.check(config.File{MutedEvents: new(console.SystemEventKinds())}.Write(o.relay.Folder))
+	o.check(config.File{MutedEvents: new(admin.SystemEventKinds())}.Write(o.relay.Folder))
 	o.write(o.files, map[string]string{
 		"passphrase":  "correct horse battery staple",
 		"schema.json": "{}",

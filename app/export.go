@@ -18,9 +18,8 @@ import (
 	"hearth/app/internal/runas"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin"
+	"hearth/relay/admin"
 	"hearth/relay/archive"
-	"hearth/relay/console"
 	"hearth/relay/durable"
 )
 
@@ -57,12 +56,12 @@ func (c exportCommand) Run(ctx context.Context, out io.Writer) error {
 }
 
 func (c exportCommand) export(ctx context.Context, r admin.Reader, file string, out io.Writer) error {
-	var refs []console.StreamRef
+	var refs []admin.StreamRef
 	var total uint64
 	for name := range strings.SplitSeq(c.Streams, ",") {
-		ref := console.StreamRef{Space: c.Space, Name: name}
+		ref := admin.StreamRef{Space: c.Space, Name: name}
 		s, err := r.Stream(ctx, ref)
-		if errors.Is(err, console.ErrNotFound) {
+		if errors.Is(err, admin.ErrNotFound) {
 			return terminal.StreamNotFound(ref)
 		}
 		if err != nil {
@@ -92,7 +91,7 @@ func (c exportCommand) export(ctx context.Context, r admin.Reader, file string, 
 }
 
 // exportToStream verifies the archive while it passes.
-func exportToStream(ctx context.Context, r admin.Reader, out io.Writer, refs []console.StreamRef) error {
+func exportToStream(ctx context.Context, r admin.Reader, out io.Writer, refs []admin.StreamRef) error {
 	from, to := io.Pipe()
 	exported := make(chan error, 1)
 	go func() {
@@ -198,7 +197,7 @@ func verifyArchive(in io.Reader) (damaged uint64, err error) {
 	return damaged, nil
 }
 
-func printExported(out io.Writer, file string, bytes uint64, refs []console.StreamRef) error {
+func printExported(out io.Writer, file string, bytes uint64, refs []admin.StreamRef) error {
 	w := bufio.NewWriter(out)
 	fmt.Fprintf(w, "exported %s to %s (%s, verified)\n", terminal.Plural(uint64(len(refs)), "stream", "streams"), file, terminal.FormatSize(bytes))
 	return w.Flush()

@@ -14,7 +14,7 @@ import (
 	"hearth/discovery"
 	"hearth/internal/base/macos"
 	"hearth/internal/connect/netkit"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 type findCommand struct {
@@ -32,7 +32,7 @@ Examples:
   hearth find --timeout 10s --json`
 }
 
-// foundJSON is the --json form of a console.FoundRelay.
+// foundJSON is the --json form of a admin.FoundRelay.
 type foundJSON struct {
 	Name     string    `json:"name"`
 	ID       string    `json:"id,omitempty"`
@@ -46,10 +46,10 @@ type foundJSON struct {
 	hasCopy  bool   // another relay in the list has the same ID
 }
 
-func foundJSONOf(r console.FoundRelay) foundJSON {
+func foundJSONOf(r admin.FoundRelay) foundJSON {
 	f := foundJSON{Name: r.Name, ID: r.ID, Host: r.Host, URLs: r.URLs, SeenAt: r.SeenAt, Stale: r.Stale, keyLabel: "unknown"}
-	if r.Key != console.KeyNotTold {
-		f.NeedsKey = new(r.Key == console.KeyNeeded)
+	if r.Key != admin.KeyNotTold {
+		f.NeedsKey = new(r.Key == admin.KeyNeeded)
 		f.keyLabel = string(r.Key)
 	}
 	return f

@@ -13,8 +13,7 @@ import (
 	"hearth/app/internal/config"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 type hooksCommand struct {
@@ -55,7 +54,7 @@ type hooksAddCommand struct {
 
 // Run creates a hook. Only the URL goes to standard output, so that scripts can capture it.
 func (c hooksAddCommand) Run(ctx context.Context, out io.Writer) error {
-	spec := console.HookSpec{
+	spec := admin.HookSpec{
 		Name: c.Name, Space: c.Space, Stream: c.Stream, Type: c.Type, AllowHTTP: c.AllowHTTP,
 		TypeField: c.TypeField, TypeHeader: c.TypeHeader, IDField: c.IDField, IDHeader: c.IDHeader,
 	}
@@ -75,16 +74,16 @@ func (c hooksAddCommand) Run(ctx context.Context, out io.Writer) error {
 
 		if c.Local {
 			hook.URL = hook.LocalURL
-			hook.Notes = slices.DeleteFunc(hook.Notes, func(note string) bool { return note != console.HookHTTPWarning })
+			hook.Notes = slices.DeleteFunc(hook.Notes, func(note string) bool { return note != admin.HookHTTPWarning })
 		}
 		return c.print(out, hook)
 	})
 }
 
-func (c hooksAddCommand) print(out io.Writer, hook console.NewHook) error {
+func (c hooksAddCommand) print(out io.Writer, hook admin.NewHook) error {
 	if c.JSON {
 		if hook.AllowHTTP {
-			fmt.Fprintln(os.Stderr, console.HookHTTPWarning)
+			fmt.Fprintln(os.Stderr, admin.HookHTTPWarning)
 		}
 		return terminal.PrintJSON(out, hook)
 	}
@@ -92,7 +91,7 @@ func (c hooksAddCommand) print(out io.Writer, hook console.NewHook) error {
 	for _, note := range hook.Notes {
 		fmt.Fprintln(os.Stderr, note)
 	}
-	if local, _, _ := strings.Cut(hook.LocalURL, console.HookPrefix); hook.LocalURL != hook.URL {
+	if local, _, _ := strings.Cut(hook.LocalURL, admin.HookPrefix); hook.LocalURL != hook.URL {
 		fmt.Fprintf(os.Stderr, "Senders on this computer can use the same path at %s.\n", local)
 	}
 	_, err := fmt.Fprintln(out, hook.URL)
@@ -106,7 +105,7 @@ type hooksListCommand struct {
 
 // Run lists the hooks.
 func (c hooksListCommand) Run(ctx context.Context, out io.Writer) error {
-	var hooks []console.Hook
+	var hooks []admin.Hook
 	err := server.WithOwner(ctx, c.FolderFlag, server.Read, func(o admin.Owner) (err error) {
 		hooks, err = o.ListHooks(ctx)
 		return err
@@ -118,7 +117,7 @@ func (c hooksListCommand) Run(ctx context.Context, out io.Writer) error {
 		empty  = `No hooks. Create one with "hearth hooks add NAME --stream STREAM".`
 		header = "NAME\tSPACE\tSTREAM\tTYPE\tRATE\tPLAIN HTTP\tLAST REQUEST"
 	)
-	return terminal.PrintList(out, c.JSON, hooks, empty, header, func(t io.Writer, h console.Hook) {
+	return terminal.PrintList(out, c.JSON, hooks, empty, header, func(t io.Writer, h admin.Hook) {
 		plain := "-"
 		if h.AllowHTTP {
 			plain = "allowed"
@@ -128,7 +127,7 @@ func (c hooksListCommand) Run(ctx context.Context, out io.Writer) error {
 	})
 }
 
-func lastHookRequest(h console.Hook) string {
+func lastHookRequest(h admin.Hook) string {
 	switch e := h.LastEvent; {
 	case !h.LastRefusal.At.IsZero():
 		return terminal.FormatTime(h.LastRefusal.At) + " refused: " + h.LastRefusal.Message

@@ -14,7 +14,7 @@ import (
 	"hearth/app/internal/terminal"
 	"hearth/relay"
 	"hearth/relay/access"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 type importCommand struct {
@@ -73,7 +73,7 @@ func (c importCommand) Run(ctx context.Context, out io.Writer) (err error) {
 
 // openImporter connects to the running relay, or else opens one without listeners. The
 // caller must call stop.
-func (c importCommand) openImporter(ctx context.Context, folder string) (into console.Archives, stop func() error, err error) {
+func (c importCommand) openImporter(ctx context.Context, folder string) (into admin.Archives, stop func() error, err error) {
 	client, _, err := remote.AttachOwner(ctx, folder)
 	if err != nil {
 		return nil, nil, err
@@ -96,7 +96,7 @@ func (c importCommand) openImporter(ctx context.Context, folder string) (into co
 	return r.Archives(), func() error { return r.Shutdown(context.WithoutCancel(ctx)) }, nil
 }
 
-func printImported(out io.Writer, streams []console.Imported) error {
+func printImported(out io.Writer, streams []admin.Imported) error {
 	t := terminal.NewTable(out)
 	for _, s := range streams {
 		name := s.Name
@@ -109,7 +109,7 @@ func printImported(out io.Writer, streams []console.Imported) error {
 }
 
 // importResult describes how an import affected a stream.
-func importResult(s console.Imported) string {
+func importResult(s admin.Imported) string {
 	switch {
 	case s.Before == 0:
 		return "created with " + terminal.Plural(s.Head, "entry", "entries")

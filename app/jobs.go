@@ -13,10 +13,9 @@ import (
 	"hearth/app/internal/config"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin"
-	"hearth/internal/admin/jobs"
 	"hearth/internal/base/input"
-	"hearth/relay/console"
+	"hearth/relay/admin"
+	"hearth/relay/admin/jobs"
 )
 
 const day = 24 * time.Hour
@@ -128,7 +127,7 @@ func (c jobsEditCommand) Run(ctx context.Context, out io.Writer) error {
 
 	return server.WithOwner(ctx, c.FolderFlag, server.Configure, func(o admin.Owner) error {
 		limit, err := o.EditJob(ctx, edit)
-		if errors.Is(err, console.ErrNotFound) {
+		if errors.Is(err, admin.ErrNotFound) {
 			return errors.New("the running relay is too old to edit a job: upgrade it, and start it again")
 		}
 		if err != nil {

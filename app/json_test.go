@@ -18,7 +18,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"hearth/app/internal/apptest"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 var updateShapes = flag.Bool("update-shapes", false, "record the keys and types of --json; only for a release")
@@ -231,12 +231,12 @@ func TestEveryJSONFlagHasAShape(t *testing.T) {
 
 // A real search would depend on the network.
 func TestFindShape(t *testing.T) {
-	found := console.FoundRelay{Name: "attic", Host: "attic.local", URLs: []string{"https://192.168.1.20:2451"}, Key: console.KeyNotTold}
+	found := admin.FoundRelay{Name: "attic", Host: "attic.local", URLs: []string{"https://192.168.1.20:2451"}, Key: admin.KeyNotTold}
 	found.SeenAt = time.Now()
 	known := found
-	known.ID, known.Key = "abc", console.KeyNeeded
+	known.ID, known.Key = "abc", admin.KeyNeeded
 
-	for name, r := range map[string]console.FoundRelay{"find/unknown": found, "find/known": known} {
+	for name, r := range map[string]admin.FoundRelay{"find/unknown": found, "find/known": known} {
 		output, err := json.Marshal([]foundJSON{foundJSONOf(r)})
 		if err != nil {
 			t.Fatal(err)

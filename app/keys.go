@@ -15,9 +15,8 @@ import (
 	"hearth/app/internal/config"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin"
 	"hearth/relay/access"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 type keysCommand struct {
@@ -46,7 +45,7 @@ type keysAddCommand struct {
 	config.FolderFlag
 	Label   string         `arg:"" help:"Name of the device or app."`
 	Space   string         `help:"Space that the access key can use (default: default)." default:"default" placeholder:"SPACE"`
-	Access  console.Access `help:"read, or write (default), which includes reading." enum:"read,write" default:"write" placeholder:"ACCESS"`
+	Access  admin.Access   `help:"read, or write (default), which includes reading." enum:"read,write" default:"write" placeholder:"ACCESS"`
 	Expires *time.Duration `help:"Lifetime, such as 12h or 30d (default: unlimited)." placeholder:"DURATION" type:"lifetime"`
 	Rate    uint64         `help:"Maximum requests per minute (default: unlimited)." placeholder:"N"`
 	JSON    bool           `help:"Print JSON."`
@@ -57,7 +56,7 @@ func (c keysAddCommand) Run(ctx context.Context, out io.Writer) error {
 	if c.Space == "" { // an unset shell variable must not grant the default space
 		return errors.New("the space must not be empty")
 	}
-	request := console.KeyRequest{Name: c.Label, Space: c.Space, Access: c.Access, Rate: uint32(min(c.Rate, math.MaxUint32))}
+	request := admin.KeyRequest{Name: c.Label, Space: c.Space, Access: c.Access, Rate: uint32(min(c.Rate, math.MaxUint32))}
 	return server.WithOwner(ctx, c.FolderFlag, server.Create, func(o admin.Owner) error {
 		if c.Expires != nil {
 			request.Expires = time.Now().Add(*c.Expires)
@@ -109,7 +108,7 @@ func (c keysListCommand) Run(ctx context.Context, out io.Writer) error {
 
 // listedKey is a key with its state in each stream.
 type listedKey struct {
-	console.Key
+	admin.Key
 	Fetches []admin.Fetch `json:"fetches,omitempty"`
 }
 
@@ -136,9 +135,9 @@ func (c keysListCommand) read(ctx context.Context) ([]listedKey, error) {
 	return list, err
 }
 
-var syncNotes = map[string]string{console.SyncAlertRaised: ", not syncing", console.SyncAlertOff: ", alert off"}
+var syncNotes = map[string]string{admin.SyncAlertRaised: ", not syncing", admin.SyncAlertOff: ", alert off"}
 
-func keyStatus(k console.Key) string {
+func keyStatus(k admin.Key) string {
 	switch {
 	case !k.Revoked.IsZero():
 		return "revoked " + terminal.FormatTime(k.Revoked)
@@ -234,11 +233,11 @@ func (c keysRevokeCommand) Run(ctx context.Context, out io.Writer) error {
 }
 
 // editKey calls edit for the key with the given ID or label, and returns that key as it was.
-func editKey(ctx context.Context, f config.FolderFlag, text string, edit func(o admin.Owner, id string) error) (console.Key, error) {
+func editKey(ctx context.Context, f config.FolderFlag, text string, edit func(o admin.Owner, id string) error) (admin.Key, error) {
 	// Editing migrates the database of a stopped relay, so a mistyped key fails before that.
 	keys, err := listKeys(ctx, f)
 	if err != nil {
-		return console.Key{}, err
+		return admin.Key{}, err
 	}
 	key, ok := findKey(keys, strings.TrimSpace(text))
 	if !ok {
@@ -249,7 +248,7 @@ func editKey(ctx context.Context, f config.FolderFlag, text string, edit func(o 
 
 // findKey returns the key with the given ID, or else the active key with that label, or
 // else the newest one.
-func findKey(keys []console.Key, text string) (found console.Key, ok bool) {
+func findKey(keys []admin.Key, text string) (found admin.Key, ok bool) {
 	for _, k := range keys {
 		if strings.EqualFold(k.ID, text) {
 			return k, true
@@ -261,7 +260,7 @@ func findKey(keys []console.Key, text string) (found console.Key, ok bool) {
 	return found, ok
 }
 
-func listKeys(ctx context.Context, f config.FolderFlag) (keys []console.Key, err error) {
+func listKeys(ctx context.Context, f config.FolderFlag) (keys []admin.Key, err error) {
 	err = server.WithOwner(ctx, f, server.Configure, func(o admin.Owner) error {
 		keys, err = o.Keys(ctx)
 		return err

@@ -14,11 +14,11 @@ import (
 	"hearth/app/internal/remote"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin/problem"
 	"hearth/internal/base/escape"
 	"hearth/internal/connect/locate"
 	"hearth/internal/connect/pairing"
-	"hearth/relay/console"
+	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 )
 
 type linkCommand struct {
@@ -148,7 +148,7 @@ func (c linkCommand) serve(ctx context.Context, out io.Writer, folder string, ob
 // It returns their problems with this computer's own.
 func (c statusCommand) printLink(ctx context.Context, out io.Writer, folder string, linked *remote.LinkedError, own problem.List) (problem.List, error) {
 	s := linked.State
-	connected := s.Status == console.LinkConnected
+	connected := s.Status == admin.LinkConnected
 	if !connected {
 		down := problem.New(problem.LinkDown, "", "")
 		if c.JSON { // the text has the reason in the line "state"

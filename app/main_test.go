@@ -22,7 +22,7 @@ import (
 	"hearth/app/internal/server"
 	"hearth/internal/base/testhook"
 	"hearth/internal/testutil/fasttest"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 func init() { fasttest.CopyDatabases() }
@@ -123,7 +123,7 @@ func runSelfTestRelay(folder string) {
 	check(err)
 	for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
 		if lines.Text() == "close" {
-			_, err := srv.Change(context.Background(), console.Change{Open: new(false)})
+			_, err := srv.Change(context.Background(), admin.Change{Open: new(false)})
 			check(err)
 		}
 		checks, err := srv.SelfTest(context.Background())

@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"hearth/app/internal/apptest"
-	"hearth/internal/admin/problem"
 	"hearth/internal/connect/netkit"
 	"hearth/internal/testutil/waittest"
+	"hearth/relay/admin/problem"
 )
 
 // A VPN with a kill switch starts after the relay. The notice ends when the VPN allows the LAN.

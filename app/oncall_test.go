@@ -17,8 +17,8 @@ import (
 	"hearth/app/internal/apptest"
 	"hearth/app/internal/config"
 	"hearth/app/internal/remote"
-	"hearth/relay/console"
-	"hearth/relay/consolehttp"
+	"hearth/relay/admin"
+	"hearth/relay/adminhttp"
 )
 
 // pager is a webhook receiver that counts requests by idempotency key.
@@ -74,7 +74,7 @@ func TestOnCall(t *testing.T) {
 		hearth("publish", "oncall", fmt.Sprintf(`{"type":%q,"service":"auth","severity":8,"message":"no database"}`, kind), "--id", fmt.Sprint("e", i))
 	}
 
-	window := consolehttp.NewClient(func() (url, token string, err error) {
+	window := adminhttp.NewClient(func() (url, token string, err error) {
 		run, err := remote.ReadRunFile(data) // changes with each start
 		if err != nil {
 			return "", "", err
@@ -85,7 +85,7 @@ func TestOnCall(t *testing.T) {
 		return run.URL, run.Token, nil
 	})
 	defer window.Close()
-	var letter console.DeadLetter
+	var letter admin.DeadLetter
 	dead := func() bool {
 		list, err := window.DeadLetters(t.Context(), 0, 10)
 		if err != nil || len(list) != 1 {
@@ -116,8 +116,8 @@ func TestOnCall(t *testing.T) {
 		t.Errorf("get_run = %s, want dead_lettered", got)
 	}
 	receiver.recover()
-	ref := console.RunRef{StreamRef: letter.StreamRef, ID: letter.Run}
-	if err := window.OperateRun(t.Context(), ref, console.RetryRun); err != nil {
+	ref := admin.RunRef{StreamRef: letter.StreamRef, ID: letter.Run}
+	if err := window.OperateRun(t.Context(), ref, admin.RetryRun); err != nil {
 		t.Fatal(err)
 	}
 	<-updates

@@ -16,19 +16,19 @@ import (
 	"hearth/app/internal/config"
 	"hearth/app/internal/remote"
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin/problem"
 	"hearth/internal/base/escape"
-	"hearth/relay/console"
+	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 )
 
 const pairingPollInterval = 250 * time.Millisecond
 
 type pairCommand struct {
 	config.FolderFlag
-	Space  string         `help:"Space that the device works in." default:"default" placeholder:"SPACE"`
-	Access console.Access `help:"What the device may do: read or write (default)." enum:"read,write" default:"write" placeholder:"ACCESS"`
-	Admin  bool           `help:"Make the computer an administrator, which can manage the whole relay."`
-	JSON   bool           `help:"Print the code as JSON and exit without waiting."`
+	Space  string       `help:"Space that the device works in." default:"default" placeholder:"SPACE"`
+	Access admin.Access `help:"What the device may do: read or write (default)." enum:"read,write" default:"write" placeholder:"ACCESS"`
+	Admin  bool         `help:"Make the computer an administrator, which can manage the whole relay."`
+	JSON   bool         `help:"Print the code as JSON and exit without waiting."`
 }
 
 // Help returns the detailed help text.
@@ -58,7 +58,7 @@ func (c pairCommand) Run(ctx context.Context, out io.Writer) (err error) {
 		return remote.NotRunning(folder, c.NoRelayHint(`start it with "hearth serve --share", or choose another data folder with --data`))
 	}
 	defer client.Close()
-	p, err := client.StartPairing(ctx, console.PairingRequest{Space: c.Space, Access: c.Access, Admin: c.Admin})
+	p, err := client.StartPairing(ctx, admin.PairingRequest{Space: c.Space, Access: c.Access, Admin: c.Admin})
 	if err != nil {
 		return err
 	}
@@ -73,7 +73,7 @@ func (c pairCommand) Run(ctx context.Context, out io.Writer) (err error) {
 	}
 	if c.JSON {
 		return terminal.PrintJSON(out, struct {
-			console.Pairing
+			admin.Pairing
 			URL string `json:"url"`
 		}{p, info.URL})
 	}
@@ -97,7 +97,7 @@ func (c pairCommand) Run(ctx context.Context, out io.Writer) (err error) {
 }
 
 // reportObstacles runs the network test, and prints on standard error why a device may fail to connect.
-func reportObstacles(ctx context.Context, network console.Network, status console.Overview) {
+func reportObstacles(ctx context.Context, network admin.Network, status admin.Overview) {
 	checks, err := network.SelfTest(ctx)
 	if ctx.Err() != nil {
 		return
@@ -125,9 +125,9 @@ func commandBlock(command string) string {
 }
 
 // shortCodeEnds explains why the digits no longer work.
-var shortCodeEnds = map[console.ShortCodeEnd]string{
-	console.ShortCodeExhausted:  "The digits were tried too often and no longer work.",
-	console.ShortCodeSuperseded: "A newer pairing code has replaced the digits.",
+var shortCodeEnds = map[admin.ShortCodeEnd]string{
+	admin.ShortCodeExhausted:  "The digits were tried too often and no longer work.",
+	admin.ShortCodeSuperseded: "A newer pairing code has replaced the digits.",
 }
 
 // Scripts read the long code from the first line.
@@ -157,21 +157,21 @@ func connectionAdvice(pageURL string) string {
 }
 
 // awaitPairing waits until a code is used or has expired. It reports the end of the digits on standard error.
-func awaitPairing(ctx context.Context, out io.Writer, sharing console.Sharing, id string) error {
-	var reported console.ShortCodeEnd
+func awaitPairing(ctx context.Context, out io.Writer, sharing admin.Sharing, id string) error {
+	var reported admin.ShortCodeEnd
 	for {
 		p, err := sharing.Pairing(ctx, id)
 		switch {
-		case errors.Is(err, console.ErrNotFound):
+		case errors.Is(err, admin.ErrNotFound):
 			return errors.New("the pairing code was canceled on the relay")
 		case err != nil:
 			return err
-		case p.State == console.PairingExpired:
+		case p.State == admin.PairingExpired:
 			return terminal.WithHint(errors.New("the pairing code has expired"), `run "hearth pair" again`)
-		case p.State == console.PairingDone && p.Admin:
+		case p.State == admin.PairingDone && p.Admin:
 			_, err := fmt.Fprintf(out, "Paired %q as an administrator.\n", p.Device)
 			return err
-		case p.State == console.PairingDone:
+		case p.State == admin.PairingDone:
 			_, err := fmt.Fprintf(out, "Paired %q with %s access to space %s.\n", p.Device, p.Access, p.Space)
 			return err
 		case p.ShortCodeEnd != reported:

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"hearth/app/internal/apptest"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // Digits find their relay beside another relay that also waits for a device. A typo in either
@@ -65,7 +65,7 @@ func TestConnectionAdvice(t *testing.T) {
 	}
 }
 
-func startPairing(t *testing.T, c apptest.Computer) (offer console.Pairing) {
+func startPairing(t *testing.T, c apptest.Computer) (offer admin.Pairing) {
 	t.Helper()
 	if err := json.Unmarshal(c.Run(0, "code", "pair", "--json"), &offer); err != nil {
 		t.Fatal(err)

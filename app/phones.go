@@ -15,8 +15,8 @@ import (
 	"hearth/app/internal/folders/phones"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin"
 	"hearth/internal/connect/netkit"
+	"hearth/relay/admin"
 )
 
 type phonesCommand struct {

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"hearth/internal/admin"
+	"hearth/relay/admin"
 )
 
 func TestPhoneCodeShowsFirewallCommand(t *testing.T) {

@@ -15,10 +15,9 @@ import (
 	"hearth/app/internal/remote"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin"
-	"hearth/internal/admin/refusal"
-	"hearth/relay/console"
-	"hearth/relay/consolehttp"
+	"hearth/relay/admin"
+	"hearth/relay/admin/refusal"
+	"hearth/relay/adminhttp"
 )
 
 // followInterval is how often --follow looks for new refusals. A row that repeats faster is printed only once in that time.
@@ -66,8 +65,8 @@ type refusalJSON struct {
 	Details string    `json:"details"`
 }
 
-func newRefusalJSON(r console.Refusal, keys []console.Key, relay string) refusalJSON {
-	e := console.Explain(r)
+func newRefusalJSON(r admin.Refusal, keys []admin.Key, relay string) refusalJSON {
+	e := admin.Explain(r)
 	return refusalJSON{
 		Code: r.Code, Status: r.Status, Message: r.Message,
 		Routine: e.Routine, Title: e.Title, Cause: e.What, Advice: e.Advice,
@@ -199,7 +198,7 @@ func awaitRefusals(ctx context.Context, o admin.Owner) ([]refusalJSON, error) {
 		}
 
 		list, err := listRefusals(ctx, o)
-		refused, ok := errors.AsType[*consolehttp.Refusal](err)
+		refused, ok := errors.AsType[*adminhttp.Refusal](err)
 		denied := ok && (refused.Status == http.StatusUnauthorized || refused.Status == http.StatusForbidden)
 		switch {
 		case err == nil && failures > 0:

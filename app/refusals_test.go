@@ -4,12 +4,12 @@ import (
 	"strings"
 	"testing"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 func TestRefusalTextSpeaksToTheOwner(t *testing.T) {
 	const message = "unknown key: correct it, or ask the relay's owner for a new key"
-	r := newRefusalJSON(console.Refusal{Code: "unauthorized", Message: message}, nil, "")
+	r := newRefusalJSON(admin.Refusal{Code: "unauthorized", Message: message}, nil, "")
 	if got := r.String(); !strings.Contains(got, "Reason: unknown key.\n") {
 		t.Errorf("got the text %q", got)
 	}

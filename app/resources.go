@@ -10,8 +10,7 @@ import (
 	"hearth/app/internal/config"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // This file holds the commands for what outgoing webhooks may use: secrets and private
@@ -45,7 +44,7 @@ func (c secretsAddCommand) Run(ctx context.Context, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	change := console.ResourceChange{PutSecret: &console.Secret{Name: c.Name, Value: value}}
+	change := admin.ResourceChange{PutSecret: &admin.Secret{Name: c.Name, Value: value}}
 	if err := changeResources(ctx, c.FolderFlag, change); err != nil {
 		return err
 	}
@@ -82,7 +81,7 @@ func (c secretsDeleteCommand) Run(ctx context.Context, out io.Writer) error {
 		return terminal.WithHint(errors.New("no secret has this name"), `"hearth secrets" shows the names`)
 	}
 
-	if err := changeResources(ctx, c.FolderFlag, console.ResourceChange{DeleteSecret: c.Name}); err != nil {
+	if err := changeResources(ctx, c.FolderFlag, admin.ResourceChange{DeleteSecret: c.Name}); err != nil {
 		return err
 	}
 	_, err = fmt.Fprintf(out, "Deleted secret %s. Rules that use it fail until you add it again.\n", terminal.Printable(c.Name))
@@ -112,7 +111,7 @@ type allowlistAddCommand struct {
 
 // Run allows an address. It does not print the argument, because a URL can hold a token.
 func (c allowlistAddCommand) Run(ctx context.Context, out io.Writer) error {
-	if err := changeResources(ctx, c.FolderFlag, console.ResourceChange{Allow: []string{c.Address}}); err != nil {
+	if err := changeResources(ctx, c.FolderFlag, admin.ResourceChange{Allow: []string{c.Address}}); err != nil {
 		return err
 	}
 	_, err := fmt.Fprintln(out, "Rules may call this host and port.")
@@ -149,7 +148,7 @@ func (c allowlistDeleteCommand) Run(ctx context.Context, out io.Writer) error {
 		return terminal.WithHint(errors.New("the allowlist has no such entry"), `"hearth allowlist" shows the entries`)
 	}
 
-	if err := changeResources(ctx, c.FolderFlag, console.ResourceChange{Disallow: c.Address}); err != nil {
+	if err := changeResources(ctx, c.FolderFlag, admin.ResourceChange{Disallow: c.Address}); err != nil {
 		return err
 	}
 	_, err = fmt.Fprintf(out, "Removed %s. Rules that call it fail until you add it again.\n", terminal.Printable(c.Address))
@@ -158,7 +157,7 @@ func (c allowlistDeleteCommand) Run(ctx context.Context, out io.Writer) error {
 
 func printRow(t io.Writer, text string) { fmt.Fprintln(t, terminal.Printable(text)) }
 
-func listResources(ctx context.Context, f config.FolderFlag, mode server.Mode) (r console.Resources, err error) {
+func listResources(ctx context.Context, f config.FolderFlag, mode server.Mode) (r admin.Resources, err error) {
 	err = server.WithOwner(ctx, f, mode, func(o admin.Owner) error {
 		r, err = o.Resources(ctx)
 		return err
@@ -166,7 +165,7 @@ func listResources(ctx context.Context, f config.FolderFlag, mode server.Mode) (
 	return r, err
 }
 
-func changeResources(ctx context.Context, f config.FolderFlag, change console.ResourceChange) error {
+func changeResources(ctx context.Context, f config.FolderFlag, change admin.ResourceChange) error {
 	return server.WithOwner(ctx, f, server.Create, func(o admin.Owner) error { return o.ChangeResources(ctx, change) })
 }
 

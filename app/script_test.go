@@ -28,7 +28,7 @@ import (
 	"hearth/internal/bucket/buckettest"
 	"hearth/internal/testutil/needtest"
 	"hearth/internal/testutil/rottest"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/protocol"
 )
 
@@ -175,7 +175,7 @@ func cmdMute(ts *testscript.TestScript, neg bool, args []string) {
 	}
 	folder := ts.MkAbs(args[0])
 	ts.Check(os.MkdirAll(folder, 0o700))
-	ts.Check(config.File{MutedEvents: new(console.SystemEventKinds())}.Write(folder))
+	ts.Check(config.File{MutedEvents: new(admin.SystemEventKinds())}.Write(folder))
 }
 
 // environment returns the process environment with the script's overrides.

@@ -11,7 +11,7 @@ import (
 	"hearth/app/internal/apptest"
 	"hearth/app/internal/config"
 	"hearth/app/internal/remote"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // The self-test passes for a reachable relay. It reports a remote client, a changed
@@ -51,17 +51,17 @@ func TestSelfTest(t *testing.T) {
 		_ = other.Wait()
 	})
 	checked := json.NewDecoder(stdout)
-	until := func(what, line string, cond func(map[string]console.Check) bool) {
+	until := func(what, line string, cond func(map[string]admin.Check) bool) {
 		t.Helper()
 		for deadline := time.Now().Add(apptest.Timeout); ; {
 			if _, err := fmt.Fprintln(stdin, line); err != nil {
 				t.Fatal(err)
 			}
-			var checks []console.Check
+			var checks []admin.Check
 			if err := checked.Decode(&checks); err != nil {
 				t.Fatal(err)
 			}
-			byTitle := make(map[string]console.Check)
+			byTitle := make(map[string]admin.Check)
 			for _, c := range checks {
 				byTitle[c.Title] = c
 			}
@@ -73,31 +73,31 @@ func TestSelfTest(t *testing.T) {
 			}
 		}
 	}
-	reached := func(addr string, checks map[string]console.Check) bool {
+	reached := func(addr string, checks map[string]admin.Check) bool {
 		for title, c := range checks {
 			if strings.HasPrefix(title, "Reachable at "+addr+":") {
-				return c.Outcome == console.OutcomeGood
+				return c.Outcome == admin.OutcomeGood
 			}
 		}
 		return false
 	}
-	until("healthy", "", func(checks map[string]console.Check) bool {
+	until("healthy", "", func(checks map[string]admin.Check) bool {
 		_, moved := checks["Address unchanged"]
-		return checks["Multicast on "+apptest.LANInterface].Outcome == console.OutcomeGood && checks["Other devices respond"].Outcome == console.OutcomeGood && checks["Announced on the network"].Outcome == console.OutcomeGood &&
-			reached(apptest.HomeAddr, checks) && checks["Firewall"].Outcome == console.OutcomeUnknown && !moved
+		return checks["Multicast on "+apptest.LANInterface].Outcome == admin.OutcomeGood && checks["Other devices respond"].Outcome == admin.OutcomeGood && checks["Announced on the network"].Outcome == admin.OutcomeGood &&
+			reached(apptest.HomeAddr, checks) && checks["Firewall"].Outcome == admin.OutcomeUnknown && !moved
 	})
 	connectFrom(t, guest, folder)
-	until("visited", "", func(checks map[string]console.Check) bool {
-		return checks["Firewall"].Outcome == console.OutcomeGood && strings.Contains(checks["Firewall"].Detail, "10.78.0.2")
+	until("visited", "", func(checks map[string]admin.Check) bool {
+		return checks["Firewall"].Outcome == admin.OutcomeGood && strings.Contains(checks["Firewall"].Detail, "10.78.0.2")
 	})
 	apptest.IP(t, "-n", home, "address", "del", apptest.HomeAddr+"/24", "dev", apptest.LANInterface)
 	apptest.IP(t, "-n", home, "address", "add", "10.78.0.9/24", "dev", apptest.LANInterface)
-	until("moved", "", func(checks map[string]console.Check) bool {
+	until("moved", "", func(checks map[string]admin.Check) bool {
 		moved, ok := checks["Address unchanged"]
-		return ok && moved.Outcome == console.OutcomeBad && strings.Contains(moved.Detail, apptest.HomeAddr) && reached("10.78.0.9", checks)
+		return ok && moved.Outcome == admin.OutcomeBad && strings.Contains(moved.Detail, apptest.HomeAddr) && reached("10.78.0.9", checks)
 	})
-	until("closed", "close", func(checks map[string]console.Check) bool {
-		return len(checks) == 1 && checks["Open to the network"].Outcome == console.OutcomeBad
+	until("closed", "close", func(checks map[string]admin.Check) bool {
+		return len(checks) == 1 && checks["Open to the network"].Outcome == admin.OutcomeBad
 	})
 	if err := stdin.Close(); err != nil {
 		t.Error(err)

@@ -15,11 +15,10 @@ import (
 	"hearth/app/internal/remote"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin"
-	"hearth/internal/admin/problem"
 	"hearth/internal/data/datafolder"
-	"hearth/relay/console"
-	"hearth/relay/consolehttp"
+	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
+	"hearth/relay/adminhttp"
 )
 
 type statusCommand struct {
@@ -50,14 +49,14 @@ type statusJSON struct {
 	Folder  string `json:"folder"`
 	PID     int    `json:"pid,omitempty"`
 	Held    int    `json:"held_runs,omitempty"` // up to 1,000
-	consolehttp.Overview
+	adminhttp.Overview
 	problemsJSON
 
 	// Protection is nil for a relay of an earlier version.
 	Protection *admin.Protection `json:"protection,omitempty"`
 
-	plans   []console.Backups // the scheduled ones of a running relay
-	readErr error             // the status is incomplete
+	plans   []admin.Backups // the scheduled ones of a running relay
+	readErr error           // the status is incomplete
 }
 
 // problemsJSON has the problems as sentences, and in the same order as objects.
@@ -137,7 +136,7 @@ func (c statusCommand) read(ctx context.Context, folder string) (*statusJSON, er
 	state := &statusJSON{Folder: folder}
 	err := server.WithOwner(ctx, c.FolderFlag, server.Read, func(owner admin.Owner) error {
 		o, err := owner.Overview(ctx)
-		state.Overview = consolehttp.OverviewOf(o)
+		state.Overview = adminhttp.OverviewOf(o)
 		state.Running = !o.Started.IsZero()
 		if err != nil {
 			return err
@@ -163,7 +162,7 @@ func (c statusCommand) read(ctx context.Context, folder string) (*statusJSON, er
 		switch {
 		case run == nil: // the relay may be stopping
 		case run.Link:
-			var settings console.Values
+			var settings admin.Values
 			settings, err = owner.Settings(ctx)
 			state.Folder = settings.Folder.Value
 		default:
@@ -246,8 +245,8 @@ func printStatus(out io.Writer, state *statusJSON, list problem.List) error {
 }
 
 // scheduledPlans returns the plans of the folder and the bucket, if they have a schedule.
-func scheduledPlans(ctx context.Context, o admin.Owner) []console.Backups {
+func scheduledPlans(ctx context.Context, o admin.Owner) []admin.Backups {
 	folder, _ := o.Backups(ctx)  // the rest of a status does not need it
 	offsite, _ := o.Offsite(ctx) // an earlier release has none
-	return slices.DeleteFunc([]console.Backups{folder, offsite.Backups}, func(b console.Backups) bool { return b.Every == 0 })
+	return slices.DeleteFunc([]admin.Backups{folder, offsite.Backups}, func(b admin.Backups) bool { return b.Every == 0 })
 }

@@ -10,7 +10,7 @@ import (
 	"hearth/app/internal/folders/folderrelay"
 	"hearth/app/internal/remote"
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin/problem"
+	"hearth/relay/admin/problem"
 )
 
 // hasOnlyFolders reports whether a data folder has synced folders or phones, and no trace of a relay

@@ -11,11 +11,10 @@ import (
 	"hearth/app/internal/config"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin"
 	"hearth/internal/data/foldername"
 	"hearth/relay/access"
-	"hearth/relay/console"
-	"hearth/relay/consolehttp"
+	"hearth/relay/admin"
+	"hearth/relay/adminhttp"
 )
 
 // pageSize is the largest page that a running relay returns.
@@ -52,7 +51,7 @@ func (c streamsCommand) Run(ctx context.Context, out io.Writer) error {
 
 // list prints the streams of the selected space, or of all spaces.
 func (c streamsCommand) list(ctx context.Context, r admin.Reader, out io.Writer) error {
-	streams := []console.Stream{} // encodes as [], not null
+	streams := []admin.Stream{} // encodes as [], not null
 	for s, err := range admin.AllStreams(ctx, r) {
 		if err != nil {
 			return err
@@ -67,7 +66,7 @@ func (c streamsCommand) list(ctx context.Context, r admin.Reader, out io.Writer)
 		}
 		return c.printErased(ctx, r, out)
 	}
-	list := make([]consolehttp.Stream, 0, len(streams))
+	list := make([]adminhttp.Stream, 0, len(streams))
 	for _, s := range streams {
 		list = append(list, streamOf(s))
 	}
@@ -77,7 +76,7 @@ func (c streamsCommand) list(ctx context.Context, r admin.Reader, out io.Writer)
 // printErased prints the blocked names.
 func (c streamsCommand) printErased(ctx context.Context, r admin.Reader, out io.Writer) error {
 	erased, err := r.ErasedStreams(ctx)
-	if errors.Is(err, console.ErrNotFound) { // an older relay lacks the route
+	if errors.Is(err, admin.ErrNotFound) { // an older relay lacks the route
 		return nil
 	}
 	for _, s := range erased {
@@ -90,20 +89,20 @@ func (c streamsCommand) printErased(ctx context.Context, r admin.Reader, out io.
 
 // streamJSON is the --json output for one stream.
 type streamJSON struct {
-	consolehttp.Stream
-	Cursor  string              `json:"cursor"`
-	Latest  []consolehttp.Entry `json:"latest"`
-	Fetches []admin.Fetch       `json:"fetches,omitempty"`
+	adminhttp.Stream
+	Cursor  string            `json:"cursor"`
+	Latest  []adminhttp.Entry `json:"latest"`
+	Fetches []admin.Fetch     `json:"fetches,omitempty"`
 }
 
 // show prints one stream.
 func (c streamsCommand) show(ctx context.Context, r admin.Reader, out io.Writer) error {
-	ref := console.StreamRef{Space: c.Space, Name: c.Stream}
+	ref := admin.StreamRef{Space: c.Space, Name: c.Stream}
 	if ref.Space == "" {
 		ref.Space = access.DefaultSpace
 	}
 	s, err := r.Stream(ctx, ref)
-	if errors.Is(err, console.ErrNotFound) {
+	if errors.Is(err, admin.ErrNotFound) {
 		return terminal.StreamNotFound(ref)
 	}
 	if err != nil {
@@ -123,17 +122,17 @@ func (c streamsCommand) show(ctx context.Context, r admin.Reader, out io.Writer)
 	if !c.JSON {
 		return printStream(out, s, describeFetches(fetches, oldRelay), entries)
 	}
-	result := streamJSON{Stream: streamOf(s), Cursor: admin.HeadCursor(s), Latest: make([]consolehttp.Entry, 0, len(entries)), Fetches: fetches}
+	result := streamJSON{Stream: streamOf(s), Cursor: admin.HeadCursor(s), Latest: make([]adminhttp.Entry, 0, len(entries)), Fetches: fetches}
 	for _, e := range entries {
-		result.Latest = append(result.Latest, consolehttp.EntryOf(e))
+		result.Latest = append(result.Latest, adminhttp.EntryOf(e))
 	}
 	return terminal.PrintJSON(out, result)
 }
 
 // latestEntries returns up to limit entries, newest first. It starts at s.Head, so that
 // the result matches s despite concurrent writes.
-func latestEntries(ctx context.Context, r admin.Reader, s console.Stream, limit uint64) ([]console.Entry, error) {
-	var entries []console.Entry
+func latestEntries(ctx context.Context, r admin.Reader, s admin.Stream, limit uint64) ([]admin.Entry, error) {
+	var entries []admin.Entry
 	before := s.Head + 1
 	for before > 1 && uint64(len(entries)) < limit {
 		page, err := r.Entries(ctx, s.StreamRef, before, int(min(limit-uint64(len(entries)), pageSize)))
@@ -151,20 +150,20 @@ func latestEntries(ctx context.Context, r admin.Reader, s console.Stream, limit 
 
 // streamOf returns a stream's JSON form. It clears the last hour's activity, which only
 // the window uses, so that running and stopped relays print the same.
-func streamOf(s console.Stream) consolehttp.Stream {
-	s.Hour = console.Hour{}
-	return consolehttp.StreamOf(s)
+func streamOf(s admin.Stream) adminhttp.Stream {
+	s.Hour = admin.Hour{}
+	return adminhttp.StreamOf(s)
 }
 
 // printStreams prints streams as a table.
-func printStreams(out io.Writer, streams []console.Stream) error {
+func printStreams(out io.Writer, streams []admin.Stream) error {
 	if len(streams) == 0 {
 		_, err := fmt.Fprintln(out, "No streams yet. The first write to a stream creates it.")
 		return err
 	}
 	t := tabwriter.NewWriter(out, 0, 0, terminal.ColumnGap, ' ', tabwriter.AlignRight)
 	var blobs string // the blob columns, if any stream has blobs
-	if slices.ContainsFunc(streams, func(s console.Stream) bool { return s.Blobs > 0 }) {
+	if slices.ContainsFunc(streams, func(s admin.Stream) bool { return s.Blobs > 0 }) {
 		blobs = "BLOBS\tBLOB SIZE\t"
 	}
 	fmt.Fprintln(t, "ENTRIES\tEPOCH\tSIZE\t"+blobs+"LAST WRITE\t  NAME")
@@ -207,7 +206,7 @@ func describeFetches(fetches []admin.Fetch, oldRelay bool) (lines []string) {
 }
 
 // printStream prints a stream's details, its readers and the given entries.
-func printStream(out io.Writer, s console.Stream, readers []string, entries []console.Entry) error {
+func printStream(out io.Writer, s admin.Stream, readers []string, entries []admin.Entry) error {
 	t := terminal.NewTable(out)
 	fmt.Fprintf(t, "stream\t%s in space %s\n", s.Name, s.Space)
 	fmt.Fprintf(t, "identity\t%s\n", s.Identity)
@@ -234,7 +233,7 @@ func printStream(out io.Writer, s console.Stream, readers []string, entries []co
 }
 
 // printEntries prints entries as a table, followed by the number of older entries.
-func printEntries(out io.Writer, entries []console.Entry) error {
+func printEntries(out io.Writer, entries []admin.Entry) error {
 	if len(entries) == 0 {
 		return nil
 	}

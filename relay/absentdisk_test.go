@@ -7,10 +7,10 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/admin"
-	"hearth/internal/admin/problem"
 	"hearth/internal/testutil/mounttest"
 	"hearth/internal/testutil/needtest"
+	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 )
 
 func (c *clockTest) unplugDisk() (plugIn func()) {

@@ -12,11 +12,11 @@ import (
 	"sync/atomic"
 	"time"
 
-	"hearth/internal/admin/problem"
 	"hearth/internal/base/clock"
-	"hearth/relay/console"
+	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
+	"hearth/relay/adminservice"
 	"hearth/relay/guard"
-	"hearth/relay/internal/consoleservice"
 	"hearth/relay/internal/datadir"
 	"hearth/relay/internal/outbox"
 	"hearth/relay/internal/systemevents"
@@ -143,14 +143,14 @@ func (a *automation) retryChannels() {
 }
 
 // ActionTester returns the owner's interface for trying actions and channels.
-func (r *Relay) ActionTester() console.ActionTester { return r.console }
+func (r *Relay) ActionTester() admin.ActionTester { return r.console }
 
 // Inbox returns the owner's interface to the alerts from rules.
-func (r *Relay) Inbox() console.BasicInbox { return r.automation.inbox }
+func (r *Relay) Inbox() admin.BasicInbox { return r.automation.inbox }
 
 // problems returns the current problems. The program's console can add some.
 func (r *Relay) problems() problem.List {
-	return consoleservice.Problems(r.ctx, *r.adminConsole.Load())
+	return adminservice.Problems(r.ctx, *r.adminConsole.Load())
 }
 
 // recentProblems is like problems for callers that ask often and cannot wait.

@@ -11,8 +11,8 @@ import (
 
 	"hearth/internal/bucket"
 	"hearth/relay/access"
+	"hearth/relay/admin"
 	"hearth/relay/backup"
-	"hearth/relay/console"
 	"hearth/relay/guard"
 	"hearth/relay/internal/transfer"
 	"hearth/relay/notify"
@@ -49,7 +49,7 @@ type BackupView struct {
 
 // ViewedStream is a stream that a [BackupView] serves.
 type ViewedStream struct {
-	console.StreamRef
+	admin.StreamRef
 	Created   time.Time
 	Bytes     uint64 // of its entries and intact blobs
 	HasBlobs  bool   // they are enabled
@@ -162,7 +162,7 @@ func (v *BackupView) List(ctx context.Context) (list []ViewedStream, err error) 
 		}
 
 		viewed := withBlobs[s.Ref]
-		viewed.StreamRef = console.StreamRef(s.Ref)
+		viewed.StreamRef = admin.StreamRef(s.Ref)
 		viewed.Created = s.CreatedAt
 		viewed.Bytes += s.Bytes
 		list = append(list, viewed)
@@ -172,7 +172,7 @@ func (v *BackupView) List(ctx context.Context) (list []ViewedStream, err error) 
 
 // HasOnlySnapshots reports whether a stream's blobs are known to be an app's snapshots, so that it
 // is not a synced folder. It reads the start of each blob, and stops at the first that is not a snapshot.
-func (v *BackupView) HasOnlySnapshots(ctx context.Context, stream console.StreamRef) bool {
+func (v *BackupView) HasOnlySnapshots(ctx context.Context, stream admin.StreamRef) bool {
 	return v.view.HasOnlySnapshots(ctx, store.Ref(stream))
 }
 

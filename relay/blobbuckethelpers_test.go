@@ -14,12 +14,11 @@ import (
 	"strings"
 	"testing"
 
-	"hearth/internal/admin"
 	"hearth/internal/bucket"
 	"hearth/internal/bucket/buckettest"
 	"hearth/relay"
-	"hearth/relay/console"
-	"hearth/relay/internal/consoleservice"
+	"hearth/relay/admin"
+	"hearth/relay/adminservice"
 	"hearth/relay/internal/relaytest"
 )
 
@@ -101,8 +100,8 @@ func (r blobRelay) waitWarning(code, text string) {
 		return len(o.Warnings) == 1 && o.Warnings[0].Code == code && strings.Contains(o.Warnings[0].Title+o.Warnings[0].Advice, text)
 	})
 
-	list := consoleservice.Problems(r.t.Context(), r.Console())
-	for _, p := range r.Console().(*consoleservice.Service).Messages(r.t.Context(), list) {
+	list := adminservice.Problems(r.t.Context(), r.Console())
+	for _, p := range r.Console().(*adminservice.Service).Messages(r.t.Context(), list) {
 		if strings.Contains(p.Text, text) {
 			return
 		}
@@ -113,7 +112,7 @@ func (r blobRelay) waitWarning(code, text string) {
 // wantBusy checks that the relay refuses all work on a blob, and does not take it for lost.
 func (r blobRelay) wantBusy(data string) {
 	r.t.Helper()
-	if _, err := r.owner.Verify(r.t.Context(), console.StreamRef{}, nil); err == nil {
+	if _, err := r.owner.Verify(r.t.Context(), admin.StreamRef{}, nil); err == nil {
 		r.t.Error("Verify succeeded")
 	}
 	r.want(r.do("GET", r.url(data), nil), "503 busy")
@@ -182,7 +181,7 @@ func (r blobRelay) takeOverStopped(dir string, force bool) error {
 }
 
 func (r blobRelay) erase(dir string) error {
-	return relay.EditKeys(r.t.Context(), dir, func(keys console.Devices) error {
+	return relay.EditKeys(r.t.Context(), dir, func(keys admin.Devices) error {
 		return keys.(admin.StoppedEditor).EraseStream(r.t.Context(), relaytest.Ref("photos"))
 	})
 }

@@ -10,8 +10,8 @@ import (
 	"hearth/internal/bucket/buckettest"
 	"hearth/internal/testutil/needtest"
 	"hearth/relay"
+	"hearth/relay/admin"
 	"hearth/relay/backup"
-	"hearth/relay/console"
 	"hearth/relay/internal/relaytest"
 )
 
@@ -65,7 +65,7 @@ func TestRestoreAdoptsBucket(t *testing.T) {
 			t.Errorf("settings moved %v: freed %d bytes, %v, want 0", moveSettings, freed, err)
 		}
 		r.check(r.stopped(aside, func(s *relay.ReadOnlyRelay) error {
-			v, err := s.Verify(t.Context(), console.StreamRef{}, nil)
+			v, err := s.Verify(t.Context(), admin.StreamRef{}, nil)
 			if !v.Sound() || v.Blobs != 2 {
 				t.Errorf("settings moved %v: the previous data has %+v, want 2 blobs", moveSettings, v)
 			}
@@ -147,7 +147,7 @@ func TestRestoreBesideLiveBucket(t *testing.T) {
 
 			restored := r.startIn(dir)
 			restored.wantBusy("a")
-			restored.waitWarning(console.WarningTakeover, "another copy")
+			restored.waitWarning(admin.WarningTakeover, "another copy")
 			wantUnchanged()
 
 			r.check(restored.takeOver(false))
@@ -168,7 +168,7 @@ func TestTakeOverWithNewID(t *testing.T) {
 	relaytest.Restore(t, relay.Restore{File: r.BackUp(t)}, restored.dir)
 
 	restored = restored.startIn(restored.dir)
-	restored.waitWarning(console.WarningBlobsOffline, "hearth takeover")
+	restored.waitWarning(admin.WarningBlobsOffline, "hearth takeover")
 	r.check(restored.takeOver(false))
 	restored.wantServed("old")
 	r.put("late", "503 busy")

@@ -17,11 +17,10 @@ import (
 
 	"github.com/fxamacker/cbor/v2"
 
-	"hearth/internal/admin"
 	"hearth/internal/base/testhook"
 	"hearth/relay"
-	"hearth/relay/console"
-	"hearth/relay/consolehttp"
+	"hearth/relay/admin"
+	"hearth/relay/adminhttp"
 	"hearth/relay/internal/relaytest"
 	"hearth/relay/protocol"
 )
@@ -39,7 +38,7 @@ func startBlobRelay(t *testing.T, dir string, o relay.Options) blobRelay {
 	t.Helper()
 	srv := relaytest.StartWith(t, dir, o)
 	srv.Append(t, "photos", 0, []byte("x"))
-	c := consolehttp.NewClient(consolehttp.At(srv.URL, srv.OwnerToken()))
+	c := adminhttp.NewClient(adminhttp.At(srv.URL, srv.OwnerToken()))
 	t.Cleanup(func() { c.Close() })
 	owner, _ := admin.Adapt(c)
 	return blobRelay{srv, t, dir, "/blobs/v1/streams/photos/" + srv.Stream(t, "photos").Identity, owner}
@@ -106,14 +105,14 @@ func (r blobRelay) wantWarnings(codes ...string) {
 	r.t.Helper()
 	o, err := r.owner.Overview(r.t.Context())
 	r.check(err)
-	if !slices.EqualFunc(o.Warnings, codes, func(w console.Warning, code string) bool { return w.Code == code }) {
+	if !slices.EqualFunc(o.Warnings, codes, func(w admin.Warning, code string) bool { return w.Code == code }) {
 		r.t.Errorf("got warnings %v, want %q", o.Warnings, codes)
 	}
 }
 
-func (r blobRelay) verify() console.Verification {
+func (r blobRelay) verify() admin.Verification {
 	r.t.Helper()
-	v, err := r.owner.Verify(r.t.Context(), console.StreamRef{}, nil)
+	v, err := r.owner.Verify(r.t.Context(), admin.StreamRef{}, nil)
 	r.check(err)
 	return v
 }
@@ -266,13 +265,13 @@ func TestLostBlobs(t *testing.T) {
 	offline, err := stopped.Verify(t.Context(), relaytest.Ref("photos"), nil)
 	r.check(errors.Join(err, stopped.Close()))
 	r = startBlobRelay(t, r.dir, relay.Options{})
-	for _, v := range []console.Verification{offline, r.verify()} {
+	for _, v := range []admin.Verification{offline, r.verify()} {
 		if v.Blobs != 1 || !slices.Equal(v.Faults, []string{`Stream "photos" has missing or corrupt blobs: 3.`}) {
 			t.Errorf("Verify = %+v, want 1 intact and 3 lost blobs", v)
 		}
 	}
 	r.wantListed("intact")
-	r.wantWarnings(console.WarningBlobsLost)
+	r.wantWarnings(admin.WarningBlobsLost)
 
 	r.put("corrupt", "200")
 	r.put("read", "200")
@@ -303,10 +302,10 @@ func TestBlobStoreOutage(t *testing.T) {
 		if _, err := r.delete(r.Cursor(t, "photos"), "old"); err == nil {
 			t.Error("deleted a blob during the outage")
 		}
-		if _, err := r.owner.Verify(t.Context(), console.StreamRef{}, nil); err == nil || !strings.Contains(err.Error(), "unavailable") {
+		if _, err := r.owner.Verify(t.Context(), admin.StreamRef{}, nil); err == nil || !strings.Contains(err.Error(), "unavailable") {
 			t.Errorf("Verify: got %v, want the outage", err)
 		}
-		r.wantWarnings(console.WarningBlobsOffline)
+		r.wantWarnings(admin.WarningBlobsOffline)
 
 		if err := os.Remove(root); (err == nil) != mountPoint {
 			t.Fatalf("the relay wrote to the missing store: %v", err)
@@ -325,7 +324,7 @@ func TestBlockedNameRefusesBlobs(t *testing.T) {
 	r.put("old", "200")
 	file := r.BackUp(t)
 	r.Stop(t)
-	r.check(relay.EditKeys(t.Context(), r.dir, func(keys console.Devices) error {
+	r.check(relay.EditKeys(t.Context(), r.dir, func(keys admin.Devices) error {
 		return keys.(admin.StoppedEditor).EraseStream(t.Context(), relaytest.Ref("photos"))
 	}))
 	relaytest.Restore(t, relay.Restore{File: file, Force: true}, r.dir)
@@ -366,7 +365,7 @@ func TestStreamCutoff(t *testing.T) {
 			}
 		}
 	}
-	if _, err := cutoff("none", 0); !errors.Is(err, console.ErrNotFound) {
+	if _, err := cutoff("none", 0); !errors.Is(err, admin.ErrNotFound) {
 		t.Errorf("missing stream: got %v, want ErrNotFound", err)
 	}
 	if _, err := cutoff("log", -day); err == nil {
@@ -377,13 +376,13 @@ func TestStreamCutoff(t *testing.T) {
 func TestBlobKeyLimits(t *testing.T) {
 	t.Parallel()
 	r := startBlobRelay(t, t.TempDir(), relay.Options{})
-	limited, err := r.Devices().AddKey(t.Context(), console.KeyRequest{Name: "limited", Rate: 1})
+	limited, err := r.Devices().AddKey(t.Context(), admin.KeyRequest{Name: "limited", Rate: 1})
 	r.check(err)
 	r.put("a", "200", "Authorization", "Bearer "+limited.Secret)
 	r.put("b", "429 rate_limited", "Authorization", "Bearer "+limited.Secret)
 
 	// A key that is revoked during the upload stores nothing.
-	stolen, err := r.Devices().AddKey(t.Context(), console.KeyRequest{Name: "stolen"})
+	stolen, err := r.Devices().AddKey(t.Context(), admin.KeyRequest{Name: "stolen"})
 	r.check(err)
 	body, sender := io.Pipe()
 	go func() {

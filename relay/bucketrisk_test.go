@@ -5,12 +5,11 @@ import (
 
 	"filippo.io/age"
 
-	"hearth/internal/admin"
 	"hearth/internal/bucket"
 	"hearth/internal/bucket/buckettest"
 	"hearth/relay"
+	"hearth/relay/admin"
 	"hearth/relay/backup"
-	"hearth/relay/console"
 )
 
 func TestContentAtRisk(t *testing.T) {
@@ -19,12 +18,12 @@ func TestContentAtRisk(t *testing.T) {
 
 	r.s3.Intercept(r.s3.Archive("DEEP_ARCHIVE"))
 	r.verify()
-	r.waitWarning(console.WarningBlobsAtRisk, "cold storage")
+	r.waitWarning(admin.WarningBlobsAtRisk, "cold storage")
 
 	r.s3.Intercept(buckettest.Expire)
 	r.verify()
 	r.put("video", "200")
-	r.waitWarning(console.WarningBlobsAtRisk, "expires current objects")
+	r.waitWarning(admin.WarningBlobsAtRisk, "expires current objects")
 
 	r.s3.Intercept(nil)
 	r.put("note", "200")
@@ -47,19 +46,19 @@ func TestOffsiteBackupAtRisk(t *testing.T) {
 	backUp := func(hook buckettest.Hook, want bucket.Risk) {
 		t.Helper()
 		s3.Intercept(hook)
-		if b, err := r.Console().(admin.Service).BackUpOffsite(t.Context(), console.Bucket{}); err != nil || b.Risk != want.Advice() {
+		if b, err := r.Console().(admin.Service).BackUpOffsite(t.Context(), admin.Bucket{}); err != nil || b.Risk != want.Advice() {
 			t.Fatalf("got the risk %q, %v; want %q", b.Risk, err, want.Advice())
 		}
 	}
 
 	backUp(buckettest.Expire, bucket.Expiring)
-	r.waitWarning(console.WarningOffsiteFailed, "expires current objects")
+	r.waitWarning(admin.WarningOffsiteFailed, "expires current objects")
 
 	// The warning outlasts a restart.
 	backUp(s3.Archive("DEEP_ARCHIVE"), bucket.Cold)
 	r.Stop(t)
 	r = startBlobRelay(t, r.dir, options)
-	r.waitWarning(console.WarningOffsiteFailed, "cold storage")
+	r.waitWarning(admin.WarningOffsiteFailed, "cold storage")
 
 	backUp(nil, "")
 	r.wantWarnings()

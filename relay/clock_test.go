@@ -14,8 +14,8 @@ import (
 	"hearth/internal/base/testhook"
 	"hearth/internal/testutil/needtest"
 	"hearth/internal/testutil/porttest"
+	"hearth/relay/admin"
 	"hearth/relay/backup"
-	"hearth/relay/console"
 	"hearth/relay/reflex/actions"
 )
 
@@ -128,7 +128,7 @@ func (c *clockTest) absences() {
 	c.firesAfter("short", 6*time.Second, 100*time.Millisecond)
 
 	c.publish("b")
-	rule, err := c.console.Rule(c.t.Context(), console.RuleRef{Space: "default", Name: "long"})
+	rule, err := c.console.Rule(c.t.Context(), admin.RuleRef{Space: "default", Name: "long"})
 	c.must(err)
 	if left := rule.Streams[0].Due.Sub(clock.Now()); (left - 3*time.Hour).Abs() > time.Second {
 		c.t.Errorf("the deadline is shown in %v, want 3h", left)
@@ -263,7 +263,7 @@ func (c *clockTest) alerts() {
 	before := c.runs("alert")[1]
 	c.sleep(4 * time.Minute)
 	run := c.runs("alert")[1]
-	if tried := run.Tried - before.Tried; run.Status != console.RunRetrying || tried < 5 || tried > 48 {
+	if tried := run.Tried - before.Tried; run.Status != admin.RunRetrying || tried < 5 || tried > 48 {
 		c.t.Errorf("the run is %s after %d attempts in four minutes, want retries every 5 to 48 seconds", run.Status, tried)
 	}
 
@@ -271,7 +271,7 @@ func (c *clockTest) alerts() {
 	list, err := c.Inbox().Alerts(c.t.Context())
 	c.must(err)
 	now := clock.Now()
-	if !slices.ContainsFunc(list, func(a console.Alert) bool {
+	if !slices.ContainsFunc(list, func(a admin.Alert) bool {
 		return a.At.Sub(now).Abs() < time.Second && strings.Contains(a.Text, now.Local().Format("15:04"))
 	}) {
 		c.t.Errorf("got %+v, want an alert from %v", list, now)
@@ -301,11 +301,11 @@ func (c *clockTest) runRetention() {
 // Expiry follows the current wall clock. Rate limits ignore it.
 func (c *clockTest) keyLimits() {
 	expires := clock.Now().Add(time.Hour)
-	expiring, err := c.keys.AddKey(c.t.Context(), console.KeyRequest{Name: "guest", Expires: expires})
+	expiring, err := c.keys.AddKey(c.t.Context(), admin.KeyRequest{Name: "guest", Expires: expires})
 	c.must(err)
-	limited, err := c.keys.AddKey(c.t.Context(), console.KeyRequest{Name: "sensor", Rate: 1})
+	limited, err := c.keys.AddKey(c.t.Context(), admin.KeyRequest{Name: "sensor", Rate: 1})
 	c.must(err)
-	expect := func(key console.NewKey, want int) {
+	expect := func(key admin.NewKey, want int) {
 		c.t.Helper()
 		if got := c.request(key.Secret, "/reflex/v1/streams/home/events", `{"type":"a"}`).Code; got != want {
 			c.t.Errorf("key %s at %v: status %d, want %d", key.Name, clock.Now(), got, want)
@@ -333,15 +333,15 @@ func (c *clockTest) keyLimits() {
 
 // No jump extends a code, and a code from after the jump lasts as long as any other.
 func (c *clockTest) pairingCodes() {
-	start := func() console.Pairing {
+	start := func() admin.Pairing {
 		c.SetShared(true)
-		p, err := c.sharing.StartPairing(c.t.Context(), console.PairingRequest{})
+		p, err := c.sharing.StartPairing(c.t.Context(), admin.PairingRequest{})
 		c.must(err)
 		return p
 	}
-	waits := func(p console.Pairing) bool {
+	waits := func(p admin.Pairing) bool {
 		p, err := c.sharing.Pairing(c.t.Context(), p.ID)
-		return err == nil && p.State == console.PairingWaiting
+		return err == nil && p.State == admin.PairingWaiting
 	}
 
 	early := start()

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"hearth/internal/base/testhook"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/store"
 )
 
@@ -83,7 +83,7 @@ func (c *clockTest) sleep(d time.Duration) {
 	synctest.Wait()
 }
 
-func inSpace(name string) console.StreamRef { return console.StreamRef{Space: "default", Name: name} }
+func inSpace(name string) admin.StreamRef { return admin.StreamRef{Space: "default", Name: name} }
 
 // succeeds is an action that needs no settings.
 const succeeds = `{"action":"publish","params":{"event":{"type":"done"}}}`
@@ -115,8 +115,8 @@ func (c *clockTest) request(key, path, body string) *httptest.ResponseRecorder {
 	return w
 }
 
-func (c *clockTest) runs(rule string) []console.Run {
-	list, err := c.console.RuleRuns(c.t.Context(), console.RunQuery{In: inSpace("home"), Rule: rule, Limit: 100})
+func (c *clockTest) runs(rule string) []admin.Run {
+	list, err := c.console.RuleRuns(c.t.Context(), admin.RunQuery{In: inSpace("home"), Rule: rule, Limit: 100})
 	c.must(err)
 	return list.Runs
 }
@@ -151,7 +151,7 @@ func (c *clockTest) clockWarning() string {
 	o, err := c.console.Overview(c.t.Context())
 	c.must(err)
 	for _, w := range o.Warnings {
-		if w.Code == console.WarningClock {
+		if w.Code == admin.WarningClock {
 			return w.Title
 		}
 	}

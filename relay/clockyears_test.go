@@ -8,8 +8,8 @@ import (
 	"hearth/internal/base/clock"
 	"hearth/internal/base/testhook"
 	"hearth/internal/testutil/needtest"
+	"hearth/relay/admin"
 	"hearth/relay/backup"
-	"hearth/relay/console"
 )
 
 // nightlyPlan is what the window recommends, at 03:00.
@@ -22,7 +22,7 @@ func (c *clockTest) suspend(d time.Duration) {
 	c.sleep(awake)
 }
 
-func (c *clockTest) keptBackups() []console.Backup {
+func (c *clockTest) keptBackups() []admin.Backup {
 	c.t.Helper()
 	b, err := c.console.Backups(c.t.Context())
 	c.must(err)
@@ -33,11 +33,11 @@ func (c *clockTest) keptBackups() []console.Backup {
 }
 
 // wantKept checks that none of some earlier backups is gone.
-func (c *clockTest) wantKept(earlier []console.Backup, after string) {
+func (c *clockTest) wantKept(earlier []admin.Backup, after string) {
 	c.t.Helper()
 	kept := c.keptBackups()
 	for _, b := range earlier {
-		if !slices.ContainsFunc(kept, func(k console.Backup) bool { return k.Name == b.Name }) {
+		if !slices.ContainsFunc(kept, func(k admin.Backup) bool { return k.Name == b.Name }) {
 			c.t.Errorf("%s deleted the %s backup %s", after, b.Reason, b.Name)
 		}
 	}
@@ -101,7 +101,7 @@ func TestYearsOfBackups(t *testing.T) {
 		c.wantKept(kept, "a burst")
 
 		// The week ends with four wrong dates, so only daily backups may expire.
-		older := slices.DeleteFunc(kept, func(b console.Backup) bool { return b.Reason == "daily" })
+		older := slices.DeleteFunc(kept, func(b admin.Backup) bool { return b.Reason == "daily" })
 		for _, by := range []time.Duration{year, -year} {
 			c.suspend(by)
 			c.reopen()
@@ -111,7 +111,7 @@ func TestYearsOfBackups(t *testing.T) {
 			c.wantKept(older, "a wrong clock")
 		}
 
-		kept = slices.DeleteFunc(c.keptBackups(), func(b console.Backup) bool { return b.Reason != "monthly" })
+		kept = slices.DeleteFunc(c.keptBackups(), func(b admin.Backup) bool { return b.Reason != "monthly" })
 		c.close()
 		time.Sleep(200 * day)
 		c.open(c.dir)

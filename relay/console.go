@@ -4,18 +4,18 @@ import (
 	"maps"
 	"slices"
 
-	"hearth/relay/console"
-	"hearth/relay/internal/consoleservice"
+	"hearth/relay/admin"
+	"hearth/relay/adminservice"
 	"hearth/relay/internal/transfer"
 )
 
-func (r *Relay) newConsole() *consoleservice.Service {
-	return consoleservice.New(consoleservice.Relay{
+func (r *Relay) newConsole() *adminservice.Service {
+	return adminservice.New(adminservice.Relay{
 		ID: r.ID(), Name: r.options.Name, Version: r.options.Version, Dir: r.dir, Started: r.started, Context: r.ctx,
 		Hub: r.hub, Backups: r.backups, Observer: r.observer, Sharing: r.sharing, Clock: &r.clockMonitor, Blobs: r.blobs,
 		Offsite: r.offsite, Live: r.liveBlobs, Fetches: r.fetches, CA: r.certificates, QuotaSpaces: slices.Sorted(maps.Keys(r.options.Quotas)),
-		Editor:   consoleservice.Editor{Keyring: r.keys, Registry: r.hooks, Store: r.store},
-		Tester:   consoleservice.ActionTester{Actions: r.automation.actions, Delivered: r.automation.retryChannels},
+		Editor:   adminservice.Editor{Keyring: r.keys, Registry: r.hooks, Store: r.store},
+		Tester:   adminservice.ActionTester{Actions: r.automation.actions, Delivered: r.automation.retryChannels},
 		Importer: &transfer.Importer{Dir: r.dir, Store: r.store, Blobs: r.blobs, Logger: r.options.Logger},
 		Inbox:    r.automation.inbox, Notices: r.automation.notices, Reflex: r.automation.service, Engine: r.automation.engine,
 		Runs: r.automation.runs, Outbox: r.automation.outbox, Reporter: r.automation.problems, Syncs: r.syncMonitor, Failure: r.failure,
@@ -26,13 +26,13 @@ func (r *Relay) newConsole() *consoleservice.Service {
 
 // Console returns the relay's interface for windows and commands. Its overview
 // has no URLs, since only the caller knows the listeners.
-func (r *Relay) Console() console.Relay { return r.console }
+func (r *Relay) Console() admin.Relay { return r.console }
 
 // Archives returns the interface for exporting and importing streams.
-func (r *Relay) Archives() console.Archives { return r.console }
+func (r *Relay) Archives() admin.Archives { return r.console }
 
 // Publisher returns the interface for publishing events as the owner.
-func (r *Relay) Publisher() console.Publisher { return r.console }
+func (r *Relay) Publisher() admin.Publisher { return r.console }
 
 // Automations returns the owner's interface to rules, schedules and runs.
-func (r *Relay) Automations() console.Automations { return r.console }
+func (r *Relay) Automations() admin.Automations { return r.console }

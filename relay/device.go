@@ -8,10 +8,9 @@ import (
 	"slices"
 	"time"
 
-	"hearth/internal/admin"
 	"hearth/internal/base/cause"
 	"hearth/relay/access"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/guard"
 	"hearth/relay/protocol"
 )
@@ -31,7 +30,7 @@ func (r *Relay) serveDevice(w http.ResponseWriter, req *http.Request) error {
 	if err != nil {
 		return err
 	}
-	i := slices.IndexFunc(keys, func(k console.Key) bool { return k.ID == c.Key })
+	i := slices.IndexFunc(keys, func(k admin.Key) bool { return k.ID == c.Key })
 	if i < 0 {
 		return errNotDevice
 	}
@@ -60,7 +59,7 @@ func (r *Relay) serveDevice(w http.ResponseWriter, req *http.Request) error {
 	return nil
 }
 
-func (r *Relay) deviceStatus(ctx context.Context, key console.Key) admin.DeviceStatus {
+func (r *Relay) deviceStatus(ctx context.Context, key admin.Key) admin.DeviceStatus {
 	s := admin.DeviceStatus{
 		Time: time.Now(), KeyID: key.ID, Device: key.Name, Admin: key.Admin, Relay: r.sharing.RelayName(),
 		Addresses: []string{}, ServesPages: true,

@@ -6,10 +6,9 @@ import (
 	"fmt"
 	"path/filepath"
 
-	"hearth/internal/admin"
+	"hearth/relay/admin"
+	"hearth/relay/adminservice"
 	"hearth/relay/backup"
-	"hearth/relay/console"
-	"hearth/relay/internal/consoleservice"
 	"hearth/relay/internal/datadir"
 	"hearth/relay/internal/hooks"
 	"hearth/relay/internal/keyring"
@@ -22,7 +21,7 @@ import (
 // EditKeys calls edit with the keys of the stopped relay in dir, which it creates if
 // needed. Unlike [Open], whose errors it shares, it runs no automations and publishes no
 // system events.
-func EditKeys(ctx context.Context, dir string, edit func(console.Devices) error) error {
+func EditKeys(ctx context.Context, dir string, edit func(admin.Devices) error) error {
 	return editStopped(ctx, dir, func(e admin.StoppedEditor) error { return edit(e) })
 }
 
@@ -44,13 +43,13 @@ func editStopped(ctx context.Context, dir string, edit func(admin.StoppedEditor)
 	defer func() { err = errors.Join(err, s.Close()) }()
 
 	var withdrawn bool // see Relay.backUpWithdrawal
-	keys, err := keyring.Open(ctx, s, keyring.LoadAddresses(dir, nil), func(change keyring.Change, _ console.Key) {
+	keys, err := keyring.Open(ctx, s, keyring.LoadAddresses(dir, nil), func(change keyring.Change, _ admin.Key) {
 		withdrawn = withdrawn || change.Withdraws()
 	})
 	if err != nil {
 		return err
 	}
-	registry, err := hooks.Open(ctx, s, func(change string, _ console.HookSpec) {
+	registry, err := hooks.Open(ctx, s, func(change string, _ admin.HookSpec) {
 		withdrawn = withdrawn || change == hooks.Deleted
 	})
 	if err != nil {
@@ -58,7 +57,7 @@ func editStopped(ctx context.Context, dir string, edit func(admin.StoppedEditor)
 	}
 
 	editErr := edit(stoppedEditor{
-		Editor: consoleservice.Editor{Keyring: keys, Registry: registry, Store: s},
+		Editor: adminservice.Editor{Keyring: keys, Registry: registry, Store: s},
 		Inbox:  systemevents.NewInbox(s, filepath.Join(dir, datadir.AlertsFile), func() {}),
 		dir:    dir,
 	})
@@ -75,12 +74,12 @@ func editStopped(ctx context.Context, dir string, edit func(admin.StoppedEditor)
 
 // stoppedEditor implements [admin.StoppedEditor].
 type stoppedEditor struct {
-	consoleservice.Editor
+	adminservice.Editor
 	admin.Inbox
 	dir string
 }
 
-func (e stoppedEditor) EraseStream(ctx context.Context, stream console.StreamRef) error {
+func (e stoppedEditor) EraseStream(ctx context.Context, stream admin.StreamRef) error {
 	return transfer.Erase(ctx, e.dir, e.Store, store.Ref(stream))
 }
 

@@ -6,8 +6,8 @@ import (
 	"fmt"
 
 	"hearth/internal/data/datafolder"
+	"hearth/relay/admin"
 	"hearth/relay/backup"
-	"hearth/relay/console"
 	"hearth/relay/internal/datadir"
 )
 
@@ -95,7 +95,7 @@ func (e *NewerError) Unwrap() error { return e.Unreadable }
 // IncompleteError reports that a backup lacks blobs that the relay does not have either, or
 // that its file is damaged.
 type IncompleteError struct {
-	LackingBlobs []console.StreamRef
+	LackingBlobs []admin.StreamRef
 	Streams      []RestoredStream // all streams, as in [NewerError]
 	DamagedFile  bool             // as in [Restored]
 }

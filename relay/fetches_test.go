@@ -13,12 +13,11 @@ import (
 
 	"github.com/coder/websocket"
 
-	"hearth/internal/admin"
-	"hearth/internal/admin/problem"
 	"hearth/relay"
+	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
+	"hearth/relay/adminservice"
 	"hearth/relay/client"
-	"hearth/relay/console"
-	"hearth/relay/internal/consoleservice"
 	"hearth/relay/internal/datadir"
 	"hearth/relay/internal/relaytest"
 	"hearth/relay/reflex"
@@ -29,7 +28,7 @@ type fetchTest struct {
 	*relaytest.Server
 	t   *testing.T
 	dir string
-	key console.NewKey
+	key admin.NewKey
 }
 
 func newFetchTest(t *testing.T) *fetchTest {
@@ -38,7 +37,7 @@ func newFetchTest(t *testing.T) *fetchTest {
 	f.addNotes(4)
 
 	var err error
-	if f.key, err = f.Devices().AddKey(t.Context(), console.KeyRequest{Name: "desktop"}); err != nil {
+	if f.key, err = f.Devices().AddKey(t.Context(), admin.KeyRequest{Name: "desktop"}); err != nil {
 		t.Fatal(err)
 	}
 	return f
@@ -62,7 +61,7 @@ func (f *fetchTest) get(header http.Header, path string) {
 	f.ServeHTTP(httptest.NewRecorder(), r)
 }
 
-func (f *fetchTest) list(r console.Relay) string {
+func (f *fetchTest) list(r admin.Relay) string {
 	f.t.Helper()
 	owner, _ := admin.Adapt(r)
 	list, err := owner.Fetches(f.t.Context(), admin.StreamName{})
@@ -118,7 +117,7 @@ func TestFetchesOfReadsAndPolls(t *testing.T) {
 	f.get(owner, events)
 	f.want("the owner's reads", "desktop:notes 4/44")
 
-	owner.Set("User-Agent", console.SyncUserAgent)
+	owner.Set("User-Agent", admin.SyncUserAgent)
 	f.get(owner, entries+"?limit=5")
 	f.want("the owner's folder sync", "desktop:notes 4/44, :notes 5/44")
 	f.get(nil, entries)
@@ -255,7 +254,7 @@ func TestRefusedCursorLastsUntilARead(t *testing.T) {
 	diverged := "4." + f.Stream(t, "notes").Identity + "." + strings.Repeat("0", 64)
 
 	folderSync := f.header()
-	folderSync.Set("User-Agent", console.SyncUserAgent)
+	folderSync.Set("User-Agent", admin.SyncUserAgent)
 	f.get(folderSync, entries+"?after="+diverged)
 	f.get(f.header(), "/v1/streams/missing/entries")
 	f.get(f.header(), "/reflex/v1/streams/missing/events?resume_cursor="+diverged)
@@ -284,7 +283,7 @@ func TestRefusalsEndWithTheirStreamOrKey(t *testing.T) {
 	f.wantState("two refusals", missing+", refused at position 9 (stream_replaced) in notes")
 
 	f.Stop(t)
-	err := relay.EditKeys(t.Context(), f.dir, func(keys console.Devices) error {
+	err := relay.EditKeys(t.Context(), f.dir, func(keys admin.Devices) error {
 		return keys.(admin.StoppedEditor).EraseStream(t.Context(), relaytest.Ref("notes"))
 	})
 	if err != nil {
@@ -316,7 +315,7 @@ func TestDeviceLearnsTheWindowsHealth(t *testing.T) {
 	f.get(f.header(), "/v1/streams/notes/entries?after=9."+strings.Repeat("1", 32)+"."+strings.Repeat("0", 64))
 
 	status := admin.DeviceStatus{Problems: []string{problem.Summary(problem.NoBackup).Title}}
-	f.Console().(*consoleservice.Service).AddWindowHealth(t.Context(), &status)
+	f.Console().(*adminservice.Service).AddWindowHealth(t.Context(), &status)
 	if !status.OnTrial || !status.RefusesDevice {
 		t.Errorf("got %+v", status)
 	}

@@ -4,14 +4,14 @@ import (
 	"context"
 	"net/http"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/guard"
 	"hearth/relay/internal/hooks"
 )
 
 // Hooks returns the owner's interface to incoming webhooks. The URL of a new hook is only
 // a path, because the program owns the listeners.
-func (r *Relay) Hooks() console.Hooks { return r.hooks }
+func (r *Relay) Hooks() admin.Hooks { return r.hooks }
 
 func (r *Relay) newHookHandler(requestGuard *guard.Guard) *hooks.Handler {
 	return hooks.NewHandler(hooks.Options{
@@ -23,7 +23,7 @@ func (r *Relay) newHookHandler(requestGuard *guard.Guard) *hooks.Handler {
 
 func (r *Relay) hasHookToken(req *http.Request) bool { return r.hooks.Accepts(req.URL.Path) }
 
-func (r *Relay) onHookChange(change string, hook console.HookSpec) {
+func (r *Relay) onHookChange(change string, hook admin.HookSpec) {
 	r.options.Logger.Info("hook", "change", change, "name", hook.Name, "space", hook.Space, "stream", hook.Stream, "allow_http", hook.AllowHTTP)
 	if change == hooks.Deleted {
 		r.backUpWithdrawal()
@@ -31,8 +31,8 @@ func (r *Relay) onHookChange(change string, hook console.HookSpec) {
 	r.hub.Nudge()
 }
 
-// ListHooks lists the incoming webhooks, like [console.Hooks].
-func (r *ReadOnlyRelay) ListHooks(ctx context.Context) ([]console.Hook, error) {
+// ListHooks lists the incoming webhooks, like [admin.Hooks].
+func (r *ReadOnlyRelay) ListHooks(ctx context.Context) ([]admin.Hook, error) {
 	stored, err := r.reader.Hooks(ctx)
 	if err != nil {
 		return nil, err

@@ -4,10 +4,10 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/admin"
-	"hearth/internal/admin/jobs"
-	"hearth/internal/admin/problem"
 	"hearth/internal/testutil/needtest"
+	"hearth/relay/admin"
+	"hearth/relay/admin/jobs"
+	"hearth/relay/admin/problem"
 )
 
 // syncFor lets a healthy "hearth sync --all" run beside the relay.

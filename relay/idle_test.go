@@ -12,9 +12,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"hearth/internal/admin"
 	"hearth/internal/base/testhook"
 	"hearth/internal/testutil/needtest"
+	"hearth/relay/admin"
 	"hearth/relay/backup"
 	"hearth/relay/reflex"
 )

@@ -9,9 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/admin"
-	"hearth/internal/admin/jobs"
-	"hearth/relay/console"
+	"hearth/relay/admin"
+	"hearth/relay/admin/jobs"
 )
 
 func (c *clockTest) editJob(edit admin.JobEdit) {
@@ -29,7 +28,7 @@ func (c *clockTest) wantNoRuleWarnings() {
 	for _, r := range list {
 		r, err := c.console.Rule(c.t.Context(), r.RuleRef)
 		c.must(err)
-		trial, err := c.console.TryRule(c.t.Context(), console.StreamRef{Space: r.Space}, r.Text)
+		trial, err := c.console.TryRule(c.t.Context(), admin.StreamRef{Space: r.Space}, r.Text)
 		c.must(err)
 		if s := r.Streams[0]; s.Warning != "" || s.Letters > 0 || trial.Warning != "" {
 			c.t.Errorf("%s has the status %+v, and its dry run warns %q", r.Name, s, trial.Warning)
@@ -222,9 +221,9 @@ func TestEditJobMovesDeadline(t *testing.T) {
 }
 
 // addReleasedJob adds a daily job with the rules that a release has stored.
-func (c *clockTest) addReleasedJob(release string) console.NewHook {
+func (c *clockTest) addReleasedJob(release string) admin.NewHook {
 	c.t.Helper()
-	hook, err := c.console.AddHook(c.t.Context(), console.HookSpec{Name: "borg", Stream: "job-reports"})
+	hook, err := c.console.AddHook(c.t.Context(), admin.HookSpec{Name: "borg", Stream: "job-reports"})
 	c.must(err)
 
 	texts, err := os.ReadFile("testdata/jobs/" + release + ".jsonl")
@@ -276,7 +275,7 @@ func TestEditJobUpdatesReleasedRules(t *testing.T) {
 func TestEditJobKeepsChangedRules(t *testing.T) {
 	withClock(t, func(c *clockTest) {
 		c.watchJob(day)
-		ref := console.RuleRef{Space: "default", Name: "borg failed"}
+		ref := admin.RuleRef{Space: "default", Name: "borg failed"}
 		text := func() string {
 			rule, _ := c.console.Rule(c.t.Context(), ref) // it may be archived
 			return rule.Text
@@ -330,7 +329,7 @@ func TestEditJobSkipsReportsOfDisabledRules(t *testing.T) {
 		hook := c.addReleasedJob("7879fb6c")
 		c.editJob(admin.JobEdit{})
 		for _, name := range []string{"borg failed", "borg works again"} {
-			c.must(c.console.SwitchRule(c.t.Context(), console.RuleRef{Space: "default", Name: name}, false))
+			c.must(c.console.SwitchRule(c.t.Context(), admin.RuleRef{Space: "default", Name: name}, false))
 		}
 		c.sleep(time.Second)
 		for _, path := range []string{"/1", "/0", "/1"} {

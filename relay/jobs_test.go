@@ -7,9 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/admin"
-	"hearth/internal/admin/jobs"
-	"hearth/relay/console"
+	"hearth/relay/admin"
+	"hearth/relay/admin/jobs"
 	"hearth/relay/store"
 )
 
@@ -20,7 +19,7 @@ func (olderRelay) JobResults(context.Context) (map[string]string, error) {
 	return nil, admin.ErrUnsupported
 }
 
-func (c *clockTest) watchJob(limit time.Duration) console.NewHook {
+func (c *clockTest) watchJob(limit time.Duration) admin.NewHook {
 	c.t.Helper()
 	hook, err := jobs.Add(c.t.Context(), c.console, jobs.Spec{Name: "borg", Limit: limit})
 	c.must(err)

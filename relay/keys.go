@@ -4,13 +4,13 @@ import (
 	"context"
 
 	"hearth/relay/access"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/internal/keyring"
 	"hearth/relay/reflex"
 )
 
 // Devices returns the owner's interface to access keys.
-func (r *Relay) Devices() console.Devices { return r.keys }
+func (r *Relay) Devices() admin.Devices { return r.keys }
 
 // SetShared sets whether network clients are admitted with a key over TLS.
 func (r *Relay) SetShared(shared bool) {
@@ -46,7 +46,7 @@ func (r *Relay) SetOpen(open bool) {
 	r.hub.Nudge()
 }
 
-func (r *Relay) onKeyChange(change keyring.Change, key console.Key) {
+func (r *Relay) onKeyChange(change keyring.Change, key admin.Key) {
 	r.options.Logger.Info("access key", "change", change, "id", key.ID, "name", key.Name, "space", key.Space, "access", key.Access, "admin", key.Admin)
 	switch change {
 	case keyring.Added:
@@ -61,16 +61,16 @@ func (r *Relay) onKeyChange(change keyring.Change, key console.Key) {
 	r.hub.Nudge()
 }
 
-func (r *Relay) onSilentDevice(key console.Key) {
+func (r *Relay) onSilentDevice(key admin.Key) {
 	r.options.Logger.Warn("device has stopped syncing", "id", key.ID, "name", key.Name)
 	r.systemEvents.ReportKey(key.Space, reflex.DeviceSilent{Key: key.ID, Name: key.Name})
 }
 
-// Keys lists the access keys, like [console.Devices].
-func (r *ReadOnlyRelay) Keys(ctx context.Context) ([]console.Key, error) {
+// Keys lists the access keys, like [admin.Devices].
+func (r *ReadOnlyRelay) Keys(ctx context.Context) ([]admin.Key, error) {
 	stored, err := r.reader.AccessKeys(ctx)
 	addresses := keyring.LoadAddresses(r.dir, nil)
-	list := make([]console.Key, len(stored))
+	list := make([]admin.Key, len(stored))
 	for i, key := range stored {
 		list[i] = keyring.Describe(key)
 		list[i].Address = addresses.Of(list[i].ID)

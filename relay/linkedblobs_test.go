@@ -11,9 +11,8 @@ import (
 
 	"github.com/dustin/go-humanize"
 
-	"hearth/internal/admin"
 	"hearth/relay"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/internal/relaytest"
 )
 
@@ -47,7 +46,7 @@ func TestCopyDeletesNothingInLinkedBlobs(t *testing.T) {
 	r.wantError(r.erase(copied), `run "hearth takeover"`)
 
 	second := startBlobRelay(t, copied, relay.Options{})
-	second.waitWarning(console.WarningTakeover, "Clean-ups cannot free space")
+	second.waitWarning(admin.WarningTakeover, "Clean-ups cannot free space")
 	second.put("note", "200")
 	_, err := second.delete(second.Cursor(t, "photos"), "photo")
 	r.wantError(err, `run "hearth takeover"`)
@@ -93,7 +92,7 @@ func TestRestoreLeavesLinkedBlobsToTheirOwner(t *testing.T) {
 
 	relaytest.Restore(t, relay.Restore{File: filepath.Join(folder, b.Name), Force: true}, copied)
 	r.wantWarnings()
-	startBlobRelay(t, copied, relay.Options{}).wantWarnings(console.WarningTakeover)
+	startBlobRelay(t, copied, relay.Options{}).wantWarnings(admin.WarningTakeover)
 }
 
 func TestLinkedBlobsWithoutStampGoToTheFirstStart(t *testing.T) {

@@ -12,9 +12,9 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/admin/jobs"
-	"hearth/internal/admin/problem"
-	"hearth/relay/console"
+	"hearth/relay/admin"
+	"hearth/relay/admin/jobs"
+	"hearth/relay/admin/problem"
 	"hearth/relay/reflex/actions"
 )
 
@@ -68,7 +68,7 @@ func withPhone(t *testing.T, f func(*clockTest, *phone)) {
 
 	withClock(t, func(c *clockTest) {
 		c.options.Automations.Actions.Channels = map[string]actions.Channel{
-			"phone": {Type: console.ChannelNtfy, URL: p.url, Topic: "house", Problems: true},
+			"phone": {Type: admin.ChannelNtfy, URL: p.url, Topic: "house", Problems: true},
 		}
 		c.reopen()
 		f(c, p)
@@ -169,10 +169,10 @@ func TestWaitingEndIsReported(t *testing.T) {
 		}
 
 		c.reopen()
-		c.wantCode(console.WarningEndWaiting, true)
+		c.wantCode(admin.WarningEndWaiting, true)
 		answers.Store(true)
 		c.sleep(6 * time.Minute)
-		c.wantCode(console.WarningEndWaiting, false)
+		c.wantCode(admin.WarningEndWaiting, false)
 		c.wantCode(problem.DeadLetters, false)
 	})
 }
@@ -193,17 +193,17 @@ func TestUnsentProblemWaits(t *testing.T) {
 		p.down.Store(true)
 		c.breakRule("lamp")
 		p.want(c)
-		c.wantCode(console.WarningAlertsWaiting, true)
+		c.wantCode(admin.WarningAlertsWaiting, true)
 
 		c.acknowledgeAll()
 		c.reopen()
-		c.wantCode(console.WarningAlertsWaiting, true)
+		c.wantCode(admin.WarningAlertsWaiting, true)
 		p.want(c)
 
 		p.down.Store(false)
 		c.sleep(5 * time.Minute)
 		p.want(c, "The problem may have ended since.\n1 event could not be evaluated by “lamp”.")
-		c.wantCode(console.WarningAlertsWaiting, false)
+		c.wantCode(admin.WarningAlertsWaiting, false)
 		c.reopen()
 		p.want(c)
 	})
@@ -224,7 +224,7 @@ func TestEachIncidentOfAnOutageWaits(t *testing.T) {
 		p.down.Store(false)
 		c.sleep(5 * time.Minute)
 		p.want(c, "valve", "freezer", "lamp")
-		c.wantCode(console.WarningAlertsWaiting, false)
+		c.wantCode(admin.WarningAlertsWaiting, false)
 	})
 }
 
@@ -234,16 +234,16 @@ func TestTestOrRemovalOfChannelEndsWaiting(t *testing.T) {
 		c.breakRule("lamp")
 		p.want(c)
 		p.down.Store(false)
-		c.must(c.console.TestChannel(c.t.Context(), console.ChannelRequest{Name: "phone", Type: console.ChannelNtfy, URL: p.url}))
+		c.must(c.console.TestChannel(c.t.Context(), admin.ChannelRequest{Name: "phone", Type: admin.ChannelNtfy, URL: p.url}))
 		p.want(c, "This channel works.", "automation failed\n1 event")
-		c.wantCode(console.WarningAlertsWaiting, false)
+		c.wantCode(admin.WarningAlertsWaiting, false)
 
 		p.down.Store(true)
 		c.breakRule("valve")
 		p.want(c)
-		c.wantCode(console.WarningAlertsWaiting, true)
+		c.wantCode(admin.WarningAlertsWaiting, true)
 		c.SetActionSettings(actions.Settings{})
-		c.wantCode(console.WarningAlertsWaiting, false)
+		c.wantCode(admin.WarningAlertsWaiting, false)
 	})
 }
 

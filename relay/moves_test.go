@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"hearth/relay"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/internal/relaytest"
 	"hearth/relay/reflex"
 )
@@ -142,7 +142,7 @@ func TestReadersGetEveryMove(t *testing.T) {
 			s.must(err)
 		},
 		"window's events": func(s *sensorRelay) {
-			_, err := s.Console().(console.EventLog).Events(s.Context(), ref, console.EventQuery{Limit: 10})
+			_, err := s.Console().(admin.EventLog).Events(s.Context(), ref, admin.EventQuery{Limit: 10})
 			s.must(err)
 		},
 	} {

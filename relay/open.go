@@ -13,10 +13,10 @@ import (
 
 	"hearth/internal/connect/localuser"
 	"hearth/relay/access"
+	"hearth/relay/adminservice"
 	"hearth/relay/backup"
 	"hearth/relay/guard"
 	"hearth/relay/internal/blobstore"
-	"hearth/relay/internal/consoleservice"
 	"hearth/relay/internal/datadir"
 	"hearth/relay/internal/fetches"
 	"hearth/relay/internal/hooks"
@@ -136,7 +136,7 @@ func (r *Relay) openStorage(ctx context.Context) error {
 		o.Logger.Info("created a new relay", "data", dir, "id", r.ID())
 	}
 	datadir.AdoptID(dir, r.ID(), o.Logger)
-	for _, w := range consoleservice.LossWarnings(ctx, dir, r.store.Reader) {
+	for _, w := range adminservice.LossWarnings(ctx, dir, r.store.Reader) {
 		o.Logger.Warn("the database was missing, so the relay started empty", "advice", w.Advice)
 	}
 
@@ -168,7 +168,7 @@ func (r *Relay) openServices(ctx context.Context, requestGuard *guard.Guard) (er
 
 	r.fetches = fetches.Load(ctx, r.dir, r.store, o.Logger, r.hub.Nudge)
 	r.observer = telemetry.New(r.dir, r.store, r.fetches, r.systemEvents, o.Logger, r.hub.Nudge)
-	r.syncMonitor = consoleservice.NewSyncMonitor(r.keys, r.store)
+	r.syncMonitor = adminservice.NewSyncMonitor(r.keys, r.store)
 	r.sharing = r.newSharing()
 	r.handler = r.newHandler(requestGuard)
 

@@ -8,9 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/admin"
+	"hearth/relay/admin"
 	"hearth/relay/backup"
-	"hearth/relay/console"
 )
 
 // overdueLog counts the log lines about overdue or failed backups.
@@ -49,7 +48,7 @@ func (c *clockTest) wantBackups(state, problem string) {
 	for _, p := range c.console.Messages(c.t.Context(), c.problems()) {
 		titles = append(titles, strings.TrimPrefix(p.Title, "Hearth: "))
 	}
-	warned := len(o.Warnings) > 0 && o.Warnings[0].Code == console.WarningBackupOverdue
+	warned := len(o.Warnings) > 0 && o.Warnings[0].Code == admin.WarningBackupOverdue
 	if p.State != state || strings.Join(titles, ",") != problem || warned != (problem == "backup overdue") {
 		c.t.Errorf("got %+v, problems %q and warnings %v; want %s and %q", p, titles, o.Warnings, state, problem)
 	}

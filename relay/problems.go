@@ -3,8 +3,8 @@ package relay
 import (
 	"net/http"
 
-	"hearth/internal/admin/problem"
 	"hearth/relay/access"
+	"hearth/relay/admin/problem"
 	"hearth/relay/guard"
 	"hearth/relay/protocol"
 )

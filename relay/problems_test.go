@@ -7,11 +7,10 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/admin"
-	"hearth/internal/admin/problem"
 	"hearth/internal/base/testhook"
 	"hearth/relay/access"
-	"hearth/relay/console"
+	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 	"hearth/relay/store"
 )
 
@@ -33,7 +32,7 @@ func TestRefusalsAreProblemsUntilCured(t *testing.T) {
 
 		refuse(http.ErrAbortHandler)
 		want(problem.DatabaseFailing, true)
-		_, err := c.console.Verify(c.t.Context(), console.StreamRef{}, nil)
+		_, err := c.console.Verify(c.t.Context(), admin.StreamRef{}, nil)
 		c.must(err)
 		want(problem.DatabaseFailing, true) // reading proves nothing about writing
 		c.sleep(time.Hour)

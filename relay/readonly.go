@@ -6,11 +6,10 @@ import (
 	"log/slog"
 	"sync"
 
-	"hearth/internal/admin"
+	"hearth/relay/admin"
+	"hearth/relay/adminservice"
 	"hearth/relay/backup"
-	"hearth/relay/console"
 	"hearth/relay/internal/blobstore"
-	"hearth/relay/internal/consoleservice"
 	"hearth/relay/internal/datadir"
 	"hearth/relay/internal/telemetry"
 	"hearth/relay/internal/transfer"
@@ -18,10 +17,10 @@ import (
 )
 
 // storeView lets ReadOnlyRelay embed the view without exporting a field.
-type storeView = consoleservice.StoreView
+type storeView = adminservice.StoreView
 
 // ReadOnlyRelay gives access to the data of a relay that is not running. It implements
-// [console.Relay] and the Export method of [console.Archives].
+// [admin.Relay] and the Export method of [admin.Archives].
 type ReadOnlyRelay struct {
 	storeView
 	reader  *sqlite.Reader
@@ -67,31 +66,31 @@ func OpenReadOnly(ctx context.Context, dir string) (_ *ReadOnlyRelay, err error)
 	blobs := transfer.OpenBlobs(dir, r)
 	backups, offsite := newBackupManagers(dir, r, r.AccessKeys, r.Hooks, &blobstore.Service{Store: blobs.Store}, id, Options{}, nil, nil)
 	return &ReadOnlyRelay{
-		storeView: consoleservice.NewStoreView(id, dir, r, blobs, backups, offsite),
+		storeView: adminservice.NewStoreView(id, dir, r, blobs, backups, offsite),
 		dir:       dir, reader: r, lock: lock, blobs: blobs, backups: backups, offsite: offsite,
 	}, nil
 }
 
-// Overview implements [console.Relay]. It waits for the bucket with the blobs, if any.
-func (r *ReadOnlyRelay) Overview(ctx context.Context) (console.Overview, error) {
+// Overview implements [admin.Relay]. It waits for the bucket with the blobs, if any.
+func (r *ReadOnlyRelay) Overview(ctx context.Context) (admin.Overview, error) {
 	_ = r.blobs.Store.Check(ctx) // the overview reports it
 	o, err := r.storeView.Overview(ctx)
-	o.Warnings = append(consoleservice.LossWarnings(ctx, r.dir, r.reader), o.Warnings...)
-	consoleservice.AddBackupStatus(r.storeView, &o)
+	o.Warnings = append(adminservice.LossWarnings(ctx, r.dir, r.reader), o.Warnings...)
+	adminservice.AddBackupStatus(r.storeView, &o)
 	return o, err
 }
 
-// Activity implements [console.Relay]. All counts are zero.
-func (r *ReadOnlyRelay) Activity(context.Context) (console.Activity, error) {
+// Activity implements [admin.Relay]. All counts are zero.
+func (r *ReadOnlyRelay) Activity(context.Context) (admin.Activity, error) {
 	return telemetry.NoActivity(), nil
 }
 
-// Refusals implements [console.Relay]. It returns the list that the relay has saved.
-func (r *ReadOnlyRelay) Refusals(context.Context) ([]console.Refusal, error) {
+// Refusals implements [admin.Relay]. It returns the list that the relay has saved.
+func (r *ReadOnlyRelay) Refusals(context.Context) ([]admin.Refusal, error) {
 	return telemetry.SavedRefusals(r.dir, slog.Default()), nil
 }
 
-// Changes implements [console.Relay]. The channel never receives a value.
+// Changes implements [admin.Relay]. The channel never receives a value.
 func (r *ReadOnlyRelay) Changes() (changed <-chan struct{}, stop func()) {
 	return make(chan struct{}), func() {}
 }
@@ -115,8 +114,8 @@ func (r *ReadOnlyRelay) PlanBackups(p backup.Plan, chosen bool) error {
 	return r.backups.Change(withDefaults(r.dir, p), chosen)
 }
 
-// Backups implements [console.Relay].
-func (r *ReadOnlyRelay) Backups(ctx context.Context) (console.Backups, error) {
+// Backups implements [admin.Relay].
+func (r *ReadOnlyRelay) Backups(ctx context.Context) (admin.Backups, error) {
 	r.backups.Refresh()
 	return r.storeView.Backups(ctx)
 }

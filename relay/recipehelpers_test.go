@@ -23,7 +23,7 @@ import (
 	"hearth/internal/base/testhook"
 	"hearth/internal/testutil/needtest"
 	"hearth/relay"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/internal/relaytest"
 	"hearth/relay/reflex"
 )
@@ -186,8 +186,8 @@ func (r *recipeTest) apply(title string, edits ...string) {
 		return string(data)
 	}
 
-	owner := r.relay.Console().(console.Automations)
-	house := console.StreamRef{Space: "default", Name: "house"}
+	owner := r.relay.Console().(admin.Automations)
+	house := admin.StreamRef{Space: "default", Name: "house"}
 	for _, schedule := range lists.Schedules {
 		_, err := owner.PutSchedule(r.t.Context(), house, encode(schedule))
 		r.must(err)

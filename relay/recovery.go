@@ -8,7 +8,7 @@ import (
 	"github.com/fxamacker/cbor/v2"
 
 	"hearth/relay/access"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/guard"
 	"hearth/relay/protocol"
 )
@@ -29,7 +29,7 @@ func (r *Relay) serveRecovery(w http.ResponseWriter, req *http.Request) error {
 			return &guard.RefusedError{Code: string(protocol.BadRequest), Message: err.Error()}
 		}
 
-		ref := console.StreamRef{Space: c.Space, Name: string(name)}
+		ref := admin.StreamRef{Space: c.Space, Name: string(name)}
 		answer, err = r.streamOrigin(req, ref)
 		if err != nil {
 			return err
@@ -55,9 +55,9 @@ func (r *Relay) serveRecovery(w http.ResponseWriter, req *http.Request) error {
 }
 
 // streamOrigin returns who wrote the first entry of a stream, and when. A missing stream has no origin.
-func (r *Relay) streamOrigin(req *http.Request, ref console.StreamRef) (protocol.Recovery, error) {
+func (r *Relay) streamOrigin(req *http.Request, ref admin.StreamRef) (protocol.Recovery, error) {
 	first, err := r.console.Entries(req.Context(), ref, 2, 1)
-	if errors.Is(err, console.ErrNotFound) {
+	if errors.Is(err, admin.ErrNotFound) {
 		return protocol.Recovery{}, nil
 	}
 	if err != nil || len(first) == 0 {
@@ -70,7 +70,7 @@ func (r *Relay) streamOrigin(req *http.Request, ref console.StreamRef) (protocol
 	}
 
 	origin := protocol.Recovery{Created: first[0].WrittenAt.UnixMilli()}
-	if i := slices.IndexFunc(keys, func(k console.Key) bool { return k.ID == first[0].Writer }); i >= 0 {
+	if i := slices.IndexFunc(keys, func(k admin.Key) bool { return k.ID == first[0].Writer }); i >= 0 {
 		origin.Creator = keys[i].Name
 	}
 	return origin, nil

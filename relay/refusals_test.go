@@ -11,10 +11,10 @@ import (
 
 	"github.com/gtank/ristretto255"
 
-	"hearth/internal/admin/problem"
 	"hearth/internal/connect/certs"
 	"hearth/internal/connect/pairing"
-	"hearth/relay/console"
+	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 )
 
 func TestUnfinishedPairingIsRefusal(t *testing.T) {
@@ -33,7 +33,7 @@ func TestUnfinishedPairingIsRefusal(t *testing.T) {
 		digits := pairing.ShortRequest{SessionID: make([]byte, 16), Share: ristretto255.NewGeneratorElement().Bytes()}
 
 		c.SetShared(true)
-		p, err := c.sharing.StartPairing(c.t.Context(), console.PairingRequest{})
+		p, err := c.sharing.StartPairing(c.t.Context(), admin.PairingRequest{})
 		c.must(err)
 		code, err := pairing.ParseCode(p.Code)
 		c.must(err)
@@ -49,7 +49,7 @@ func TestUnfinishedPairingIsRefusal(t *testing.T) {
 
 		c.sleep(time.Hour)
 		list := c.observer.Refusals()
-		if len(list) != 1 || list[0].Code != "pairing_unfinished" || list[0].Client != "192.0.2.7" || console.Explain(list[0]).Routine {
+		if len(list) != 1 || list[0].Code != "pairing_unfinished" || list[0].Client != "192.0.2.7" || admin.Explain(list[0]).Routine {
 			c.t.Errorf("got %+v", list)
 		}
 	})

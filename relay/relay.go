@@ -18,11 +18,11 @@ import (
 
 	"hearth/internal/connect/localuser"
 	"hearth/relay/access"
+	"hearth/relay/admin"
+	"hearth/relay/adminhttp"
+	"hearth/relay/adminservice"
 	"hearth/relay/backup"
-	"hearth/relay/console"
-	"hearth/relay/consolehttp"
 	"hearth/relay/internal/blobstore"
-	"hearth/relay/internal/consoleservice"
 	"hearth/relay/internal/datadir"
 	"hearth/relay/internal/fetches"
 	"hearth/relay/internal/hooks"
@@ -108,10 +108,10 @@ type Relay struct {
 	offsite        *backup.Manager
 	observer       *telemetry.Observer
 	fetches        *fetches.Table
-	console        *consoleservice.Service
+	console        *adminservice.Service
 	activity       activity
-	clockMonitor   consoleservice.ClockMonitor
-	syncMonitor    *consoleservice.SyncMonitor
+	clockMonitor   adminservice.ClockMonitor
+	syncMonitor    *adminservice.SyncMonitor
 	systemEvents   *systemevents.Publisher
 	automation     automation
 	streams        *streamhttp.Handler
@@ -119,11 +119,11 @@ type Relay struct {
 	mcp            *reflexmcp.Handler
 	handler        http.Handler
 	started        time.Time
-	authorizeAdmin consolehttp.Authorize
-	admin          atomic.Pointer[http.Handler]  // serves /admin
-	adminConsole   atomic.Pointer[console.Relay] // the console behind it
+	authorizeAdmin adminhttp.Authorize
+	admin          atomic.Pointer[http.Handler] // serves /admin
+	adminConsole   atomic.Pointer[admin.Relay]  // the console behind it
 	addresses      atomic.Pointer[[]string]
-	health         consoleservice.HealthCache
+	health         adminservice.HealthCache
 	open           atomic.Bool
 	openGrant      atomic.Pointer[access.Grant] // of keyless network clients
 	openMu         sync.Mutex                   // serializes SetOpen

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"hearth/relay"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/internal/relaytest"
 )
 
@@ -112,7 +112,7 @@ func TestOpenReadOnly(t *testing.T) {
 		if err != nil || o.ID != srv.ID() || o.Entries != 1 {
 			t.Errorf("overview %+v, %v", o, err)
 		}
-		data, err := s.EntryData(t.Context(), console.StreamRef{Space: "default", Name: "notes"}, 1)
+		data, err := s.EntryData(t.Context(), admin.StreamRef{Space: "default", Name: "notes"}, 1)
 		if err != nil || string(data) != "one" {
 			t.Errorf("entry 1 = %q, %v; want one", data, err)
 		}

@@ -5,11 +5,10 @@ import (
 	"errors"
 	"iter"
 
-	"hearth/internal/admin"
+	"hearth/relay/admin"
+	"hearth/relay/adminservice"
 	"hearth/relay/backup"
-	"hearth/relay/console"
 	"hearth/relay/internal/blobstore"
-	"hearth/relay/internal/consoleservice"
 	"hearth/relay/internal/datadir"
 	"hearth/relay/internal/transfer"
 )
@@ -39,19 +38,19 @@ func RepairDatabase(ctx context.Context, dir string, backups iter.Seq[backup.Rep
 	return transfer.Repair(ctx, dir, backups, r)
 }
 
-func (e stoppedEditor) Verify(ctx context.Context, only console.StreamRef, progress func(done, total uint64)) (console.Verification, error) {
+func (e stoppedEditor) Verify(ctx context.Context, only admin.StreamRef, progress func(done, total uint64)) (admin.Verification, error) {
 	live := transfer.OpenBlobs(e.dir, e.Store)
 	defer live.Close()
 
-	view := consoleservice.NewStoreView("", e.dir, e.Store, live, nil, nil)
-	return consoleservice.VerifyStopped(ctx, view, newBlobService(ctx, e.dir, live, e.Store), only, progress)
+	view := adminservice.NewStoreView("", e.dir, e.Store, live, nil, nil)
+	return adminservice.VerifyStopped(ctx, view, newBlobService(ctx, e.dir, live, e.Store), only, progress)
 }
 
 func (e stoppedEditor) RepairBlobs(ctx context.Context, r admin.RepairRequest) (admin.Repair, error) {
 	live := transfer.OpenBlobs(e.dir, e.Store)
 	defer live.Close()
 
-	return consoleservice.Repair(ctx, e.dir, newBlobService(ctx, e.dir, live, e.Store), r)
+	return adminservice.Repair(ctx, e.dir, newBlobService(ctx, e.dir, live, e.Store), r)
 }
 
 // BlobRepairer returns a repairer that writes only to the blob store. It replaces the blobs that
@@ -65,10 +64,10 @@ type readOnlyRepairer struct {
 	blobs *blobstore.Service
 }
 
-func (r readOnlyRepairer) Verify(ctx context.Context, only console.StreamRef, progress func(done, total uint64)) (console.Verification, error) {
-	return consoleservice.VerifyStopped(ctx, r.relay.storeView, r.blobs, only, progress)
+func (r readOnlyRepairer) Verify(ctx context.Context, only admin.StreamRef, progress func(done, total uint64)) (admin.Verification, error) {
+	return adminservice.VerifyStopped(ctx, r.relay.storeView, r.blobs, only, progress)
 }
 
 func (r readOnlyRepairer) RepairBlobs(ctx context.Context, request admin.RepairRequest) (admin.Repair, error) {
-	return consoleservice.Repair(ctx, r.relay.dir, r.blobs, request)
+	return adminservice.Repair(ctx, r.relay.dir, r.blobs, request)
 }

@@ -10,11 +10,10 @@ import (
 	"filippo.io/age"
 	"github.com/google/go-cmp/cmp"
 
-	"hearth/internal/admin"
 	"hearth/internal/bucket/buckettest"
 	"hearth/relay"
+	"hearth/relay/admin"
 	"hearth/relay/backup"
-	"hearth/relay/console"
 	"hearth/relay/internal/relaytest"
 )
 
@@ -89,7 +88,7 @@ func TestRepair(t *testing.T) {
 		r.wantServed("flipped", "removed")
 		r.want(r.do("GET", r.url("only damaged"), nil), "200 only Damaged")
 		r.want(r.do("GET", r.url("both damaged"), nil), "200 Both damaged")
-		r.wantWarnings(console.WarningBlobsLost)
+		r.wantWarnings(admin.WarningBlobsLost)
 		r.wantFile(copyOf(file, "both damaged"), inBackup)
 
 		// Another relay's backup has them in another stream.
@@ -118,7 +117,7 @@ func TestRepairBetweenBuckets(t *testing.T) {
 
 	offsite := bucketRelay{s3: buckettest.Start(t), blobRelay: r.blobRelay}
 	r.check(r.PlanOffsite(backup.Plan{Bucket: offsite.s3.Config("backups"), Recipient: key.Recipient().String()}, true))
-	_, err = r.Console().(admin.Service).BackUpOffsite(t.Context(), console.Bucket{})
+	_, err = r.Console().(admin.Service).BackUpOffsite(t.Context(), admin.Bucket{})
 	r.check(err)
 
 	offsite.s3.Put(offsite.key("only damaged"), []byte("only Damaged"))
@@ -136,7 +135,7 @@ func TestRepairBetweenBuckets(t *testing.T) {
 
 	// A restore from the bucket keeps the damaged copy too.
 	dir := t.TempDir()
-	restore := relay.Restore{Bucket: console.Bucket(offsite.s3.Config("backups")), Identities: []byte(key.String()), Force: true}
+	restore := relay.Restore{Bucket: admin.Bucket(offsite.s3.Config("backups")), Identities: []byte(key.String()), Force: true}
 	r.check(os.WriteFile(filepath.Join(dir, "settings.json"), []byte("{}"), 0o600))
 	relaytest.Restore(t, restore, dir)
 	restored := startBlobRelay(t, dir, relay.Options{})

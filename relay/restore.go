@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"hearth/internal/bucket"
+	"hearth/relay/admin"
 	"hearth/relay/archive"
 	"hearth/relay/backup"
-	"hearth/relay/console"
 	"hearth/relay/internal/datadir"
 	"hearth/relay/internal/transfer"
 	"hearth/relay/reflex"
@@ -27,7 +27,7 @@ type Restore struct {
 
 	// Bucket, if it has a URL, is read instead of both. The URL selects the newest backup under
 	// a prefix, or ends with the name of one.
-	Bucket console.Bucket
+	Bucket admin.Bucket
 
 	// Identities is the content of an age identity file that decrypts the backup.
 	Identities []byte
@@ -53,7 +53,7 @@ type Restored struct {
 	Lacking []string // streams omitted from the backup because they were corrupt
 
 	// LackingBlobs lists the streams with blobs that neither the backup nor the relay has.
-	LackingBlobs []console.StreamRef
+	LackingBlobs []admin.StreamRef
 
 	// UnreadBlobs reports that a preview does not read all blobs of an incremental backup. It
 	// only lists those in a bucket, and skips those that the relay has.
@@ -76,18 +76,18 @@ type Restored struct {
 
 	// ActivatedKeys lists the keys that the previous data lacked. If that data was missing
 	// or unreadable, they may include keys that were revoked after the backup.
-	ActivatedKeys []console.Key
+	ActivatedKeys []admin.Key
 
 	// DemotedKeys lists the backup's administrators that lose these rights. A restore grants none.
-	DemotedKeys []console.Key
+	DemotedKeys []admin.Key
 
 	ActiveKeys int // the number of keys that work after the restore
 
 	// LostKeys lists the keys that no longer work. Their devices must pair again.
-	LostKeys []console.Key
+	LostKeys []admin.Key
 
 	// ActivatedHooks and LostHooks list the same changes for incoming webhooks.
-	ActivatedHooks, LostHooks []console.Hook
+	ActivatedHooks, LostHooks []admin.Hook
 
 	// StateRules names the state rules of the backup and of the previous data. Their states may
 	// differ from those of their devices.
@@ -127,7 +127,7 @@ func (f Fate) Noticed() bool {
 
 // RestoredStream describes the effect of a restore on one stream.
 type RestoredStream struct {
-	console.StreamRef
+	admin.StreamRef
 	Fate   Fate
 	Before uint64 // previous head
 	Head   uint64 // new head; 0 if the stream is removed
@@ -291,7 +291,7 @@ func describeRestore(dir string, job restoreJob) Restored {
 		ActivatedKeys: job.Keys.Activated, LostKeys: job.Keys.Lost, ActivatedHooks: job.Hooks.Activated, LostHooks: job.Hooks.Lost,
 	}
 	for _, s := range job.Streams {
-		r.Streams = append(r.Streams, RestoredStream{console.StreamRef(s.Ref), Fate(s.Change), s.Before, s.After})
+		r.Streams = append(r.Streams, RestoredStream{admin.StreamRef(s.Ref), Fate(s.Change), s.Before, s.After})
 	}
 	r.LackingBlobs = lackingBlobs(job)
 	r.UnreadBlobs = job.UnreadBlobs
@@ -316,9 +316,9 @@ func describeRestore(dir string, job restoreJob) Restored {
 	return r
 }
 
-func lackingBlobs(job restoreJob) (list []console.StreamRef) {
+func lackingBlobs(job restoreJob) (list []admin.StreamRef) {
 	for _, ref := range job.LackingBlobs {
-		list = append(list, console.StreamRef(ref))
+		list = append(list, admin.StreamRef(ref))
 	}
 	return list
 }

@@ -9,10 +9,10 @@ import (
 	"os"
 	"path/filepath"
 
-	"hearth/internal/admin"
 	"hearth/internal/base/clock"
 	"hearth/internal/data/datafolder"
 	"hearth/relay/access"
+	"hearth/relay/admin"
 	"hearth/relay/backup"
 	"hearth/relay/durable"
 	"hearth/relay/internal/datadir"

@@ -6,11 +6,10 @@ import (
 	"strings"
 	"time"
 
-	"hearth/internal/admin"
 	"hearth/internal/connect/pairing"
 	"hearth/relay/access"
-	"hearth/relay/console"
-	"hearth/relay/consolehttp"
+	"hearth/relay/admin"
+	"hearth/relay/adminhttp"
 	"hearth/relay/guard"
 	"hearth/relay/internal/hooks"
 	"hearth/relay/protocol"
@@ -72,7 +71,7 @@ func (r *Relay) newHandler(requestGuard *guard.Guard) http.Handler {
 	refuse := func(w http.ResponseWriter, req *http.Request, err error) {
 		switch {
 		case isAdmin(req), isPairing(req), req.URL.Path == admin.DevicePath, req.URL.Path == admin.ProblemsPath:
-			consolehttp.Refuse(w, adminRefusal(r.streams.Record(req, err)))
+			adminhttp.Refuse(w, adminRefusal(r.streams.Record(req, err)))
 		case hooks.Matches(req):
 			hookHandler.Refuse(w, req, err)
 		case isReflex(req), isMCP(req):
@@ -127,7 +126,7 @@ func (r *Relay) newHandler(requestGuard *guard.Guard) http.Handler {
 	}), refuse)
 }
 
-func isAdmin(req *http.Request) bool { return strings.HasPrefix(req.URL.Path, consolehttp.Prefix) }
+func isAdmin(req *http.Request) bool { return strings.HasPrefix(req.URL.Path, adminhttp.Prefix) }
 
 func isPairing(req *http.Request) bool {
 	return req.URL.Path == pairing.Path || req.URL.Path == pairing.ShortPath
@@ -144,9 +143,9 @@ func isMCP(req *http.Request) bool { return strings.TrimSuffix(req.URL.Path, "/"
 
 // SetAdminConsole sets the console that is served under /admin. The default is
 // [Relay.Console]; a program can wrap it to add settings and addresses.
-func (r *Relay) SetAdminConsole(c console.Relay) {
+func (r *Relay) SetAdminConsole(c admin.Relay) {
 	r.adminConsole.Store(&c)
-	r.admin.Store(new(consolehttp.Handler(c, r.authorizeAdmin)))
+	r.admin.Store(new(adminhttp.Handler(c, r.authorizeAdmin)))
 }
 
 // serveAdmin serves /admin. Shutdown cancels the request, because the change feed never
@@ -162,6 +161,6 @@ var errNotOwner = &access.UnauthorizedError{
 	Reason: "the owner token is required: find it in run.json in the data folder",
 }
 
-func adminRefusal(p protocol.Problem) *consolehttp.Refusal {
-	return &consolehttp.Refusal{Status: p.Code.Status(), Code: string(p.Code), Message: p.Message}
+func adminRefusal(p protocol.Problem) *adminhttp.Refusal {
+	return &adminhttp.Refusal{Status: p.Code.Status(), Code: string(p.Code), Message: p.Message}
 }

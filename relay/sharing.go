@@ -10,7 +10,7 @@ import (
 
 	"hearth/internal/base/cause"
 	"hearth/relay/access"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/internal/datadir"
 	"hearth/relay/internal/httpkit"
 	"hearth/relay/internal/sharing"
@@ -19,7 +19,7 @@ import (
 
 // Sharing returns the interface for pairing devices. Its ShareInfo has no addresses,
 // because the program owns the listeners.
-func (r *Relay) Sharing() console.Sharing { return r.sharing }
+func (r *Relay) Sharing() admin.Sharing { return r.sharing }
 
 // ServerName returns the host name for HTTPS clients: the first name in [Options.TLSCert],
 // or else the relay's stable .local name.

@@ -19,7 +19,7 @@ import (
 	"hearth/internal/connect/certs"
 	"hearth/internal/connect/pairing"
 	"hearth/relay"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/internal/relaytest"
 )
 
@@ -40,7 +40,7 @@ func tlsClient(t *testing.T, srv *relaytest.Server, config *tls.Config) (*http.C
 func TestPairAndFollowOverTLS(t *testing.T) {
 	srv, ctx := relaytest.Start(t, t.TempDir()), t.Context()
 	srv.SetShared(true)
-	p, err := srv.Sharing().StartPairing(ctx, console.PairingRequest{Access: console.AccessRead})
+	p, err := srv.Sharing().StartPairing(ctx, admin.PairingRequest{Access: admin.AccessRead})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -52,7 +52,7 @@ func TestPairAndFollowOverTLS(t *testing.T) {
 	if grant != want {
 		t.Fatalf("grant %+v, %v", grant, err)
 	}
-	if p, _ = srv.Sharing().Pairing(ctx, p.ID); p.State != console.PairingDone || p.Device != "laptop" {
+	if p, _ = srv.Sharing().Pairing(ctx, p.ID); p.State != admin.PairingDone || p.Device != "laptop" {
 		t.Errorf("pairing %+v", p)
 	}
 	_, err = pairing.Pair(ctx, addr, code, pairing.Request{Name: "second"})

@@ -14,10 +14,9 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/admin"
 	"hearth/internal/base/testhook"
 	"hearth/internal/data/recovery"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/keyring"
 	"hearth/relay/internal/systemevents"
@@ -54,9 +53,9 @@ type computer struct {
 }
 
 func (c *clockTest) pair(name, previous string) computer {
-	key, err := c.keys.Pair(c.t.Context(), keyring.Device{KeyRequest: console.KeyRequest{Name: name}, Link: true, Previous: previous})
+	key, err := c.keys.Pair(c.t.Context(), keyring.Device{KeyRequest: admin.KeyRequest{Name: name}, Link: true, Previous: previous})
 	c.must(err)
-	return computer{c, key, console.SyncUserAgent}
+	return computer{c, key, admin.SyncUserAgent}
 }
 
 func (c *clockTest) addLaptop() computer {
@@ -105,7 +104,7 @@ func (c *clockTest) wantSilent(names ...string) {
 	c.must(err)
 	var got []string
 	for _, w := range o.Warnings {
-		if w.Code == console.WarningDeviceSilent {
+		if w.Code == admin.WarningDeviceSilent {
 			got = append(got, strings.TrimSuffix(strings.TrimPrefix(w.Title, "“"), "” has not synced for 14 days or more."))
 		}
 	}
@@ -271,7 +270,7 @@ func TestSilentAppRaisesNoAlert(t *testing.T) {
 		app.create("notes", true)
 		app.sync("notes")
 
-		c.passDays(console.SilentDays + 1)
+		c.passDays(admin.SilentDays + 1)
 		c.wantSilent("laptop")
 	})
 }

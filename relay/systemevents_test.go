@@ -16,8 +16,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"hearth/relay"
+	"hearth/relay/admin"
 	"hearth/relay/backup"
-	"hearth/relay/console"
 	"hearth/relay/internal/relaytest"
 	"hearth/relay/protocol"
 	"hearth/relay/reflex"
@@ -46,7 +46,7 @@ func TestSystemEvents(t *testing.T) {
 			stream := relaytest.Ref(reflex.RelayStream)
 			expectNone := func() {
 				t.Helper()
-				if _, err := r.Console().Stream(t.Context(), stream); !errors.Is(err, console.ErrNotFound) {
+				if _, err := r.Console().Stream(t.Context(), stream); !errors.Is(err, admin.ErrNotFound) {
 					t.Errorf("%s: got %v, want ErrNotFound", stream.Name, err)
 				}
 			}
@@ -83,11 +83,11 @@ func TestSystemEvents(t *testing.T) {
 				t.Fatal(err)
 			}
 			time.Sleep(time.Minute)
-			if _, err := r.Console().Verify(t.Context(), console.StreamRef{Space: "default", Name: "notes"}, nil); err != nil {
+			if _, err := r.Console().Verify(t.Context(), admin.StreamRef{Space: "default", Name: "notes"}, nil); err != nil {
 				t.Fatal(err)
 			}
 			time.Sleep(time.Minute)
-			if _, err := r.Console().Verify(t.Context(), console.StreamRef{}, nil); err != nil {
+			if _, err := r.Console().Verify(t.Context(), admin.StreamRef{}, nil); err != nil {
 				t.Fatal(err)
 			}
 			time.Sleep(time.Minute)
@@ -121,7 +121,7 @@ func readSystemEvents(t *testing.T, r *relay.Relay) (events [][]byte) {
 	t.Helper()
 	for seq := uint64(1); ; seq++ {
 		data, err := r.Console().EntryData(t.Context(), relaytest.Ref(reflex.RelayStream), seq)
-		if errors.Is(err, console.ErrNotFound) {
+		if errors.Is(err, admin.ErrNotFound) {
 			return events
 		}
 		if err != nil {

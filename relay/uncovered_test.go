@@ -11,12 +11,11 @@ import (
 
 	"filippo.io/age"
 
-	"hearth/internal/admin"
 	"hearth/internal/data/foldername"
 	"hearth/internal/data/recovery"
 	"hearth/relay"
+	"hearth/relay/admin"
 	"hearth/relay/backup"
-	"hearth/relay/console"
 	"hearth/relay/internal/relaytest"
 	"hearth/relay/protocol"
 )
@@ -167,7 +166,7 @@ func TestProtectionWaitsForKeys(t *testing.T) {
 func TestAppSpaceNeedsNoCover(t *testing.T) {
 	t.Parallel()
 	r := startBlobRelay(t, t.TempDir(), relay.Options{})
-	key, err := r.owner.AddKey(t.Context(), console.KeyRequest{Name: "notes", Space: "notes"})
+	key, err := r.owner.AddKey(t.Context(), admin.KeyRequest{Name: "notes", Space: "notes"})
 	r.check(err)
 	send := func(method, path, body, agent string) {
 		t.Helper()
@@ -184,7 +183,7 @@ func TestAppSpaceNeedsNoCover(t *testing.T) {
 
 	batch := string(protocol.Batch{Entries: protocol.NewEntries([]byte("x"))}.Append(nil))
 	send(http.MethodPost, "/v1/streams/list/entries", batch, "app")
-	stream, err := r.owner.Stream(t.Context(), console.StreamRef{Space: "notes", Name: "list"})
+	stream, err := r.owner.Stream(t.Context(), admin.StreamRef{Space: "notes", Name: "list"})
 	r.check(err)
 	send(http.MethodPut, fmt.Sprintf("/blobs/v1/streams/list/%s/%s", stream.Identity, blobID("snapshot")), "snapshot", "app")
 	_, err = r.owner.BackUp(t.Context(), "", nil)
@@ -193,6 +192,6 @@ func TestAppSpaceNeedsNoCover(t *testing.T) {
 		t.Errorf("%d uncovered folders, want none", n)
 	}
 
-	send(http.MethodPost, "/v1/streams/list/entries", batch, console.SyncUserAgent)
+	send(http.MethodPost, "/v1/streams/list/entries", batch, admin.SyncUserAgent)
 	relaytest.Eventually(t, "the stream to count as a folder", func() bool { return uncovered() == 1 })
 }

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"hearth/internal/base/testhook"
-	"hearth/relay/console"
+	"hearth/relay/admin"
+	"hearth/relay/adminservice"
 	"hearth/relay/internal/blobstore"
-	"hearth/relay/internal/consoleservice"
 	"hearth/relay/store"
 )
 
@@ -45,7 +45,7 @@ func (r *Relay) verifyLoop() {
 		}
 		v, err := r.store.Verify(r.ctx, store.Verify{Rest: backgroundRest})
 		if err == nil {
-			r.recordVerification(console.StreamRef{}, consoleservice.ToVerification(v))
+			r.recordVerification(admin.StreamRef{}, adminservice.ToVerification(v))
 		} else if !errors.Is(err, context.Canceled) && !errors.Is(err, store.ErrClosed) {
 			r.options.Logger.Error("verification failed", "error", err)
 			r.verifyError.Store(new(fmt.Errorf("verification failed: %w", err)))
@@ -74,7 +74,7 @@ func (r *Relay) recordBlobVerification(result blobstore.Result, err error) {
 
 // recordVerification logs and publishes the result of verifying one stream, or all
 // streams if only is zero.
-func (r *Relay) recordVerification(only console.StreamRef, v console.Verification) {
+func (r *Relay) recordVerification(only admin.StreamRef, v admin.Verification) {
 	log := r.options.Logger
 	for _, d := range v.Damaged {
 		log.Error("stream is corrupt: stop the relay and run hearth verify --repair",
@@ -86,7 +86,7 @@ func (r *Relay) recordVerification(only console.StreamRef, v console.Verificatio
 	}
 	log.Log(r.ctx, level, "verification finished", "streams", v.Streams, "entries", v.Entries, "bytes", v.Bytes,
 		"damaged", len(v.Damaged), "faults", len(v.Faults), "took", v.Took)
-	if only == (console.StreamRef{}) {
+	if only == (admin.StreamRef{}) {
 		r.lastVerified.Store(new(time.Now()))
 		r.verifyError.Store(nil)
 	}

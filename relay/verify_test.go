@@ -17,8 +17,8 @@ import (
 
 	"hearth/internal/base/testhook"
 	"hearth/relay"
-	"hearth/relay/console"
-	"hearth/relay/consolehttp"
+	"hearth/relay/admin"
+	"hearth/relay/adminhttp"
 	"hearth/relay/internal/relaytest"
 )
 
@@ -82,18 +82,18 @@ func TestVerifyCorruption(t *testing.T) {
 	if err := srv.Shutdown(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	want := console.Verification{
+	want := admin.Verification{
 		Streams: 2, Entries: 9, Bytes: 3 * (8000 + 8 + 5), Whole: true,
 	}
-	took := cmpopts.IgnoreFields(console.Verification{}, "Took")
-	verifyStopped := func() console.Verification {
+	took := cmpopts.IgnoreFields(admin.Verification{}, "Took")
+	verifyStopped := func() admin.Verification {
 		t.Helper()
 		s, err := relay.OpenReadOnly(t.Context(), dir)
 		if err != nil {
 			t.Fatal(err)
 		}
 		defer s.Close()
-		v, err := s.Verify(t.Context(), console.StreamRef{}, nil)
+		v, err := s.Verify(t.Context(), admin.StreamRef{}, nil)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -113,9 +113,9 @@ func TestVerifyCorruption(t *testing.T) {
 	if err := os.WriteFile(path, data, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	at := func(v console.Verification) uint64 {
+	at := func(v admin.Verification) uint64 {
 		t.Helper()
-		if len(v.Damaged) != 1 || v.Damaged[0].StreamRef != (console.StreamRef{Space: "default", Name: "corrupt"}) {
+		if len(v.Damaged) != 1 || v.Damaged[0].StreamRef != (admin.StreamRef{Space: "default", Name: "corrupt"}) {
 			t.Fatalf("Verify = %+v, want one corrupt stream", v)
 		}
 		return v.Damaged[0].Position
@@ -126,9 +126,9 @@ func TestVerifyCorruption(t *testing.T) {
 	if status := srv.Append(t, "corrupt", 1, []byte("before it is noticed")); status != http.StatusOK {
 		t.Errorf("status %d", status)
 	}
-	c := consolehttp.NewClient(consolehttp.At(srv.URL, srv.OwnerToken()))
+	c := adminhttp.NewClient(adminhttp.At(srv.URL, srv.OwnerToken()))
 	defer c.Close()
-	v, err := c.Verify(t.Context(), console.StreamRef{}, nil)
+	v, err := c.Verify(t.Context(), admin.StreamRef{}, nil)
 	if err != nil || at(v) != position {
 		t.Errorf("Verify = %+v, %v; want corruption at %d", v, err, position)
 	}
@@ -144,7 +144,7 @@ func TestVerifyCorruption(t *testing.T) {
 	if err != nil || o.Checked.IsZero() || len(o.Damaged) != 1 || !strings.Contains(o.Damaged[0].Reason, "link") {
 		t.Errorf("Overview = %+v, %v; want one stream with a bad link", o, err)
 	}
-	if _, err := c.Verify(t.Context(), console.StreamRef{Space: "default", Name: "none"}, nil); !errors.Is(err, console.ErrNotFound) {
+	if _, err := c.Verify(t.Context(), admin.StreamRef{Space: "default", Name: "none"}, nil); !errors.Is(err, admin.ErrNotFound) {
 		t.Errorf("missing stream: got %v, want ErrNotFound", err)
 	}
 }

@@ -1,6 +1,6 @@
 package ui
 
-import "hearth/internal/admin/problem"
+import "hearth/relay/admin/problem"
 
 // alert is a problem that warrants a desktop notification.
 type alert struct {

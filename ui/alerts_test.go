@@ -4,28 +4,28 @@ import (
 	"slices"
 	"testing"
 
-	"hearth/internal/admin/problem"
-	"hearth/relay/console"
+	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 )
 
 // An alert repeats only after its problem has cleared.
 func TestAlerts(t *testing.T) {
-	full := console.Overview{DiskFree: 1000}
-	corrupt := console.Overview{DiskFree: 900, Damaged: []console.Damage{{StreamRef: console.StreamRef{Name: "notes"}}}}
-	noBackup := console.Overview{BackupFailed: "the share is not mounted"}
+	full := admin.Overview{DiskFree: 1000}
+	corrupt := admin.Overview{DiskFree: 900, Damaged: []admin.Damage{{StreamRef: admin.StreamRef{Name: "notes"}}}}
+	noBackup := admin.Overview{BackupFailed: "the share is not mounted"}
 	var a alertFilter
 	for i, step := range []struct {
-		overview console.Overview
+		overview admin.Overview
 		want     []string
 	}{
 		{full, []string{"Hearth: disk full"}},
 		{corrupt, []string{"Hearth: corrupt data"}},
 		{corrupt, nil},
-		{console.Overview{}, nil},
+		{admin.Overview{}, nil},
 		{full, []string{"Hearth: disk full"}},
 		{noBackup, []string{"Hearth: backup failed"}},
 		{noBackup, nil},
-		{console.Overview{Warnings: []console.Warning{{Code: console.WarningOffsiteFailed}}}, []string{"Hearth: off-site backup failed"}},
+		{admin.Overview{Warnings: []admin.Warning{{Code: admin.WarningOffsiteFailed}}}, []string{"Hearth: off-site backup failed"}},
 	} {
 		var got []string
 		for _, alert := range a.unsent(alertsOf(problem.Facts{Overview: step.overview}.Problems())) {

@@ -5,15 +5,15 @@ import (
 	"fmt"
 	"time"
 
-	"hearth/internal/admin/problem"
-	"hearth/relay/console"
+	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 	"hearth/ui/internal/format"
 )
 
 // automationPoller reads notices on every reload, even while
 // the window is hidden. Only the refresh loop uses it.
 type automationPoller struct {
-	console console.Automations
+	console admin.Automations
 
 	// attached is set if the relay was running before the window opened. Notices from
 	// before the first poll are then dropped.
@@ -24,7 +24,7 @@ type automationPoller struct {
 }
 
 // poll returns the notices since the last poll.
-func (p *automationPoller) poll(ctx context.Context, started time.Time) (notices []console.Notice, err error) {
+func (p *automationPoller) poll(ctx context.Context, started time.Time) (notices []admin.Notice, err error) {
 	restarted := !p.started.Equal(started) // notice numbers restart at 1
 	after := p.after
 	if restarted {
@@ -68,7 +68,7 @@ func (v *mainWindow) pollAutomations(ctx context.Context, f problem.Facts) (func
 const maxNotices = 3
 
 // showNotices sends rule notices as desktop notifications.
-func (di *desktopIntegration) showNotices(notices []console.Notice) {
+func (di *desktopIntegration) showNotices(notices []admin.Notice) {
 	for _, n := range notices[:min(len(notices), maxNotices)] {
 		title := n.Title
 		if title == "" {

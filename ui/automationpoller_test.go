@@ -13,9 +13,8 @@ import (
 	"fyne.io/fyne/v2/test"
 	"github.com/google/go-cmp/cmp"
 
-	"hearth/internal/admin"
 	"hearth/internal/base/escape"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 	"hearth/ui/internal/widgets"
@@ -23,12 +22,12 @@ import (
 
 // fakeNotices serves preset notices.
 type fakeNotices struct {
-	console.Automations
-	notices []console.Notice
+	admin.Automations
+	notices []admin.Notice
 }
 
-func (r *fakeNotices) Notices(_ context.Context, after uint64) ([]console.Notice, error) {
-	i := slices.IndexFunc(r.notices, func(n console.Notice) bool { return n.Number > after })
+func (r *fakeNotices) Notices(_ context.Context, after uint64) ([]admin.Notice, error) {
+	i := slices.IndexFunc(r.notices, func(n admin.Notice) bool { return n.Number > after })
 	if i < 0 {
 		return nil, nil
 	}
@@ -56,7 +55,7 @@ func TestNoticesAreReportedOnce(t *testing.T) {
 		} {
 			rules.notices = nil
 			for _, n := range step.numbers {
-				rules.notices = append(rules.notices, console.Notice{Number: n})
+				rules.notices = append(rules.notices, admin.Notice{Number: n})
 			}
 			found, err := w.poll(t.Context(), step.started)
 			if err != nil {
@@ -117,23 +116,23 @@ func TestDeadLetterIssue(t *testing.T) {
 // fakeHeldRuns serves held runs and records the operations on them.
 type fakeHeldRuns struct {
 	admin.Owner
-	runs []console.Run
-	ops  []console.RunOperation
+	runs []admin.Run
+	ops  []admin.RunOperation
 }
 
-func (h *fakeHeldRuns) RuleRuns(_ context.Context, q console.RunQuery) (console.RunList, error) {
+func (h *fakeHeldRuns) RuleRuns(_ context.Context, q admin.RunQuery) (admin.RunList, error) {
 	if !q.Held || len(h.runs) == 0 {
-		return console.RunList{}, nil
+		return admin.RunList{}, nil
 	}
-	return console.RunList{Runs: slices.Clone(h.runs)}, nil
+	return admin.RunList{Runs: slices.Clone(h.runs)}, nil
 }
 
-func (h *fakeHeldRuns) OperateRun(_ context.Context, run console.RunRef, op console.RunOperation) error {
+func (h *fakeHeldRuns) OperateRun(_ context.Context, run admin.RunRef, op admin.RunOperation) error {
 	h.ops = append(h.ops, op)
-	if run.ID == "b" && op == console.RetryRun {
+	if run.ID == "b" && op == admin.RetryRun {
 		return errors.New("the run b cannot be resumed")
 	}
-	h.runs = slices.DeleteFunc(h.runs, func(r console.Run) bool { return r.RunRef == run })
+	h.runs = slices.DeleteFunc(h.runs, func(r admin.Run) bool { return r.RunRef == run })
 	return nil
 }
 
@@ -142,7 +141,7 @@ func TestHeldRunsAreResumed(t *testing.T) {
 	h := screentest.New(t)
 	held := &fakeHeldRuns{Owner: h.Env.Console}
 	for _, id := range []string{"a", "b", "c"} {
-		held.runs = append(held.runs, console.Run{RunRef: console.RunRef{ID: id}, Status: console.RunPending, Held: true, Number: uint64(9 - len(held.runs))})
+		held.runs = append(held.runs, admin.Run{RunRef: admin.RunRef{ID: id}, Status: admin.RunPending, Held: true, Number: uint64(9 - len(held.runs))})
 	}
 	h.Env.Console = held
 	s := openWindow(t, h, Options{})

@@ -9,7 +9,7 @@ import (
 	"fyne.io/fyne/v2/test"
 
 	"hearth/internal/testutil/rottest"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 	"hearth/ui/internal/widgets"
@@ -49,7 +49,7 @@ func TestCorruptPageIsReportedOnce(t *testing.T) {
 	wantOneMessage()
 	uitest.WantText(t, s.window.content, "The search has failed")
 
-	if _, err := s.Env.Console.Verify(t.Context(), console.StreamRef{}, nil); err != nil {
+	if _, err := s.Env.Console.Verify(t.Context(), admin.StreamRef{}, nil); err != nil {
 		t.Fatal(err)
 	}
 	s.window.showScreen(s.window.overview)

@@ -10,9 +10,9 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/driver/desktop"
 
-	"hearth/internal/admin/problem"
 	"hearth/internal/base/escape"
-	"hearth/relay/console"
+	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/platform"
 	"hearth/ui/internal/shell"
@@ -54,7 +54,7 @@ type desktopIntegration struct {
 	canRaise  bool // a second start shows the window
 	hidden    atomic.Bool
 	maximized bool // when it was hidden
-	values    console.Values
+	values    admin.Values
 	issues    []shell.Issue
 
 	question *widgets.Dialog // the last one about closing; may be nil
@@ -64,7 +64,7 @@ type desktopIntegration struct {
 	onShowIssue func(shell.Link)
 }
 
-func newDesktopIntegration(a fyne.App, w fyne.Window, env *shell.Env, values console.Values, isService bool) *desktopIntegration {
+func newDesktopIntegration(a fyne.App, w fyne.Window, env *shell.Env, values admin.Values, isService bool) *desktopIntegration {
 	di := &desktopIntegration{app: a, window: w, viewport: newViewport(w), env: env, isService: isService, values: values, onHide: func() {}}
 	di.quit = a.Driver().Quit // unlike App.Quit, safe after Fyne has stopped
 	if desk, ok := a.(desktop.App); ok && platform.MayHaveTray() {
@@ -184,7 +184,7 @@ func (di *desktopIntegration) hide() {
 
 // setShared turns sharing on, or turns off every kind of network access that is not fixed.
 func (di *desktopIntegration) setShared(on bool) {
-	var c console.Change
+	var c admin.Change
 	if !di.values.Share.Fixed() {
 		c.Share = &on
 	}
@@ -203,8 +203,8 @@ func (di *desktopIntegration) disconnect() {
 }
 
 // change saves settings in the background.
-func (di *desktopIntegration) change(c console.Change, done func()) {
-	di.env.ChangeSettings(c, func(console.Values, string) { done() }, di.showChangeError)
+func (di *desktopIntegration) change(c admin.Change, done func()) {
+	di.env.ChangeSettings(c, func(admin.Values, string) { done() }, di.showChangeError)
 }
 
 func (di *desktopIntegration) showChangeError(err error) {
@@ -214,7 +214,7 @@ func (di *desktopIntegration) showChangeError(err error) {
 
 // applySettings records new settings and applies the theme. A linked computer keeps its own
 // desktop settings.
-func (di *desktopIntegration) applySettings(values console.Values) {
+func (di *desktopIntegration) applySettings(values admin.Values) {
 	if di.env.Link != nil {
 		own, err := di.env.Link.Desktop()
 		if err != nil {
@@ -229,7 +229,7 @@ func (di *desktopIntegration) applySettings(values console.Values) {
 }
 
 // onOverview updates the tray and sends new alerts.
-func (di *desktopIntegration) onOverview(o console.Overview, list problem.List) {
+func (di *desktopIntegration) onOverview(o admin.Overview, list problem.List) {
 	if di.tray != nil {
 		setting := di.values.Share
 		if o.Open {
@@ -242,12 +242,12 @@ func (di *desktopIntegration) onOverview(o console.Overview, list problem.List) 
 
 // onLinkState updates the tray, and sends new alerts and a revocation. An unreachable relay is
 // normal for a laptop, so it causes no notification.
-func (di *desktopIntegration) onLinkState(s console.LinkState, list problem.List) {
+func (di *desktopIntegration) onLinkState(s admin.LinkState, list problem.List) {
 	if di.tray != nil {
 		di.tray.UpdateLink(s)
 	}
 	alerts := alertsOf(list)
-	if s.Status == console.LinkRevoked {
+	if s.Status == admin.LinkRevoked {
 		alerts = []alert{{key: "revoked", title: "Hearth has stopped syncing", text: escape.Sentence(s.Message)}}
 	}
 	di.sendAlerts(alerts)

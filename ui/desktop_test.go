@@ -10,8 +10,8 @@ import (
 	"fyne.io/fyne/v2/test"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/admin/problem"
-	"hearth/relay/console"
+	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/uitest"
@@ -19,7 +19,7 @@ import (
 )
 
 // newDesktopFixture returns a window with desktop integration and no session bus.
-func newDesktopFixture(t *testing.T, values console.Values) (*fixture, *desktopIntegration) {
+func newDesktopFixture(t *testing.T, values admin.Values) (*fixture, *desktopIntegration) {
 	t.Helper()
 	s := newFixture(t)
 	s.Values = values
@@ -54,7 +54,7 @@ func TestCloseConfirmation(t *testing.T) {
 	uitest.WantText(t, s.Dialog(), "icon in the tray")
 	uitest.WantNoText(t, s.Dialog(), "start Hearth again") // does not work on macOS
 	test.Tap(uitest.FindButton(t, s.Canvas.Overlays().Top(), "Keep running"))
-	s.Values.Tray = console.Value[bool]{Value: true, Origin: console.OriginFile}
+	s.Values.Tray = admin.Value[bool]{Value: true, Origin: admin.OriginFile}
 	s.Drain()
 	if len(s.Applied) != 1 || s.Applied[0].Tray == nil || !*s.Applied[0].Tray {
 		t.Fatalf("unexpected changes: %+v", s.Applied)
@@ -75,7 +75,7 @@ func TestNoTray(t *testing.T) {
 	l.canRaise = true
 	l.onCloseRequest()
 	uitest.WantText(t, s.Dialog(), "Keep Hearth running?", "start Hearth again")
-	s.Values.Tray = console.Value[bool]{Value: true, Origin: console.OriginFile}
+	s.Values.Tray = admin.Value[bool]{Value: true, Origin: admin.OriginFile}
 	s.TapDialog("Keep running")
 	s.Drain()
 	l.showIfStranded()
@@ -92,10 +92,10 @@ func TestNoTray(t *testing.T) {
 // desktopLink records the changes of a linked computer's own settings.
 type desktopLink struct {
 	*fakeLink
-	changes []console.DesktopChange
+	changes []admin.DesktopChange
 }
 
-func (l *desktopLink) ChangeDesktop(c console.DesktopChange) error {
+func (l *desktopLink) ChangeDesktop(c admin.DesktopChange) error {
 	l.changes = append(l.changes, c)
 	return nil
 }
@@ -110,7 +110,7 @@ func TestLinkWithoutTray(t *testing.T) {
 	s.TapDialog("Keep running")
 	s.Drain()
 
-	if want := []console.DesktopChange{{Tray: new(true)}}; !reflect.DeepEqual(link.changes, want) || len(s.Applied) > 0 {
+	if want := []admin.DesktopChange{{Tray: new(true)}}; !reflect.DeepEqual(link.changes, want) || len(s.Applied) > 0 {
 		t.Errorf("got %+v here and %+v on the relay, want only the choice here", link.changes, s.Applied)
 	}
 	if s.Dialog() != nil || !l.hidden.Load() {
@@ -121,7 +121,7 @@ func TestLinkWithoutTray(t *testing.T) {
 // If a second start cannot reach the window, it never stays hidden without a tray.
 func TestNoWayToReopen(t *testing.T) {
 	values := screentest.DefaultSettings
-	values.Tray = console.Value[bool]{Value: true, Origin: console.OriginFile}
+	values.Tray = admin.Value[bool]{Value: true, Origin: admin.OriginFile}
 	s, l := newDesktopFixture(t, values)
 	l.onCloseRequest()
 	if l.hidden.Load() {
@@ -167,7 +167,7 @@ func TestShareFromTray(t *testing.T) {
 	l.setShared(true)
 	l.setShared(false)
 	s.Drain()
-	want := []console.Change{{Share: new(true)}, {Share: new(false), Open: new(false)}}
+	want := []admin.Change{{Share: new(true)}, {Share: new(false), Open: new(false)}}
 	if !reflect.DeepEqual(s.Applied, want) {
 		t.Errorf("unexpected changes: %+v", s.Applied)
 	}
@@ -181,11 +181,11 @@ func TestNotification(t *testing.T) {
 	s, l := newDesktopFixture(t, screentest.DefaultSettings)
 	list := problem.List{problem.New(problem.DiskFull, "It is full.", "Free some space.")}
 	test.AssertNotificationSent(t, fyne.NewNotification("Hearth: disk full", "It is full. Free some space."), func() {
-		l.onOverview(console.Overview{}, list)
+		l.onOverview(admin.Overview{}, list)
 		s.Drain()
 	})
 	test.AssertNotificationSent(t, nil, func() {
-		l.onOverview(console.Overview{}, list)
+		l.onOverview(admin.Overview{}, list)
 		s.Drain()
 	})
 }
@@ -223,7 +223,7 @@ func TestNotificationOpensItsIssue(t *testing.T) {
 		click = onClick
 		return nil
 	}
-	s.Env.Console = &troubled{Owner: s.Env.Console, warnings: []console.Warning{{Code: problem.BackupFailed}}}
+	s.Env.Console = &troubled{Owner: s.Env.Console, warnings: []admin.Warning{{Code: problem.BackupFailed}}}
 	s.Reload()
 
 	click()
@@ -248,11 +248,11 @@ func TestRelayFailure(t *testing.T) {
 // The selected theme overrides the system's.
 func TestThemeSetting(t *testing.T) {
 	_, l := newDesktopFixture(t, screentest.DefaultSettings)
-	for _, choice := range []console.Theme{console.ThemeDark, console.ThemeLight} {
+	for _, choice := range []admin.Theme{admin.ThemeDark, admin.ThemeLight} {
 		values := screentest.DefaultSettings
-		values.Theme = console.Value[console.Theme]{Value: choice, Origin: console.OriginFile}
+		values.Theme = admin.Value[admin.Theme]{Value: choice, Origin: admin.OriginFile}
 		l.applySettings(values)
-		want := style.Theme{}.Color(theme.ColorNameForeground, map[console.Theme]fyne.ThemeVariant{console.ThemeDark: theme.VariantDark, console.ThemeLight: theme.VariantLight}[choice])
+		want := style.Theme{}.Color(theme.ColorNameForeground, map[admin.Theme]fyne.ThemeVariant{admin.ThemeDark: theme.VariantDark, admin.ThemeLight: theme.VariantLight}[choice])
 		if got := theme.Color(theme.ColorNameForeground); got != want {
 			t.Errorf("%s: text color = %v, want %v", choice, got, want)
 		}
@@ -267,7 +267,7 @@ func TestHiddenScreensFollowTheme(t *testing.T) {
 	s, _ := newDesktopFixture(t, screentest.DefaultSettings)
 	settings := fyne.CurrentApp().Settings()
 	settings.AddListener(style.OutdateStamps)
-	settings.SetTheme(style.Theme{Variant: console.ThemeDark})
+	settings.SetTheme(style.Theme{Variant: admin.ThemeDark})
 	s.Write("notes", "one")
 	for _, screen := range s.window.screens {
 		s.window.showScreen(screen)
@@ -277,7 +277,7 @@ func TestHiddenScreensFollowTheme(t *testing.T) {
 
 	s.window.showWelcome(nil, nil)
 	stale := theme.Color(theme.ColorNameForeground)
-	settings.SetTheme(style.Theme{Variant: console.ThemeLight})
+	settings.SetTheme(style.Theme{Variant: admin.ThemeLight})
 
 	for _, screen := range s.window.screens {
 		s.window.showScreen(screen)
@@ -315,7 +315,7 @@ func TestThemeSwitchRepaints(t *testing.T) {
 	s := newFixture(t)
 	s.Write("notes", "one")
 	s.Reload()
-	test.ApplyTheme(t, style.Theme{Variant: console.ThemeDark})
+	test.ApplyTheme(t, style.Theme{Variant: admin.ThemeDark})
 	want := style.Theme{}.Color(theme.ColorNameForeground, theme.VariantDark)
 	for _, text := range []string{"notes", "Backups"} {
 		found := false

@@ -4,8 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/uitest/screentest"
 )
 
@@ -40,7 +39,7 @@ func TestFirstScreenOfLinkedWindow(t *testing.T) {
 }
 
 func TestLinkedWindowWithOwnFolderOpensOnFolders(t *testing.T) {
-	source := &screentest.FakeFolders{Folders: []console.Folder{{Dir: "/notes"}}}
+	source := &screentest.FakeFolders{Folders: []admin.Folder{{Dir: "/notes"}}}
 	m, _ := newModesWithFolders(screentest.New(t), newFakeLink(), source)
 	if got := m.main.currentScreen().Title(); got != foldersTitle {
 		t.Errorf("got %s, want Folders", got)

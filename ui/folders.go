@@ -6,9 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"hearth/internal/admin"
-	"hearth/internal/admin/problem"
-	"hearth/relay/console"
+	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 	"hearth/ui/internal/folders"
 	"hearth/ui/internal/platform"
 	"hearth/ui/internal/shell"
@@ -39,7 +38,7 @@ func (m *modeSwitcher) watchFolders(ctx context.Context) {
 }
 
 // phoneProblems reads the problems of this computer's phones, which signal no change.
-func phoneProblems(source console.BasicFolders) problem.List {
+func phoneProblems(source admin.BasicFolders) problem.List {
 	phones, ok := source.(admin.Phones)
 	if !ok {
 		return nil
@@ -53,7 +52,7 @@ func phoneProblems(source console.BasicFolders) problem.List {
 }
 
 // onFolders updates the tray, and sends one notification for each mass change.
-func (di *desktopIntegration) onFolders(source console.BasicFolders) {
+func (di *desktopIntegration) onFolders(source admin.BasicFolders) {
 	if di.tray != nil {
 		di.tray.UpdateFolders(trayFolders(source))
 	}
@@ -70,12 +69,12 @@ func (di *desktopIntegration) onFolders(source console.BasicFolders) {
 }
 
 // trayFolders describes the folders for the tray. It does not block.
-func trayFolders(source console.BasicFolders) platform.TrayFolders {
+func trayFolders(source admin.BasicFolders) platform.TrayFolders {
 	state := platform.TrayFolders{Summary: folders.Summary(source)}
 	if manager, ok := source.(admin.Folders); ok {
 		list := manager.List()
 		state.CanPause = folders.Active(list)
-		state.CanResume = slices.ContainsFunc(list, func(f console.Folder) bool { return manager.Details(f.Dir).PausedByAll })
+		state.CanResume = slices.ContainsFunc(list, func(f admin.Folder) bool { return manager.Details(f.Dir).PausedByAll })
 	}
 	return state
 }

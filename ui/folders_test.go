@@ -11,8 +11,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/test"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
@@ -20,7 +19,7 @@ import (
 
 func TestOverviewLeadsToFolders(t *testing.T) {
 	h := screentest.New(t)
-	h.Env.Folders = &screentest.FakeFolders{Folders: []console.Folder{{Dir: "/notes", Conflicts: []string{"copy.md"}}}}
+	h.Env.Folders = &screentest.FakeFolders{Folders: []admin.Folder{{Dir: "/notes", Conflicts: []string{"copy.md"}}}}
 	h.Env.ConnectToRelay, h.Env.Restore = func() {}, func(string) {}
 	s := openWindow(t, h, Options{})
 	for _, button := range []string{"notes", "View folders"} {
@@ -38,11 +37,11 @@ func TestOverviewLeadsToFolders(t *testing.T) {
 // systemConsole lists the stream "system" as the system stream, which clients cannot write.
 type systemConsole struct{ admin.Owner }
 
-func (c systemConsole) Streams(ctx context.Context, after console.StreamRef, limit int) ([]console.Stream, error) {
+func (c systemConsole) Streams(ctx context.Context, after admin.StreamRef, limit int) ([]admin.Stream, error) {
 	list, err := c.Owner.Streams(ctx, after, limit)
 	for i := range list {
 		if list[i].Name == "system" {
-			list[i].Name = console.RelayStream
+			list[i].Name = admin.RelayStream
 		}
 	}
 	return list, err
@@ -50,7 +49,7 @@ func (c systemConsole) Streams(ctx context.Context, after console.StreamRef, lim
 
 // Protection fails as that of an older relay does, so the window judges the streams itself.
 func (systemConsole) Protection(context.Context, admin.ProtectionQuery) (admin.Protection, error) {
-	return admin.Protection{}, console.ErrNotFound
+	return admin.Protection{}, admin.ErrNotFound
 }
 
 func TestSystemEventsAreNotUserData(t *testing.T) {
@@ -74,7 +73,7 @@ func TestSystemEventsAreNotUserData(t *testing.T) {
 }
 
 func massChanged() *screentest.FakeHistory {
-	fake := screentest.NewFakeHistory(console.Folder{Dir: "/photos", State: console.FolderUpToDate})
+	fake := screentest.NewFakeHistory(admin.Folder{Dir: "/photos", State: admin.FolderUpToDate})
 	fake.Detail.MassChanges = []admin.MassChange{{Number: 7, Computer: "Laptop", Changed: 1000, Deleted: 500}}
 	fake.Plan.Edits = admin.Edits{Added: 500, Changed: 1000, Files: make([]admin.Edit, 1500)}
 	fake.Plan.Kept = []string{"fixed.jpg"}
@@ -153,7 +152,7 @@ func (unsavableFolders) PauseAll() error { return errors.New("the disk is full")
 
 func TestFailedPauseShowsWindow(t *testing.T) {
 	s, di := newDesktopFixture(t, screentest.DefaultSettings)
-	di.env.Folders = unsavableFolders{screentest.NewFakeHistory(console.Folder{Dir: "/notes"})}
+	di.env.Folders = unsavableFolders{screentest.NewFakeHistory(admin.Folder{Dir: "/notes"})}
 	di.hide()
 
 	di.pauseFolders(true)

@@ -4,8 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/overview"
 	"hearth/ui/internal/widgets"
 )
@@ -26,7 +25,7 @@ func (v *mainWindow) loadInbox(ctx context.Context) (show func(), err error) {
 	}, nil
 }
 
-func (v *mainWindow) dismissAlerts(refs []console.AlertRef) {
+func (v *mainWindow) dismissAlerts(refs []admin.AlertRef) {
 	v.env.RunAsync(func(ctx context.Context) (func(), error) { return v.reload, v.env.Console.DismissAlerts(ctx, refs) },
 		func(err error) { widgets.ShowError(v.window, "Cannot dismiss the alert", err) })
 }

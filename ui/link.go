@@ -6,9 +6,8 @@ import (
 	"reflect"
 	"time"
 
-	"hearth/internal/admin"
 	"hearth/internal/base/escape"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"
@@ -22,15 +21,15 @@ const maxOffline = format.Day
 
 // linkState returns the link's state, in which a long outage counts as a fault. It saves the
 // start of an outage, so that a restart does not hide its length.
-func (v *mainWindow) linkState() console.LinkState {
+func (v *mainWindow) linkState() admin.LinkState {
 	s := v.env.Link.State()
 	s.Device = cmp.Or(v.env.Link.DeviceStatus().Device, s.Device) // the report follows a renaming
 
 	since := v.env.State.OfflineSince
 	switch {
-	case s.Status == console.LinkConnected:
+	case s.Status == admin.LinkConnected:
 		since = time.Time{}
-	case s.Status == console.LinkUnreachable && (since.IsZero() || since.After(v.env.Now())):
+	case s.Status == admin.LinkUnreachable && (since.IsZero() || since.After(v.env.Now())):
 		since = v.env.Now()
 	case s.Offline && v.env.Now().Sub(since) >= maxOffline:
 		s.Offline = false
@@ -47,7 +46,7 @@ func (v *mainWindow) linkState() console.LinkState {
 // watchLink reloads v when the link's state changes, and replaces it when this computer's
 // rights do, until ctx is done.
 func (m *modeSwitcher) watchLink(ctx context.Context, v *mainWindow, shown mode) {
-	var state console.LinkState
+	var state admin.LinkState
 	var status admin.DeviceStatus
 	var reloaded time.Time
 	for tick := time.Tick(linkPollInterval); ; {
@@ -105,7 +104,7 @@ func (m *modeSwitcher) disconnect() {
 }
 
 // adaptLink completes a link that another program passed to [Run].
-func adaptLink(l console.BasicLink) admin.Link {
+func adaptLink(l admin.BasicLink) admin.Link {
 	if full, ok := l.(admin.Link); ok {
 		return full
 	}
@@ -113,14 +112,14 @@ func adaptLink(l console.BasicLink) admin.Link {
 }
 
 // basicLink has only the released operations.
-type basicLink struct{ console.BasicLink }
+type basicLink struct{ admin.BasicLink }
 
 func (basicLink) DeviceStatus() admin.DeviceStatus { return admin.DeviceStatus{} }
-func (basicLink) Remote() console.Console          { return nil }
+func (basicLink) Remote() admin.Console            { return nil }
 func (basicLink) Addresses() []string              { return nil }
 func (basicLink) SetAddresses([]string) error      { return admin.ErrUnsupported }
 
-func (l basicLink) ChangeDesktop(change console.DesktopChange) error {
+func (l basicLink) ChangeDesktop(change admin.DesktopChange) error {
 	if change.Login == nil {
 		return admin.ErrUnsupported
 	}

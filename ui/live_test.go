@@ -9,9 +9,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"hearth/internal/admin"
 	"hearth/internal/base/wake"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 )
@@ -101,13 +100,13 @@ func (c *listingConsole) record(name string) {
 	slices.Sort(c.calls)
 }
 
-func (c *listingConsole) Streams(ctx context.Context, after console.StreamRef, limit int) ([]console.Stream, error) {
+func (c *listingConsole) Streams(ctx context.Context, after admin.StreamRef, limit int) ([]admin.Stream, error) {
 	c.record("streams")
 	list, err := c.lists.Streams(ctx, after, limit)
 	return list, errors.Join(err, c.err)
 }
 
-func (c *listingConsole) Refusals(ctx context.Context) ([]console.Refusal, error) {
+func (c *listingConsole) Refusals(ctx context.Context) ([]admin.Refusal, error) {
 	c.record("refusals")
 	return c.lists.Refusals(ctx)
 }
@@ -206,7 +205,7 @@ func TestStartSuspectsNothing(t *testing.T) {
 	w.showTitle(overviewTitle)
 	uitest.WantText(t, w.slot, "The last backup failed. Loading the details…")
 
-	l.released.Current.Status = console.LinkConnecting
+	l.released.Current.Status = admin.LinkConnecting
 	w.showTitle(refusalsTitle)
 	uitest.WantText(t, w.slot, "Loading this screen…")
 }

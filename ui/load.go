@@ -5,9 +5,9 @@ import (
 	"context"
 	"time"
 
-	"hearth/internal/admin"
-	"hearth/internal/admin/problem"
 	"hearth/internal/base/wake"
+	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/widgets"
 )

@@ -6,8 +6,7 @@ import (
 
 	"fyne.io/fyne/v2"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/backups"
 	"hearth/ui/internal/devices"
 	"hearth/ui/internal/shell"
@@ -23,10 +22,10 @@ type modeSwitcher struct {
 	state   *shell.State
 	runner  *shell.TaskRunner // outlives each mode
 	desktop *desktopIntegration
-	connect *devices.ConnectDialog                // nil without Options.Link
-	restore *backups.RestoreDialog                // nil without Options.Restorer
-	erase   func(admin.Reader, console.StreamRef) // nil unless Options.Restorer is an admin.Eraser
-	repair  func(identity bool)                   // nil unless Options.Restorer is an admin.DatabaseRepairer
+	connect *devices.ConnectDialog              // nil without Options.Link
+	restore *backups.RestoreDialog              // nil without Options.Restorer
+	erase   func(admin.Reader, admin.StreamRef) // nil unless Options.Restorer is an admin.Eraser
+	repair  func(identity bool)                 // nil unless Options.Restorer is an admin.DatabaseRepairer
 
 	link admin.Link // nil without Options.Link
 
@@ -39,11 +38,11 @@ type modeSwitcher struct {
 
 // mode is the relay that the window shows. The zero value is none.
 type mode struct {
-	console console.Console // nil on a linked computer that is no administrator
+	console admin.Console // nil on a linked computer that is no administrator
 	linked  bool
 }
 
-func newModeSwitcher(a fyne.App, w fyne.Window, runner *shell.TaskRunner, values console.Values, o Options) *modeSwitcher {
+func newModeSwitcher(a fyne.App, w fyne.Window, runner *shell.TaskRunner, values admin.Values, o Options) *modeSwitcher {
 	env := newEnv(nil, runner)
 	m := &modeSwitcher{
 		window: w, options: o, state: shell.LoadState(o.Folder), runner: runner, leave: func() {},
@@ -86,16 +85,16 @@ func (m *modeSwitcher) suspend() {
 }
 
 // loadSettings returns the settings of c, or only the desktop settings if c is nil.
-func loadSettings(ctx context.Context, c console.Console, l console.BasicLink) (console.Values, error) {
+func loadSettings(ctx context.Context, c admin.Console, l admin.BasicLink) (admin.Values, error) {
 	if c != nil {
 		return c.Settings(ctx)
 	}
 	desktop, err := l.Desktop()
-	return console.Values{Desktop: desktop}, err
+	return admin.Values{Desktop: desktop}, err
 }
 
 // modeFor returns the mode for the relay on this computer, which is nil while it is linked.
-func (m *modeSwitcher) modeFor(local console.Console) mode {
+func (m *modeSwitcher) modeFor(local admin.Console) mode {
 	if local != nil {
 		return mode{console: local}
 	}
@@ -120,7 +119,7 @@ func (m *modeSwitcher) followLink() {
 }
 
 // enter shows the relay on this computer, or the linked one if local is nil.
-func (m *modeSwitcher) enter(local console.Console) {
+func (m *modeSwitcher) enter(local admin.Console) {
 	m.leave()
 	next := m.modeFor(local)
 	runner, cancel := m.runner.Child()

@@ -11,8 +11,7 @@ import (
 	"fyne.io/fyne/v2/test"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
@@ -22,25 +21,25 @@ import (
 type fakeLink struct {
 	basicLink
 	released *screentest.FakeLink
-	remote   console.Console
+	remote   admin.Console
 	report   admin.DeviceStatus
 }
 
 func newFakeLink() *fakeLink {
-	l := &screentest.FakeLink{Current: console.LinkState{Status: console.LinkConnected, Relay: "shelf", Device: "Laptop", URL: "http://127.0.0.1:2451"}}
+	l := &screentest.FakeLink{Current: admin.LinkState{Status: admin.LinkConnected, Relay: "shelf", Device: "Laptop", URL: "http://127.0.0.1:2451"}}
 	return &fakeLink{basicLink: basicLink{l}, released: l, report: admin.DeviceStatus{Time: time.Now(), Relay: "shelf", Device: "Laptop"}}
 }
 
-func (l *fakeLink) Remote() console.Console          { return l.remote }
+func (l *fakeLink) Remote() admin.Console            { return l.remote }
 func (l *fakeLink) DeviceStatus() admin.DeviceStatus { return l.report }
 
 // newModes returns a switcher without background updates, because Fyne's test driver has no
 // UI thread, and a function that reloads its window.
-func newModes(h *screentest.Harness, l console.BasicLink) (m *modeSwitcher, reload func()) {
+func newModes(h *screentest.Harness, l admin.BasicLink) (m *modeSwitcher, reload func()) {
 	return newModesWithFolders(h, l, &screentest.FakeFolders{})
 }
 
-func newModesWithFolders(h *screentest.Harness, l console.BasicLink, folders console.BasicFolders) (m *modeSwitcher, reload func()) {
+func newModesWithFolders(h *screentest.Harness, l admin.BasicLink, folders admin.BasicFolders) (m *modeSwitcher, reload func()) {
 	ctx, cancel := context.WithCancel(h.T.Context())
 	cancel()
 	runner := shell.NewTaskRunner(ctx)
@@ -117,12 +116,12 @@ func TestAdministratorKeepsScreenAndTheme(t *testing.T) {
 	m.main.showTitle(devicesTitle)
 	reload()
 	uitest.WantText(t, h.Frame.Content(), "Phone", "Add device…")
-	m.main.env.OnSettingsChanged(console.Values{Desktop: console.Desktop{Theme: console.Value[console.Theme]{Value: console.ThemeDark}}})
+	m.main.env.OnSettingsChanged(admin.Values{Desktop: admin.Desktop{Theme: admin.Value[admin.Theme]{Value: admin.ThemeDark}}})
 	if got := m.desktop.values.Desktop; got != screentest.DefaultSettings.Desktop {
 		t.Errorf("the relay's desktop settings apply: %+v", got)
 	}
 
-	l.released.Current.Status = console.LinkUnreachable
+	l.released.Current.Status = admin.LinkUnreachable
 	m.main.addDevice()
 	reload()
 	uitest.WantText(t, h.Frame.Content(), "This screen needs the relay")
@@ -130,7 +129,7 @@ func TestAdministratorKeepsScreenAndTheme(t *testing.T) {
 	if h.Dialog() != nil {
 		t.Error("Add device opens without the relay")
 	}
-	l.released.Current.Status = console.LinkConnected
+	l.released.Current.Status = admin.LinkConnected
 	reload()
 	uitest.WantText(t, h.Frame.Content(), "Phone")
 
@@ -150,8 +149,8 @@ func TestOfflineWarnsAfterADay(t *testing.T) {
 	m.main.env.Now = func() time.Time { return h.Now }
 	bar := m.main.statusBar.content
 	connected := l.released.Current
-	offline := console.LinkState{Status: console.LinkUnreachable, Offline: true, Message: "no answer at 192.0.2.20"}
-	show := func(s console.LinkState, after time.Duration) {
+	offline := admin.LinkState{Status: admin.LinkUnreachable, Offline: true, Message: "no answer at 192.0.2.20"}
+	show := func(s admin.LinkState, after time.Duration) {
 		reload()
 		l.released.Current = s
 		h.Now = h.Now.Add(after)
@@ -167,7 +166,7 @@ func TestOfflineWarnsAfterADay(t *testing.T) {
 	uitest.WantText(t, bar, "1 issue needs attention")
 	l.report.Problems = nil
 
-	show(console.LinkState{Status: console.LinkConnecting}, 0) // as after a restart
+	show(admin.LinkState{Status: admin.LinkConnecting}, 0) // as after a restart
 	show(offline, time.Minute)
 	uitest.WantText(t, bar, "Cannot reach the relay", "Nothing has synced since", "No answer at 192.0.2.20.")
 
@@ -190,7 +189,7 @@ func TestLinkedStatus(t *testing.T) {
 	uitest.WantText(t, bar, "2 issues need attention")
 	uitest.WantText(t, h.Frame.Content(), l.report.Problems...)
 
-	for status, want := range map[console.LinkStatus]string{console.LinkUnreachable: "Cannot reach the relay", console.LinkRevoked: "No access to the relay"} {
+	for status, want := range map[admin.LinkStatus]string{admin.LinkUnreachable: "Cannot reach the relay", admin.LinkRevoked: "No access to the relay"} {
 		l.released.Current.Status, l.released.Current.Message = status, "the cause"
 		reload()
 		uitest.WantText(t, bar, want, "The cause.", "Not connected to shelf")
@@ -227,7 +226,7 @@ func TestWelcome(t *testing.T) {
 // fullDisk is a relay whose disk is nearly full.
 type fullDisk struct{ admin.Owner }
 
-func (d fullDisk) Overview(ctx context.Context) (console.Overview, error) {
+func (d fullDisk) Overview(ctx context.Context) (admin.Overview, error) {
 	o, err := d.Owner.Overview(ctx)
 	o.DiskFree = 11_000_000
 	o.Problem = "The disk is nearly full."
@@ -248,15 +247,15 @@ func TestWelcomeWithFullDisk(t *testing.T) {
 func TestRevocationNotifiesOnce(t *testing.T) {
 	s, l := newDesktopFixture(t, screentest.DefaultSettings)
 	for _, step := range []struct {
-		status console.LinkStatus
+		status admin.LinkStatus
 		want   *fyne.Notification
 	}{
-		{console.LinkUnreachable, nil},
-		{console.LinkRevoked, fyne.NewNotification("Hearth has stopped syncing", "Pair again.")},
-		{console.LinkRevoked, nil},
+		{admin.LinkUnreachable, nil},
+		{admin.LinkRevoked, fyne.NewNotification("Hearth has stopped syncing", "Pair again.")},
+		{admin.LinkRevoked, nil},
 	} {
 		test.AssertNotificationSent(t, step.want, func() {
-			l.onLinkState(console.LinkState{Status: step.status, Message: "pair again"}, nil)
+			l.onLinkState(admin.LinkState{Status: step.status, Message: "pair again"}, nil)
 			s.Drain()
 		})
 	}
@@ -280,15 +279,15 @@ type waitingConsole struct {
 	t *testing.T
 }
 
-func (c waitingConsole) Overview(context.Context) (console.Overview, error) {
+func (c waitingConsole) Overview(context.Context) (admin.Overview, error) {
 	c.t.Error("the window waits for an unreachable relay")
-	return console.Overview{}, context.DeadlineExceeded
+	return admin.Overview{}, context.DeadlineExceeded
 }
 
 func TestUnreachableRelayIsNotAsked(t *testing.T) {
 	h, l := screentest.New(t), newFakeLink()
 	l.remote = waitingConsole{h.Env.Console, t}
-	l.released.Current.Status = console.LinkUnreachable
+	l.released.Current.Status = admin.LinkUnreachable
 	_, reload := newModes(h, l)
 	reload()
 	uitest.WantText(t, h.Frame.Content(), "Cannot reach the relay")

@@ -8,8 +8,7 @@ import (
 
 	"fyne.io/fyne/v2"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/ruleeditor"
 	"hearth/ui/internal/settings"
@@ -33,7 +32,7 @@ var smallWindow = fyne.NewSize(680, minWindowHeight)
 // sharedRelay is a relay that has an address on the home network.
 type sharedRelay struct{ admin.Owner }
 
-func (r sharedRelay) Overview(ctx context.Context) (console.Overview, error) {
+func (r sharedRelay) Overview(ctx context.Context) (admin.Overview, error) {
 	o, err := r.Owner.Overview(ctx)
 	o.Name = relayName
 	o.Shared = true
@@ -51,15 +50,15 @@ func newBusyHarness(t *testing.T) *screentest.Harness {
 	h.Values = screentest.DefaultSettings
 	h.Values.Share.Value = true
 	h.Values.Folder.Value = "/data/" + longName
-	h.Values.Name = console.Value[string]{Value: longName, Origin: console.OriginFlag}
-	h.LogLines = []console.LogLine{{Text: strings.Repeat(longName, 3)}}
+	h.Values.Name = admin.Value[string]{Value: longName, Origin: admin.OriginFlag}
+	h.LogLines = []admin.LogLine{{Text: strings.Repeat(longName, 3)}}
 	h.Values.BackupFolder.Value = "/backups/" + longName
-	h.Network = console.Neighbourhood{
-		Announced: []console.Announcement{{Interface: "eth0", Addresses: []string{"192.0.2.20", longIPv6}, Instance: longName}},
-		Found:     []console.FoundRelay{{Name: longName, Host: longName + ".local", URLs: []string{"https://[" + longIPv6 + "]:2451"}, SeenAt: h.Now}},
+	h.Network = admin.Neighbourhood{
+		Announced: []admin.Announcement{{Interface: "eth0", Addresses: []string{"192.0.2.20", longIPv6}, Instance: longName}},
+		Found:     []admin.FoundRelay{{Name: longName, Host: longName + ".local", URLs: []string{"https://[" + longIPv6 + "]:2451"}, SeenAt: h.Now}},
 	}
 
-	folders := screentest.NewFakeHistory(console.Folder{Dir: "/" + longName, State: console.FolderUpToDate, Conflicts: []string{longName + ".md"}})
+	folders := screentest.NewFakeHistory(admin.Folder{Dir: "/" + longName, State: admin.FolderUpToDate, Conflicts: []string{longName + ".md"}})
 	edits := admin.Edits{Dir: longName, Deleted: 1, Files: []admin.Edit{{Path: longName + "/a.jpg", Action: admin.Deleted, Size: 3e6, Version: 4}}}
 	folders.Timeline = []admin.FolderChange{{Number: 1, Time: h.Now, Computer: longDevice, Edits: edits}}
 	folders.OnRelay = []admin.RelayFolder{{Name: longName, Stream: longName, Size: 3e9}}
@@ -141,7 +140,7 @@ func TestScreensFitSmallWindow(t *testing.T) {
 			s := openWindow(t, h, Options{})
 			s.visitScreens()
 
-			link.Current.Status = console.LinkUnreachable
+			link.Current.Status = admin.LinkUnreachable
 			link.Current.Message = "no answer at " + lanAddress
 			s.visitScreens()
 		})
@@ -165,7 +164,7 @@ func TestStreamsFitSmallWindow(t *testing.T) {
 // The stream "house" has all six menus.
 func TestStreamMenusFitEachWidth(t *testing.T) {
 	s := openWindow(t, newBusyHarness(t), Options{})
-	s.window.streams.Open(console.StreamRef{Space: "default", Name: "house"}, 0)
+	s.window.streams.Open(admin.StreamRef{Space: "default", Name: "house"}, 0)
 	s.Reload()
 	uitest.WantText(t, s.window.slot, "All time", "All types", "All writers", "Chart", "Group by", "Columns")
 
@@ -184,7 +183,7 @@ func TestGroupsFitSmallWindow(t *testing.T) {
 		h.Publish(`{"type":"thermometer.reading","` + longName + `":"` + room + longName + `","celsius":20}`)
 	}
 	s := openWindow(t, h, Options{})
-	s.window.streams.Open(console.StreamRef{Space: "default", Name: "house"}, 0)
+	s.window.streams.Open(admin.StreamRef{Space: "default", Name: "house"}, 0)
 	s.Reload()
 
 	for _, choice := range [][2]string{{"All time", "Last 7 days"}, {"Chart", "celsius"}, {"Group by", "By " + longName}} {

@@ -6,7 +6,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/test"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/uitest"
@@ -20,7 +20,7 @@ func TestNavigate(t *testing.T) {
 	s.window.navigate(shell.Link{To: shell.ToLog})
 	uitest.WantText(t, s.window.content, "Copy all")
 
-	s.window.navigate(shell.Link{To: shell.ToStream, Stream: console.StreamRef{Space: format.DefaultSpace, Name: "notes"}})
+	s.window.navigate(shell.Link{To: shell.ToStream, Stream: admin.StreamRef{Space: format.DefaultSpace, Name: "notes"}})
 	s.Reload()
 	uitest.FindAll[*widgets.RowList](s.window.content)[1].Select(0)
 	s.Drain()
@@ -33,7 +33,7 @@ func TestAddDeviceStartsSelfTest(t *testing.T) {
 	s := newFixture(t)
 	s.Relay.SetShared(true)
 	c := s.window.addDialog
-	c.Update(console.Overview{Open: true, URLs: []string{"http://192.0.2.20:2451"}})
+	c.Update(admin.Overview{Open: true, URLs: []string{"http://192.0.2.20:2451"}})
 	c.Open()
 	test.Tap(uitest.FindButton(t, s.Canvas.Overlays().Top(), "Test the network"))
 	uitest.WantText(t, s.Dialog(), "Testing discovery")

@@ -5,10 +5,9 @@ import (
 	"path/filepath"
 	"testing"
 
-	"hearth/internal/admin"
-	"hearth/internal/admin/problem"
 	"hearth/relay"
-	"hearth/relay/console"
+	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
@@ -65,7 +64,7 @@ func TestStuckDeviceAfterRestore(t *testing.T) {
 	laptop, tablet, desktop := h.AddKey("Laptop"), h.AddKey("Tablet"), h.AddKey("Desktop")
 	write := func(entries int) (cursor string) {
 		h.Write("notes", make([]string, entries)...)
-		notes, err := h.Env.Console.Stream(t.Context(), console.StreamRef{Space: "default", Name: "notes"})
+		notes, err := h.Env.Console.Stream(t.Context(), admin.StreamRef{Space: "default", Name: "notes"})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -88,7 +87,7 @@ func TestStuckDeviceAfterRestore(t *testing.T) {
 
 	h = screentest.NewIn(t, dir)
 	s := openWindow(t, h, Options{})
-	read := func(key console.NewKey, cursor string, want int) {
+	read := func(key admin.NewKey, cursor string, want int) {
 		t.Helper()
 		h.Key = key.Secret
 		if status := h.ReadAfter("notes", cursor); status != want {
@@ -102,7 +101,7 @@ func TestStuckDeviceAfterRestore(t *testing.T) {
 	before := s.window.statusBar.issues
 
 	read(laptop, afterBackup, http.StatusConflict)
-	read(console.NewKey{}, afterBackup, http.StatusConflict)
+	read(admin.NewKey{}, afterBackup, http.StatusConflict)
 	s.Reload()
 	if got := s.window.statusBar.issues - before; got != 1 {
 		t.Errorf("the refusals add %d issues, want 1", got)
@@ -121,7 +120,7 @@ func TestStuckDeviceAfterRestore(t *testing.T) {
 	s.Drain()
 	s.TapDialog("Close")
 
-	s.window.navigate(shell.Link{To: shell.ToStream, Stream: console.StreamRef{Space: "default", Name: "notes"}})
+	s.window.navigate(shell.Link{To: shell.ToStream, Stream: admin.StreamRef{Space: "default", Name: "notes"}})
 	s.Reload()
 	uitest.TapText(t, s.window.content, "2 devices are refused")
 	s.Drain()

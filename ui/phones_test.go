@@ -10,8 +10,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 )
@@ -19,14 +18,14 @@ import (
 // stoppedService does not list its keys.
 type stoppedService struct{ admin.Owner }
 
-func (stoppedService) Keys(context.Context) ([]console.Key, error) {
+func (stoppedService) Keys(context.Context) ([]admin.Key, error) {
 	return nil, errors.New("connection refused")
 }
 
 func TestPhonesNeedNoRelay(t *testing.T) {
 	for want, prepare := range map[string]func(*screentest.Harness){
 		"Not an administrator": func(h *screentest.Harness) { h.Link(false) },
-		"can be managed again": func(h *screentest.Harness) { h.Link(true).Current.Status = console.LinkUnreachable },
+		"can be managed again": func(h *screentest.Harness) { h.Link(true).Current.Status = admin.LinkUnreachable },
 		"Cannot list devices":  func(h *screentest.Harness) { h.Env.Console = stoppedService{h.Env.Console} },
 	} {
 		h := screentest.New(t)
@@ -71,7 +70,7 @@ func TestPhonesFitSmallWindow(t *testing.T) {
 	s.Reload()
 	s.fits("Devices")
 
-	s.window.addDialog.Update(console.Overview{Open: true})
+	s.window.addDialog.Update(admin.Overview{Open: true})
 	s.window.addDevice()
 	s.Drain()
 	wantFit("Add device", dialog())
@@ -90,7 +89,7 @@ func TestAddDeviceNamesBothPaths(t *testing.T) {
 	s.window.addDevice()
 	uitest.WantText(t, s.Dialog(), "Other computers can connect", "Add phone… Key for a local app…")
 
-	s.window.addDialog.Update(console.Overview{Shared: true})
+	s.window.addDialog.Update(admin.Overview{Shared: true})
 	s.Drain()
 	uitest.WantText(t, s.Dialog(), "On the other computer", "Add phone… Other apps…", "An administrator can browse streams and refusals")
 }

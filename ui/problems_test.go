@@ -16,11 +16,10 @@ import (
 
 	"fyne.io/fyne/v2"
 
-	"hearth/internal/admin"
-	"hearth/internal/admin/problem"
 	"hearth/internal/testutil/waittest"
 	"hearth/relay"
-	"hearth/relay/console"
+	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 	"hearth/relay/reflex/actions"
 	"hearth/ui/internal/platform"
 	"hearth/ui/internal/uitest"
@@ -30,10 +29,10 @@ import (
 // troubled is a relay with extra problems.
 type troubled struct {
 	admin.Owner
-	warnings []console.Warning
+	warnings []admin.Warning
 }
 
-func (r *troubled) Overview(ctx context.Context) (console.Overview, error) {
+func (r *troubled) Overview(ctx context.Context) (admin.Overview, error) {
 	o, err := r.Owner.Overview(ctx)
 	o.DiskFree = 0 // the test's own disk may be low
 	o.Problem = ""
@@ -100,18 +99,18 @@ func runTroubledRelay(t *testing.T) *relayOutput {
 	owner.Owner, _ = admin.Adapt(r.Console())
 	var lastSent string
 	for _, k := range problem.Catalog {
-		owner.warnings = append(owner.warnings, console.Warning{Code: k.Code, Title: detail(k)})
+		owner.warnings = append(owner.warnings, admin.Warning{Code: k.Code, Title: detail(k)})
 		if k.Surfaces&problem.Channels != 0 {
 			lastSent = detail(k)
 		}
 	}
 	r.SetAdminConsole(owner)
 	r.SetActionSettings(actions.Settings{Channels: map[string]actions.Channel{
-		"phone": {Type: console.ChannelNtfy, URL: channel.URL, Topic: "house", Problems: true},
+		"phone": {Type: admin.ChannelNtfy, URL: channel.URL, Topic: "house", Problems: true},
 	}})
 	waittest.Eventually(t, time.Millisecond, "the last message", func() bool { return out.channel.has(lastSent) })
 
-	key, err := owner.AddKey(t.Context(), console.KeyRequest{Name: "laptop"})
+	key, err := owner.AddKey(t.Context(), admin.KeyRequest{Name: "laptop"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -162,7 +161,7 @@ func TestProblemsReachTheirSurfaces(t *testing.T) {
 		want("the docs", strings.Contains(string(docs), docsRow(k)), true)
 
 		title := detail(k)
-		owner.warnings = []console.Warning{{Code: k.Code, Title: title}}
+		owner.warnings = []admin.Warning{{Code: k.Code, Title: title}}
 		s.Reload()
 
 		var status transcript
@@ -178,7 +177,7 @@ func TestProblemsReachTheirSurfaces(t *testing.T) {
 		want("the report, in detail", strings.Contains(out.report, title), false)
 		want("a linked computer", problem.OfReport(list.Report(), true).Has(k.Code), on(problem.Devices))
 		want("a notification", notified.has(title), on(problem.Desktop))
-		if k.Code != console.WarningDeviceSilent { // sent for each real device; see TestSilentComputerRaisesOneAlert
+		if k.Code != admin.WarningDeviceSilent { // sent for each real device; see TestSilentComputerRaisesOneAlert
 			want("a channel", out.channel.has(title), on(problem.Channels))
 		}
 
@@ -215,7 +214,7 @@ func (r *troubled) AcceptIdentity(ctx context.Context) error {
 func TestAcceptChangedIdentity(t *testing.T) {
 	h := screentest.New(t)
 	changed := problem.New(problem.IdentityChanged, "", "")
-	h.Env.Console = &troubled{Owner: h.Env.Console, warnings: []console.Warning{changed.Warning()}}
+	h.Env.Console = &troubled{Owner: h.Env.Console, warnings: []admin.Warning{changed.Warning()}}
 	s := openWindow(t, h, Options{})
 	s.window.showScreen(s.window.overview)
 	s.Reload()

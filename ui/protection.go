@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"hearth/internal/admin"
+	"hearth/relay/admin"
 	"hearth/ui/internal/backups"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"

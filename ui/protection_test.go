@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/admin"
 	"hearth/internal/data/recovery"
+	"hearth/relay/admin"
 	"hearth/relay/backup"
 	"hearth/ui/internal/backups"
 	"hearth/ui/internal/uitest"

@@ -3,7 +3,7 @@ package ui
 import (
 	"context"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/folders"
 	"hearth/ui/internal/widgets"
 )
@@ -18,7 +18,7 @@ func (di *desktopIntegration) onCloseRequest() {
 		di.requestQuit()
 	case keep.Value:
 		di.hide()
-	case di.isViewer() || keep.Origin != console.OriginDefault:
+	case di.isViewer() || keep.Origin != admin.OriginDefault:
 		di.requestQuit()
 	case di.hidesByDefault():
 		di.hide()
@@ -103,17 +103,17 @@ func (di *desktopIntegration) askKeepRunning() {
 
 // saveKeepRunning saves the choice in this computer's settings, never in those of a linked relay.
 func (di *desktopIntegration) saveKeepRunning(keep bool, done func()) {
-	change := console.DesktopChange{Tray: &keep}
+	change := admin.DesktopChange{Tray: &keep}
 	link := di.env.Link
 	if link == nil {
-		di.change(console.Change{DesktopChange: change}, done)
+		di.change(admin.Change{DesktopChange: change}, done)
 		return
 	}
 
 	di.env.RunAsync(func(context.Context) (func(), error) {
 		err := link.ChangeDesktop(change)
 		return func() {
-			di.values.Tray = console.Value[bool]{Value: keep, Origin: console.OriginFile}
+			di.values.Tray = admin.Value[bool]{Value: keep, Origin: admin.OriginFile}
 			done()
 		}, err
 	}, di.showChangeError)

@@ -7,7 +7,7 @@ import (
 	"fyne.io/fyne/v2"
 
 	"hearth/internal/testutil/needtest"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 	"hearth/ui/internal/widgets"
@@ -60,12 +60,12 @@ func TestQuitAsksOnceIfSyncingStops(t *testing.T) {
 		{"no way to reopen", func(*desktopIntegration) {}, true},
 		{"first close without a tray", func(di *desktopIntegration) { di.canRaise = true }, true},
 		{"first close with a tray", func(di *desktopIntegration) { di.hasTray = true }, true},
-		{"tray declined", func(di *desktopIntegration) { di.hasTray, di.values.Tray.Origin = true, console.OriginFile }, true},
+		{"tray declined", func(di *desktopIntegration) { di.hasTray, di.values.Tray.Origin = true, admin.OriginFile }, true},
 		{"link", func(di *desktopIntegration) { di.env.Link = newFakeLink() }, true},
 		{"service", func(di *desktopIntegration) { di.isService = true }, false},
 		{"service with an upload", func(di *desktopIntegration) { di.isService, di.env.Uploading = true, true }, true},
 		{"service with a folder", func(di *desktopIntegration) {
-			di.isService, di.env.Folders = true, &screentest.FakeFolders{Folders: []console.Folder{{Dir: "/notes"}}}
+			di.isService, di.env.Folders = true, &screentest.FakeFolders{Folders: []admin.Folder{{Dir: "/notes"}}}
 		}, true},
 		{"failed relay", func(di *desktopIntegration) { di.showFailure(errors.New("disk error")) }, false},
 	} {

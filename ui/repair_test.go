@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
@@ -28,7 +28,7 @@ func TestRepairFromOverview(t *testing.T) {
 		}
 	}
 
-	stream, err := owner.Stream(t.Context(), console.StreamRef{Space: format.DefaultSpace, Name: "photos"})
+	stream, err := owner.Stream(t.Context(), admin.StreamRef{Space: format.DefaultSpace, Name: "photos"})
 	check(err)
 	put := func(data string) {
 		url := fmt.Sprintf("http://127.0.0.1/blobs/v1/streams/photos/%s/%x", stream.Identity, sha256.Sum256([]byte(data)))
@@ -50,7 +50,7 @@ func TestRepairFromOverview(t *testing.T) {
 	for _, file := range files {
 		check(os.Remove(file))
 	}
-	_, err = owner.Verify(t.Context(), console.StreamRef{}, nil)
+	_, err = owner.Verify(t.Context(), admin.StreamRef{}, nil)
 	check(err)
 
 	s.window.showTitle(overviewTitle)

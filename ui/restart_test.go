@@ -6,7 +6,7 @@ import (
 
 	"fyne.io/fyne/v2"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/uitest"
@@ -42,7 +42,7 @@ func TestHistoryAfterRestart(t *testing.T) {
 		uitest.TapText(t, s.window.content, "Activity")
 		s.Reload()
 		uitest.WantText(t, s.window.content, "Writes 0 "+period)
-		s.Env.Navigate(shell.Link{To: shell.ToStream, Stream: console.StreamRef{Space: "default", Name: "notes"}})
+		s.Env.Navigate(shell.Link{To: shell.ToStream, Stream: admin.StreamRef{Space: "default", Name: "notes"}})
 		s.Reload()
 		uitest.TapText(t, s.window.streams.Content(), "Details")
 		uitest.WantText(t, s.window.content, "0 batches "+period)

@@ -12,9 +12,8 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/app"
 
-	"hearth/internal/admin"
 	"hearth/internal/base/escape"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/platform"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -48,13 +47,13 @@ type Options struct {
 	Hidden bool
 
 	// Link lets the user connect to another computer's relay. It may be nil.
-	Link console.BasicLink
+	Link admin.BasicLink
 
 	// Restorer lets the user restore backups. It may be nil, and requires Link.
-	Restorer console.Restorer
+	Restorer admin.Restorer
 
 	// Folders lets the user sync folders. It may be nil.
-	Folders console.BasicFolders
+	Folders admin.BasicFolders
 }
 
 // Run shows the window until the user quits or ctx is done. It must be called once, from
@@ -64,7 +63,7 @@ type Options struct {
 //
 // Run also returns an error if the window cannot open for lack of OpenGL, unless it starts hidden,
 // and after a panic in the toolkit. The process cannot open another window then.
-func Run(ctx context.Context, c console.Console, o Options) error {
+func Run(ctx context.Context, c admin.Console, o Options) error {
 	values, err := loadSettings(ctx, c, o.Link)
 	if err != nil {
 		return err
@@ -86,7 +85,7 @@ type program struct {
 
 // runWindow creates the window, calls fill to set its content, and runs the app. Unless mayHide
 // is set, the app does not start without OpenGL.
-func runWindow(ctx context.Context, version string, theme console.Theme, mayHide bool, fill func(*program)) error {
+func runWindow(ctx context.Context, version string, theme admin.Theme, mayHide bool, fill func(*program)) error {
 	windowCtx, cancel := context.WithCancel(ctx)
 	defer cancel()
 
@@ -153,7 +152,7 @@ func (p *program) quit() {
 }
 
 // attach shows the relay c, or the linked one if c is nil.
-func (p *program) attach(c console.Console, values console.Values, o Options) *modeSwitcher {
+func (p *program) attach(c admin.Console, values admin.Values, o Options) *modeSwitcher {
 	modes := newModeSwitcher(p.app, p.window, p.runner, values, o)
 	p.state = modes.state
 	modes.desktop.viewport = p.viewport

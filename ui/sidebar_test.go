@@ -7,9 +7,8 @@ import (
 
 	"fyne.io/fyne/v2"
 
-	"hearth/internal/admin"
 	"hearth/internal/testutil/needtest"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
@@ -23,10 +22,10 @@ func TestScreensByKeyboard(t *testing.T) {
 	}
 }
 
-// Another program's console may implement console.Console and nothing else.
+// Another program's console may implement admin.Console and nothing else.
 func TestPartialConsole(t *testing.T) {
 	h := screentest.New(t)
-	h.Env.Console, h.Env.Missing = admin.Adapt(struct{ console.Console }{h.Env.Console})
+	h.Env.Console, h.Env.Missing = admin.Adapt(struct{ admin.Console }{h.Env.Console})
 	s := openWindow(t, h, Options{})
 	for title, item := range s.window.sidebar.items {
 		if item.title.Text == "Automations" || item.title.Text == "Devices" {
@@ -53,8 +52,8 @@ func TestRefusalBadge(t *testing.T) {
 	}
 	s.Reload()
 	v := s.window.refusals
-	e := console.Explain(v.All[0])
-	uitest.WantText(t, v.Content(), e.Title, e.Advice, "bad_request", "status 400", "just now · shelf (127.0.0.1) · "+console.Doing(v.All[0])+" · POST /v1/streams/", "new")
+	e := admin.Explain(v.All[0])
+	uitest.WantText(t, v.Content(), e.Title, e.Advice, "bad_request", "status 400", "just now · shelf (127.0.0.1) · "+admin.Doing(v.All[0])+" · POST /v1/streams/", "new")
 	badge := s.window.sidebar.items[refusalsTitle].badge
 	if badge.Hidden || uitest.VisibleText(badge.Panel) != "1" {
 		t.Errorf("badge = %q, want 1", uitest.VisibleText(badge.Panel))

@@ -6,7 +6,7 @@ import (
 	"fyne.io/fyne/v2"
 
 	"hearth/internal/base/escape"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/backups"
 	"hearth/ui/internal/platform"
 	"hearth/ui/internal/style"
@@ -15,7 +15,7 @@ import (
 
 // RunAfterError is like [Run] after a failed start. The window explains the problem and
 // offers remedies. Once s has started, it continues with the results of started.
-func RunAfterError(ctx context.Context, s console.Startup, version string, started func() (console.Console, Options)) error {
+func RunAfterError(ctx context.Context, s admin.Startup, version string, started func() (admin.Console, Options)) error {
 	return runWindow(ctx, version, s.Problem().Theme, false, func(p *program) {
 		quit := p.quit
 		platform.ReserveTray(p.app, p.window, quit)

@@ -8,10 +8,10 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/admin/problem"
 	"hearth/internal/base/escape"
 	"hearth/internal/connect/netkit"
-	"hearth/relay/console"
+	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -91,7 +91,7 @@ func newStatusBar(showIssues, addDevice func(), navigate func(shell.Link), servi
 }
 
 // show displays a relay on this computer.
-func (b *statusBar) show(o console.Overview, list []shell.Issue) {
+func (b *statusBar) show(o admin.Overview, list []shell.Issue) {
 	b.showIssues(list)
 
 	notAnnounced := problem.Facts{Overview: o}.Problems().Has(problem.NotAnnounced)
@@ -117,25 +117,25 @@ func (b *statusBar) show(o console.Overview, list []shell.Issue) {
 }
 
 // showLink displays this computer and its link to a relay.
-func (b *statusBar) showLink(s console.LinkState, list []shell.Issue) {
+func (b *statusBar) showLink(s admin.LinkState, list []shell.Issue) {
 	b.showIssues(list)
 
 	relay := format.ShortenMiddle(s.Relay, format.MaxTitleLen)
 	access := "Not connected to " + relay
 	switch s.Status {
-	case console.LinkConnected:
+	case admin.LinkConnected:
 		access = "Connected to " + relay
-	case console.LinkUnreachable:
+	case admin.LinkUnreachable:
 		if !s.Offline {
 			b.setState("Cannot reach the relay", theme.ColorNameWarning, escape.Sentence(s.Message))
 			b.setFix("Connection", toConnection)
 		} else if len(list) == 0 {
 			b.setState("Offline. Changes sync when you are back.", style.ColorMuted, "")
 		}
-	case console.LinkRevoked:
+	case admin.LinkRevoked:
 		b.setState("No access to the relay", theme.ColorNameError, escape.Sentence(s.Message))
 		b.setFix("Connection", toConnection)
-	case console.LinkConnecting, console.LinkOff:
+	case admin.LinkConnecting, admin.LinkOff:
 		b.setState("Connecting", style.ColorMuted, "")
 	}
 	b.showComputer(s.Device, access, style.ColorMuted, s.URL)

@@ -8,10 +8,9 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/test"
 
-	"hearth/internal/admin"
-	"hearth/internal/admin/problem"
 	"hearth/internal/base/cause"
-	"hearth/relay/console"
+	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 	"hearth/ui/internal/overview"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
@@ -21,36 +20,36 @@ import (
 func TestStatusBar(t *testing.T) {
 	s := newFixture(t)
 	h := s.window.statusBar
-	show := func(o console.Overview) { h.show(o, overview.Health{Facts: problem.Facts{Overview: o}}.Issues()) }
-	show(console.Overview{URLs: []string{"http://127.0.0.1:2451"}})
+	show := func(o admin.Overview) { h.show(o, overview.Health{Facts: problem.Facts{Overview: o}}.Issues()) }
+	show(admin.Overview{URLs: []string{"http://127.0.0.1:2451"}})
 	uitest.WantText(t, h.content, "Running normally", "127.0.0.1:2451", "Not shared")
 	uitest.WantNoText(t, h.content, "View issues")
 	test.Tap(h.copy.Button)
 	if got := fyne.CurrentApp().Clipboard().Content(); got != "http://127.0.0.1:2451" {
 		t.Errorf("copied %q", got)
 	}
-	show(console.Overview{Open: true, Problem: cause.PublicClient + "192.0.2.1 connected."})
+	show(admin.Overview{Open: true, Problem: cause.PublicClient + "192.0.2.1 connected."})
 	uitest.WantText(t, h.content, "Something is wrong", "192.0.2.1 connected.", "Open to this network")
 	test.Tap(uitest.FindButton(t, h.content, "Settings"))
 	if s.window.currentScreen() != s.window.settings {
 		t.Error("the button did not open Settings")
 	}
-	show(console.Overview{Open: true})
+	show(admin.Overview{Open: true})
 	uitest.WantText(t, h.content, "1 issue needs attention", "Open to this network")
 	uitest.WantNoText(t, h.content, "192.0.2.1")
-	show(console.Overview{Shared: true, URLs: []string{"http://127.0.0.1:2451"}})
+	show(admin.Overview{Shared: true, URLs: []string{"http://127.0.0.1:2451"}})
 	uitest.WantText(t, h.content, "Shared, but without a LAN address")
-	show(console.Overview{Shared: true, URLs: []string{"https://192.168.1.5:2451"}})
+	show(admin.Overview{Shared: true, URLs: []string{"https://192.168.1.5:2451"}})
 	uitest.WantText(t, h.content, "Running normally", "Shared on this network")
-	show(console.Overview{Shared: true, URLs: []string{"https://192.168.1.5:2451"}, Notices: []console.Warning{{Code: "not_announced"}}})
+	show(admin.Overview{Shared: true, URLs: []string{"https://192.168.1.5:2451"}, Notices: []admin.Warning{{Code: "not_announced"}}})
 	uitest.WantText(t, h.content, "1 issue needs attention", "Shared, but not announced")
 	h.showUnreachable(errors.New("it has stopped"))
 	uitest.WantText(t, h.content, "Not reachable", "it has stopped.")
 
 	// The other addresses are in Settings.
 	many := []string{"http://192.168.1.5:2451", "http://[2001:db8::5]:2451", "http://127.0.0.1:2451"}
-	show(console.Overview{Open: true, URLs: many})
-	s.window.showOverview(console.Overview{Open: true, URLs: many})
+	show(admin.Overview{Open: true, URLs: many})
+	s.window.showOverview(admin.Overview{Open: true, URLs: many})
 	uitest.WantText(t, h.content, "Apps on this computer use http://127.0.0.1:2451")
 	s.window.showNetwork()
 	uitest.WantText(t, s.window.content, many...)
@@ -59,7 +58,7 @@ func TestStatusBar(t *testing.T) {
 func TestStatusBarOfSharedRelay(t *testing.T) {
 	s := newFixture(t)
 	b := s.window.statusBar
-	o := console.Overview{
+	o := admin.Overview{
 		Name: "Shelf", Shared: true,
 		URLs: []string{"https://hearth-0123abcd.local:2451", "https://192.168.1.5:2451", "http://127.0.0.1:2451"},
 	}
@@ -73,7 +72,7 @@ func TestStatusBarOfSharedRelay(t *testing.T) {
 	s.Frame.Resize(fyne.NewSize(800, 600))
 	uitest.WantText(t, b.content, "Running normally", "http://127.0.0.1:2451")
 
-	b.show(console.Overview{Name: "Shelf", URLs: o.URLs[2:]}, nil)
+	b.show(admin.Overview{Name: "Shelf", URLs: o.URLs[2:]}, nil)
 	uitest.WantText(t, b.content, "Shelf Running normally Not shared · Apps on this computer use http://127.0.0.1:2451")
 }
 

@@ -9,8 +9,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/test"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
@@ -18,7 +17,7 @@ import (
 )
 
 // startIn is like newModes for a window that keeps its state in dir.
-func startIn(h *screentest.Harness, dir string, l console.BasicLink) *modeSwitcher {
+func startIn(h *screentest.Harness, dir string, l admin.BasicLink) *modeSwitcher {
 	ctx, cancel := context.WithCancel(h.T.Context())
 	cancel()
 	runner := shell.NewTaskRunner(ctx)

@@ -3,7 +3,7 @@ package ui
 import (
 	"context"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/backups"
 	"hearth/ui/internal/devices"
 	"hearth/ui/internal/format"
@@ -39,7 +39,7 @@ func (v *mainWindow) runRelay(share, login *bool) {
 
 	applyLogin := func() {
 		if login != nil {
-			change := console.Change{DesktopChange: console.DesktopChange{Login: login}}
+			change := admin.Change{DesktopChange: admin.DesktopChange{Login: login}}
 			v.applyTick(change, "Cannot set up start at login", settingsTitle, func() {})
 		}
 	}
@@ -47,13 +47,13 @@ func (v *mainWindow) runRelay(share, login *bool) {
 		applyLogin()
 		return
 	}
-	v.applyTick(console.Change{Share: share}, "Cannot set up sharing", devicesTitle, applyLogin)
+	v.applyTick(admin.Change{Share: share}, "Cannot set up sharing", devicesTitle, applyLogin)
 }
 
 // applyTick makes a change in the background, and then calls next, also after a failure. screen
 // has the setting's switch.
-func (v *mainWindow) applyTick(change console.Change, failure, screen string, next func()) {
-	v.env.ChangeSettings(change, func(console.Values, string) { next() }, func(err error) {
+func (v *mainWindow) applyTick(change admin.Change, failure, screen string, next func()) {
+	v.env.ChangeSettings(change, func(admin.Values, string) { next() }, func(err error) {
 		text := format.Error(err) + " The relay runs, and you can try again under " + screen + "."
 		widgets.ShowMessage(v.window, failure, text, widgets.CloseButton())
 		next()
@@ -73,7 +73,7 @@ func (v *mainWindow) endWelcome() {
 
 // hasSetup reports whether the relay has devices, rules, schedules or hooks. If in doubt, it
 // reports true.
-func (v *mainWindow) hasSetup(ctx context.Context, keys []console.Key) bool {
+func (v *mainWindow) hasSetup(ctx context.Context, keys []admin.Key) bool {
 	if len(keys) > 0 {
 		return true
 	}

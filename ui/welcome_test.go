@@ -7,7 +7,7 @@ import (
 
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 )
@@ -39,7 +39,7 @@ func TestWelcomeListsRelays(t *testing.T) {
 	h := screentest.New(t)
 	_, reload := newModes(h, &screentest.FakeLink{Local: h.Env.Console})
 	reload()
-	h.Network.Found = []console.FoundRelay{{Name: "Attic", ID: "0123abcd", Host: "hearth-0123abcd.local", URLs: []string{"http://192.0.2.7:2451"}}}
+	h.Network.Found = []admin.FoundRelay{{Name: "Attic", ID: "0123abcd", Host: "hearth-0123abcd.local", URLs: []string{"http://192.0.2.7:2451"}}}
 	reload()
 	uitest.TapText(t, h.Frame.Content(), "Attic")
 	uitest.WantText(t, h.Dialog(), "Attic · 192.0.2.7:2451")

@@ -11,10 +11,9 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/admin"
-	"hearth/internal/admin/problem"
 	"hearth/internal/base/escape"
-	"hearth/relay/console"
+	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 	"hearth/ui/internal/automations"
 	"hearth/ui/internal/devices"
 	"hearth/ui/internal/folders"
@@ -90,7 +89,7 @@ func newMainWindow(env *shell.Env, a *shell.TaskRunner, w fyne.Window, o Options
 	env.Reload = v.reload
 	env.Navigate = v.navigate
 	env.SampleCommand = o.SampleCommand
-	env.OnSettingsChanged = func(console.Values) {}
+	env.OnSettingsChanged = func(admin.Values) {}
 	if env.Console != nil {
 		env.AddDevice = v.addDevice
 	}
@@ -178,7 +177,7 @@ func (v *mainWindow) fillSlot() {
 	content := s.Content()
 	switch {
 	case usable:
-	case v.env.Link.State().Status == console.LinkConnecting:
+	case v.env.Link.State().Status == admin.LinkConnecting:
 		content = v.connecting
 	default:
 		content = v.offline
@@ -195,7 +194,7 @@ func (v *mainWindow) showUnreachable(err error) {
 	}
 }
 
-func (v *mainWindow) showOverview(o console.Overview) {
+func (v *mainWindow) showOverview(o admin.Overview) {
 	o.Warnings = slices.Clone(o.Warnings)
 	for i, w := range o.Warnings {
 		o.Warnings[i].Advice = v.env.AboutRelay(w.Advice)
@@ -250,7 +249,7 @@ func (v *mainWindow) refreshTimes() {
 }
 
 // newEnv returns the environment for the relay c, which may be nil.
-func newEnv(c console.Console, a *shell.TaskRunner) *shell.Env {
+func newEnv(c admin.Console, a *shell.TaskRunner) *shell.Env {
 	env := &shell.Env{RunAsync: a.RunAsync, Now: time.Now, Reload: func() {}, KeepRendering: a.Throttle.KeepRendering}
 	if c != nil {
 		env.Console, env.Missing = admin.Adapt(c)

@@ -6,8 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
@@ -47,7 +46,7 @@ func TestSmallWindow(t *testing.T) {
 	s.Drain()
 	urls := slices.Repeat([]string{"https://hearth-0123abcd.local:24510"}, 12)
 	urls = append(urls, "https://[2001:db8:1111:2222:3333:4444:5555:6666]:24510")
-	s.window.statusBar.show(console.Overview{Name: strings.Repeat("W", 63), Open: true, URLs: urls}, make([]shell.Issue, 12))
+	s.window.statusBar.show(admin.Overview{Name: strings.Repeat("W", 63), Open: true, URLs: urls}, make([]shell.Issue, 12))
 	if got := s.window.content.MinSize(); got.Width > smallWindow.Width {
 		t.Errorf("the status bar needs %v", got)
 	}

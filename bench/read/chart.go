@@ -11,12 +11,11 @@ import (
 	"strings"
 
 	"hearth/bench/internal/measure"
-	"hearth/internal/admin"        //nolint:depguard // no command draws a chart
-	"hearth/internal/admin/browse" //nolint:depguard // no command draws a chart
-	"hearth/internal/series"       //nolint:depguard // no command draws a chart
+	"hearth/internal/series" //nolint:depguard // no command draws a chart
 	"hearth/internal/testutil/housetest"
-	"hearth/relay/console"     //nolint:depguard // no command draws a chart
-	"hearth/relay/consolehttp" //nolint:depguard // no command draws a chart
+	"hearth/relay/admin"
+	"hearth/relay/adminhttp"
+	"hearth/relay/browse"
 )
 
 // hourlyQuery selects the hourly extremes of a field for each device.
@@ -85,10 +84,10 @@ func chartMemory(ctx context.Context, r *relay, draw func() error) error {
 // drawChart summarizes mqtt, and fails unless its lines are those in want. It returns the received
 // bytes as a share of the stream.
 func drawChart(ctx context.Context, r *relay, field, want string) (share float64, err error) {
-	client := consolehttp.NewClient(consolehttp.At(r.run.URL, r.run.Token))
+	client := adminhttp.NewClient(adminhttp.At(r.run.URL, r.run.Token))
 	defer client.Close()
 	owner, _ := admin.Adapt(client)
-	stream, err := owner.Stream(ctx, console.StreamRef{Space: "default", Name: housetest.MQTT})
+	stream, err := owner.Stream(ctx, admin.StreamRef{Space: "default", Name: housetest.MQTT})
 	if err != nil {
 		return 0, err
 	}

@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/protocol"
 )
 
@@ -205,7 +205,7 @@ func TestIncompleteBodyIsTemporary(t *testing.T) {
 	}
 
 	rows, err := f.relay.Load().Console().Refusals(t.Context())
-	if err != nil || len(rows) < 2 || !console.Explain(rows[0]).Routine || !console.Explain(rows[1]).Routine {
+	if err != nil || len(rows) < 2 || !admin.Explain(rows[0]).Routine || !admin.Explain(rows[1]).Routine {
 		t.Errorf("got %+v, %v; want two routine refusals", rows, err)
 	}
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/protocol"
 )
 
@@ -22,7 +22,7 @@ func (f *fixture) wantRow(code protocol.Code, text string) {
 	}
 
 	r := list[0]
-	e := console.Explain(r)
+	e := admin.Explain(r)
 	if r.Code != string(code) || r.Times != 1 || e.Routine || !strings.Contains(fmt.Sprint(e), text) {
 		f.t.Errorf("got %+v for %+v, want %s with %q", e, r, code, text)
 	}
@@ -73,7 +73,7 @@ func TestRowsAfterRestoreAndWipe(t *testing.T) {
 
 	open(t, f.options("p"))
 	list, err := f.relay.Load().Console().Refusals(t.Context())
-	if err != nil || len(list) != 2 || !console.Explain(list[0]).Routine {
+	if err != nil || len(list) != 2 || !admin.Explain(list[0]).Routine {
 		t.Errorf("got %+v, %v; want a second row that is routine", list, err)
 	}
 

@@ -18,14 +18,14 @@ import (
 	"hearth/discovery"
 	"hearth/internal/connect/certs"
 	"hearth/internal/connect/netkit"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 func TestPairAndRevoke(t *testing.T) {
 	f := newFixture(t)
 	server := f.relay.Load()
 	server.SetShared(true)
-	pairing, err := server.Sharing().StartPairing(t.Context(), console.PairingRequest{Space: "family"})
+	pairing, err := server.Sharing().StartPairing(t.Context(), admin.PairingRequest{Space: "family"})
 	check(t, err)
 	o := f.options("p")
 	o.Relay, err = Pair(t.Context(), pairing.Code, server.URL)
@@ -50,7 +50,7 @@ func TestSyncRetriesWipedRelay(t *testing.T) {
 	pair := func() Relay {
 		server := f.relay.Load()
 		server.SetShared(true)
-		pairing, err := server.Sharing().StartPairing(t.Context(), console.PairingRequest{})
+		pairing, err := server.Sharing().StartPairing(t.Context(), admin.PairingRequest{})
 		check(t, err)
 		relay, err := Pair(t.Context(), pairing.Code, server.URL)
 		check(t, err)
@@ -81,7 +81,7 @@ func TestSyncRetriesWipedRelay(t *testing.T) {
 func TestPairWithDigits(t *testing.T) {
 	server := newFixture(t).relay.Load()
 	server.SetShared(true)
-	pairing, err := server.Sharing().StartPairing(t.Context(), console.PairingRequest{})
+	pairing, err := server.Sharing().StartPairing(t.Context(), admin.PairingRequest{})
 	check(t, err)
 
 	typo := []byte(pairing.ShortCode)

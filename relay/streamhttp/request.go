@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"hearth/relay/access"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/internal/httpkit"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
@@ -56,7 +56,7 @@ func (x *request) ref() (store.Ref, error) {
 }
 
 // isFolderSync reports whether the client is Hearth's folder sync rather than an app.
-func (x *request) isFolderSync() bool { return x.r.UserAgent() == console.SyncUserAgent }
+func (x *request) isFolderSync() bool { return x.r.UserAgent() == admin.SyncUserAgent }
 
 // send writes a CBOR response. It fails if the client does not read it.
 func (x *request) send(status int, chunks ...[]byte) error {

@@ -4,7 +4,7 @@ import (
 	"net/http"
 	"time"
 
-	"hearth/internal/admin"
+	"hearth/relay/admin"
 	"hearth/relay/guard"
 	"hearth/relay/internal/httpkit"
 	"hearth/relay/protocol"

@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // Entry is the platform's record of the command to run at login. Its name is fixed, so
@@ -49,13 +49,13 @@ func New(folder string, isDefault bool) (*Manager, error) {
 
 // Value reports whether Hearth starts at login. The entry is the only record of the
 // setting, so changes made by other tools are respected. An entry for another data folder
-// yields false with [console.OriginFile].
-func (m *Manager) Value() console.Value[bool] {
+// yields false with [admin.OriginFile].
+func (m *Manager) Value() admin.Value[bool] {
 	command, err := m.Entry.Read()
 	if err != nil || len(command) == 0 {
-		return console.Value[bool]{Origin: console.OriginDefault}
+		return admin.Value[bool]{Origin: admin.OriginDefault}
 	}
-	return console.Value[bool]{Value: m.matches(command), Origin: console.OriginFile}
+	return admin.Value[bool]{Value: m.matches(command), Origin: admin.OriginFile}
 }
 
 // matches reports whether command starts a relay on the same data folder.

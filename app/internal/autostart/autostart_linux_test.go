@@ -12,7 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // newTestManager returns a Manager whose entry is in a temporary directory.
@@ -28,7 +28,7 @@ func TestAutostart(t *testing.T) {
 	path := a.Entry.(desktopEntry).path
 	want := func(on bool, command ...string) {
 		t.Helper()
-		if got := a.Value(); got.Value != on || (got.Origin == console.OriginFile) != on {
+		if got := a.Value(); got.Value != on || (got.Origin == admin.OriginFile) != on {
 			t.Errorf("unexpected value %+v", got)
 		}
 		got, err := a.Entry.Read()
@@ -74,7 +74,7 @@ func TestAutostart(t *testing.T) {
 	other := &Manager{a.Entry, []string{"/opt/hearth", "--minimized", "--data", "/srv/hearth"}}
 	do(other.Repair())
 	want(true, a.Command...)
-	if got := other.Value(); got.Value || got.Origin != console.OriginFile {
+	if got := other.Value(); got.Value || got.Origin != admin.OriginFile {
 		t.Errorf("another data folder has %+v", got)
 	}
 	do(a.Set(false))

@@ -11,7 +11,7 @@ import (
 
 	"hearth/internal/base/input"
 	"hearth/relay"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/reflex/actions"
 )
 
@@ -183,7 +183,7 @@ func (a *Automations) Options() relay.AutomationOptions {
 }
 
 // RunSummary describes the run retention settings.
-func RunSummary(v console.RunValues) string {
+func RunSummary(v admin.RunValues) string {
 	days, limit := v.RunsKeepDays.Value, v.RunsKeep.Value
 	summary := "Finished runs are kept forever"
 	if days > 0 {

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"hearth/app/internal/terminal"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // Automation settings reach the relay and are preserved when other settings change.
@@ -33,7 +33,7 @@ func TestAutomationSettings(t *testing.T) {
 	if !strings.Contains(log.String(), "in=automations key=web_hooks meant=webhooks") {
 		t.Errorf("log = %q, want a suggestion for the typo", &log)
 	}
-	if s, err = s.With(console.Change{Name: new("Home")}); err != nil {
+	if s, err = s.With(admin.Change{Name: new("Home")}); err != nil {
 		t.Fatal(err)
 	}
 	if err := s.Saved.Write(folder); err != nil {

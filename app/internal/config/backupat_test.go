@@ -5,9 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/admin"
+	"hearth/relay/admin"
 	"hearth/relay/backup"
-	"hearth/relay/console"
 )
 
 // The folder and the bucket follow the same rules. In saved, X stands for the prefix of the keys.
@@ -49,7 +48,7 @@ func TestTimeOfDay(t *testing.T) {
 					s, err = s.WithOffsite(admin.OffsiteChange{Every: test.every, At: test.at})
 					return s.OffsitePlan(), err
 				}
-				s, err = s.With(console.Change{BackupChange: console.BackupChange{BackupEvery: test.every, BackupAt: test.at}})
+				s, err = s.With(admin.Change{BackupChange: admin.BackupChange{BackupEvery: test.every, BackupAt: test.at}})
 				return s.BackupPlan(), err
 			}
 

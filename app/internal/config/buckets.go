@@ -7,11 +7,10 @@ import (
 	"math"
 	"strings"
 
-	"hearth/internal/admin"
 	"hearth/internal/base/input"
 	"hearth/internal/bucket"
+	"hearth/relay/admin"
 	"hearth/relay/backup"
-	"hearth/relay/console"
 )
 
 // cleanBucket returns the address that three settings give, or the zero value if there is none.
@@ -96,12 +95,12 @@ func (s Settings) checkBuckets() error {
 		{key: "offsite_region", url: f.OffsiteBucket, region: f.OffsiteRegion},
 	} {
 		if _, err := cleanBucket(c.url, c.endpoint, c.region); err != nil {
-			return s.invalidSetting("bucket", c.key, console.OriginFile, err)
+			return s.invalidSetting("bucket", c.key, admin.OriginFile, err)
 		}
 	}
 
 	if err := s.OffsitePlan().Check(); err != nil {
-		return s.invalidSetting("bucket", "offsite_bucket", console.OriginFile, fmt.Errorf("it needs backup_recipient: %w", err))
+		return s.invalidSetting("bucket", "offsite_bucket", admin.OriginFile, fmt.Errorf("it needs backup_recipient: %w", err))
 	}
 	return nil
 }
@@ -133,7 +132,7 @@ func (s Settings) WithOffsite(change admin.OffsiteChange) (Settings, error) {
 		}
 	}
 
-	s, err = s.With(console.Change{BackupChange: console.BackupChange{BackupRecipient: change.Recipient}})
+	s, err = s.With(admin.Change{BackupChange: admin.BackupChange{BackupRecipient: change.Recipient}})
 	if err != nil {
 		return s, err
 	}
@@ -160,12 +159,12 @@ func (s Settings) SaveOffsite(change admin.OffsiteChange) (_ Settings, err error
 // setOffsiteBucket stores an address and, unless keyOnce is set, its key. An empty URL removes the plan.
 func (f *File) setOffsiteBucket(c bucket.Config, keyOnce bool) (err error) {
 	names := bucket.BackupsKey
-	var secrets []console.ResourceChange
+	var secrets []admin.ResourceChange
 	if c.URL == "" {
 		c = bucket.Config{}
 		f.OffsiteEvery = nil
 		f.OffsiteAt = nil
-		secrets = []console.ResourceChange{{DeleteSecret: names.KeyID}, {DeleteSecret: names.Secret}}
+		secrets = []admin.ResourceChange{{DeleteSecret: names.KeyID}, {DeleteSecret: names.Secret}}
 	} else if c, err = c.Clean(); err != nil {
 		return err
 	}
@@ -181,9 +180,9 @@ func (f *File) setOffsiteBucket(c bucket.Config, keyOnce bool) (err error) {
 	case c.Token != "":
 		return errors.New("temporary credentials would expire: schedule backups with a permanent bucket key")
 	default:
-		secrets = []console.ResourceChange{
-			{PutSecret: &console.Secret{Name: names.KeyID, Value: c.KeyID}},
-			{PutSecret: &console.Secret{Name: names.Secret, Value: c.Secret}},
+		secrets = []admin.ResourceChange{
+			{PutSecret: &admin.Secret{Name: names.KeyID, Value: c.KeyID}},
+			{PutSecret: &admin.Secret{Name: names.Secret, Value: c.Secret}},
 		}
 	}
 

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"hearth/app/internal/terminal"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/durable"
 )
 
@@ -33,12 +33,12 @@ type File struct {
 	Open     *bool
 	Share    *bool
 	Tray     *bool
-	Theme    *console.Theme
+	Theme    *admin.Theme
 	LogLevel *slog.Level
 
 	Interfaces  *[]string
 	Advertise   *[]string
-	MutedEvents *[]console.SystemEventKind
+	MutedEvents *[]admin.SystemEventKind
 
 	ExtraAddresses *string
 
@@ -136,7 +136,7 @@ func (f *File) fields() map[string]any {
 		"phone_listen": &f.PhoneListen, "phone_tls_cert": &f.PhoneTLSCert, "phone_tls_key": &f.PhoneTLSKey,
 		"blob_store": &f.BlobStore, "blob_store_endpoint": &f.BlobStoreEndpoint, "blob_store_region": &f.BlobStoreRegion,
 	}
-	for _, e := range table(f, Overrides{}, new(console.Values), console.Change{}) {
+	for _, e := range table(f, Overrides{}, new(admin.Values), admin.Change{}) {
 		if e.key != "" {
 			fields[e.key] = e.field
 		}

@@ -7,7 +7,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"hearth/app/internal/terminal"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // RelayFlags holds the flags of the commands that run a relay. A nil field was set
@@ -49,7 +49,7 @@ func (f RelayFlags) Settings(command *kong.Context) (Settings, error) {
 		return Settings{}, err
 	}
 
-	data := console.Value[string]{Value: folder, Origin: console.OriginDefault}
+	data := admin.Value[string]{Value: folder, Origin: admin.OriginDefault}
 	if f.Data != "" {
 		data.Origin = originOf(command, "data")
 	}
@@ -89,7 +89,7 @@ func asInt(n *uint16) *int {
 }
 
 // listOverride returns the override for a repeatable flag, unset if texts is empty.
-func listOverride(texts []string, origin console.Origin) Override[[]string] {
+func listOverride(texts []string, origin admin.Origin) Override[[]string] {
 	if len(texts) == 0 {
 		return Override[[]string]{}
 	}
@@ -97,11 +97,11 @@ func listOverride(texts []string, origin console.Origin) Override[[]string] {
 }
 
 // originOf reports whether a set flag came from the command line or the environment.
-func originOf(command *kong.Context, flag string) console.Origin {
+func originOf(command *kong.Context, flag string) admin.Origin {
 	for _, p := range command.Path {
 		if p.Flag != nil && p.Flag.Name == flag {
-			return console.OriginFlag
+			return admin.OriginFlag
 		}
 	}
-	return console.OriginEnvironment
+	return admin.OriginEnvironment
 }

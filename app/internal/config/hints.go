@@ -9,16 +9,16 @@ import (
 	"strings"
 
 	"hearth/app/internal/terminal"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // invalidSetting adds a setting's name, its origin and a hint to err.
-func (s Settings) invalidSetting(what, key string, origin console.Origin, err error) error {
+func (s Settings) invalidSetting(what, key string, origin admin.Origin, err error) error {
 	hint := "start Hearth with another value"
 	switch origin {
-	case console.OriginEnvironment:
+	case admin.OriginEnvironment:
 		hint = "change or unset the corresponding HEARTH_ variable"
-	case console.OriginFile:
+	case admin.OriginFile:
 		hint = "change it in " + filepath.Join(s.Folder.Value, FileName)
 		err = fmt.Errorf("%s: %w", s.Saved.location(key), err)
 	}

@@ -6,7 +6,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 func TestCheckInterfacesAndAddresses(t *testing.T) {
@@ -40,7 +40,7 @@ func TestExtraAddresses(t *testing.T) {
 		"localhost": "other computers", "127.0.0.1:80": "other computers", "0.0.0.0": "other computers",
 		"relay.example:0": "invalid relay address", "relay.example/path": "invalid relay address", "a b c d e f g h i": "the limit is 8",
 	} {
-		if _, err := (Settings{}).With(console.Change{ExtraAddresses: &text}); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := (Settings{}).With(admin.Change{ExtraAddresses: &text}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: got %v, want %q", text, err, want)
 		}
 	}
@@ -50,10 +50,10 @@ func TestExtraAddresses(t *testing.T) {
 // they are overridden.
 func TestAnnounceSettings(t *testing.T) {
 	s := Settings{Saved: File{Interfaces: &[]string{"eth0"}}}
-	if v := s.Values().Interfaces; v.Origin != console.OriginFile || !cmp.Equal(v.Value, []string{"eth0"}) {
+	if v := s.Values().Interfaces; v.Origin != admin.OriginFile || !cmp.Equal(v.Value, []string{"eth0"}) {
 		t.Errorf("from the file: %+v", v)
 	}
-	after, err := s.With(console.Change{Interfaces: &[]string{" !eth1 ", "eth2", "eth2"}, Advertise: &[]string{"192.0.2.1 "}})
+	after, err := s.With(admin.Change{Interfaces: &[]string{" !eth1 ", "eth2", "eth2"}, Advertise: &[]string{"192.0.2.1 "}})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -63,7 +63,7 @@ func TestAnnounceSettings(t *testing.T) {
 	if s.Values().Advertise.Value != nil || s.Values().Interfaces.Value[0] != "eth0" {
 		t.Error("With modified its receiver")
 	}
-	for name, change := range map[string]console.Change{
+	for name, change := range map[string]admin.Change{
 		"interface": {Interfaces: &[]string{""}},
 		"address":   {Advertise: &[]string{"elsewhere"}},
 	} {
@@ -71,11 +71,11 @@ func TestAnnounceSettings(t *testing.T) {
 			t.Errorf("invalid %s accepted", name)
 		}
 	}
-	s.interfaces = listOverride([]string{"wlan0"}, console.OriginEnvironment)
-	if v := s.Values().Interfaces; v.Origin != console.OriginEnvironment || !cmp.Equal(v.Value, []string{"wlan0"}) {
+	s.interfaces = listOverride([]string{"wlan0"}, admin.OriginEnvironment)
+	if v := s.Values().Interfaces; v.Origin != admin.OriginEnvironment || !cmp.Equal(v.Value, []string{"wlan0"}) {
 		t.Errorf("from the environment: %+v", v)
 	}
-	if _, err := s.With(console.Change{Interfaces: &[]string{"eth0"}}); err == nil || !strings.Contains(err.Error(), "the environment") {
+	if _, err := s.With(admin.Change{Interfaces: &[]string{"eth0"}}); err == nil || !strings.Contains(err.Error(), "the environment") {
 		t.Errorf("changing an override: got %v, want an error naming the environment", err)
 	}
 }

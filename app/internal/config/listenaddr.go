@@ -9,7 +9,7 @@ import (
 
 	"hearth/app/internal/terminal"
 	"hearth/internal/connect/netkit"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // DefaultPort is the relay's default TCP port.
@@ -83,7 +83,7 @@ func checkListenAddr(a ListenAddr, onNetwork bool) error {
 }
 
 // defaultListenAddr returns the address to use without --listen.
-func defaultListenAddr(v console.Values) ListenAddr {
+func defaultListenAddr(v admin.Values) ListenAddr {
 	a := ListenAddr{Port: uint16(v.Port.Value)}
 	if !v.Open.Value && !v.Share.Value {
 		a.Addr = Loopback

@@ -5,16 +5,16 @@ import (
 	"slices"
 	"strings"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/reflex"
 )
 
 // checkMutedEvents validates the "untold" setting: the kinds of system events that are
 // not published to _relay.
-func checkMutedEvents(kinds []console.SystemEventKind) error {
+func checkMutedEvents(kinds []admin.SystemEventKind) error {
 	for _, kind := range kinds {
-		if !slices.Contains(console.SystemEventKinds(), kind) {
-			return fmt.Errorf("unknown system event kind %.40q; valid kinds: %s", kind, joinNames(console.SystemEventKinds()))
+		if !slices.Contains(admin.SystemEventKinds(), kind) {
+			return fmt.Errorf("unknown system event kind %.40q; valid kinds: %s", kind, joinNames(admin.SystemEventKinds()))
 		}
 	}
 	return nil
@@ -23,7 +23,7 @@ func checkMutedEvents(kinds []console.SystemEventKind) error {
 // SystemEvents returns the kinds of system events to publish.
 func (s Settings) SystemEvents() (kinds []reflex.SystemEventKind) {
 	for _, kind := range reflex.SystemEventKinds() {
-		if !slices.Contains(s.Values().MutedEvents.Value, console.SystemEventKind(kind)) {
+		if !slices.Contains(s.Values().MutedEvents.Value, admin.SystemEventKind(kind)) {
 			kinds = append(kinds, kind)
 		}
 	}
@@ -31,11 +31,11 @@ func (s Settings) SystemEvents() (kinds []reflex.SystemEventKind) {
 }
 
 // MutedEventsSummary describes which system events are published.
-func MutedEventsSummary(kinds []console.SystemEventKind) string {
+func MutedEventsSummary(kinds []admin.SystemEventKind) string {
 	switch len(kinds) {
 	case 0:
 		return "All system events are published to _relay."
-	case len(console.SystemEventKinds()):
+	case len(admin.SystemEventKinds()):
 		return "No system events are published to _relay."
 	default:
 		return "System events are published to _relay, except " + joinNames(kinds) + "."

@@ -5,18 +5,18 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/reflex"
 )
 
 // The console and the relay list the same kinds of system events.
 func TestSystemEventKindsMatch(t *testing.T) {
 	t.Parallel()
-	var got []console.SystemEventKind
+	var got []admin.SystemEventKind
 	for _, kind := range reflex.SystemEventKinds() {
-		got = append(got, console.SystemEventKind(kind))
+		got = append(got, admin.SystemEventKind(kind))
 	}
-	if diff := cmp.Diff(got, console.SystemEventKinds()); diff != "" {
+	if diff := cmp.Diff(got, admin.SystemEventKinds()); diff != "" {
 		t.Error(diff)
 	}
 }

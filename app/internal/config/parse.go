@@ -13,7 +13,7 @@ import (
 
 	"hearth/internal/base/input"
 	"hearth/internal/connect/netkit"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // ParseFile decodes the contents of a settings file. Errors give the line and the key.
@@ -164,7 +164,7 @@ func (f *File) decode(key string) (warnings []string, err error) {
 	case "phone_tls_key":
 		return expandPath(f.PhoneTLSKey), nil
 	}
-	for _, e := range table(f, Overrides{}, new(console.Values), console.Change{}) {
+	for _, e := range table(f, Overrides{}, new(admin.Values), admin.Change{}) {
 		if e.key == key && e.loadLabel == "" {
 			return nil, e.checkSaved()
 		}

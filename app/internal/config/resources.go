@@ -4,11 +4,11 @@ import (
 	"maps"
 	"slices"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // SaveResources saves a change like [Settings.Save] and returns a copy of s with it applied.
-func (s Settings) SaveResources(change console.ResourceChange) (_ Settings, err error) {
+func (s Settings) SaveResources(change admin.ResourceChange) (_ Settings, err error) {
 	if s.Saved.Automations, err = s.Saved.Automations.withResources(change); err != nil {
 		return Settings{}, err
 	}
@@ -23,7 +23,7 @@ func (s Settings) SaveResources(change console.ResourceChange) (_ Settings, err 
 }
 
 // withResources returns a copy with the change applied.
-func (a *Automations) withResources(change console.ResourceChange) (*Automations, error) {
+func (a *Automations) withResources(change admin.ResourceChange) (*Automations, error) {
 	before := a.Options().Actions
 	after, err := before.With(change)
 	if err != nil {

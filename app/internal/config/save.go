@@ -13,13 +13,13 @@ import (
 
 	"hearth/app/internal/terminal"
 	"hearth/internal/data/datafolder"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/durable"
 )
 
 // Save rereads the settings file and applies change to it, so that edits made since [Load]
 // are preserved. It leaves an invalid file unchanged. Writing previous undoes the change.
-func (s Settings) Save(change console.Change) (previous File, err error) {
+func (s Settings) Save(change admin.Change) (previous File, err error) {
 	if s.Saved, err = ReadFile(s.Folder.Value); err != nil {
 		return File{}, err
 	}

@@ -13,7 +13,7 @@ import (
 	"unicode/utf8"
 
 	"hearth/internal/connect/localuser"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // MaxNameBytes limits the relay name, so that it fits in a 63-byte DNS label together
@@ -23,7 +23,7 @@ const MaxNameBytes = 48
 // Override is an optional value from a flag or the environment.
 type Override[T any] struct {
 	Value  *T
-	Origin console.Origin
+	Origin admin.Origin
 }
 
 // Overrides holds the data folder and the settings from flags and the environment.
@@ -40,12 +40,12 @@ type Overrides struct {
 	extra      Override[string]
 	hosts      Override[[]string]
 	level      Override[slog.Level]
-	Folder     console.Value[string]
+	Folder     admin.Value[string]
 }
 
 // ForFolder returns Overrides that select only the data folder.
 func ForFolder(folder string) Overrides {
-	return Overrides{Folder: console.Value[string]{Value: folder, Origin: console.OriginFlag}}
+	return Overrides{Folder: admin.Value[string]{Value: folder, Origin: admin.OriginFlag}}
 }
 
 // OverridesNetwork reports whether the name or any network setting is overridden.
@@ -69,7 +69,7 @@ func Load(o Overrides) (Settings, error) {
 	}
 	s := Settings{o, saved}
 	values := s.Values()
-	for _, e := range table(&saved, o, &values, console.Change{}) {
+	for _, e := range table(&saved, o, &values, admin.Change{}) {
 		if e.loadLabel == "" {
 			continue
 		}
@@ -94,19 +94,19 @@ func Load(o Overrides) (Settings, error) {
 
 // Values returns every setting with its origin. A listen address fixes both the port and
 // network access for the life of the process.
-func (s Settings) Values() console.Values {
-	v := console.Values{Folder: s.Folder, RequireKeys: s.RequireKeys()}
-	for _, e := range table(&s.Saved, s.Overrides, &v, console.Change{}) {
+func (s Settings) Values() admin.Values {
+	v := admin.Values{Folder: s.Folder, RequireKeys: s.RequireKeys()}
+	for _, e := range table(&s.Saved, s.Overrides, &v, admin.Change{}) {
 		e.resolve()
 	}
 
 	// Sharing promises that keys are required, so it overrides an open setting of lower
 	// precedence.
-	if v.Share.Value && v.Share.Fixed() && v.Open.Origin != console.OriginFlag && v.Open.Origin != v.Share.Origin {
-		v.Open = console.Value[bool]{Origin: v.Share.Origin}
+	if v.Share.Value && v.Share.Fixed() && v.Open.Origin != admin.OriginFlag && v.Open.Origin != v.Share.Origin {
+		v.Open = admin.Value[bool]{Origin: v.Share.Origin}
 	}
 	if p := s.Listen; p.Value != nil {
-		v.Port = console.Value[int]{Value: int(p.Value.Port), Origin: p.Origin}
+		v.Port = admin.Value[int]{Value: int(p.Value.Port), Origin: p.Origin}
 		// On loopback, only an explicit --open admits the clients of a proxy.
 		proxied := v.Open.Fixed() && len(s.Saved.TrustedProxies) > 0
 		v.Open.Value = v.Open.Value && (!p.Value.IsLoopback() || proxied)
@@ -132,19 +132,19 @@ func (s Settings) ListenAddr() ListenAddr {
 }
 
 // resolve returns the override, the saved value or the default, in that order.
-func resolve[T any](o Override[T], saved *T, fallback T) console.Value[T] {
+func resolve[T any](o Override[T], saved *T, fallback T) admin.Value[T] {
 	switch {
 	case o.Value != nil:
-		return console.Value[T]{Value: *o.Value, Origin: o.Origin}
+		return admin.Value[T]{Value: *o.Value, Origin: o.Origin}
 	case saved != nil:
-		return console.Value[T]{Value: *saved, Origin: console.OriginFile}
+		return admin.Value[T]{Value: *saved, Origin: admin.OriginFile}
 	default:
-		return console.Value[T]{Value: fallback, Origin: console.OriginDefault}
+		return admin.Value[T]{Value: fallback, Origin: admin.OriginDefault}
 	}
 }
 
 // With validates a change and returns a copy with it applied. It does not write the file.
-func (s Settings) With(change console.Change) (Settings, error) {
+func (s Settings) With(change admin.Change) (Settings, error) {
 	var err error
 	values := s.Values()
 	change.BackupEvery, change.BackupAt, err = completeSchedule(values.BackupEvery.Value, values.BackupAt.Value, change.BackupEvery, change.BackupAt)
@@ -171,9 +171,9 @@ func (s Settings) With(change console.Change) (Settings, error) {
 	return s, nil
 }
 
-func overriddenError(what string, origin console.Origin) error {
+func overriddenError(what string, origin admin.Origin) error {
 	by := "a flag"
-	if origin == console.OriginEnvironment {
+	if origin == admin.OriginEnvironment {
 		by = "the environment"
 	}
 	return fmt.Errorf("the relay's %s is set by %s: restart without that override to change it here", what, by)
@@ -198,12 +198,12 @@ func checkPort(port int) error {
 	return nil
 }
 
-func checkTheme(theme console.Theme) error {
+func checkTheme(theme admin.Theme) error {
 	switch theme {
-	case console.ThemeSystem, console.ThemeLight, console.ThemeDark:
+	case admin.ThemeSystem, admin.ThemeLight, admin.ThemeDark:
 		return nil
 	default:
-		return fmt.Errorf("the theme must be %q, %q or %q", console.ThemeSystem, console.ThemeLight, console.ThemeDark)
+		return fmt.Errorf("the theme must be %q, %q or %q", admin.ThemeSystem, admin.ThemeLight, admin.ThemeDark)
 	}
 }
 

@@ -12,13 +12,13 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"hearth/app/internal/terminal"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // Each setting follows the precedence and reports its origin. A listen address fixes the
 // port and network access.
 func TestValues(t *testing.T) {
-	const flag, env, file, byDefault = console.OriginFlag, console.OriginEnvironment, console.OriginFile, console.OriginDefault
+	const flag, env, file, byDefault = admin.OriginFlag, admin.OriginEnvironment, admin.OriginFile, admin.OriginDefault
 	at := func(text string) *ListenAddr {
 		var p ListenAddr
 		if err := p.UnmarshalText([]byte(text)); err != nil {
@@ -31,54 +31,54 @@ func TestValues(t *testing.T) {
 		name      string
 		overrides Overrides
 		saved     File
-		want      console.Values
+		want      admin.Values
 		listen    string
 	}{
 		{
 			name: "defaults",
-			want: console.Values{
-				Name: console.Value[string]{Value: defaultName(), Origin: byDefault},
-				Port: console.Value[int]{Value: 2451, Origin: byDefault},
-				Open: console.Value[bool]{Value: false, Origin: byDefault},
+			want: admin.Values{
+				Name: admin.Value[string]{Value: defaultName(), Origin: byDefault},
+				Port: admin.Value[int]{Value: 2451, Origin: byDefault},
+				Open: admin.Value[bool]{Value: false, Origin: byDefault},
 			},
 			listen: "127.0.0.1:2451",
 		},
 		{
 			name: "file", saved: everything,
-			want: console.Values{
-				Name: console.Value[string]{Value: "file", Origin: file},
-				Port: console.Value[int]{Value: 4000, Origin: file},
-				Open: console.Value[bool]{Value: true, Origin: file},
+			want: admin.Values{
+				Name: admin.Value[string]{Value: "file", Origin: file},
+				Port: admin.Value[int]{Value: 4000, Origin: file},
+				Open: admin.Value[bool]{Value: true, Origin: file},
 			},
 			listen: ":4000",
 		},
 		{
 			name: "environment over file", saved: everything,
 			overrides: Overrides{Name: Override[string]{new("env"), env}, open: Override[bool]{new(false), env}},
-			want: console.Values{
-				Name: console.Value[string]{Value: "env", Origin: env},
-				Port: console.Value[int]{Value: 4000, Origin: file},
-				Open: console.Value[bool]{Value: false, Origin: env},
+			want: admin.Values{
+				Name: admin.Value[string]{Value: "env", Origin: env},
+				Port: admin.Value[int]{Value: 4000, Origin: file},
+				Open: admin.Value[bool]{Value: false, Origin: env},
 			},
 			listen: "127.0.0.1:4000",
 		},
 		{
 			name: "loopback address", saved: everything,
 			overrides: Overrides{Listen: Override[ListenAddr]{at("127.0.0.1:0"), flag}},
-			want: console.Values{
-				Name: console.Value[string]{Value: "file", Origin: file},
-				Port: console.Value[int]{Value: 0, Origin: flag},
-				Open: console.Value[bool]{Value: false, Origin: flag},
+			want: admin.Values{
+				Name: admin.Value[string]{Value: "file", Origin: file},
+				Port: admin.Value[int]{Value: 0, Origin: flag},
+				Open: admin.Value[bool]{Value: false, Origin: flag},
 			},
 			listen: "127.0.0.1:0",
 		},
 		{
 			name: "wildcard address, opened in the file", saved: everything,
 			overrides: Overrides{Listen: Override[ListenAddr]{at(":80"), env}},
-			want: console.Values{
-				Name: console.Value[string]{Value: "file", Origin: file},
-				Port: console.Value[int]{Value: 80, Origin: env},
-				Open: console.Value[bool]{Value: true, Origin: env},
+			want: admin.Values{
+				Name: admin.Value[string]{Value: "file", Origin: file},
+				Port: admin.Value[int]{Value: 80, Origin: env},
+				Open: admin.Value[bool]{Value: true, Origin: env},
 			},
 			listen: ":80",
 		},
@@ -91,20 +91,20 @@ func TestValues(t *testing.T) {
 			if listen := test.overrides.Listen; listen.Value != nil {
 				test.want.Share.Origin = listen.Origin
 			}
-			test.want.Desktop = console.Desktop{
-				Tray:     console.Value[bool]{Origin: byDefault},
-				Theme:    console.Value[console.Theme]{Value: console.ThemeSystem, Origin: byDefault},
-				LogLevel: console.Value[slog.Level]{Value: slog.LevelInfo, Origin: byDefault},
+			test.want.Desktop = admin.Desktop{
+				Tray:     admin.Value[bool]{Origin: byDefault},
+				Theme:    admin.Value[admin.Theme]{Value: admin.ThemeSystem, Origin: byDefault},
+				LogLevel: admin.Value[slog.Level]{Value: slog.LevelInfo, Origin: byDefault},
 			}
-			test.want.BackupValues = console.BackupValues{
-				BackupFolder: console.Value[string]{Value: "backups", Origin: byDefault},
-				BackupEvery:  console.Value[time.Duration]{Origin: byDefault},
-				BackupKeep:   console.Value[int]{Value: 7, Origin: byDefault}, BackupRecipient: console.Value[string]{Origin: byDefault},
-				BackupIncremental: console.Value[bool]{Origin: byDefault}, BackupAt: console.Value[string]{Origin: byDefault},
-				BackupKeepWeekly: console.Value[int]{Origin: byDefault}, BackupKeepMonthly: console.Value[int]{Origin: byDefault},
+			test.want.BackupValues = admin.BackupValues{
+				BackupFolder: admin.Value[string]{Value: "backups", Origin: byDefault},
+				BackupEvery:  admin.Value[time.Duration]{Origin: byDefault},
+				BackupKeep:   admin.Value[int]{Value: 7, Origin: byDefault}, BackupRecipient: admin.Value[string]{Origin: byDefault},
+				BackupIncremental: admin.Value[bool]{Origin: byDefault}, BackupAt: admin.Value[string]{Origin: byDefault},
+				BackupKeepWeekly: admin.Value[int]{Origin: byDefault}, BackupKeepMonthly: admin.Value[int]{Origin: byDefault},
 			}
-			test.want.RunValues = console.RunValues{
-				RunsKeepDays: console.Value[int]{Value: 30, Origin: byDefault}, RunsKeep: console.Value[int]{Value: 100_000, Origin: byDefault},
+			test.want.RunValues = admin.RunValues{
+				RunsKeepDays: admin.Value[int]{Value: 30, Origin: byDefault}, RunsKeep: admin.Value[int]{Value: 100_000, Origin: byDefault},
 			}
 			s := Settings{test.overrides, test.saved}
 			if diff := cmp.Diff(test.want, s.Values()); diff != "" {
@@ -206,11 +206,11 @@ func TestSettingsHints(t *testing.T) {
 		t.Fatal(err)
 	}
 	long := strings.Repeat("ä", MaxNameBytes)
-	for origin, hint := range map[console.Origin]string{
-		console.OriginFile: "change it in " + path, console.OriginFlag: "another value", console.OriginEnvironment: "HEARTH_",
+	for origin, hint := range map[admin.Origin]string{
+		admin.OriginFile: "change it in " + path, admin.OriginFlag: "another value", admin.OriginEnvironment: "HEARTH_",
 	} {
 		g, saved := base, File{Name: &long}
-		if origin != console.OriginFile {
+		if origin != admin.OriginFile {
 			g.Name.Value, g.Name.Origin, saved = &long, origin, File{}
 		}
 		if err := saved.Write(folder); err != nil {

@@ -4,11 +4,11 @@ import (
 	"net/netip"
 	"testing"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 func TestShareOverridesWeakerOpen(t *testing.T) {
-	flag, env := Override[bool]{new(true), console.OriginFlag}, Override[bool]{new(true), console.OriginEnvironment}
+	flag, env := Override[bool]{new(true), admin.OriginFlag}, Override[bool]{new(true), admin.OriginEnvironment}
 	for name, c := range map[string]struct {
 		o    Overrides
 		open bool
@@ -29,10 +29,10 @@ func TestShareOverridesWeakerOpen(t *testing.T) {
 }
 
 func TestOpenOnLoopbackNeedsFlagAndProxy(t *testing.T) {
-	listen := Override[ListenAddr]{&ListenAddr{Addr: Loopback}, console.OriginFlag}
+	listen := Override[ListenAddr]{&ListenAddr{Addr: Loopback}, admin.OriginFlag}
 	for _, flag := range []*bool{nil, new(true)} {
 		for _, proxies := range [][]netip.Prefix{nil, {netip.PrefixFrom(Loopback, 32)}} {
-			s := Settings{Overrides{Listen: listen, open: Override[bool]{flag, console.OriginFlag}}, File{Open: new(true), TrustedProxies: proxies}}
+			s := Settings{Overrides{Listen: listen, open: Override[bool]{flag, admin.OriginFlag}}, File{Open: new(true), TrustedProxies: proxies}}
 			if open := s.Values().Open.Value; open != (flag != nil && proxies != nil) {
 				t.Errorf("flag %t, proxies %v: open is %t", flag != nil, proxies, open)
 			}

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"hearth/relay"
+	"hearth/relay/admin"
 	"hearth/relay/backup"
-	"hearth/relay/console"
 )
 
 // Part is the part of a running relay that a changed setting affects.
@@ -25,8 +25,8 @@ const (
 )
 
 // ChangedParts returns the parts that change affects, in order.
-func ChangedParts(change console.Change) (parts []Part) {
-	for _, e := range table(new(File), Overrides{}, new(console.Values), change) {
+func ChangedParts(change admin.Change) (parts []Part) {
+	for _, e := range table(new(File), Overrides{}, new(admin.Values), change) {
 		if e.changed {
 			parts = append(parts, e.part)
 		}
@@ -37,7 +37,7 @@ func ChangedParts(change console.Change) (parts []Part) {
 
 // table has one entry for each setting that a console can change. [File.fields] lists the
 // other keys of the file.
-func table(f *File, o Overrides, v *console.Values, c console.Change) []entry {
+func table(f *File, o Overrides, v *admin.Values, c admin.Change) []entry {
 	a := cmp.Or(f.Automations, new(Automations))
 
 	return []entry{
@@ -46,7 +46,7 @@ func table(f *File, o Overrides, v *console.Values, c console.Change) []entry {
 		bind("port", PartNetwork, &f.Port, &v.Port, c.Port, setting[int]{fallback: DefaultPort, check: checkPort, flag: o.port, label: "port"}),
 		bind("open", PartNetwork, &f.Open, &v.Open, c.Open, setting[bool]{flag: o.open, label: "network access"}),
 		bind("share", PartNetwork, &f.Share, &v.Share, c.Share, setting[bool]{flag: o.share, label: "sharing"}),
-		bind("require_keys", PartNetwork, &f.RequireKeys, new(console.Value[bool]), c.RequireKeys, setting[bool]{}), // shown without an origin
+		bind("require_keys", PartNetwork, &f.RequireKeys, new(admin.Value[bool]), c.RequireKeys, setting[bool]{}), // shown without an origin
 		bind("interfaces", PartNetwork, &f.Interfaces, &v.Interfaces, c.Interfaces,
 			setting[[]string]{clean: cleanList, check: checkInterfaces, flag: o.interfaces, label: "interface list", loadLabel: "interfaces"}),
 		bind("advertise_addresses", PartNetwork, &f.Advertise, &v.Advertise, c.Advertise,
@@ -54,7 +54,7 @@ func table(f *File, o Overrides, v *console.Values, c console.Change) []entry {
 		bind("extra_addresses", PartNetwork, &f.ExtraAddresses, &v.ExtraAddresses, c.ExtraAddresses,
 			setting[string]{clean: strings.TrimSpace, check: checkExtraAddresses, flag: o.extra, label: "extra address list", loadLabel: "extra addresses"}),
 
-		bind("untold", PartSystemEvents, &f.MutedEvents, &v.MutedEvents, c.MutedEvents, setting[[]console.SystemEventKind]{check: checkMutedEvents}),
+		bind("untold", PartSystemEvents, &f.MutedEvents, &v.MutedEvents, c.MutedEvents, setting[[]admin.SystemEventKind]{check: checkMutedEvents}),
 
 		bind("", PartRuns, &a.RunsKeepDays, &v.RunsKeepDays, c.RunsKeepDays, setting[int]{fallback: defaultKeepDays, set: f.automationSetter("runs_keep_days")}),
 		bind("", PartRuns, &a.RunsKeep, &v.RunsKeep, c.RunsKeep, setting[int]{fallback: defaultKeepRuns, set: f.automationSetter("runs_keep")}),
@@ -71,9 +71,9 @@ func table(f *File, o Overrides, v *console.Values, c console.Change) []entry {
 			setting[string]{clean: strings.TrimSpace, check: checkBackupRecipient}),
 		bind("backup_incremental", PartBackups, &f.BackupIncremental, &v.BackupIncremental, c.BackupIncremental, setting[bool]{}),
 
-		bind("", PartDesktop, new(*bool), new(console.Value[bool]), c.Login, setting[bool]{}), // stored by the operating system
+		bind("", PartDesktop, new(*bool), new(admin.Value[bool]), c.Login, setting[bool]{}), // stored by the operating system
 		bind("tray", PartDesktop, &f.Tray, &v.Tray, c.Tray, setting[bool]{}),
-		bind("theme", PartDesktop, &f.Theme, &v.Theme, c.Theme, setting[console.Theme]{fallback: console.ThemeSystem, check: checkTheme}),
+		bind("theme", PartDesktop, &f.Theme, &v.Theme, c.Theme, setting[admin.Theme]{fallback: admin.ThemeSystem, check: checkTheme}),
 		bind("log_level", PartDesktop, &f.LogLevel, &v.LogLevel, c.LogLevel, setting[slog.Level]{fallback: slog.LevelInfo, flag: o.level, label: "log level"}),
 	}
 }
@@ -93,20 +93,20 @@ type setting[T any] struct {
 type entry struct {
 	key, label, loadLabel string
 	part                  Part
-	field                 any            // points to the field in File
-	origin                console.Origin // of the field in console.Values
-	fixed                 bool           // whether a flag or the environment set that field
-	changed               bool           // whether the field in console.Change is set
+	field                 any          // points to the field in File
+	origin                admin.Origin // of the field in admin.Values
+	fixed                 bool         // whether a flag or the environment set that field
+	changed               bool         // whether the field in admin.Change is set
 
-	resolve    func()       // sets the field in console.Values
-	checkValue func() error // validates the field in console.Values
+	resolve    func()       // sets the field in admin.Values
+	checkValue func() error // validates the field in admin.Values
 	checkSaved func() error // cleans and validates the field in File
 	apply      func() error // validates the change and stores it in File
 }
 
-// bind connects a setting to its fields in File, console.Values and console.Change. The key
+// bind connects a setting to its fields in File, admin.Values and admin.Change. The key
 // is empty unless the setting is at the top level of the file.
-func bind[T any](key string, part Part, saved **T, value *console.Value[T], change *T, s setting[T]) entry {
+func bind[T any](key string, part Part, saved **T, value *admin.Value[T], change *T, s setting[T]) entry {
 	store := func(x T, set func(T) error) error {
 		if s.clean != nil {
 			x = s.clean(x)

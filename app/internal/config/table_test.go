@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // leafFields returns the exported fields of T, with embedded structs flattened.
@@ -32,11 +32,11 @@ func TestEveryFileFieldHasOneKey(t *testing.T) {
 
 // Each field of a change has one entry, which resolves the value of the same name.
 func TestEveryChangeFieldHasOneEntry(t *testing.T) {
-	for _, field := range leafFields[console.Change]() {
-		var change console.Change
+	for _, field := range leafFields[admin.Change]() {
+		var change admin.Change
 		reflect.ValueOf(&change).Elem().FieldByIndex(field.Index).Set(reflect.New(field.Type.Elem()))
 
-		var values console.Values
+		var values admin.Values
 		entries := slices.DeleteFunc(table(new(File), Overrides{}, &values, change), func(e entry) bool { return !e.changed })
 		if len(entries) != 1 {
 			t.Errorf("Change.%s has %d entries, want 1", field.Name, len(entries))
@@ -53,7 +53,7 @@ func TestEveryChangeFieldHasOneEntry(t *testing.T) {
 
 func TestEveryValueIsResolved(t *testing.T) {
 	values := Settings{ForFolder("data"), File{RequireKeys: new(true)}}.Values()
-	for _, field := range leafFields[console.Values]() {
+	for _, field := range leafFields[admin.Values]() {
 		// The server asks the operating system for Login.
 		if field.Name != "Login" && reflect.ValueOf(values).FieldByIndex(field.Index).IsZero() {
 			t.Errorf("Values.%s has no entry", field.Name)
@@ -62,7 +62,7 @@ func TestEveryValueIsResolved(t *testing.T) {
 }
 
 func TestChangedParts(t *testing.T) {
-	change := console.Change{Name: new("a"), Port: new(1)}
+	change := admin.Change{Name: new("a"), Port: new(1)}
 	change.Tray = new(true)
 	change.BackupKeep = new(1)
 

@@ -8,9 +8,8 @@ import (
 	"time"
 
 	"hearth/app/internal/config"
-	"hearth/internal/admin"
 	"hearth/internal/bucket"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // keyTestTimeout limits the test of one key, because the relay is stopped meanwhile.
@@ -43,7 +42,7 @@ func adoptBucketKey(ctx context.Context, folder string, typed bucket.Config) err
 		return err
 	}
 
-	_, err = settings.SaveOffsite(admin.OffsiteChange{Bucket: new(console.Bucket(replacement))})
+	_, err = settings.SaveOffsite(admin.OffsiteChange{Bucket: new(admin.Bucket(replacement))})
 	return err
 }
 

@@ -7,10 +7,9 @@ import (
 
 	"hearth/app/internal/config"
 	"hearth/app/internal/restore"
-	"hearth/internal/admin"
 	"hearth/internal/bucket"
 	"hearth/internal/bucket/buckettest"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 func TestAdoptBucketKey(t *testing.T) {
@@ -33,7 +32,7 @@ func TestAdoptBucketKey(t *testing.T) {
 		folder := t.TempDir()
 		settings, err := config.Load(config.ForFolder(folder))
 		check(t, err)
-		plan := console.Bucket(server.Config("relay").WithKey(key(c.stored)))
+		plan := admin.Bucket(server.Config("relay").WithKey(key(c.stored)))
 		_, err = settings.SaveOffsite(admin.OffsiteChange{Bucket: &plan, Recipient: &recipient})
 		check(t, err)
 

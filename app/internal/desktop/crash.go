@@ -8,8 +8,8 @@ import (
 	"os"
 	"time"
 
-	"hearth/internal/admin"
 	"hearth/internal/base/escape"
+	"hearth/relay/admin"
 )
 
 const (

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/admin"
+	"hearth/relay/admin"
 )
 
 func TestOnlyCrashesInQuickSuccessionGiveUpTheWindow(t *testing.T) {

@@ -6,20 +6,19 @@ import (
 	"context"
 
 	"hearth/app/internal/server"
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 var _ admin.Eraser = restorer{} // the window finds it in ui.Options.Restorer
 
 // EraseStream implements [admin.Eraser].
-func (r restorer) EraseStream(ctx context.Context, stream console.StreamRef) error {
+func (r restorer) EraseStream(ctx context.Context, stream admin.StreamRef) error {
 	erase := func() error { return server.Erase(ctx, r.folder, stream) }
 	return r.whileStopped(ctx, "the stream is erased", erase, r.backend.startRelay)
 }
 
 // EraseCommand implements [admin.Eraser].
-func (r restorer) EraseCommand(stream console.StreamRef) (string, error) {
+func (r restorer) EraseCommand(stream admin.StreamRef) (string, error) {
 	service, err := r.service()
 	if service == nil {
 		return "", err

@@ -8,8 +8,7 @@ import (
 	"testing"
 
 	"hearth/app/internal/server"
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // The relay runs again after an erasure, whether it succeeds or is canceled.
@@ -26,7 +25,7 @@ func TestEraseRunningRelay(t *testing.T) {
 
 	check(t, r.EraseStream(t.Context(), notes))
 	srv := r.console().(*server.Server)
-	if _, err := srv.Stream(t.Context(), notes); !errors.Is(err, console.ErrNotFound) {
+	if _, err := srv.Stream(t.Context(), notes); !errors.Is(err, admin.ErrNotFound) {
 		t.Errorf("got %v, want ErrNotFound", err)
 	}
 	check(t, srv.ReleaseStream(t.Context(), admin.StreamName(notes)))

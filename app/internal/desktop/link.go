@@ -10,19 +10,18 @@ import (
 	"hearth/app/internal/link"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin"
 	"hearth/internal/connect/locate"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 var _ admin.Link = (*switcher)(nil) // the window finds it in ui.Options.Link
 
 // State returns the state of the link.
-func (sw *switcher) State() console.LinkState {
+func (sw *switcher) State() admin.LinkState {
 	if l := sw.current.Load().link; l != nil {
 		return l.State()
 	}
-	return console.LinkState{}
+	return admin.LinkState{}
 }
 
 // Connect pairs with a relay and replaces the backend with a link to it.
@@ -67,10 +66,10 @@ func (sw *switcher) Disconnect(ctx context.Context) error {
 }
 
 // Desktop returns the saved desktop settings.
-func (sw *switcher) Desktop() (console.Desktop, error) {
+func (sw *switcher) Desktop() (admin.Desktop, error) {
 	s, err := config.Load(sw.overrides)
 	if err != nil {
-		return console.Desktop{}, err
+		return admin.Desktop{}, err
 	}
 	d := s.Values().Desktop
 	d.Login = sw.options.Login.Value()
@@ -81,7 +80,7 @@ func (sw *switcher) Desktop() (console.Desktop, error) {
 func (sw *switcher) SetLogin(enabled bool) error { return sw.options.Login.Set(enabled) }
 
 // ChangeDesktop implements [admin.Link].
-func (sw *switcher) ChangeDesktop(change console.DesktopChange) error {
+func (sw *switcher) ChangeDesktop(change admin.DesktopChange) error {
 	if change.Login != nil {
 		return sw.SetLogin(*change.Login)
 	}
@@ -89,7 +88,7 @@ func (sw *switcher) ChangeDesktop(change console.DesktopChange) error {
 	if err != nil {
 		return err
 	}
-	if _, err := s.Save(console.Change{DesktopChange: change}); err != nil {
+	if _, err := s.Save(admin.Change{DesktopChange: change}); err != nil {
 		return err
 	}
 	sw.options.Logs.Apply(change)
@@ -105,9 +104,9 @@ func (sw *switcher) DeviceStatus() admin.DeviceStatus {
 }
 
 // Remote implements [admin.Link].
-func (sw *switcher) Remote() console.Console {
+func (sw *switcher) Remote() admin.Console {
 	b := sw.current.Load()
-	if b.link == nil || !b.link.DeviceStatus().Admin || b.link.State().Status == console.LinkRevoked {
+	if b.link == nil || !b.link.DeviceStatus().Admin || b.link.State().Status == admin.LinkRevoked {
 		return nil
 	}
 	return b.remote

@@ -12,7 +12,7 @@ import (
 	"hearth/app/internal/folders/foldermanager"
 	"hearth/app/internal/link"
 	"hearth/relay"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // A linked computer replaces its relay only while that is out of reach. Its folder then syncs on
@@ -28,15 +28,15 @@ func TestLinkedComputerBecomesRelay(t *testing.T) {
 	check(t, err)
 	folders.Start()
 	defer folders.Close()
-	check(t, folders.Add(ctx, console.FolderRequest{Dir: t.TempDir(), Passphrase: "correct horse"}))
+	check(t, folders.Add(ctx, admin.FolderRequest{Dir: t.TempDir(), Passphrase: "correct horse"}))
 	dir := folders.List()[0].Dir
 
 	recoveryFile, recipient := newRecoveryFile(t)
-	_, err = home.console().Change(ctx, console.Change{BackupChange: console.BackupChange{BackupRecipient: &recipient}})
+	_, err = home.console().Change(ctx, admin.Change{BackupChange: admin.BackupChange{BackupRecipient: &recipient}})
 	check(t, err)
 	b, err := home.console().BackUp(ctx, "", nil)
 	check(t, err)
-	request := console.RestoreRequest{File: filepath.Join(relay.BackupFolder(home.folder), b.Name), RecoveryFile: recoveryFile}
+	request := admin.RestoreRequest{File: filepath.Join(relay.BackupFolder(home.folder), b.Name), RecoveryFile: recoveryFile}
 	if err := laptop.Restore(ctx, request, nil); !errors.Is(err, errRelayIsBack) {
 		t.Fatalf("restore beside the relay: got %v, want %v", err, errRelayIsBack)
 	}
@@ -49,7 +49,7 @@ func TestLinkedComputerBecomesRelay(t *testing.T) {
 	}
 	_, err = laptop.PreviewRestore(ctx, request, nil)
 	check(t, err)
-	if laptop.Restore(ctx, console.RestoreRequest{File: request.File}, nil) == nil {
+	if laptop.Restore(ctx, admin.RestoreRequest{File: request.File}, nil) == nil {
 		t.Fatal("restored without the recovery file")
 	}
 	if _, err := link.Load(laptop.folder); err != nil || !laptop.linked() {
@@ -62,6 +62,6 @@ func TestLinkedComputerBecomesRelay(t *testing.T) {
 	}
 	apptest.Eventually(t, "the later file is uploaded", func() bool {
 		versions, _ := folders.History(dir, "later.txt")
-		return len(versions) == 1 && folders.List()[0].State == console.FolderUpToDate
+		return len(versions) == 1 && folders.List()[0].State == admin.FolderUpToDate
 	})
 }

@@ -15,9 +15,8 @@ import (
 	"hearth/app/internal/remote"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin"
-	"hearth/relay/console"
-	"hearth/relay/consolehttp"
+	"hearth/relay/admin"
+	"hearth/relay/adminhttp"
 )
 
 // errNoService reports that the service of an attached window has stopped.
@@ -26,13 +25,13 @@ var errNoService = errors.New("the service is not running")
 // remoteConsole is the console of a relay that runs as a separate service. It reconnects
 // after restarts. Only the start-at-login setting is handled locally.
 type remoteConsole struct {
-	*consolehttp.Client
+	*adminhttp.Client
 	login *autostart.Manager
 }
 
 var (
-	_ console.Console = (*remoteConsole)(nil)
-	_ admin.Caller    = (*remoteConsole)(nil) // the window sends newer operations through it
+	_ admin.Console = (*remoteConsole)(nil)
+	_ admin.Caller  = (*remoteConsole)(nil) // the window sends newer operations through it
 )
 
 // newRemoteConsole returns the console of the relay on a data folder. The caller must
@@ -42,14 +41,14 @@ func newRemoteConsole(folder string, login *autostart.Manager) *remoteConsole {
 }
 
 // Settings returns the relay's settings and the local start-at-login setting.
-func (c *remoteConsole) Settings(ctx context.Context) (console.Values, error) {
+func (c *remoteConsole) Settings(ctx context.Context) (admin.Values, error) {
 	v, err := c.Client.Settings(ctx)
 	v.Login = c.login.Value()
 	return v, err
 }
 
 // Change applies the start-at-login setting locally and sends the rest to the relay.
-func (c *remoteConsole) Change(ctx context.Context, change console.Change) (string, error) {
+func (c *remoteConsole) Change(ctx context.Context, change admin.Change) (string, error) {
 	login := change.Login
 	change.Login = nil
 	if login != nil {
@@ -57,8 +56,8 @@ func (c *remoteConsole) Change(ctx context.Context, change console.Change) (stri
 		if err := c.login.Set(*login); err != nil {
 			return "", err
 		}
-		if change == (console.Change{}) {
-			return server.DesktopSummary(console.DesktopChange{Login: login}), nil
+		if change == (admin.Change{}) {
+			return server.DesktopSummary(admin.DesktopChange{Login: login}), nil
 		}
 		summary, err := c.Client.Change(ctx, change)
 		if err != nil {

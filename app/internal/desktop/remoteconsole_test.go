@@ -20,7 +20,7 @@ import (
 	"hearth/app/internal/remote"
 	"hearth/app/internal/server"
 	"hearth/internal/testutil/porttest"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // The remote console returns the same data as the in-process one.
@@ -32,13 +32,13 @@ func TestRemoteConsoleMatchesLocal(t *testing.T) {
 	defer a.Close()
 	ctx := t.Context()
 	log.Warn("first", "n", 1)
-	for name, call := range map[string]func(console.Console) (any, error){
-		"Overview":      func(c console.Console) (any, error) { return c.Overview(ctx) },
-		"Activity":      func(c console.Console) (any, error) { return c.Activity(ctx) },
-		"Neighbourhood": func(c console.Console) (any, error) { return c.Neighbourhood(ctx) },
-		"SelfTest":      func(c console.Console) (any, error) { return c.SelfTest(ctx) },
-		"Settings":      func(c console.Console) (any, error) { return c.Settings(ctx) },
-		"Log":           func(c console.Console) (any, error) { return c.Log(ctx) },
+	for name, call := range map[string]func(admin.Console) (any, error){
+		"Overview":      func(c admin.Console) (any, error) { return c.Overview(ctx) },
+		"Activity":      func(c admin.Console) (any, error) { return c.Activity(ctx) },
+		"Neighbourhood": func(c admin.Console) (any, error) { return c.Neighbourhood(ctx) },
+		"SelfTest":      func(c admin.Console) (any, error) { return c.SelfTest(ctx) },
+		"Settings":      func(c admin.Console) (any, error) { return c.Settings(ctx) },
+		"Log":           func(c admin.Console) (any, error) { return c.Log(ctx) },
 	} {
 		minute := time.Now().Minute()
 		want, err := call(srv)
@@ -56,8 +56,8 @@ func TestRemoteConsoleMatchesLocal(t *testing.T) {
 			check(t, err)
 		}
 		if diff := cmp.Diff(want, got, cmpopts.EquateEmpty(), cmpopts.EquateApproxTime(0),
-			cmpopts.IgnoreFields(console.Overview{}, "DiskFree", "DiskUsed"), // other processes use the disk
-			cmpopts.IgnoreFields(console.Neighbourhood{}, "Found"),           // depends on the network
+			cmpopts.IgnoreFields(admin.Overview{}, "DiskFree", "DiskUsed"), // other processes use the disk
+			cmpopts.IgnoreFields(admin.Neighbourhood{}, "Found"),           // depends on the network
 		); diff != "" {
 			t.Errorf("%s (-local +remote):\n%s", name, diff)
 		}
@@ -76,9 +76,9 @@ func TestRemoteConsoleChange(t *testing.T) {
 	defer stop()
 	apptest.WantSignal(t, changed)
 
-	theme, port := console.ThemeDark, porttest.Reserve(t)
-	for _, c := range []console.Change{
-		{Name: new("Küche")}, {DesktopChange: console.DesktopChange{Theme: &theme}}, {Port: &port}, {Open: new(true)}, {Open: new(false)},
+	theme, port := admin.ThemeDark, porttest.Reserve(t)
+	for _, c := range []admin.Change{
+		{Name: new("Küche")}, {DesktopChange: admin.DesktopChange{Theme: &theme}}, {Port: &port}, {Open: new(true)}, {Open: new(false)},
 	} {
 		if summary, err := a.Change(t.Context(), c); err != nil || summary == "" {
 			t.Fatalf("%+v: %q, %v", c, summary, err)
@@ -89,20 +89,20 @@ func TestRemoteConsoleChange(t *testing.T) {
 		t.Errorf("unexpected saved settings: %+v, %v", saved, err)
 	}
 	apptest.WantReachable(t, fmt.Sprintf("http://127.0.0.1:%d", port), true)
-	_, localErr := srv.Change(t.Context(), console.Change{Name: new(" ")})
-	_, remoteErr := a.Change(t.Context(), console.Change{Name: new(" ")})
+	_, localErr := srv.Change(t.Context(), admin.Change{Name: new(" ")})
+	_, remoteErr := a.Change(t.Context(), admin.Change{Name: new(" ")})
 	if localErr == nil || remoteErr == nil || localErr.Error() != remoteErr.Error() {
 		t.Errorf("local error %v, remote error %v, want equal errors", localErr, remoteErr)
 	}
 
-	summary, err := a.Change(t.Context(), console.Change{DesktopChange: console.DesktopChange{Login: new(true)}})
+	summary, err := a.Change(t.Context(), admin.Change{DesktopChange: admin.DesktopChange{Login: new(true)}})
 	if err != nil || !strings.Contains(summary, "when you log in") || login.Command == nil {
 		t.Errorf("enabling start at login: got %q, %v, entry %q", summary, err, login.Command)
 	}
 	if v, err := a.Settings(t.Context()); err != nil || !v.Login.Value {
 		t.Errorf("got %+v, %v, want Login set", v, err)
 	}
-	if summary, err := a.Change(t.Context(), console.Change{DesktopChange: console.DesktopChange{Tray: new(false)}}); err != nil || !strings.Contains(summary, "the relay keeps running") {
+	if summary, err := a.Change(t.Context(), admin.Change{DesktopChange: admin.DesktopChange{Tray: new(false)}}); err != nil || !strings.Contains(summary, "the relay keeps running") {
 		t.Errorf("disabling the tray: got %q, %v", summary, err)
 	}
 }

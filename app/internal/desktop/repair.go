@@ -7,12 +7,11 @@ import (
 
 	"hearth/app/internal/restore"
 	"hearth/app/internal/server"
-	"hearth/internal/admin"
 	"hearth/internal/base/cause"
 	"hearth/internal/data/datafolder"
 	"hearth/relay"
+	"hearth/relay/admin"
 	"hearth/relay/backup"
-	"hearth/relay/console"
 )
 
 // The window finds these in ui.Options.Restorer.
@@ -77,7 +76,7 @@ func (r restorer) repair(ctx context.Context, recoveryFile string, do func(ident
 func markEncrypted(unread []admin.UnreadBackup) {
 	for i, b := range unread {
 		if cause.Has[*backup.DecryptError](b.Err) {
-			unread[i].Err = console.ErrRecoveryFileNeeded
+			unread[i].Err = admin.ErrRecoveryFileNeeded
 		}
 	}
 }

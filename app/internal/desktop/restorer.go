@@ -16,33 +16,32 @@ import (
 	"hearth/app/internal/remote"
 	"hearth/app/internal/restore"
 	"hearth/app/internal/server"
-	"hearth/internal/admin"
 	"hearth/internal/bucket"
 	"hearth/relay"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 var _ admin.BackupReader = restorer{} // the window finds it in ui.Options.Restorer
 
-// restorer implements [console.Restorer].
+// restorer implements [admin.Restorer].
 type restorer struct {
 	*restore.Reader
 	folder  string
 	backend *switcher // nil after a failed start
 }
 
-func (r restorer) console() console.Console {
+func (r restorer) console() admin.Console {
 	if r.backend == nil {
 		return nil
 	}
 	return r.backend.Console()
 }
 
-// PreviewRestore implements [console.Restorer].
-func (r restorer) PreviewRestore(ctx context.Context, request console.RestoreRequest, progress func(done, total uint64)) (console.RestorePreview, error) {
+// PreviewRestore implements [admin.Restorer].
+func (r restorer) PreviewRestore(ctx context.Context, request admin.RestoreRequest, progress func(done, total uint64)) (admin.RestorePreview, error) {
 	source, job, err := r.open(ctx, request, progress)
 	if err != nil {
-		return console.RestorePreview{}, err
+		return admin.RestorePreview{}, err
 	}
 	defer job.Source.Close()
 
@@ -68,7 +67,7 @@ func (r restorer) PreviewRestore(ctx context.Context, request console.RestoreReq
 
 	explained := restore.ExplainKey(request, err)
 	if older, found := source.NewestOpenable(ctx, r.folder, err); found {
-		return preview, &console.ChoiceError{Err: explained, Choices: []console.BackupChoice{older}}
+		return preview, &admin.ChoiceError{Err: explained, Choices: []admin.BackupChoice{older}}
 	}
 	if source.OtherMayHelp(err) {
 		explained = fmt.Errorf("%w; %s", explained, describeOther(source))
@@ -87,7 +86,7 @@ func describeOther(source restore.Source) string {
 }
 
 // open finds and opens the backup of a request. The caller must close the job's Source.
-func (r restorer) open(ctx context.Context, request console.RestoreRequest, progress func(done, total uint64)) (restore.Source, relay.Restore, error) {
+func (r restorer) open(ctx context.Context, request admin.RestoreRequest, progress func(done, total uint64)) (restore.Source, relay.Restore, error) {
 	source, err := restore.Locate(ctx, r.folder, request)
 	if err != nil {
 		return source, relay.Restore{}, err
@@ -113,8 +112,8 @@ func (r restorer) preview(ctx context.Context, job relay.Restore) (result relay.
 	return result, err
 }
 
-// Restore implements [console.Restorer].
-func (r restorer) Restore(ctx context.Context, request console.RestoreRequest, progress func(done, total uint64)) error {
+// Restore implements [admin.Restorer].
+func (r restorer) Restore(ctx context.Context, request admin.RestoreRequest, progress func(done, total uint64)) error {
 	_, job, err := r.open(ctx, request, progress)
 	if err != nil {
 		return err
@@ -165,8 +164,8 @@ func (r restorer) whileStopped(ctx context.Context, done string, change func() e
 	})
 }
 
-// RestoreCommand implements [console.Restorer].
-func (r restorer) RestoreCommand(request console.RestoreRequest) (string, error) {
+// RestoreCommand implements [admin.Restorer].
+func (r restorer) RestoreCommand(request admin.RestoreRequest) (string, error) {
 	if r.relayLost() {
 		return "", nil
 	}
@@ -203,8 +202,8 @@ func (r restorer) service() (*restore.Service, error) {
 	return &service, nil
 }
 
-// LastRestore implements [console.Restorer].
-func (r restorer) LastRestore() console.RestoreSummary { return restore.Last(r.folder) }
+// LastRestore implements [admin.Restorer].
+func (r restorer) LastRestore() admin.RestoreSummary { return restore.Last(r.folder) }
 
-// DismissRestore implements [console.Restorer].
+// DismissRestore implements [admin.Restorer].
 func (r restorer) DismissRestore() error { return restore.Dismiss(r.folder) }

@@ -19,11 +19,11 @@ import (
 	"hearth/internal/bucket/buckettest"
 	"hearth/internal/data/recovery"
 	"hearth/relay"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/protocol"
 )
 
-var notes = console.StreamRef{Space: "default", Name: "notes"}
+var notes = admin.StreamRef{Space: "default", Name: "notes"}
 
 func check(t *testing.T, err error) {
 	t.Helper()
@@ -46,12 +46,12 @@ func wantAppendAt(t *testing.T, sw *switcher, head uint64) {
 }
 
 // backUp appends the first entry and makes a backup.
-func backUp(t *testing.T, sw *switcher) console.RestoreRequest {
+func backUp(t *testing.T, sw *switcher) admin.RestoreRequest {
 	t.Helper()
 	wantAppendAt(t, sw, 1)
 	b, err := sw.Console().BackUp(t.Context(), "", nil)
 	check(t, err)
-	return console.RestoreRequest{File: filepath.Join(relay.BackupFolder(sw.overrides.Folder.Value), b.Name)}
+	return admin.RestoreRequest{File: filepath.Join(relay.BackupFolder(sw.overrides.Folder.Value), b.Name)}
 }
 
 func startRestorer(t *testing.T) restorer {
@@ -65,12 +65,12 @@ func TestRestoreRunningRelay(t *testing.T) {
 	request := backUp(t, r.backend)
 	wantAppendAt(t, r.backend, 2)
 	srv := r.console().(*server.Server)
-	_, err := srv.AddKey(t.Context(), console.KeyRequest{Name: "Phone"})
+	_, err := srv.AddKey(t.Context(), admin.KeyRequest{Name: "Phone"})
 	check(t, err)
 
 	p, err := r.PreviewRestore(t.Context(), request, nil)
 	check(t, err)
-	want := console.StreamChange{StreamRef: notes, Before: 2, After: 1, Result: "ends earlier", Affected: true}
+	want := admin.StreamChange{StreamRef: notes, Before: 2, After: 1, Result: "ends earlier", Affected: true}
 	if p.Streams[0] != want || !slices.Equal(p.LostKeys, []string{"Phone"}) || r.console() != srv {
 		t.Errorf("preview = %+v, want %+v and a lost key, without a restart", p, want)
 	}
@@ -123,7 +123,7 @@ func newRecoveryFile(t *testing.T) (path, recipient string) {
 
 func TestRestoreOnAnotherComputer(t *testing.T) {
 	old, fresh := startRestorer(t), startRestorer(t)
-	_, err := old.console().(console.Devices).AddKey(t.Context(), console.KeyRequest{Name: "Phone"})
+	_, err := old.console().(admin.Devices).AddKey(t.Context(), admin.KeyRequest{Name: "Phone"})
 	check(t, err)
 	request := backUp(t, old.backend)
 	if p, err := fresh.PreviewRestore(t.Context(), request, nil); err != nil || !p.PairAgain {
@@ -132,7 +132,7 @@ func TestRestoreOnAnotherComputer(t *testing.T) {
 
 	right, recipient := newRecoveryFile(t)
 	wrong, _ := newRecoveryFile(t)
-	_, err = old.console().Change(t.Context(), console.Change{BackupChange: console.BackupChange{BackupRecipient: &recipient}})
+	_, err = old.console().Change(t.Context(), admin.Change{BackupChange: admin.BackupChange{BackupRecipient: &recipient}})
 	check(t, err)
 	b, err := old.console().BackUp(t.Context(), "", nil)
 	check(t, err)
@@ -164,11 +164,11 @@ func TestDamagedBackupNamesOtherPlace(t *testing.T) {
 	r := startRestorer(t)
 	wantAppendAt(t, r.backend, 1)
 	path, recipient := newRecoveryFile(t)
-	_, err := r.console().Change(t.Context(), console.Change{BackupChange: console.BackupChange{BackupRecipient: &recipient}})
+	_, err := r.console().Change(t.Context(), admin.Change{BackupChange: admin.BackupChange{BackupRecipient: &recipient}})
 	check(t, err)
 
 	s3 := buckettest.Start(t)
-	b := console.Bucket(s3.Config("hearth"))
+	b := admin.Bucket(s3.Config("hearth"))
 	_, err = r.console().(*server.Server).BackUpOffsite(t.Context(), b)
 	check(t, err)
 	local, err := r.console().BackUp(t.Context(), "", nil)
@@ -183,7 +183,7 @@ func TestDamagedBackupNamesOtherPlace(t *testing.T) {
 	data[len(data)-1] ^= 1
 	check(t, os.WriteFile(file, data, 0o600))
 
-	request := console.RestoreRequest{RecoveryFile: path, Bucket: console.Bucket{KeyID: b.KeyID, Secret: b.Secret}}
+	request := admin.RestoreRequest{RecoveryFile: path, Bucket: admin.Bucket{KeyID: b.KeyID, Secret: b.Secret}}
 	p, err := r.PreviewRestore(t.Context(), request, nil)
 	if err == nil || !strings.Contains(err.Error(), file) {
 		t.Errorf("got %v, want the damaged file's name", err)

@@ -22,8 +22,8 @@ import (
 	"hearth/app/internal/terminal"
 	"hearth/internal/base/cause"
 	"hearth/relay/access"
+	"hearth/relay/admin"
 	"hearth/relay/backup"
-	"hearth/relay/console"
 	"hearth/relay/store/sqlite"
 )
 
@@ -34,7 +34,7 @@ const portSearchRange = 500
 // errDatabaseMissing keeps the window from silently replacing a lost database.
 var errDatabaseMissing = errors.New("the database is missing")
 
-// startup starts a session, again after each failure. It implements [console.Startup].
+// startup starts a session, again after each failure. It implements [admin.Startup].
 // Calls must not overlap.
 type startup struct {
 	restorer
@@ -44,7 +44,7 @@ type startup struct {
 
 	session atomic.Pointer[session] // nil until a start succeeds
 	err     error                   // of the latest start
-	problem console.StartupProblem
+	problem admin.StartupProblem
 }
 
 func newStartup(l Launcher, command *kong.Context, quit func()) *startup {
@@ -75,11 +75,11 @@ func (sess *session) logPhoneProblem(p phones.Problem) {
 	sess.log.Warn("a phone has a problem; see Devices", "kind", p.Kind)
 }
 
-// Problem implements [console.Startup].
-func (s *startup) Problem() console.StartupProblem { return s.problem }
+// Problem implements [admin.Startup].
+func (s *startup) Problem() admin.StartupProblem { return s.problem }
 
-// Retry implements [console.Startup].
-func (s *startup) Retry(ctx context.Context, r console.Remedy) (started bool, err error) {
+// Retry implements [admin.Startup].
+func (s *startup) Retry(ctx context.Context, r admin.Remedy) (started bool, err error) {
 	switch {
 	case r.Port != 0:
 		err = s.usePort(ctx, r.Port)
@@ -103,7 +103,7 @@ func (s *startup) usePort(ctx context.Context, port uint16) error {
 		return err
 	}
 	if !s.launcher.replacePort(port) {
-		_, err = settings.Save(console.Change{Port: new(int(port))})
+		_, err = settings.Save(admin.Change{Port: new(int(port))})
 	}
 	return err
 }
@@ -124,12 +124,12 @@ func (l *Launcher) replacePort(port uint16) bool {
 
 // diagnose classifies the latest error. For known causes, it replaces the command line's
 // hint with one that fits the window's buttons.
-func (s *startup) diagnose(ctx context.Context) console.StartupProblem {
-	p := console.StartupProblem{Message: s.err.Error(), Hint: terminal.Hint(s.err), Folder: s.folder}
+func (s *startup) diagnose(ctx context.Context) admin.StartupProblem {
+	p := admin.StartupProblem{Message: s.err.Error(), Hint: terminal.Hint(s.err), Folder: s.folder}
 	settings, err := s.launcher.Flags.Settings(s.command)
 	if err != nil {
 		if _, err := config.Load(config.ForFolder(s.folder)); err != nil {
-			p.Cause, p.Hint = console.CauseSettings, "Correct "+config.FileName+" in the data folder and try again, or start with the default settings."
+			p.Cause, p.Hint = admin.CauseSettings, "Correct "+config.FileName+" in the data folder and try again, or start with the default settings."
 		}
 		return p
 	}
@@ -137,7 +137,7 @@ func (s *startup) diagnose(ctx context.Context) console.StartupProblem {
 	if op, ok := errors.AsType[*net.OpError](s.err); ok && op.Op == "listen" && op.Net != "unix" {
 		p.FreePort = nextFreePort(ctx, settings.ListenAddr(), settings.Saved.PhoneAddr().Port)
 		if p.FreePort != 0 {
-			p.Cause, p.Hint = console.CausePort, "Free the port and try again, or choose a different one. Apps that have the old address will need the new one."
+			p.Cause, p.Hint = admin.CausePort, "Free the port and try again, or choose a different one. Apps that have the old address will need the new one."
 			if port := settings.Values().Port; port.Fixed() {
 				p.Hint += fmt.Sprintf(" The %s sets the port, so the change lasts until you quit.", port.Origin)
 			}
@@ -147,12 +147,12 @@ func (s *startup) diagnose(ctx context.Context) console.StartupProblem {
 	p.LatestBackup = backup.Newest(settings.BackupPlan().Folder)
 	switch {
 	case errors.Is(s.err, errDatabaseMissing):
-		p.Cause, p.Hint = console.CauseMissingDatabase, "If you moved hearth.db, put it back and try again. Otherwise, a backup brings your data back."
+		p.Cause, p.Hint = admin.CauseMissingDatabase, "If you moved hearth.db, put it back and try again. Otherwise, a backup brings your data back."
 	case cause.Has[*access.IdentityError](s.err):
-		p.Cause = console.CauseCorruptIdentity
+		p.Cause = admin.CauseCorruptIdentity
 		p.Hint = "A repair takes only the key from an encrypted backup."
 	case sqlite.NeedsRepair(s.err):
-		p.Cause = console.CauseCorruptDatabase
+		p.Cause = admin.CauseCorruptDatabase
 		p.Message = "The file hearth.db is corrupt, or is not a Hearth database. It was not modified."
 		p.Hint = "Try a repair first, because a restore loses the changes since the backup. Both keep the corrupt file. " +
 			"If neither helps, move all files whose names begin with hearth.db out of the data folder and try again."

@@ -19,12 +19,11 @@ import (
 	"hearth/app/internal/apptest"
 	"hearth/app/internal/config"
 	"hearth/app/internal/folders/phones"
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // failStart starts on a folder and checks the cause of the failure.
-func failStart(t *testing.T, folder string, port uint16, want console.StartupCause) *startup {
+func failStart(t *testing.T, folder string, port uint16, want admin.StartupCause) *startup {
 	t.Helper()
 	t.Cleanup(xdg.Reload)
 	t.Setenv("XDG_CONFIG_HOME", t.TempDir()) // a start repairs the login entry
@@ -44,7 +43,7 @@ func failStart(t *testing.T, folder string, port uint16, want console.StartupCau
 	return s
 }
 
-func wantStarted(t *testing.T, s *startup, r console.Remedy) *switcher {
+func wantStarted(t *testing.T, s *startup, r admin.Remedy) *switcher {
 	t.Helper()
 	if started, err := s.Retry(t.Context(), r); !started {
 		t.Fatalf("Retry: %v; problem: %+v", err, s.Problem())
@@ -57,11 +56,11 @@ func TestTakenPortIsRefused(t *testing.T) {
 	check(t, err)
 	defer l.Close()
 	port := config.ListenerAddr(l).Port
-	s := failStart(t, t.TempDir(), port, console.CausePort)
+	s := failStart(t, t.TempDir(), port, admin.CausePort)
 	if s.Problem().FreePort == int(port) {
 		t.Error("the taken port is suggested")
 	}
-	if _, err := s.Retry(t.Context(), console.Remedy{Port: port}); err == nil {
+	if _, err := s.Retry(t.Context(), admin.Remedy{Port: port}); err == nil {
 		t.Error("the taken port is accepted")
 	}
 }
@@ -88,11 +87,11 @@ func TestSuggestedPortSkipsPhones(t *testing.T) {
 	taken := config.ListenerAddr(l).Port
 	folder := t.TempDir()
 
-	phonePort := failStart(t, folder, taken, console.CausePort).Problem().FreePort
+	phonePort := failStart(t, folder, taken, admin.CausePort).Problem().FreePort
 	saved := fmt.Sprintf(`{"phone_listen": "0.0.0.0:%d"}`, phonePort)
 	check(t, os.WriteFile(filepath.Join(folder, config.FileName), []byte(saved), 0o600))
 
-	if got := failStart(t, folder, taken, console.CausePort).Problem().FreePort; got == phonePort {
+	if got := failStart(t, folder, taken, admin.CausePort).Problem().FreePort; got == phonePort {
 		t.Errorf("the phones' port %d is suggested", got)
 	}
 }
@@ -102,7 +101,7 @@ func TestResetKeepsInvalidSettings(t *testing.T) {
 		folder := t.TempDir()
 		path := filepath.Join(folder, config.FileName)
 		check(t, os.WriteFile(path, []byte(text), 0o600))
-		wantStarted(t, failStart(t, folder, 0, console.CauseSettings), console.Remedy{ResetSettings: true})
+		wantStarted(t, failStart(t, folder, 0, admin.CauseSettings), admin.Remedy{ResetSettings: true})
 		if kept, _ := filepath.Glob(path + ".invalid-*"); len(kept) != 1 {
 			t.Errorf("%s: kept files = %q, want one", text, kept)
 		}
@@ -117,17 +116,17 @@ func TestStartWithLostDatabase(t *testing.T) {
 
 	t.Run("missing", func(t *testing.T) {
 		check(t, os.Remove(database))
-		s := failStart(t, r.folder, 0, console.CauseMissingDatabase)
-		wantAppendAt(t, wantStarted(t, s, console.Remedy{StartEmpty: true}), 1)
+		s := failStart(t, r.folder, 0, admin.CauseMissingDatabase)
+		wantAppendAt(t, wantStarted(t, s, admin.Remedy{StartEmpty: true}), 1)
 	})
 	t.Run("corrupt", func(t *testing.T) {
 		check(t, os.WriteFile(database, []byte("corrupt"), 0o600))
-		s := failStart(t, r.folder, 0, console.CauseCorruptDatabase)
+		s := failStart(t, r.folder, 0, admin.CauseCorruptDatabase)
 		if p, err := s.PreviewRestore(t.Context(), request, nil); err != nil || !p.Unreadable || s.Problem().LatestBackup != request.File {
 			t.Errorf("preview = %+v, %v; problem = %+v", p, err, s.Problem())
 		}
 		check(t, s.Restore(t.Context(), request, nil))
-		wantAppendAt(t, wantStarted(t, s, console.Remedy{}), 2)
+		wantAppendAt(t, wantStarted(t, s, admin.Remedy{}), 2)
 	})
 }
 

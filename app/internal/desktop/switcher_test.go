@@ -16,7 +16,7 @@ import (
 	"hearth/app/internal/config"
 	"hearth/app/internal/link"
 	"hearth/app/internal/server"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // startSwitcher starts the backend of a data folder. Its relay is shared, on loopback only.
@@ -44,7 +44,7 @@ func startSwitcher(t *testing.T, folder string) *switcher {
 func connectTo(t *testing.T, guest, home *switcher) error {
 	t.Helper()
 	srv := home.Console().(*server.Server)
-	p, err := srv.StartPairing(t.Context(), console.PairingRequest{})
+	p, err := srv.StartPairing(t.Context(), admin.PairingRequest{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -87,14 +87,14 @@ func TestSwitchToLinkAndBack(t *testing.T) {
 	if err := guest.SetLogin(true); err != nil {
 		t.Fatal(err)
 	}
-	if d, err := guest.Desktop(); err != nil || !d.Login.Value || d.Theme.Value != console.ThemeDark {
+	if d, err := guest.Desktop(); err != nil || !d.Login.Value || d.Theme.Value != admin.ThemeDark {
 		t.Errorf("Desktop() = %+v, %v; want start at login and the dark theme", d, err)
 	}
 
 	if err := guest.Disconnect(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	if got := relayID(t, guest); got != id || guest.State().Status != console.LinkOff {
+	if got := relayID(t, guest); got != id || guest.State().Status != admin.LinkOff {
 		t.Errorf("relay %s, state %+v; want relay %s and no link", got, guest.State(), id)
 	}
 	if _, err := link.Load(folder); !errors.Is(err, link.ErrNotLinked) {
@@ -146,7 +146,7 @@ func TestAdministrator(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	p, err := srv.StartPairing(ctx, console.PairingRequest{Admin: true})
+	p, err := srv.StartPairing(ctx, admin.PairingRequest{Admin: true})
 	check(err)
 	check(guest.Connect(ctx, p.Code, srv.State().URL))
 	apptest.Eventually(t, "the guest is an administrator", func() bool { return guest.Remote() != nil })
@@ -155,12 +155,12 @@ func TestAdministrator(t *testing.T) {
 		t.Errorf("Overview = %+v, %v; want the linked relay", o, err)
 	}
 
-	command, err := restorer{backend: guest}.RestoreCommand(console.RestoreRequest{File: "/disk/a b.backup"})
+	command, err := restorer{backend: guest}.RestoreCommand(admin.RestoreRequest{File: "/disk/a b.backup"})
 	if want := "hearth restore --data " + homeFolder + " '/disk/a b.backup'"; err != nil || command != want {
 		t.Errorf("RestoreCommand = %q, %v; want %q", command, err, want)
 	}
 
-	check(guest.ChangeDesktop(console.DesktopChange{Theme: new(console.ThemeLight), LogLevel: new(slog.LevelDebug)}))
+	check(guest.ChangeDesktop(admin.DesktopChange{Theme: new(admin.ThemeLight), LogLevel: new(slog.LevelDebug)}))
 	if !guest.options.Logs.Logger(io.Discard).Enabled(ctx, slog.LevelDebug) {
 		t.Error("the new log level does not apply")
 	}
@@ -168,7 +168,7 @@ func TestAdministrator(t *testing.T) {
 	check(err)
 	relays, err := srv.Settings(ctx)
 	check(err)
-	if own.Theme.Value != console.ThemeLight || relays.Theme.Value != console.ThemeDark {
+	if own.Theme.Value != admin.ThemeLight || relays.Theme.Value != admin.ThemeDark {
 		t.Errorf("themes: guest %s, relay %s; want light and dark", own.Theme.Value, relays.Theme.Value)
 	}
 

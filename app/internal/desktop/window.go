@@ -14,8 +14,7 @@ import (
 	"hearth/app/internal/folders/foldermanager"
 	"hearth/app/internal/folders/phones"
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui"
 )
 
@@ -132,7 +131,7 @@ func (s *startup) showWindow(ctx context.Context) error {
 }
 
 // windowOptions returns what the window needs to show the started session.
-func (s *startup) windowOptions() (console.Console, ui.Options) {
+func (s *startup) windowOptions() (admin.Console, ui.Options) {
 	sess := s.session.Load()
 	return sess.backend.Console(), ui.Options{
 		Version: s.launcher.Version, Folder: sess.folder, Hidden: s.launcher.Minimized, Service: sess.downHint,

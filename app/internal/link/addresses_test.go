@@ -15,16 +15,15 @@ import (
 
 	"hearth/app/internal/apptest"
 	"hearth/app/internal/config"
-	"hearth/internal/admin"
 	"hearth/internal/connect/locate"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 func TestReportIsRemembered(t *testing.T) {
 	t.Parallel()
 	ctx, srv := t.Context(), startRelay(t, t.TempDir(), 0)
 	l := startLink(t, pairWith(t, srv), config.File{})
-	waitFor(t, l, console.LinkConnected)
+	waitFor(t, l, admin.LinkConnected)
 	s := l.DeviceStatus()
 	if s.Time.IsZero() || s.Admin || s.Relay != "Shelf" || len(s.Addresses) > 0 {
 		t.Fatalf("first report = %+v", s)
@@ -32,7 +31,7 @@ func TestReportIsRemembered(t *testing.T) {
 
 	check(t, srv.RenameKey(ctx, s.KeyID, "Laptop"))
 	check(t, srv.SetAdmin(ctx, s.KeyID, true))
-	_, err := srv.Change(ctx, console.Change{Name: new("Attic"), ExtraAddresses: new("relay.example:443")})
+	_, err := srv.Change(ctx, admin.Change{Name: new("Attic"), ExtraAddresses: new("relay.example:443")})
 	check(t, err)
 	apptest.Eventually(t, "the link has the new name", func() bool { return l.State().Relay == "Attic" })
 	if got := l.State().Device; got != "Laptop" {
@@ -68,7 +67,7 @@ func TestOlderRelayIsNotAskedForReport(t *testing.T) {
 			t.Errorf("request for %s", r.URL.Path)
 		}
 	}), config.File{})
-	waitFor(t, l, console.LinkConnected)
+	waitFor(t, l, admin.LinkConnected)
 	if s := l.DeviceStatus(); !s.Time.IsZero() {
 		t.Errorf("report = %+v, want none", s)
 	}
@@ -80,7 +79,7 @@ func TestReportedAddressesAreLimited(t *testing.T) {
 		w.Header().Set(admin.DeviceHeader, admin.DevicePath)
 		json.NewEncoder(w).Encode(admin.DeviceStatus{Time: time.Now(), Addresses: slices.Repeat([]string{"127.0.0.1:1"}, 1000)})
 	}), config.File{})
-	waitFor(t, l, console.LinkConnected)
+	waitFor(t, l, admin.LinkConnected)
 	if got := len(l.saved.Load().Reported); got != maxReported {
 		t.Errorf("the link keeps %d addresses, want %d", got, maxReported)
 	}
@@ -103,7 +102,7 @@ func TestRevoke(t *testing.T) {
 	do(t, l, "/v1/limits", "").want(t, http.StatusOK, "")
 
 	check(t, l.Revoke(ctx))
-	waitFor(t, l, console.LinkRevoked)
+	waitFor(t, l, admin.LinkRevoked)
 	check(t, l.Revoke(ctx))
 	do(t, other, "/v1/limits", "").want(t, http.StatusOK, "")
 
@@ -140,7 +139,7 @@ func TestPairingAgainStartsAfresh(t *testing.T) {
 	old.Admin = true
 	check(t, old.save(folder))
 
-	p, err := srv.StartPairing(ctx, console.PairingRequest{})
+	p, err := srv.StartPairing(ctx, admin.PairingRequest{})
 	check(t, err)
 	c, err := Pair(ctx, folder, p.Code, old.Address, locate.OwnRelay{})
 	check(t, err)

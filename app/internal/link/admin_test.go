@@ -10,9 +10,8 @@ import (
 	"hearth/app/internal/apptest"
 	"hearth/app/internal/config"
 	"hearth/app/internal/remote"
-	"hearth/internal/admin"
-	"hearth/relay/console"
-	"hearth/relay/consolehttp"
+	"hearth/relay/admin"
+	"hearth/relay/adminhttp"
 )
 
 func TestSecondKeyIsNeverLent(t *testing.T) {
@@ -49,7 +48,7 @@ func TestAdministratorConsole(t *testing.T) {
 	defer cancel()
 	srv := startRelay(t, t.TempDir(), 0)
 	l := startLink(t, pairWith(t, srv), config.File{})
-	client := consolehttp.NewClient(consolehttp.At(l.State().URL, l.token))
+	client := adminhttp.NewClient(adminhttp.At(l.State().URL, l.token))
 	defer client.Close()
 	owner, _ := admin.Adapt(client)
 	wantError := func(err error, text string) {
@@ -73,7 +72,7 @@ func TestAdministratorConsole(t *testing.T) {
 		t.Fatal("the change feed is silent")
 	}
 
-	hook, err := owner.AddHook(ctx, console.HookSpec{Name: "job", Stream: "jobs"})
+	hook, err := owner.AddHook(ctx, admin.HookSpec{Name: "job", Stream: "jobs"})
 	check(t, err)
 	path, ok := strings.CutPrefix(hook.LocalURL, l.State().URL)
 	if !ok {
@@ -81,9 +80,9 @@ func TestAdministratorConsole(t *testing.T) {
 	}
 	do(t, l, path, "{}").want(t, http.StatusOK, "")
 
-	_, err = owner.Change(ctx, console.Change{Name: new("Cellar")})
+	_, err = owner.Change(ctx, admin.Change{Name: new("Cellar")})
 	check(t, err)
-	_, err = owner.Change(ctx, console.Change{Share: new(false)})
+	_, err = owner.Change(ctx, admin.Change{Share: new(false)})
 	wantError(err, "for good")
 	if values, _ := srv.Settings(ctx); !values.Share.Value {
 		t.Error("sharing is off")

@@ -14,7 +14,7 @@ import (
 	"hearth/internal/connect/certs"
 	"hearth/internal/connect/netkit"
 	"hearth/relay/access"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/protocol"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/reflexhttp"
@@ -66,9 +66,9 @@ func (l *Link) admitForeign(key string) (*status, *protocol.Problem) {
 
 	<-l.checked
 	switch s := l.status.Load(); {
-	case s.Status == console.LinkRevoked:
+	case s.Status == admin.LinkRevoked:
 		return nil, &protocol.Problem{Code: protocol.Unauthorized, Message: "the relay refuses this computer's link: pair it again"}
-	case s.Status != console.LinkConnected:
+	case s.Status != admin.LinkConnected:
 		l.recheckIfUnreachable()
 		return nil, &protocol.Problem{Code: protocol.Busy, Message: unreachableForPage}
 	case !s.report.ServesPages:

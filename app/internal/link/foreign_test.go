@@ -12,7 +12,7 @@ import (
 	"hearth/app/internal/config"
 	"hearth/internal/connect/locate"
 	"hearth/relay/access"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/protocol"
 )
 
@@ -67,15 +67,15 @@ func doAsPage(t *testing.T, l *Link, key, path, body string) response {
 func TestForeignOriginThroughLink(t *testing.T) {
 	t.Parallel()
 	srv := startRelay(t, t.TempDir(), 0)
-	p, err := srv.StartPairing(t.Context(), console.PairingRequest{Admin: true})
+	p, err := srv.StartPairing(t.Context(), admin.PairingRequest{Admin: true})
 	check(t, err)
 	c, err := Pair(t.Context(), t.TempDir(), p.Code, srv.State().URL, locate.OwnRelay{})
 	check(t, err)
 	l := startLink(t, c, config.File{})
 
-	writer, err := srv.AddKey(t.Context(), console.KeyRequest{Name: "writer", Space: "app"})
+	writer, err := srv.AddKey(t.Context(), admin.KeyRequest{Name: "writer", Space: "app"})
 	check(t, err)
-	reader, err := srv.AddKey(t.Context(), console.KeyRequest{Name: "reader", Space: "app", Access: console.AccessRead})
+	reader, err := srv.AddKey(t.Context(), admin.KeyRequest{Name: "reader", Space: "app", Access: admin.AccessRead})
 	check(t, err)
 	unknown, _ := access.NewKey()
 

@@ -23,10 +23,9 @@ import (
 	"hearth/app/internal/remote"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin"
 	"hearth/internal/connect/localuser"
 	"hearth/internal/connect/netkit"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/guard"
 )
 
@@ -146,9 +145,9 @@ func (l *Link) Start(c Credentials) error {
 	l.run = &run
 	l.saved.Store(&c)
 	l.status.Store(&status{
-		LinkState: console.LinkState{
-			Status: console.LinkConnecting, Relay: c.RelayName, Address: c.Address, URL: url,
-			Device: c.Name, Space: c.Space, Access: console.Access(c.Access),
+		LinkState: admin.LinkState{
+			Status: admin.LinkConnecting, Relay: c.RelayName, Address: c.Address, URL: url,
+			Device: c.Name, Space: c.Space, Access: admin.Access(c.Access),
 		},
 		report: admin.DeviceStatus{Device: c.Name, Admin: c.Admin, Relay: c.RelayName, Addresses: c.Reported},
 	})
@@ -164,7 +163,7 @@ func (l *Link) Start(c Credentials) error {
 }
 
 // State returns the state of the connection to the relay.
-func (l *Link) State() console.LinkState { return l.status.Load().LinkState }
+func (l *Link) State() admin.LinkState { return l.status.Load().LinkState }
 
 // DeviceStatus returns what the relay last told this computer. Before its first answer, the
 // result has a zero Time and holds only what the link remembers.

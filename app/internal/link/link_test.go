@@ -19,8 +19,8 @@ import (
 	"hearth/app/internal/remote"
 	"hearth/internal/testutil/needtest"
 	"hearth/internal/testutil/porttest"
+	"hearth/relay/admin"
 	"hearth/relay/client"
-	"hearth/relay/console"
 	"hearth/relay/reflex"
 )
 
@@ -44,7 +44,7 @@ func TestSyncUntilRevoked(t *testing.T) {
 	for _, stream := range []string{"door", "idle"} {
 		go func() { polls <- do(t, l, "/v1/wait?timeout=60&watch="+stream, "") }()
 	}
-	var keys []console.Key
+	var keys []admin.Key
 	apptest.Eventually(t, "all clients wait", func() bool {
 		keys, err = srv.Keys(ctx)
 		return err == nil && keys[0].Waiting == 3
@@ -56,7 +56,7 @@ func TestSyncUntilRevoked(t *testing.T) {
 		_, frame, err = socket.Read(ctx)
 		check(t, err)
 	}
-	_, err = srv.Stream(ctx, console.StreamRef{Space: "family", Name: "door"})
+	_, err = srv.Stream(ctx, admin.StreamRef{Space: "family", Name: "door"})
 	check(t, err)
 
 	check(t, srv.RevokeKey(ctx, keys[0].ID))
@@ -67,7 +67,7 @@ func TestSyncUntilRevoked(t *testing.T) {
 	if websocket.CloseStatus(err) != 4401 {
 		t.Errorf("socket: got %v, want close code 4401", err)
 	}
-	waitFor(t, l, console.LinkRevoked)
+	waitFor(t, l, admin.LinkRevoked)
 	do(t, l, "/v1/limits", "").want(t, http.StatusUnauthorized, `access to "Shelf" was revoked`)
 }
 
@@ -85,7 +85,7 @@ func TestBlobs(t *testing.T) {
 	data := []byte(strings.Repeat("01234567", 2<<20))
 	id, err := s.PutBlob(ctx, data)
 	check(t, err)
-	stream, err := srv.Stream(ctx, console.StreamRef{Space: "family", Name: "photos"})
+	stream, err := srv.Stream(ctx, admin.StreamRef{Space: "family", Name: "photos"})
 	check(t, err)
 	path := "/blobs/v1/streams/photos/" + stream.Identity + "/" + id.String()
 	do(t, l, path, "", "Range", "bytes=-3").want(t, http.StatusPartialContent, "567")
@@ -97,17 +97,17 @@ func TestRelayRestart(t *testing.T) {
 	folder, port := t.TempDir(), porttest.Reserve(t)
 	srv := startRelay(t, folder, port)
 	l := startLink(t, pairWith(t, srv), config.File{})
-	waitFor(t, l, console.LinkConnected)
+	waitFor(t, l, admin.LinkConnected)
 	check(t, srv.Close())
 	do(t, l, "/v1/limits", "").want(t, http.StatusServiceUnavailable, `"Shelf" is unreachable`)
-	waitFor(t, l, console.LinkUnreachable)
+	waitFor(t, l, admin.LinkUnreachable)
 	resp := do(t, l, eventsPath, event)
 	resp.want(t, http.StatusServiceUnavailable, `"type":"busy"`)
 	if got := resp.header.Get("Retry-After"); got != "2" {
 		t.Errorf("Retry-After = %q, want 2", got)
 	}
 	startRelay(t, folder, port)
-	waitFor(t, l, console.LinkConnected)
+	waitFor(t, l, admin.LinkConnected)
 	do(t, l, eventsPath, event).want(t, http.StatusOK, `"seq":1`)
 }
 
@@ -121,11 +121,11 @@ func TestSilentRelay(t *testing.T) {
 			<-r.Context().Done()
 		}
 	}), config.File{})
-	waitFor(t, l, console.LinkConnected)
+	waitFor(t, l, admin.LinkConnected)
 	asleep.Store(true)
 	do(t, l, "/v1/wait", "").want(t, http.StatusServiceUnavailable, "no response")
 	asleep.Store(false)
-	waitFor(t, l, console.LinkConnected)
+	waitFor(t, l, admin.LinkConnected)
 }
 
 func TestImpostorGetsNoRequest(t *testing.T) {

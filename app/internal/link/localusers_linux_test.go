@@ -9,7 +9,7 @@ import (
 	"hearth/app/internal/apptest"
 	"hearth/app/internal/config"
 	"hearth/internal/testutil/porttest"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 func TestLinkLendsKeyToListedUsersOnly(t *testing.T) {
@@ -44,7 +44,7 @@ func TestRelayListsTheUserThatALinkRefuses(t *testing.T) {
 	defer client.CloseIdleConnections()
 	srv := startRelay(t, t.TempDir(), 0)
 	l := startLink(t, pairWith(t, srv), config.File{})
-	waitFor(t, l, console.LinkConnected)
+	waitFor(t, l, admin.LinkConnected)
 
 	req, err := http.NewRequestWithContext(t.Context(), http.MethodGet, l.State().URL+"/v1/limits", http.NoBody)
 	check(t, err)
@@ -52,17 +52,17 @@ func TestRelayListsTheUserThatALinkRefuses(t *testing.T) {
 	check(t, err)
 	resp.Body.Close()
 
-	var refusals []console.Refusal
+	var refusals []admin.Refusal
 	apptest.Eventually(t, "the relay lists a refusal", func() bool {
 		refusals, err = srv.Refusals(t.Context())
 		check(t, err)
 		return len(refusals) > 0
 	})
-	e := console.Explain(refusals[0])
+	e := admin.Explain(refusals[0])
 	if !strings.Contains(e.What, `user "4242" of the linked computer`) || !strings.Contains(e.Advice, "local_users") || refusals[0].Key == "" {
 		t.Errorf("%+v is explained as %+v", refusals[0], e)
 	}
-	if status := l.State().Status; status != console.LinkConnected {
+	if status := l.State().Status; status != admin.LinkConnected {
 		t.Errorf("the link is %s", status)
 	}
 }

@@ -20,7 +20,7 @@ import (
 	"hearth/internal/connect/locate"
 	"hearth/internal/connect/pairing"
 	"hearth/internal/testutil/fasttest"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 func init() {
@@ -50,7 +50,7 @@ func startRelay(t *testing.T, folder string, port int) *server.Server {
 
 func pairWith(t *testing.T, srv *server.Server) Credentials {
 	t.Helper()
-	p, err := srv.StartPairing(t.Context(), console.PairingRequest{Space: "family"})
+	p, err := srv.StartPairing(t.Context(), admin.PairingRequest{Space: "family"})
 	check(t, err)
 	c, err := Pair(t.Context(), t.TempDir(), p.Code, srv.State().URL, locate.OwnRelay{})
 	check(t, err)
@@ -87,7 +87,7 @@ func startLink(t *testing.T, c Credentials, saved config.File) *Link {
 	return l
 }
 
-func waitFor(t *testing.T, l *Link, want console.LinkStatus) {
+func waitFor(t *testing.T, l *Link, want admin.LinkStatus) {
 	t.Helper()
 	apptest.Eventually(t, "the link is "+string(want), func() bool { return l.State().Status == want })
 }

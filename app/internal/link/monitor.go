@@ -8,11 +8,10 @@ import (
 	"slices"
 	"time"
 
-	"hearth/internal/admin"
 	"hearth/internal/base/escape"
 	"hearth/internal/base/wake"
 	"hearth/internal/connect/certs"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 const (
@@ -27,7 +26,7 @@ const (
 
 // status is an immutable snapshot of the link's state.
 type status struct {
-	console.LinkState
+	admin.LinkState
 	upstream *upstream // nil while connecting or unreachable
 	report   admin.DeviceStatus
 }
@@ -73,7 +72,7 @@ func (l *Link) check(ctx context.Context) error {
 	switch {
 	case ctx.Err() != nil: // Close drains and closes the upstream
 	case err == nil:
-		next.Status, next.Message, next.Address = console.LinkConnected, "", u.addr
+		next.Status, next.Message, next.Address = admin.LinkConnected, "", u.addr
 		if !u.report.Time.IsZero() {
 			next.report = u.report
 			next.Relay = u.report.Relay
@@ -82,13 +81,13 @@ func (l *Link) check(ctx context.Context) error {
 		l.remember(next)
 	case errors.Is(err, errKeyRefused):
 		// The upstream stays open, so that apps receive the relay's own refusals.
-		next.Status = console.LinkRevoked
+		next.Status = admin.LinkRevoked
 		next.Message = fmt.Sprintf("this computer's access to %s was revoked: pair again with a new code", escape.Quote(next.Relay))
 	default:
 		defer u.close()
-		next.Status, next.Message, next.upstream = console.LinkUnreachable, unreachable(runtime.GOOS, next.LinkState, err), nil
+		next.Status, next.Message, next.upstream = admin.LinkUnreachable, unreachable(runtime.GOOS, next.LinkState, err), nil
 	}
-	next.Offline = next.Status == console.LinkUnreachable && !needsUser(runtime.GOOS, err)
+	next.Offline = next.Status == admin.LinkUnreachable && !needsUser(runtime.GOOS, err)
 	previous := l.status.Swap(&next)
 	if next.Address != previous.Address {
 		l.log.Info("the relay answers at a new address", "from", previous.Address, "to", next.Address)
@@ -98,7 +97,7 @@ func (l *Link) check(ctx context.Context) error {
 	newCause := needsUser(runtime.GOOS, err) && next.Message != previous.Message
 	switch {
 	case next.Status == previous.Status && !newCause:
-	case next.Status == console.LinkConnected:
+	case next.Status == admin.LinkConnected:
 		l.log.Info("connected", "relay", next.Relay, "address", next.Address)
 	default:
 		l.log.Warn("not connected", "reason", next.Message)

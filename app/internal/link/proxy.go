@@ -16,13 +16,12 @@ import (
 	"time"
 
 	"hearth/app/internal/remote"
-	"hearth/internal/admin"
 	"hearth/internal/base/wake"
 	"hearth/internal/connect/certs"
 	"hearth/internal/connect/localuser"
 	"hearth/relay/access"
-	"hearth/relay/console"
-	"hearth/relay/consolehttp"
+	"hearth/relay/admin"
+	"hearth/relay/adminhttp"
 	"hearth/relay/guard"
 	"hearth/relay/protocol"
 	"hearth/relay/reflex/reflexhttp"
@@ -49,7 +48,7 @@ func (l *Link) serveHTTP(w http.ResponseWriter, r *http.Request) {
 	authorization := r.Header.Values("Authorization")
 	keyless := len(authorization) == 0
 	command := hasToken(r, l.token)
-	adminPath := strings.HasPrefix(r.URL.Path, consolehttp.Prefix)
+	adminPath := strings.HasPrefix(r.URL.Path, adminhttp.Prefix)
 	asAdmin := command && adminPath || hasToken(r, l.adminToken)
 	switch {
 	case command && r.URL.Path == remote.LinkStatePath:
@@ -63,7 +62,7 @@ func (l *Link) serveHTTP(w http.ResponseWriter, r *http.Request) {
 	case r.URL.Path == admin.DevicePath && r.Method != http.MethodGet:
 		refuse(w, r, protocol.Forbidden, `a link does not pass on a revocation: use Disconnect or "hearth link --disconnect"`)
 		return
-	case strings.HasPrefix(r.URL.Path, console.HookPrefix):
+	case strings.HasPrefix(r.URL.Path, admin.HookPrefix):
 		authorization = nil // the token in the path is the credential
 	case keyless && l.requireKeys && r.URL.Path != "/health":
 		refuse(w, r, protocol.Unauthorized, `this link requires a key in the header "Authorization: Bearer KEY": get it with "hearth link --print-key"`)
@@ -92,12 +91,12 @@ func (l *Link) serveHTTP(w http.ResponseWriter, r *http.Request) {
 
 	<-l.checked
 	switch s := l.status.Load(); {
-	case s.Status == console.LinkConnected:
+	case s.Status == admin.LinkConnected:
 		l.forward(w, r, s, authorization)
-	case s.Status == console.LinkRevoked && (command || asAdmin):
+	case s.Status == admin.LinkRevoked && (command || asAdmin):
 		// Commands take unauthorized to mean a restart, and would retry forever.
 		refuse(w, r, protocol.Forbidden, s.Message)
-	case s.Status == console.LinkRevoked:
+	case s.Status == admin.LinkRevoked:
 		refuse(w, r, protocol.Unauthorized, s.Message)
 	default:
 		l.recheckIfUnreachable()
@@ -132,11 +131,11 @@ func hasToken(r *http.Request, token string) bool {
 // isHookSender reports whether a program calls a hook. Only the relay can check the token, so
 // browsers, which always name a language, must still pass the Host check.
 func isHookSender(r *http.Request) bool {
-	return strings.HasPrefix(r.URL.Path, console.HookPrefix) && r.Header["Accept-Language"] == nil
+	return strings.HasPrefix(r.URL.Path, admin.HookPrefix) && r.Header["Accept-Language"] == nil
 }
 
 func (l *Link) recheckIfUnreachable() {
-	if l.State().Status == console.LinkUnreachable {
+	if l.State().Status == admin.LinkUnreachable {
 		wake.Signal(l.recheck)
 	}
 }
@@ -172,7 +171,7 @@ func (l *Link) forward(w http.ResponseWriter, r *http.Request, s *status, author
 			for name := range w.Header() { // the relay's guard sets the same headers
 				resp.Header.Del(name)
 			}
-			if r.Method == http.MethodPost && r.URL.Path == consolehttp.Prefix+"hooks" && resp.StatusCode == http.StatusOK {
+			if r.Method == http.MethodPost && r.URL.Path == adminhttp.Prefix+"hooks" && resp.StatusCode == http.StatusOK {
 				return localizeHook(resp, s.URL)
 			}
 			return nil
@@ -194,7 +193,7 @@ func (l *Link) forward(w http.ResponseWriter, r *http.Request, s *status, author
 
 // isRead reports whether r changes nothing on the relay.
 func isRead(r *http.Request) bool {
-	if operation, ok := strings.CutPrefix(r.URL.Path, consolehttp.Prefix); ok && admin.IsReadOnly(r.Method+" /"+operation) {
+	if operation, ok := strings.CutPrefix(r.URL.Path, adminhttp.Prefix); ok && admin.IsReadOnly(r.Method+" /"+operation) {
 		return true
 	}
 	isDryRun := strings.HasPrefix(r.URL.Path, reflexhttp.Prefix) && strings.HasSuffix(r.URL.Path, "/rules/test")
@@ -205,13 +204,13 @@ func isRead(r *http.Request) bool {
 // the senders on this computer.
 func localizeHook(resp *http.Response, linkURL string) error {
 	defer resp.Body.Close()
-	var hook console.NewHook
+	var hook admin.NewHook
 	if err := json.NewDecoder(io.LimitReader(resp.Body, maxHookBytes)).Decode(&hook); err != nil {
 		return err
 	}
 
-	_, token, _ := strings.Cut(hook.LocalURL, console.HookPrefix)
-	local := linkURL + console.HookPrefix + token
+	_, token, _ := strings.Cut(hook.LocalURL, admin.HookPrefix)
+	local := linkURL + admin.HookPrefix + token
 	if hook.URL == hook.LocalURL {
 		hook.URL = local
 	}

@@ -7,10 +7,9 @@ import (
 	"strconv"
 	"strings"
 
-	"hearth/internal/admin"
 	"hearth/relay/access"
-	"hearth/relay/console"
-	"hearth/relay/consolehttp"
+	"hearth/relay/admin"
+	"hearth/relay/adminhttp"
 	"hearth/relay/guard"
 	"hearth/relay/protocol"
 	"hearth/relay/reflex"
@@ -54,9 +53,9 @@ func refuse(w http.ResponseWriter, r *http.Request, code protocol.Code, message 
 		rejection.Type = reflex.Forbidden
 	}
 	switch path := r.URL.Path; {
-	case strings.HasPrefix(path, consolehttp.Prefix), path == admin.DevicePath:
-		consolehttp.Refuse(w, &consolehttp.Refusal{Status: code.Status(), Code: string(code), Message: message})
-	case strings.HasPrefix(path, reflexhttp.Prefix), strings.HasPrefix(path, console.HookPrefix), strings.TrimSuffix(path, "/") == reflexmcp.Path:
+	case strings.HasPrefix(path, adminhttp.Prefix), path == admin.DevicePath:
+		adminhttp.Refuse(w, &adminhttp.Refusal{Status: code.Status(), Code: string(code), Message: message})
+	case strings.HasPrefix(path, reflexhttp.Prefix), strings.HasPrefix(path, admin.HookPrefix), strings.TrimSuffix(path, "/") == reflexmcp.Path:
 		sendJSON(w, code.Status(), reflexhttp.Detail{Detail: rejection})
 	default:
 		send(w, code.Status(), protocol.MediaType, protocol.Encode(problem))

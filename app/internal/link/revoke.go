@@ -7,8 +7,8 @@ import (
 	"net/http"
 	"time"
 
-	"hearth/internal/admin"
 	"hearth/internal/base/escape"
+	"hearth/relay/admin"
 )
 
 // revokeTimeout is how long a user who disconnects waits for a relay that may be away.

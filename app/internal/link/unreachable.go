@@ -18,7 +18,7 @@ import (
 	"hearth/internal/connect/certs"
 	"hearth/internal/connect/locate"
 	"hearth/internal/connect/netkit"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 const (
@@ -61,7 +61,7 @@ func needsUser(goos string, err error) bool {
 func IsUnreachable(err error) bool { return strings.Contains(err.Error(), `"`+cause.Unreachable) }
 
 // unreachable returns the message for a connection error on the operating system goos.
-func unreachable(goos string, state console.LinkState, err error) string {
+func unreachable(goos string, state admin.LinkState, err error) string {
 	reason := err.Error()
 	abandoned := errors.Is(err, context.Canceled) || errors.Is(err, net.ErrClosed)
 	if e, ok := errors.AsType[net.Error](err); ok && e.Timeout() || abandoned {

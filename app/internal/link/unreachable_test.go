@@ -13,7 +13,7 @@ import (
 	"hearth/internal/connect/certs"
 	"hearth/internal/connect/locate"
 	"hearth/internal/testutil/porttest"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 func TestLocalNetworkAdvice(t *testing.T) {
@@ -33,7 +33,7 @@ func TestLocalNetworkAdvice(t *testing.T) {
 		{"linux", notFound, false, false},
 	} {
 		const permission = "Privacy & Security, Local Network"
-		if got := unreachable(test.goos, console.LinkState{}, test.err); strings.Contains(got, permission) != test.link {
+		if got := unreachable(test.goos, admin.LinkState{}, test.err); strings.Contains(got, permission) != test.link {
 			t.Errorf("%s, %v: link says %q", test.goos, test.err, got)
 		}
 		if needsUser(test.goos, test.err) != test.link {
@@ -52,7 +52,7 @@ func TestOutage(t *testing.T) {
 		}
 	}
 
-	refusal := errors.New(unreachable("linux", console.LinkState{Relay: "Shelf"}, syscall.ENETUNREACH))
+	refusal := errors.New(unreachable("linux", admin.LinkState{Relay: "Shelf"}, syscall.ENETUNREACH))
 	if !IsUnreachable(refusal) || IsUnreachable(errors.New("the bucket is unreachable")) {
 		t.Error("IsUnreachable does not recognize the link's message alone")
 	}

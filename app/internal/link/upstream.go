@@ -15,9 +15,9 @@ import (
 
 	"github.com/fxamacker/cbor/v2"
 
-	"hearth/internal/admin"
 	"hearth/internal/connect/certs"
 	"hearth/internal/connect/locate"
+	"hearth/relay/admin"
 	"hearth/relay/protocol"
 )
 

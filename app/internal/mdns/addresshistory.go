@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // maxOldAddrs limits the history, which would otherwise keep growing on a laptop. The
@@ -20,7 +20,7 @@ type addressHistory struct {
 
 // record updates the history. It ignores an empty announcement, such as during a network
 // outage.
-func (h *addressHistory) record(announced []console.Announcement, now time.Time) {
+func (h *addressHistory) record(announced []admin.Announcement, now time.Time) {
 	var addrs []string
 	for _, a := range announced {
 		addrs = append(addrs, a.Addresses...)

@@ -7,7 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // Old addresses are listed, most recent first, until they are used again. An empty
@@ -26,9 +26,9 @@ func TestAddressHistory(t *testing.T) {
 		{[]string{"10.0.0.3", "fd00::1"}, []string{"10.0.0.2", "10.0.0.1"}},
 		{[]string{"10.0.0.1", "fd00::1"}, []string{"10.0.0.3", "10.0.0.2"}},
 	} {
-		var announced []console.Announcement
+		var announced []admin.Announcement
 		for _, addr := range step.addrs {
-			announced = append(announced, console.Announcement{Addresses: []string{addr}})
+			announced = append(announced, admin.Announcement{Addresses: []string{addr}})
 		}
 		p.record(announced, beginning.Add(time.Duration(i)*time.Minute))
 		if diff := cmp.Diff(step.want, p.addresses()); diff != "" {
@@ -36,7 +36,7 @@ func TestAddressHistory(t *testing.T) {
 		}
 	}
 	for i := range 3 * maxOldAddrs {
-		p.record([]console.Announcement{{Addresses: []string{fmt.Sprintf("10.1.0.%d", i)}}}, beginning.Add(time.Hour+time.Duration(i)*time.Minute))
+		p.record([]admin.Announcement{{Addresses: []string{fmt.Sprintf("10.1.0.%d", i)}}}, beginning.Add(time.Hour+time.Duration(i)*time.Minute))
 	}
 	if all := p.addresses(); len(all) != maxOldAddrs || all[0] != fmt.Sprintf("10.1.0.%d", 3*maxOldAddrs-2) {
 		t.Errorf("got %v, want only the most recent addresses", all)

@@ -12,7 +12,7 @@ import (
 
 	"hearth/internal/base/wake"
 	"hearth/internal/connect/locate"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 const (
@@ -52,7 +52,7 @@ func (c copies) list(separator string) string {
 }
 
 // serves reports whether r is a running copy.
-func (c copies) serves(r console.FoundRelay) bool {
+func (c copies) serves(r admin.FoundRelay) bool {
 	return slices.ContainsFunc(c.running, func(addr netip.AddrPort) bool {
 		return slices.ContainsFunc(r.URLs, func(url string) bool { return strings.HasSuffix(url, "//"+addr.String()) })
 	})
@@ -152,14 +152,14 @@ func (n *Node) setCopies(ctx context.Context, c copies) {
 }
 
 // Warnings returns a warning while another computer runs a copy of this relay.
-func (n *Node) Warnings() []console.Warning {
+func (n *Node) Warnings() []admin.Warning {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if len(n.current.copies.running) == 0 {
 		return nil
 	}
-	return []console.Warning{{
-		Code:   console.WarningDuplicateID,
+	return []admin.Warning{{
+		Code:   admin.WarningDuplicateID,
 		Title:  "Another computer runs a copy of this relay at " + n.current.copies.list(", ") + ".",
 		Advice: copyAdvice,
 	}}

@@ -9,7 +9,7 @@ import (
 	"hearth/discovery"
 	"hearth/internal/base/escape"
 	"hearth/internal/connect/locate"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // ServiceType is the DNS-SD service name of a relay.
@@ -26,12 +26,12 @@ const (
 
 // ToRelays converts discovered services to relays. self is the local relay's ID, or
 // empty.
-func ToRelays(found []discovery.Found, self string) []console.FoundRelay {
+func ToRelays(found []discovery.Found, self string) []admin.FoundRelay {
 	found = splitCopies(found)
 	names := make(map[string]int)
-	relays := make([]console.FoundRelay, 0, len(found))
+	relays := make([]admin.FoundRelay, 0, len(found))
 	for _, f := range found {
-		r := console.FoundRelay{
+		r := admin.FoundRelay{
 			Name:   nameOf(f),
 			ID:     escape.StripControls(f.TXT[txtID]),
 			Host:   f.Host,
@@ -90,14 +90,14 @@ func nameOf(f discovery.Found) string {
 }
 
 // keyOf returns the key requirement from a relay's TXT record.
-func keyOf(f discovery.Found) console.KeyNeed {
+func keyOf(f discovery.Found) admin.KeyNeed {
 	switch f.TXT[txtKey] {
 	case txtKeyOptional:
-		return console.KeyNotNeeded
+		return admin.KeyNotNeeded
 	case txtKeyRequired:
-		return console.KeyNeeded
+		return admin.KeyNeeded
 	default:
-		return console.KeyNotTold
+		return admin.KeyNotTold
 	}
 }
 
@@ -110,7 +110,7 @@ func urlsOf(f discovery.Found) []string {
 		addrs = slices.DeleteFunc(slices.Clone(addrs), func(a netip.Addr) bool { return !IsRoutable(a) })
 	}
 	// Other implementations may require keys without TLS.
-	shared := keyOf(f) == console.KeyNeeded && f.Host != "" && f.Host == discovery.HostName(f.TXT[txtID])
+	shared := keyOf(f) == admin.KeyNeeded && f.Host != "" && f.Host == discovery.HostName(f.TXT[txtID])
 	if shared {
 		urls = append(urls, config.NamedURL(f.Host, uint16(f.Port)))
 	}

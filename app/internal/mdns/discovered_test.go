@@ -8,7 +8,7 @@ import (
 
 	"hearth/discovery"
 	"hearth/internal/connect/certs"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // ToRelays removes control characters, prefers routable addresses, marks the local relay
@@ -33,12 +33,12 @@ func TestToRelays(t *testing.T) {
 		{Instance: "c [47]", Host: "d.local", TXT: map[string]string{"name": "Cellar"}},
 		{Instance: "d [48]", Host: "e.local", TXT: map[string]string{"name": "Cellar"}},
 	}
-	want := []console.FoundRelay{
+	want := []admin.FoundRelay{
 		{
-			Name: "Küche[31m", ID: "0123", Host: "hearth-01.local", Key: console.KeyNotNeeded, Self: true,
+			Name: "Küche[31m", ID: "0123", Host: "hearth-01.local", Key: admin.KeyNotNeeded, Self: true,
 			URLs: []string{"http://192.0.2.1:2451", "http://[2001:db8::1]:2451"},
 		},
-		{Name: "other", Host: "other.local", URLs: []string{}, Key: console.KeyNeeded},
+		{Name: "other", Host: "other.local", URLs: []string{}, Key: admin.KeyNeeded},
 		{Name: "silent", Host: "silent.local", URLs: []string{"http://[fe80::1%25eth0]:80"}, Stale: true},
 		{Name: "Home", Host: "a.local", URLs: []string{}},
 		{Name: "Home (2)", Host: "b.local", URLs: []string{}},

@@ -12,7 +12,7 @@ import (
 	"hearth/app/internal/config"
 	"hearth/discovery"
 	"hearth/internal/base/wake"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // Node announces the relay on the local network and browses for peers.
@@ -156,7 +156,7 @@ func (n *Node) stopAnnouncing() {
 
 // Status returns the announcement status and the discovered relays. Browsing starts on
 // the first call, so a relay sends no queries until they are needed.
-func (n *Node) Status() console.Neighbourhood {
+func (n *Node) Status() admin.Neighbourhood {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	status := n.announced()
@@ -173,8 +173,8 @@ func (n *Node) Status() console.Neighbourhood {
 
 // Snapshot is the state that the network self-test uses.
 type Snapshot struct {
-	Status   console.Neighbourhood // without discovered relays
-	OldAddrs []string              // most recent first
+	Status   admin.Neighbourhood // without discovered relays
+	OldAddrs []string            // most recent first
 	Options  discovery.Options
 }
 
@@ -186,22 +186,22 @@ func (n *Node) Snapshot() Snapshot {
 }
 
 // announced returns the announcement status. The caller must hold n.mu.
-func (n *Node) announced() console.Neighbourhood {
-	result := console.Neighbourhood{Quiet: n.reason}
+func (n *Node) announced() admin.Neighbourhood {
+	result := admin.Neighbourhood{Quiet: n.reason}
 	if n.announcer == nil {
 		return result
 	}
 	status := n.announcer.Status()
 	result.Quiet = status.Quiet
 	for _, a := range status.Announced {
-		announcement := console.Announcement{Interface: a.Interface, Instance: a.Instance}
+		announcement := admin.Announcement{Interface: a.Interface, Instance: a.Instance}
 		for _, addr := range a.Addresses {
 			announcement.Addresses = append(announcement.Addresses, addr.String())
 		}
 		result.Announced = append(result.Announced, announcement)
 	}
 	for _, u := range status.Unused {
-		result.Unused = append(result.Unused, console.UnusedInterface(u))
+		result.Unused = append(result.Unused, admin.UnusedInterface(u))
 	}
 	return result
 }

@@ -8,7 +8,7 @@ import (
 	"hearth/internal/base/cause"
 	"hearth/internal/data/appstate"
 	"hearth/internal/data/datafolder"
-	"hearth/relay/consolehttp"
+	"hearth/relay/adminhttp"
 )
 
 // attachTimeout limits the request that checks whether a relay is running.
@@ -16,7 +16,7 @@ const attachTimeout = 3 * time.Second
 
 // AttachOwner is like [AttachRunning], but also reaches the relay behind a link. Unless this
 // computer is an administrator, that client's operations fail with an error that says so.
-func AttachOwner(ctx context.Context, folder string) (*consolehttp.Client, *RunFile, error) {
+func AttachOwner(ctx context.Context, folder string) (*adminhttp.Client, *RunFile, error) {
 	client, run, err := AttachRunning(ctx, folder)
 	if linked, ok := errors.AsType[*LinkedError](err); ok {
 		return linked.client(), linked.run, nil
@@ -27,7 +27,7 @@ func AttachOwner(ctx context.Context, folder string) (*consolehttp.Client, *RunF
 // AttachIfOwner is like [AttachOwner], but the client is nil unless the relay runs and this computer
 // has the owner's rights. It does not try rights that a link lacks, because the relay would list a
 // refusal. linked describes the link that runs on the folder, if any.
-func AttachIfOwner(ctx context.Context, folder string) (client *consolehttp.Client, linked *LinkedError) {
+func AttachIfOwner(ctx context.Context, folder string) (client *adminhttp.Client, linked *LinkedError) {
 	client, _, err := AttachRunning(ctx, folder)
 	if errors.As(err, &linked) && linked.State.Report.Admin {
 		client = linked.client()
@@ -36,13 +36,13 @@ func AttachIfOwner(ctx context.Context, folder string) (client *consolehttp.Clie
 }
 
 // client returns a client for the relay behind the link.
-func (e *LinkedError) client() *consolehttp.Client {
-	return consolehttp.NewClient(consolehttp.At(e.run.URL, e.run.Token))
+func (e *LinkedError) client() *adminhttp.Client {
+	return adminhttp.NewClient(adminhttp.At(e.run.URL, e.run.Token))
 }
 
 // AttachRunning returns a client for the relay on a data folder, or nil if the relay is
 // stopped or does not respond. It returns a [*LinkedError] if a link runs on the folder.
-func AttachRunning(ctx context.Context, folder string) (*consolehttp.Client, *RunFile, error) {
+func AttachRunning(ctx context.Context, folder string) (*adminhttp.Client, *RunFile, error) {
 	run, err := ReadRunFile(folder)
 	if err != nil || run == nil {
 		return nil, nil, err
@@ -52,8 +52,8 @@ func AttachRunning(ctx context.Context, folder string) (*consolehttp.Client, *Ru
 
 // Track returns a client for the relay or link that runs on a data folder. It reads the run file for
 // each request, because a restart changes the token. While nothing runs, requests fail with notRunning.
-func Track(folder string, notRunning error) *consolehttp.Client {
-	return consolehttp.NewClient(func() (url, token string, err error) {
+func Track(folder string, notRunning error) *adminhttp.Client {
+	return adminhttp.NewClient(func() (url, token string, err error) {
 		run, err := ReadRunFile(folder)
 		if err != nil {
 			return "", "", err
@@ -88,11 +88,11 @@ func FindUnlocked(ctx context.Context, folder string) *RunFile {
 	return run
 }
 
-func attach(ctx context.Context, run *RunFile) (*consolehttp.Client, *RunFile, error) {
+func attach(ctx context.Context, run *RunFile) (*adminhttp.Client, *RunFile, error) {
 	if run.Link {
 		return nil, nil, checkLink(ctx, run)
 	}
-	client := consolehttp.NewClient(consolehttp.At(run.URL, run.Token))
+	client := adminhttp.NewClient(adminhttp.At(run.URL, run.Token))
 	probe, cancel := context.WithTimeout(ctx, attachTimeout)
 	defer cancel()
 	if _, err := client.Overview(probe); err != nil {

@@ -21,7 +21,7 @@ import (
 	"hearth/internal/base/cause"
 	"hearth/internal/connect/netkit"
 	"hearth/relay/access"
-	"hearth/relay/consolehttp"
+	"hearth/relay/adminhttp"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/reflexhttp"
 )
@@ -224,10 +224,10 @@ func ResponseError(status string, data []byte) error {
 
 // IsRetryable reports whether repeating the request may succeed.
 func IsRetryable(err error) bool {
-	if cause.Has[*UnavailableError](err) || cause.Has[*consolehttp.UnreachableError](err) {
+	if cause.Has[*UnavailableError](err) || cause.Has[*adminhttp.UnreachableError](err) {
 		return true
 	}
-	if refusal, ok := errors.AsType[*consolehttp.Refusal](err); ok {
+	if refusal, ok := errors.AsType[*adminhttp.Refusal](err); ok {
 		return slices.Contains([]int{http.StatusServiceUnavailable, http.StatusTooManyRequests, http.StatusUnauthorized}, refusal.Status)
 	}
 

@@ -8,21 +8,20 @@ import (
 	"io"
 	"net/http"
 
-	"hearth/internal/admin"
 	"hearth/internal/base/escape"
-	"hearth/relay/console"
-	"hearth/relay/consolehttp"
+	"hearth/relay/admin"
+	"hearth/relay/adminhttp"
 )
 
 // LinkStatePath is the route at which a link reports its [LinkState].
-const LinkStatePath = consolehttp.Prefix + "link"
+const LinkStatePath = adminhttp.Prefix + "link"
 
 // UpstreamHeader holds the [RunFile.Upstream] in a link's response to /health.
 const UpstreamHeader = "Hearth-Upstream"
 
 // LinkState is the state of a link, with its relay's last report.
 type LinkState struct {
-	console.LinkState
+	admin.LinkState
 	Report admin.DeviceStatus `json:"report,omitzero"`
 
 	// EveryAccount means that the link lends its key to all accounts, because its system cannot tell them apart.

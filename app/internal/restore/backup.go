@@ -11,9 +11,9 @@ import (
 	"slices"
 	"strings"
 
-	"hearth/internal/admin"
 	"hearth/internal/bucket"
 	"hearth/relay"
+	"hearth/relay/admin"
 	"hearth/relay/backup"
 	"hearth/relay/client"
 	"hearth/relay/durable"

@@ -18,14 +18,13 @@ import (
 	"testing"
 
 	"hearth/app/internal/folders/foldersync"
-	"hearth/internal/admin"
 	"hearth/internal/bucket"
 	"hearth/internal/bucket/buckettest"
 	"hearth/internal/data/recovery"
 	"hearth/internal/testutil/needtest"
+	"hearth/relay/admin"
 	"hearth/relay/backup"
 	"hearth/relay/client"
-	"hearth/relay/console"
 )
 
 func TestGetFilesFromEachKindOfBackup(t *testing.T) {
@@ -39,7 +38,7 @@ func TestGetFilesFromEachKindOfBackup(t *testing.T) {
 	h.covered("guests/notes", "Guests", files{"c": "guest"})
 	want := files{"My Notes/a/b.txt": "newer", "My Notes/empty": "", "My Notes/large": large, "Old/large": large, "Guests/c": "guest"}
 
-	for _, r := range []console.RestoreRequest{
+	for _, r := range []admin.RestoreRequest{
 		h.backUp(backup.Plan{}),
 		h.backUp(backup.Plan{Recipient: h.publicKey}),
 		h.backUp(backup.Plan{Incremental: true}),
@@ -83,7 +82,7 @@ func TestWrongRecoveryFile(t *testing.T) {
 	otherPath := filepath.Join(t.TempDir(), "other.txt")
 	h.must(other.Create(otherPath))
 
-	for path, want := range map[string]error{"": console.ErrRecoveryFileNeeded, otherPath: admin.ErrWrongRecoveryFile} {
+	for path, want := range map[string]error{"": admin.ErrRecoveryFileNeeded, otherPath: admin.ErrWrongRecoveryFile} {
 		r.RecoveryFile = path
 		if _, err := h.reader.ListBackup(t.Context(), r, nil); !errors.Is(err, want) {
 			t.Errorf("got %v, want %v", err, want)
@@ -136,7 +135,7 @@ func TestDamageCostsOnlyItsFiles(t *testing.T) {
 	remains := h.backUp(backup.Plan{Incremental: true, Recipient: h.publicKey})
 	remainsInFull := h.backUp(backup.Plan{Recipient: h.publicKey})
 
-	for r, want := range map[console.RestoreRequest]files{full: want, beside: want, remains: want, remainsInFull: want, alone: {}} {
+	for r, want := range map[admin.RestoreRequest]files{full: want, beside: want, remains: want, remainsInFull: want, alone: {}} {
 		dir := t.TempDir()
 		e := h.get(r, admin.BackupSelection{Stream: stream("notes")}, dir)
 		h.wantFiles(dir, want)
@@ -156,7 +155,7 @@ func TestDamageCostsOnlyItsFiles(t *testing.T) {
 
 	encrypted := h.glob(remainsInFull.File, "*.age")[0]
 	h.damage(encrypted)
-	_, err := h.reader.CheckBackup(t.Context(), console.RestoreRequest{File: encrypted, RecoveryFile: h.key}, nil)
+	_, err := h.reader.CheckBackup(t.Context(), admin.RestoreRequest{File: encrypted, RecoveryFile: h.key}, nil)
 	h.wantError(err, "corrupt")
 }
 

@@ -7,8 +7,8 @@ import (
 	"hearth/internal/bucket/buckettest"
 	"hearth/internal/data/recovery"
 	"hearth/relay"
+	"hearth/relay/admin"
 	"hearth/relay/backup"
-	"hearth/relay/console"
 )
 
 func TestOldRecoveryFile(t *testing.T) {
@@ -19,10 +19,10 @@ func TestOldRecoveryFile(t *testing.T) {
 
 	folder := h.TempDir()
 	var old [2]Source // in the folder and in the bucket
-	var requests [2]console.RestoreRequest
+	var requests [2]admin.RestoreRequest
 	for _, key := range []string{h.publicKey, h.publicKey, next.PublicKey("")} {
 		h.must(h.relay.PlanOffsite(backup.Plan{Recipient: key}, true))
-		requests = [2]console.RestoreRequest{h.backUp(backup.Plan{Folder: folder, Recipient: key}), h.backUpOffsite(server)}
+		requests = [2]admin.RestoreRequest{h.backUp(backup.Plan{Folder: folder, Recipient: key}), h.backUpOffsite(server)}
 		for i, r := range requests {
 			if key == h.publicKey {
 				old[i], err = h.locate(r)
@@ -61,7 +61,7 @@ func TestOldRecoveryFile(t *testing.T) {
 
 func TestSummaryOmitsAsideOfUnusedRelay(t *testing.T) {
 	aside := filepath.Join(t.TempDir(), "before-restore-1")
-	for name, want := range map[string]string{console.RelayStream: "", "notes": aside} {
+	for name, want := range map[string]string{admin.RelayStream: "", "notes": aside} {
 		result := relay.Restored{Aside: aside, Streams: []relay.RestoredStream{{StreamRef: stream(name), Fate: relay.FateReplaced, Before: 1}}}
 		if got := Summarize(result, t.TempDir()).Aside; got != want {
 			t.Errorf("with the stream %s: got %q, want %q", name, got, want)
@@ -81,7 +81,7 @@ func TestPreviewAdmitsUnreadBlobs(t *testing.T) {
 		server.Put(prefix+key, make([]byte, len(data)))
 	}
 
-	open := func(r console.RestoreRequest) relay.Restore {
+	open := func(r admin.RestoreRequest) relay.Restore {
 		source, err := h.locate(r)
 		h.must(err)
 		job, err := Open(h.reader.folder, source, nil)
@@ -89,7 +89,7 @@ func TestPreviewAdmitsUnreadBlobs(t *testing.T) {
 		t.Cleanup(func() { job.Source.Close() })
 		return job
 	}
-	wantUnread := func(r console.RestoreRequest, dir string, want bool) {
+	wantUnread := func(r admin.RestoreRequest, dir string, want bool) {
 		t.Helper()
 		result, err := open(r).Preview(t.Context(), dir)
 		if p := Describe(result); err != nil || p.UnreadBlobs != want || len(p.LackingBlobs) > 0 {

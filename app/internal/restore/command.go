@@ -6,7 +6,7 @@ import (
 
 	"hearth/internal/base/escape"
 	"hearth/internal/base/lazyregexp"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // Service describes a relay that runs in another process.
@@ -32,7 +32,7 @@ var unitPattern = lazyregexp.New(`(?m)/(hearth[\w@.-]*\.service)$`)
 
 // Command returns the command that restores a backup, for PowerShell on Windows and for a
 // POSIX shell elsewhere. Under systemd, further lines stop and start the unit.
-func (s Service) Command(r console.RestoreRequest) string {
+func (s Service) Command(r admin.RestoreRequest) string {
 	command := s.quote(s.Program) + " restore --data " + s.quote(s.Folder)
 	if r.RecoveryFile != "" {
 		command += " --recovery-file " + s.quote(r.RecoveryFile)
@@ -55,7 +55,7 @@ func (s Service) Command(r console.RestoreRequest) string {
 }
 
 // EraseCommand is like Command for erasing a stream.
-func (s Service) EraseCommand(stream console.StreamRef) string {
+func (s Service) EraseCommand(stream admin.StreamRef) string {
 	return s.whileStopped("sudo", s.quote(s.Program)+" erase --data "+s.quote(s.Folder)+" --space "+s.quote(stream.Space)+" "+s.quote(stream.Name))
 }
 

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"hearth/internal/testutil/needtest"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 func TestCommand(t *testing.T) {
@@ -18,7 +18,7 @@ func TestCommand(t *testing.T) {
 		"0::/system.slice/hearth.service\n":                             "sudo systemctl stop hearth.service\nsudo " + plain + "\nsudo systemctl start hearth.service",
 	} {
 		s := Service{GOOS: "linux", Program: "/bin/hearth", Folder: "/data", Cgroup: cgroup}
-		if got := s.Command(console.RestoreRequest{File: "/my disk/a.backup"}); got != want {
+		if got := s.Command(admin.RestoreRequest{File: "/my disk/a.backup"}); got != want {
 			t.Errorf("cgroup %q: got %q, want %q", cgroup, got, want)
 		}
 	}
@@ -26,17 +26,17 @@ func TestCommand(t *testing.T) {
 
 func TestCommandForBucketOmitsKey(t *testing.T) {
 	s := Service{GOOS: "linux", Program: "/bin/hearth", Folder: "/data", Cgroup: "0::/system.slice/hearth.service\n"}
-	b := console.Bucket{URL: "s3://home/a b", Endpoint: "http://127.0.0.1:9000", Region: "r", KeyID: "id", Secret: "hidden"}
+	b := admin.Bucket{URL: "s3://home/a b", Endpoint: "http://127.0.0.1:9000", Region: "r", KeyID: "id", Secret: "hidden"}
 	const want = "sudo --preserve-env=AWS_ACCESS_KEY_ID,AWS_SECRET_ACCESS_KEY /bin/hearth restore --data /data --recovery-file /key " +
 		"--endpoint 'http://127.0.0.1:9000' --region r 's3://home/a b'"
-	if got := strings.Split(s.Command(console.RestoreRequest{Bucket: b, RecoveryFile: "/key"}), "\n")[1]; got != want {
+	if got := strings.Split(s.Command(admin.RestoreRequest{Bucket: b, RecoveryFile: "/key"}), "\n")[1]; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
 
 func TestCommandForPowerShell(t *testing.T) {
 	s := Service{GOOS: "windows", Program: `C:\My Apps\hearth.exe`, Folder: `C:\$data`}
-	got := s.Command(console.RestoreRequest{File: `D:\it's.age`, RecoveryFile: `E:\it’s.txt`})
+	got := s.Command(admin.RestoreRequest{File: `D:\it's.age`, RecoveryFile: `E:\it’s.txt`})
 	if want := `& 'C:\My Apps\hearth.exe' restore --data 'C:\$data' --recovery-file 'E:\it’’s.txt' 'D:\it''s.age'`; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
@@ -57,7 +57,7 @@ func TestEraseCommand(t *testing.T) {
 	const want = "sudo systemctl stop hearth.service\n" +
 		"sudo /usr/bin/hearth erase --data '/srv/my data' --space default photos\n" +
 		"sudo systemctl start hearth.service"
-	if got := s.EraseCommand(console.StreamRef{Space: "default", Name: "photos"}); got != want {
+	if got := s.EraseCommand(admin.StreamRef{Space: "default", Name: "photos"}); got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

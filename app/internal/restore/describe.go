@@ -2,7 +2,7 @@ package restore
 
 import (
 	"hearth/relay"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 var fateLabels = map[relay.Fate]string{
@@ -16,10 +16,10 @@ var fateLabels = map[relay.Fate]string{
 }
 
 // Describe converts the result of a restore or a preview for the window.
-func Describe(r relay.Restored) console.RestorePreview {
-	var affected, others []console.StreamChange
+func Describe(r relay.Restored) admin.RestorePreview {
+	var affected, others []admin.StreamChange
 	for _, s := range r.Streams {
-		c := console.StreamChange{StreamRef: s.StreamRef, Before: s.Before, After: s.Head, Result: fateLabels[s.Fate], Affected: s.Lost()}
+		c := admin.StreamChange{StreamRef: s.StreamRef, Before: s.Before, After: s.Head, Result: fateLabels[s.Fate], Affected: s.Lost()}
 		if c.Affected {
 			affected = append(affected, c)
 		} else {
@@ -30,8 +30,8 @@ func Describe(r relay.Restored) console.RestorePreview {
 	for _, ref := range r.LackingBlobs {
 		lacking = append(lacking, ref.Name)
 	}
-	return console.RestorePreview{
-		RestoreSummary: console.RestoreSummary{
+	return admin.RestorePreview{
+		RestoreSummary: admin.RestoreSummary{
 			Made: r.Made, Aside: r.Aside, Affected: len(affected), PairAgain: r.PairAgain,
 			LostKeys: keyNames(r.LostKeys), ActivatedKeys: keyNames(r.ActivatedKeys), Lacking: r.Lacking,
 			LostHooks: hookNames(r.LostHooks), ActivatedHooks: hookNames(r.ActivatedHooks), LackingBlobs: lacking,
@@ -47,14 +47,14 @@ func Describe(r relay.Restored) console.RestorePreview {
 	}
 }
 
-func keyNames(keys []console.Key) (names []string) {
+func keyNames(keys []admin.Key) (names []string) {
 	for _, k := range keys {
 		names = append(names, k.Name)
 	}
 	return names
 }
 
-func hookNames(hooks []console.Hook) (names []string) {
+func hookNames(hooks []admin.Hook) (names []string) {
 	for _, h := range hooks {
 		names = append(names, h.Name)
 	}

@@ -16,9 +16,8 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"hearth/app/internal/folders/foldersync"
-	"hearth/internal/admin"
 	"hearth/internal/base/escape"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // maxNamed limits the streams that an error lists.
@@ -140,7 +139,7 @@ func (b *Backup) Extract(ctx context.Context, s admin.BackupSelection, dir strin
 	}
 
 	e.DamagedFile = b.view.DamagedFile
-	whole := s.Stream == console.StreamRef{}
+	whole := s.Stream == admin.StreamRef{}
 	if whole {
 		e.Omitted = b.view.Lacking
 	}
@@ -185,7 +184,7 @@ func (b *Backup) Extract(ctx context.Context, s admin.BackupSelection, dir strin
 }
 
 func (b *Backup) selectFolders(ctx context.Context, s admin.BackupSelection) ([]*folder, error) {
-	if s.Stream != (console.StreamRef{}) {
+	if s.Stream != (admin.StreamRef{}) {
 		f, err := b.openOne(ctx, s)
 		return []*folder{f}, err
 	}

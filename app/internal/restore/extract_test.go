@@ -13,9 +13,9 @@ import (
 	"testing"
 
 	"hearth/app/internal/folders/foldersync"
-	"hearth/internal/admin"
 	"hearth/internal/data/recovery"
 	"hearth/internal/testutil/needtest"
+	"hearth/relay/admin"
 	"hearth/relay/backup"
 	"hearth/relay/client"
 )

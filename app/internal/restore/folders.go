@@ -8,11 +8,10 @@ import (
 	"slices"
 
 	"hearth/app/internal/folders/foldersync"
-	"hearth/internal/admin"
 	"hearth/internal/data/recovery"
 	"hearth/relay"
+	"hearth/relay/admin"
 	"hearth/relay/client"
-	"hearth/relay/console"
 )
 
 // folder is a stream of a backup that holds a synced folder, or may hold one.
@@ -36,7 +35,7 @@ func (b *Backup) relay(space string) client.Relay {
 	return client.Relay{URL: b.view.URL, AccessKey: b.view.Keys[space]}
 }
 
-func (b *Backup) find(stream console.StreamRef) *folder {
+func (b *Backup) find(stream admin.StreamRef) *folder {
 	at := slices.IndexFunc(b.folders, func(f *folder) bool { return f.Stream == stream })
 	if at < 0 {
 		return nil
@@ -82,7 +81,7 @@ func (b *Backup) findFolders(ctx context.Context, identities []byte) error {
 func (b *Backup) markDeclared(ctx context.Context, space string) error {
 	names, err := foldersync.DeclaredStreams(ctx, b.relay(space))
 	for _, name := range names {
-		if f := b.find(console.StreamRef{Space: space, Name: name}); f != nil {
+		if f := b.find(admin.StreamRef{Space: space, Name: name}); f != nil {
 			f.declared = true
 			f.Unlisted = false
 		}
@@ -107,7 +106,7 @@ func (b *Backup) addSealedKeys(ctx context.Context, identities []byte) error {
 		}
 
 		for _, k := range keys {
-			if f := b.find(console.StreamRef{Space: space, Name: k.Stream}); f != nil {
+			if f := b.find(admin.StreamRef{Space: space, Name: k.Stream}); f != nil {
 				f.Name = k.Name
 				f.Covered = true
 				f.key = k.Key
@@ -213,7 +212,7 @@ func (b *Backup) predecessors(f *folder) (list []*folder) {
 	}
 
 	for _, name := range f.reader.From {
-		earlier := b.find(console.StreamRef{Space: f.Stream.Space, Name: name})
+		earlier := b.find(admin.StreamRef{Space: f.Stream.Space, Name: name})
 		if earlier != nil && earlier != f && !earlier.Created.After(f.Created) { // or else its name was used again
 			list = append(list, earlier)
 		}

@@ -14,14 +14,13 @@ import (
 	"time"
 
 	"hearth/app/internal/folders/foldersync"
-	"hearth/internal/admin"
 	"hearth/internal/bucket/buckettest"
 	"hearth/internal/data/recovery"
 	"hearth/internal/testutil/fasttest"
 	"hearth/relay"
+	"hearth/relay/admin"
 	"hearth/relay/backup"
 	"hearth/relay/client"
-	"hearth/relay/console"
 )
 
 func init() {
@@ -105,7 +104,7 @@ func (h *home) sync(o foldersync.Options, content files) synced {
 	h.Helper()
 	s := synced{dir: h.TempDir(), relay: client.Relay{URL: h.url}}
 	if space, stream, ok := strings.Cut(o.Stream, "/"); ok {
-		key, err := h.relay.Console().(console.Devices).AddKey(h.Context(), console.KeyRequest{Name: space, Space: space})
+		key, err := h.relay.Console().(admin.Devices).AddKey(h.Context(), admin.KeyRequest{Name: space, Space: space})
 		h.must(err)
 		s.relay.AccessKey = key.Secret
 		o.Stream = stream
@@ -170,7 +169,7 @@ func (h *home) covered(stream, name string, content files) synced {
 }
 
 // backUp backs up to the plan's folder, or to a new one, and returns a request for that folder.
-func (h *home) backUp(p backup.Plan) console.RestoreRequest {
+func (h *home) backUp(p backup.Plan) admin.RestoreRequest {
 	h.Helper()
 	if p.Folder == "" {
 		p.Folder = h.TempDir()
@@ -179,28 +178,28 @@ func (h *home) backUp(p backup.Plan) console.RestoreRequest {
 	h.must(h.relay.PlanBackups(p, true))
 	_, err := h.relay.Console().BackUp(h.Context(), "", nil)
 	h.must(err)
-	return console.RestoreRequest{File: p.Folder, RecoveryFile: h.key}
+	return admin.RestoreRequest{File: p.Folder, RecoveryFile: h.key}
 }
 
-func (h *home) backUpOffsite(server *buckettest.Server) console.RestoreRequest {
+func (h *home) backUpOffsite(server *buckettest.Server) admin.RestoreRequest {
 	h.Helper()
-	b := console.Bucket(server.Config("hearth"))
+	b := admin.Bucket(server.Config("hearth"))
 	var owner any = h.relay.Console()
 	_, err := owner.(interface {
-		BackUpOffsite(context.Context, console.Bucket) (console.Backup, error)
+		BackUpOffsite(context.Context, admin.Bucket) (admin.Backup, error)
 	}).BackUpOffsite(h.Context(), b)
 	h.must(err)
-	return console.RestoreRequest{Bucket: b, RecoveryFile: h.key}
+	return admin.RestoreRequest{Bucket: b, RecoveryFile: h.key}
 }
 
-func (h *home) get(r console.RestoreRequest, s admin.BackupSelection, dir string) admin.Extraction {
+func (h *home) get(r admin.RestoreRequest, s admin.BackupSelection, dir string) admin.Extraction {
 	h.Helper()
 	e, err := h.reader.GetFiles(h.Context(), r, s, dir, nil)
 	h.must(err)
 	return e
 }
 
-func (h *home) check(r console.RestoreRequest) admin.BackupContents {
+func (h *home) check(r admin.RestoreRequest) admin.BackupContents {
 	h.Helper()
 	c, err := h.reader.CheckBackup(h.Context(), r, nil)
 	h.must(err)
@@ -260,4 +259,4 @@ func random(seed byte, size int) string {
 	return string(data)
 }
 
-func stream(name string) console.StreamRef { return console.StreamRef{Space: "default", Name: name} }
+func stream(name string) admin.StreamRef { return admin.StreamRef{Space: "default", Name: name} }

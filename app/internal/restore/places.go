@@ -5,9 +5,8 @@ import (
 
 	"hearth/app/internal/config"
 	"hearth/app/internal/remote"
-	"hearth/internal/admin"
 	"hearth/internal/data/recovery"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // missingPlaces describes the places in which the relay of a data folder keeps its backups, but
@@ -36,7 +35,7 @@ func (s Source) missingPlaces(ctx context.Context, folder string) string {
 
 // backupSettings returns the settings and the bucket of a running, stopped or linked relay. They
 // are zero if this computer cannot read them.
-func backupSettings(ctx context.Context, folder string) (values console.Values, b console.Bucket) {
+func backupSettings(ctx context.Context, folder string) (values admin.Values, b admin.Bucket) {
 	ctx, cancel := context.WithTimeout(ctx, reportTimeout)
 	defer cancel()
 
@@ -57,5 +56,5 @@ func backupSettings(ctx context.Context, folder string) (values console.Values, 
 	if err != nil {
 		return values, b
 	}
-	return saved.Values(), console.Bucket(saved.OffsitePlan().Bucket)
+	return saved.Values(), admin.Bucket(saved.OffsitePlan().Bucket)
 }

@@ -9,10 +9,9 @@ import (
 
 	"golang.org/x/sync/semaphore"
 
-	"hearth/internal/admin"
 	"hearth/internal/data/recovery"
+	"hearth/relay/admin"
 	"hearth/relay/backup"
-	"hearth/relay/console"
 )
 
 // Reader implements [admin.BackupReader].
@@ -20,7 +19,7 @@ type Reader struct {
 	folder string
 	turn   *semaphore.Weighted // guards the rest
 
-	request console.RestoreRequest
+	request admin.RestoreRequest
 	backup  *Backup // of request, or nil
 }
 
@@ -31,7 +30,7 @@ func NewReader(folder string) *Reader {
 }
 
 // with calls do with the backup of a request, and keeps it open.
-func with[T any](ctx context.Context, r *Reader, request console.RestoreRequest, progress func(done, total uint64), do func(*Backup) (T, error)) (result T, err error) {
+func with[T any](ctx context.Context, r *Reader, request admin.RestoreRequest, progress func(done, total uint64), do func(*Backup) (T, error)) (result T, err error) {
 	if err := r.turn.Acquire(ctx, 1); err != nil {
 		return result, err
 	}
@@ -47,7 +46,7 @@ func with[T any](ctx context.Context, r *Reader, request console.RestoreRequest,
 	return do(r.backup)
 }
 
-func (r *Reader) open(ctx context.Context, request console.RestoreRequest, progress func(done, total uint64)) (*Backup, error) {
+func (r *Reader) open(ctx context.Context, request admin.RestoreRequest, progress func(done, total uint64)) (*Backup, error) {
 	source, err := Locate(ctx, r.folder, request)
 	if err != nil {
 		return nil, err
@@ -71,13 +70,13 @@ func (r *Reader) open(ctx context.Context, request console.RestoreRequest, progr
 }
 
 // ExplainKey rewords an error about the key of an encrypted backup for the window.
-func ExplainKey(request console.RestoreRequest, err error) error {
+func ExplainKey(request admin.RestoreRequest, err error) error {
 	locked, ok := errors.AsType[*backup.DecryptError](err)
 	switch {
 	case !ok:
 		return err
 	case request.RecoveryFile == "":
-		return console.ErrRecoveryFileNeeded
+		return admin.ErrRecoveryFileNeeded
 	case locked.Recipient == "":
 		return fmt.Errorf("%w: choose the one that was in use when the backup was made", admin.ErrWrongRecoveryFile)
 	}
@@ -85,12 +84,12 @@ func ExplainKey(request console.RestoreRequest, err error) error {
 }
 
 // ListBackup implements [admin.BackupReader].
-func (r *Reader) ListBackup(ctx context.Context, request console.RestoreRequest, progress func(done, total uint64)) (admin.BackupContents, error) {
+func (r *Reader) ListBackup(ctx context.Context, request admin.RestoreRequest, progress func(done, total uint64)) (admin.BackupContents, error) {
 	return with(ctx, r, request, progress, func(b *Backup) (admin.BackupContents, error) { return b.List(ctx, "") })
 }
 
 // CheckBackup implements [admin.BackupReader].
-func (r *Reader) CheckBackup(ctx context.Context, request console.RestoreRequest, progress func(done, total uint64)) (admin.BackupContents, error) {
+func (r *Reader) CheckBackup(ctx context.Context, request admin.RestoreRequest, progress func(done, total uint64)) (admin.BackupContents, error) {
 	r.Close(ctx) // the result must hold now
 	return with(ctx, r, request, progress, func(b *Backup) (admin.BackupContents, error) {
 		c, err := b.Check(ctx, orIgnore(progress))
@@ -100,12 +99,12 @@ func (r *Reader) CheckBackup(ctx context.Context, request console.RestoreRequest
 }
 
 // ListBackupFiles implements [admin.BackupReader].
-func (r *Reader) ListBackupFiles(ctx context.Context, request console.RestoreRequest, s admin.BackupSelection) ([]admin.BackupFile, error) {
+func (r *Reader) ListBackupFiles(ctx context.Context, request admin.RestoreRequest, s admin.BackupSelection) ([]admin.BackupFile, error) {
 	return with(ctx, r, request, nil, func(b *Backup) ([]admin.BackupFile, error) { return b.Files(ctx, s) })
 }
 
 // GetFiles implements [admin.BackupReader].
-func (r *Reader) GetFiles(ctx context.Context, request console.RestoreRequest, s admin.BackupSelection, dir string, progress func(done, total uint64)) (admin.Extraction, error) {
+func (r *Reader) GetFiles(ctx context.Context, request admin.RestoreRequest, s admin.BackupSelection, dir string, progress func(done, total uint64)) (admin.Extraction, error) {
 	return with(ctx, r, request, progress, func(b *Backup) (admin.Extraction, error) {
 		e, err := b.Extract(ctx, s, dir, orIgnore(progress))
 		b.source.ReportExtraction(ctx, r.folder, &e)

@@ -9,9 +9,9 @@ import (
 	"slices"
 
 	"hearth/app/internal/config"
-	"hearth/internal/admin"
 	"hearth/internal/bucket"
 	"hearth/relay"
+	"hearth/relay/admin"
 	"hearth/relay/backup"
 )
 

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"hearth/app/internal/remote"
-	"hearth/internal/admin"
 	"hearth/relay"
+	"hearth/relay/admin"
 	"hearth/relay/archive"
 	"hearth/relay/backup"
 	"hearth/relay/protocol"

@@ -17,7 +17,7 @@ import (
 	"hearth/internal/data/datafolder"
 	"hearth/internal/data/recovery"
 	"hearth/relay"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // summaryName is the file in the data folder that describes the latest restore.
@@ -31,7 +31,7 @@ func Open(folder string, s Source, progress func(done, total uint64)) (r relay.R
 	r.Identities = s.identities
 	if s.Request.Bucket.URL != "" {
 		c, err := withKey(folder, s.Request.Bucket)
-		r.Bucket = console.Bucket(c)
+		r.Bucket = admin.Bucket(c)
 		return r, err
 	}
 	r.Source, err = runas.Open(s.Request.File)
@@ -39,9 +39,9 @@ func Open(folder string, s Source, progress func(done, total uint64)) (r relay.R
 }
 
 // SavedBucket returns the bucket and key of a data folder's off-site backups, if any.
-func SavedBucket(folder string) console.Bucket {
+func SavedBucket(folder string) admin.Bucket {
 	saved, _ := config.ReadFile(folder) // invalid settings must not prevent a restore
-	return console.Bucket(config.Settings{Saved: saved}.OffsitePlan().Bucket)
+	return admin.Bucket(config.Settings{Saved: saved}.OffsitePlan().Bucket)
 }
 
 // ReadIdentity reads a recovery file with the rights of the user who ran the command.
@@ -72,7 +72,7 @@ func Run(ctx context.Context, r relay.Restore, folder string) (relay.Restored, e
 }
 
 // Summarize describes a restore that has just finished.
-func Summarize(result relay.Restored, folder string) console.RestoreSummary {
+func Summarize(result relay.Restored, folder string) admin.RestoreSummary {
 	preview := Describe(result)
 	summary := preview.RestoreSummary
 	summary.Restored = time.Now()
@@ -98,8 +98,8 @@ func hasOtherCA(folder, other string) bool {
 }
 
 // Last returns the summary of the latest restore, or the zero value if none can be read.
-func Last(folder string) console.RestoreSummary {
-	return appstate.ReadOptional[console.RestoreSummary](folder, summaryName, nil)
+func Last(folder string) admin.RestoreSummary {
+	return appstate.ReadOptional[admin.RestoreSummary](folder, summaryName, nil)
 }
 
 // Dismiss deletes the summary of the latest restore.

@@ -15,12 +15,11 @@ import (
 	"github.com/dustin/go-humanize/english"
 
 	"hearth/app/internal/runas"
-	"hearth/internal/admin"
 	"hearth/internal/base/escape"
 	"hearth/internal/bucket"
 	"hearth/internal/data/recovery"
+	"hearth/relay/admin"
 	"hearth/relay/backup"
-	"hearth/relay/console"
 )
 
 // folderTimeout is how long a backup folder that a recovery file names may take to answer. A NAS
@@ -29,7 +28,7 @@ const folderTimeout = time.Minute
 
 // Source is the backup that a request stands for.
 type Source struct {
-	Request console.RestoreRequest // names that backup
+	Request admin.RestoreRequest // names that backup
 
 	// Unreachable has a sentence for each other place of the recovery file that could not be read.
 	Unreachable []string
@@ -72,7 +71,7 @@ func (s Source) Notes() []string {
 // Locate finds the backup of a request: the one that it names, the newest in its folder or bucket,
 // or else the newest in the places that its recovery file names. The data folder may supply the
 // bucket's key. Only Locate reads the recovery file, which may be a pipe.
-func Locate(ctx context.Context, folder string, r console.RestoreRequest) (Source, error) {
+func Locate(ctx context.Context, folder string, r admin.RestoreRequest) (Source, error) {
 	identities, places, err := readRecoveryFile(r.RecoveryFile)
 	if err != nil {
 		return Source{}, err
@@ -87,13 +86,13 @@ func Locate(ctx context.Context, folder string, r console.RestoreRequest) (Sourc
 	}
 
 	s.identities = identities
-	if _, offered := errors.AsType[*console.ChoiceError](err); !offered {
+	if _, offered := errors.AsType[*admin.ChoiceError](err); !offered {
 		err = offerDatabases(err, s)
 	}
 	return s, err
 }
 
-func locate(ctx context.Context, folder string, r console.RestoreRequest, places recovery.Places) (Source, error) {
+func locate(ctx context.Context, folder string, r admin.RestoreRequest, places recovery.Places) (Source, error) {
 	switch {
 	case r.Bucket.URL != "":
 		r.Bucket = completeBucket(r.Bucket, places)
@@ -129,7 +128,7 @@ func readRecoveryFile(path string) ([]byte, recovery.Places, error) {
 }
 
 // completeBucket adds the endpoint and region of the recovery file, if that names the same bucket.
-func completeBucket(b console.Bucket, p recovery.Places) console.Bucket {
+func completeBucket(b admin.Bucket, p recovery.Places) admin.Bucket {
 	name := func(url string) string {
 		name, _, _ := strings.Cut(strings.TrimPrefix(strings.TrimSpace(url), "s3://"), "/")
 		return name
@@ -142,7 +141,7 @@ func completeBucket(b console.Bucket, p recovery.Places) console.Bucket {
 	return b
 }
 
-func locateInPath(ctx context.Context, r console.RestoreRequest) (Source, error) {
+func locateInPath(ctx context.Context, r admin.RestoreRequest) (Source, error) {
 	return asCaller(ctx, func() (Source, error) {
 		if info, err := os.Stat(r.File); err != nil || !info.IsDir() {
 			return Source{Request: r}, nil //nolint:nilerr // opening it reports the error
@@ -151,7 +150,7 @@ func locateInPath(ctx context.Context, r console.RestoreRequest) (Source, error)
 	})
 }
 
-func locateInPlaces(ctx context.Context, folder string, r console.RestoreRequest, p recovery.Places) (Source, error) {
+func locateInPlaces(ctx context.Context, folder string, r admin.RestoreRequest, p recovery.Places) (Source, error) {
 	var found, all []Source
 	var failures []error
 	add := func(place string, s Source, err error) {
@@ -167,7 +166,7 @@ func locateInPlaces(ctx context.Context, folder string, r console.RestoreRequest
 	}
 
 	if p.Folder != "" {
-		s, err := newestInNamedFolder(ctx, console.RestoreRequest{File: p.Folder, RecoveryFile: r.RecoveryFile})
+		s, err := newestInNamedFolder(ctx, admin.RestoreRequest{File: p.Folder, RecoveryFile: r.RecoveryFile})
 		add(p.Folder, s, err)
 	}
 	if p.Bucket != "" {
@@ -227,7 +226,7 @@ func newer(a, b Source) (Source, error) {
 }
 
 // newestInNamedFolder is like newestInFolder for a path that may be of another computer.
-func newestInNamedFolder(ctx context.Context, r console.RestoreRequest) (Source, error) {
+func newestInNamedFolder(ctx context.Context, r admin.RestoreRequest) (Source, error) {
 	missing := fmt.Errorf("%s does not exist on this computer", r.File)
 	if !filepath.IsAbs(r.File) {
 		return Source{}, missing
@@ -246,14 +245,14 @@ func newestInNamedFolder(ctx context.Context, r console.RestoreRequest) (Source,
 	return s, err
 }
 
-func newestInFolder(r console.RestoreRequest) (Source, error) {
+func newestInFolder(r admin.RestoreRequest) (Source, error) {
 	place := r.File
 	choice, err := backup.ChooseInFolder(place)
 	r.File = filepath.Join(place, choice.Name)
 	return newSource(r, place, choice, err)
 }
 
-func newestInBucket(ctx context.Context, folder string, r console.RestoreRequest) (Source, error) {
+func newestInBucket(ctx context.Context, folder string, r admin.RestoreRequest) (Source, error) {
 	c, err := withKey(folder, r.Bucket)
 	if err != nil {
 		return Source{}, err
@@ -266,7 +265,7 @@ func newestInBucket(ctx context.Context, folder string, r console.RestoreRequest
 
 // newSource converts the result of a choice in a place. The address in the place's note becomes
 // text here, and never a request: a forged one would receive the bucket's credentials.
-func newSource(r console.RestoreRequest, place string, choice backup.Choice, err error) (Source, error) {
+func newSource(r admin.RestoreRequest, place string, choice backup.Choice, err error) (Source, error) {
 	s := Source{Request: r, Damaged: choice.Damaged, choice: choice}
 	s.record = findRecord(choice, choice.Name)
 	s.Mismatches = describeUnrecorded(place, choice)
@@ -359,7 +358,7 @@ func asCaller(ctx context.Context, find func() (Source, error)) (s Source, err e
 
 // withKey completes b with the key in the data folder, unless that is for another server, or else
 // with the one in the environment. A key that was stored without a bucket is for any server.
-func withKey(folder string, b console.Bucket) (bucket.Config, error) {
+func withKey(folder string, b admin.Bucket) (bucket.Config, error) {
 	c, err := bucket.Config(b).OrEnvironment().Clean()
 	if err != nil || bucket.Config(b).HasKey() {
 		return c, err

@@ -11,18 +11,17 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/admin"
 	"hearth/internal/bucket/buckettest"
 	"hearth/internal/data/recovery"
+	"hearth/relay/admin"
 	"hearth/relay/backup"
-	"hearth/relay/console"
 )
 
-func (h *home) locate(r console.RestoreRequest) (Source, error) {
+func (h *home) locate(r admin.RestoreRequest) (Source, error) {
 	return Locate(h.Context(), h.reader.folder, r)
 }
 
-func (h *home) wantSource(r console.RestoreRequest, prefix string, notes ...string) {
+func (h *home) wantSource(r admin.RestoreRequest, prefix string, notes ...string) {
 	h.Helper()
 	s, err := h.locate(r)
 	if err != nil || !strings.HasPrefix(s.Location(), prefix) || !backup.HasBackupSuffix(s.Location()) || len(s.Notes()) != len(notes) {
@@ -54,7 +53,7 @@ func TestFolderMeansItsNewestBackup(t *testing.T) {
 	_, err := h.reader.CheckBackup(t.Context(), r, nil)
 	h.wantError(err, "The best other backup is "+first)
 
-	_, err = h.locate(console.RestoreRequest{File: t.TempDir()})
+	_, err = h.locate(admin.RestoreRequest{File: t.TempDir()})
 	h.wantError(err, "has no backups")
 }
 
@@ -70,13 +69,13 @@ func TestCopyOfBucketIsBackupFolder(t *testing.T) {
 	}
 
 	dir := t.TempDir()
-	h.get(console.RestoreRequest{File: copied, RecoveryFile: h.key}, admin.BackupSelection{}, dir)
+	h.get(admin.RestoreRequest{File: copied, RecoveryFile: h.key}, admin.BackupSelection{}, dir)
 	h.wantFiles(dir, files{"Notes/a": "1"})
 }
 
 func TestPlacesOfRecoveryFile(t *testing.T) {
 	h := newHome(t)
-	r := console.RestoreRequest{RecoveryFile: h.key}
+	r := admin.RestoreRequest{RecoveryFile: h.key}
 	_, err := h.locate(r)
 	h.wantError(err, "does not say where the backups are")
 
@@ -89,7 +88,7 @@ func TestPlacesOfRecoveryFile(t *testing.T) {
 	h.must(err)
 	h.wantSource(r, folder, "credentials are missing")
 
-	r.Bucket = console.Bucket{KeyID: buckettest.KeyID, Secret: buckettest.Secret}
+	r.Bucket = admin.Bucket{KeyID: buckettest.KeyID, Secret: buckettest.Secret}
 	h.wantSource(r, address)
 	h.change(notes, files{"c": "3"})
 	h.backUp(backup.Plan{Folder: folder})
@@ -102,7 +101,7 @@ func TestPlacesOfRecoveryFile(t *testing.T) {
 
 	h.must(os.RemoveAll(folder))
 	h.wantSource(r, address, "does not exist on this computer")
-	if _, err := h.locate(console.RestoreRequest{RecoveryFile: h.key}); !errors.Is(err, admin.ErrNoBucketKey) {
+	if _, err := h.locate(admin.RestoreRequest{RecoveryFile: h.key}); !errors.Is(err, admin.ErrNoBucketKey) {
 		t.Errorf("got %v, want the missing key", err)
 	}
 
@@ -112,7 +111,7 @@ func TestPlacesOfRecoveryFile(t *testing.T) {
 	h.must(os.Mkdir(folder, 0o700))
 	h.backUp(backup.Plan{Folder: folder})
 	_, err = h.locate(r)
-	offer, ok := errors.AsType[*console.ChoiceError](err)
+	offer, ok := errors.AsType[*admin.ChoiceError](err)
 	if !ok || !errors.Is(err, backup.ErrSeveralDatabases) || len(offer.Choices) != 2 {
 		t.Fatalf("got %v, want a choice of two", err)
 	}
@@ -126,7 +125,7 @@ func TestOnlyPlaceGivesItsCause(t *testing.T) {
 	_, err := recovery.Update(h.key, recovery.Places{Bucket: address, Endpoint: buckettest.Start(t).URL})
 	h.must(err)
 
-	_, err = h.locate(console.RestoreRequest{RecoveryFile: h.key})
+	_, err = h.locate(admin.RestoreRequest{RecoveryFile: h.key})
 	if !errors.Is(err, admin.ErrNoBucketKey) || strings.Contains(err.Error(), h.key) {
 		t.Errorf("got %v, want only the missing key", err)
 	}
@@ -136,7 +135,7 @@ func TestStoredKeyStaysWithItsEndpoint(t *testing.T) {
 	h := newHome(t)
 	own := buckettest.Start(t)
 	r := h.backUpOffsite(own)
-	r.Bucket = console.Bucket{URL: r.Bucket.URL, Endpoint: own.URL}
+	r.Bucket = admin.Bucket{URL: r.Bucket.URL, Endpoint: own.URL}
 
 	other := buckettest.Start(t)
 	var requests atomic.Int64
@@ -151,8 +150,8 @@ func TestStoredKeyStaysWithItsEndpoint(t *testing.T) {
 	h.write(h.reader.folder, files{"settings.json": fmt.Sprintf(`{"offsite_bucket": %q, "offsite_endpoint": %q, %s}`, r.Bucket.URL, own.URL, secrets)})
 	h.wantSource(r, r.Bucket.URL)
 
-	for _, b := range []console.Bucket{{}, {URL: r.Bucket.URL, Endpoint: other.URL}, {URL: r.Bucket.URL + "/x.backup", Endpoint: other.URL}} {
-		_, err := h.reader.ListBackup(t.Context(), console.RestoreRequest{RecoveryFile: h.key, Bucket: b}, nil)
+	for _, b := range []admin.Bucket{{}, {URL: r.Bucket.URL, Endpoint: other.URL}, {URL: r.Bucket.URL + "/x.backup", Endpoint: other.URL}} {
+		_, err := h.reader.ListBackup(t.Context(), admin.RestoreRequest{RecoveryFile: h.key, Bucket: b}, nil)
 		h.wantError(err, "the stored bucket key is for another endpoint")
 	}
 	if n := requests.Load(); n > 0 {

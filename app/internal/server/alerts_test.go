@@ -11,16 +11,16 @@ import (
 
 	"hearth/app/internal/apptest"
 	"hearth/app/internal/config"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
-var alertStream = console.StreamRef{Space: "default", Name: "house"}
+var alertStream = admin.StreamRef{Space: "default", Name: "house"}
 
 // raiseAlerts adds the channel "phone" and a rule that uses it, and fires the rule once
 // for each text.
 func raiseAlerts(t *testing.T, srv *Server, url string, texts ...string) {
 	t.Helper()
-	changeResources(t, srv, console.ResourceChange{PutChannel: &console.ChannelRequest{Name: "phone", Type: "ntfy", URL: url + "/house"}})
+	changeResources(t, srv, admin.ResourceChange{PutChannel: &admin.ChannelRequest{Name: "phone", Type: "ntfy", URL: url + "/house"}})
 	const rule = `{name: leak, when: {filter: {kind: on, types: [leak]}},
   then: {action: notify, params: {title: "{{event.text}}", text: "In {{event.room}}.", priority: urgent, channels: [phone]}}}`
 	if _, err := srv.PutRule(t.Context(), alertStream, rule); err != nil {
@@ -38,7 +38,7 @@ func waitWarnings(t *testing.T, srv *Server, parts ...string) {
 	t.Helper()
 	apptest.Eventually(t, fmt.Sprintf("the warnings %q", parts), func() bool {
 		o, err := srv.Overview(t.Context())
-		return err == nil && slices.EqualFunc(o.Warnings, parts, func(w console.Warning, part string) bool {
+		return err == nil && slices.EqualFunc(o.Warnings, parts, func(w admin.Warning, part string) bool {
 			return strings.Contains(w.Code+": "+w.Title+" "+w.Advice, part)
 		})
 	})
@@ -64,7 +64,7 @@ func TestWaitingAndUndeliveredAlertsAreReported(t *testing.T) {
 
 	const waiting = "alerts_waiting: Could not reach “phone”; still trying. 2 alerts are waiting. Last error: 127.0.0.1 returned 502"
 	waitWarnings(t, srv, waiting)
-	ref := console.RuleRef{Space: alertStream.Space, Name: "leak"}
+	ref := admin.RuleRef{Space: alertStream.Space, Name: "leak"}
 	if rule, err := srv.Rule(t.Context(), ref); err != nil || !strings.Contains(rule.Streams[0].Warning, `"room", which does not exist`) {
 		t.Errorf("got %+v, %v; want a warning about the missing field", rule.Streams, err)
 	}
@@ -85,14 +85,14 @@ func TestWaitingAndUndeliveredAlertsAreReported(t *testing.T) {
 
 	// The corrected channel reports the loss, and a retry repairs it.
 	url, wantBody := startReceiver(t)
-	changeResources(t, srv, console.ResourceChange{PutChannel: &console.ChannelRequest{Name: "phone", Type: "ntfy", URL: url + "/house", Problems: true}})
+	changeResources(t, srv, admin.ResourceChange{PutChannel: &admin.ChannelRequest{Name: "phone", Type: "ntfy", URL: url + "/house", Problems: true}})
 	wantBody(undelivered)
 	letters, err := srv.DeadLetters(t.Context(), 0, 10)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, l := range letters {
-		if err := srv.OperateRun(t.Context(), console.RunRef{StreamRef: l.StreamRef, ID: l.Run}, console.RetryRun); err != nil {
+		if err := srv.OperateRun(t.Context(), admin.RunRef{StreamRef: l.StreamRef, ID: l.Run}, admin.RetryRun); err != nil {
 			t.Fatal(err)
 		}
 		wantBody("In [unknown].")

@@ -5,7 +5,7 @@ import (
 
 	"hearth/app/internal/mdns"
 	"hearth/internal/base/wake"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // broadcast sends change signals to subscribers. Pending signals are coalesced.
@@ -18,7 +18,7 @@ type broadcast struct {
 }
 
 // newBroadcast merges the change signals of the relay, mDNS and logs, which may be nil.
-func newBroadcast(r console.Relay, n *mdns.Node, logs *LogBuffer) *broadcast {
+func newBroadcast(r admin.Relay, n *mdns.Node, logs *LogBuffer) *broadcast {
 	b := &broadcast{quit: make(chan struct{}), subs: make(map[chan struct{}]struct{})}
 	changed, stop := r.Changes()
 	var logged <-chan struct{}

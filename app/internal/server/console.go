@@ -6,16 +6,15 @@ import (
 	"slices"
 
 	"hearth/app/internal/config"
-	"hearth/internal/admin"
-	"hearth/internal/admin/problem"
 	"hearth/internal/data/datafolder"
 	"hearth/relay/access"
-	"hearth/relay/console"
+	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 )
 
 // Overview returns the relay's overview with its current name and URLs. It adds this computer's
 // problems as summaries, so that no name of a file reaches the relay.
-func (srv *Server) Overview(ctx context.Context) (console.Overview, error) {
+func (srv *Server) Overview(ctx context.Context) (admin.Overview, error) {
 	o, err := srv.Service.Overview(ctx)
 	o.Warnings = append(o.Warnings, srv.node.Warnings()...)
 	for _, p := range problem.OfCopy(datafolder.Original(srv.folder)) {
@@ -62,7 +61,7 @@ func (srv *Server) MassChanges() []string {
 }
 
 // Neighbourhood returns the announcement status and the discovered relays.
-func (srv *Server) Neighbourhood(context.Context) (console.Neighbourhood, error) {
+func (srv *Server) Neighbourhood(context.Context) (admin.Neighbourhood, error) {
 	return srv.node.Status(), nil
 }
 
@@ -72,14 +71,14 @@ func (srv *Server) Changes() (changed <-chan struct{}, stop func()) {
 }
 
 // Settings returns the effective settings.
-func (srv *Server) Settings(context.Context) (console.Values, error) {
+func (srv *Server) Settings(context.Context) (admin.Values, error) {
 	srv.mu.Lock()
 	defer srv.mu.Unlock()
 	return srv.desktopValues(srv.settings.Values()), nil
 }
 
 // Change saves and applies new settings. On error it restores the previous ones.
-func (srv *Server) Change(ctx context.Context, change console.Change) (string, error) {
+func (srv *Server) Change(ctx context.Context, change admin.Change) (string, error) {
 	srv.mu.Lock()
 	defer srv.mu.Unlock()
 	if srv.stopping {
@@ -101,7 +100,7 @@ func (srv *Server) Change(ctx context.Context, change console.Change) (string, e
 	if err != nil {
 		srv.relay.SetSystemEvents(before.SystemEvents())
 		srv.relay.SetRunRetention(before.Saved.Automations.Options().Runs)
-		if change.BackupChange != (console.BackupChange{}) {
+		if change.BackupChange != (admin.BackupChange{}) {
 			err = errors.Join(err, applyPlans(srv.relay, before, false))
 		}
 		return "", errors.Join(err, previous.Write(before.Folder.Value))
@@ -126,7 +125,7 @@ func checkStaysReachable(ctx context.Context, before, after config.Settings) err
 
 // applyChange applies change, which after already includes, and returns the summary of
 // the last part. The caller must hold srv.mu.
-func (srv *Server) applyChange(ctx context.Context, change console.Change, after config.Settings) (summary string, err error) {
+func (srv *Server) applyChange(ctx context.Context, change admin.Change, after config.Settings) (summary string, err error) {
 	summary = "No changes."
 	for _, part := range config.ChangedParts(change) {
 		switch part {

@@ -12,22 +12,22 @@ import (
 	"hearth/app/internal/apptest"
 	"hearth/app/internal/config"
 	"hearth/app/internal/remote"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/reflex"
 )
 
 // Muting and unmuting apply immediately. An unknown kind is rejected.
 func TestChangeMutedEvents(t *testing.T) {
 	t.Parallel()
-	srv := startServer(t, config.File{Port: new(0), MutedEvents: new(console.SystemEventKinds())})
+	srv := startServer(t, config.File{Port: new(0), MutedEvents: new(admin.SystemEventKinds())})
 	published := func() []string {
-		entries, err := srv.Entries(t.Context(), console.StreamRef{Space: "default", Name: reflex.RelayStream}, 0, 100)
+		entries, err := srv.Entries(t.Context(), admin.StreamRef{Space: "default", Name: reflex.RelayStream}, 0, 100)
 		if err != nil {
 			return nil // _relay does not exist yet
 		}
 		var types []string
 		for _, e := range entries {
-			data, err := srv.EntryData(t.Context(), console.StreamRef{Space: "default", Name: reflex.RelayStream}, e.Position)
+			data, err := srv.EntryData(t.Context(), admin.StreamRef{Space: "default", Name: reflex.RelayStream}, e.Position)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -51,25 +51,25 @@ func TestChangeMutedEvents(t *testing.T) {
 		}
 	}
 	publish("first")
-	summary := mustChange(t, srv, console.Change{MutedEvents: &[]console.SystemEventKind{console.SystemEventMoved, console.SystemEventChecks}})
+	summary := mustChange(t, srv, admin.Change{MutedEvents: &[]admin.SystemEventKind{admin.SystemEventMoved, admin.SystemEventChecks}})
 	if summary != "System events are published to _relay, except streams_moved, checks." {
 		t.Errorf("unexpected summary %q", summary)
 	}
 	if saved := readSaved(t, srv); saved.MutedEvents == nil || len(*saved.MutedEvents) != 2 {
 		t.Errorf("saved %+v, want two muted kinds", saved)
 	}
-	wantOrigin(t, srv, func(v console.Values) console.Origin { return v.MutedEvents.Origin }, console.OriginFile)
+	wantOrigin(t, srv, func(v admin.Values) admin.Origin { return v.MutedEvents.Origin }, admin.OriginFile)
 	publish("first")
 	publish("second")
 	apptest.Eventually(t, "stream_created is published", func() bool { return slices.Equal(published(), []string{"stream_created"}) })
 
-	if _, err := srv.Change(context.Background(), console.Change{MutedEvents: &[]console.SystemEventKind{"gossip"}, Name: new("New")}); err == nil {
+	if _, err := srv.Change(context.Background(), admin.Change{MutedEvents: &[]admin.SystemEventKind{"gossip"}, Name: new("New")}); err == nil {
 		t.Error("unknown kind accepted")
 	}
 	if v, err := srv.Settings(t.Context()); err != nil || len(v.MutedEvents.Value) != 2 || v.Name.Value == "New" {
 		t.Errorf("got %+v, %v, want unchanged settings", v, err)
 	}
-	summary = mustChange(t, srv, console.Change{MutedEvents: &[]console.SystemEventKind{console.SystemEventChecks}, Name: new("New")})
+	summary = mustChange(t, srv, admin.Change{MutedEvents: &[]admin.SystemEventKind{admin.SystemEventChecks}, Name: new("New")})
 	if !strings.Contains(summary, `"New"`) {
 		t.Errorf("unexpected summary %q", summary)
 	}
@@ -80,9 +80,9 @@ func TestChangeMutedEvents(t *testing.T) {
 // Interface changes apply immediately and appear in the network status.
 func TestChangeInterfaces(t *testing.T) {
 	srv := startServer(t, config.File{Port: new(0), Open: new(true)})
-	missing := console.UnusedInterface{Interface: "hearth-none", Reason: "it does not exist"}
+	missing := admin.UnusedInterface{Interface: "hearth-none", Reason: "it does not exist"}
 	for _, names := range [][]string{{missing.Interface}, {}} {
-		mustChange(t, srv, console.Change{Interfaces: &names})
+		mustChange(t, srv, admin.Change{Interfaces: &names})
 		for deadline := time.Now().Add(apptest.Timeout); ; time.Sleep(10 * time.Millisecond) {
 			status, err := srv.Neighbourhood(t.Context())
 			if err != nil {
@@ -111,15 +111,15 @@ func TestChangeRunRetention(t *testing.T) {
 	}
 	srv := startServer(t, config.File{Automations: &automations})
 	for _, test := range []struct {
-		change  console.RunChange
+		change  admin.RunChange
 		message string
 		json    string
 	}{
-		{console.RunChange{RunsKeep: new(7)}, "for 30 days, up to the latest 7", `"runs_keep":7,"secrets":{"token":"a<b>&\u00fc"}}`},
-		{console.RunChange{RunsKeepDays: new(0)}, "forever, up to the latest 7", `"runs_keep":7,"secrets":{"token":"a<b>&\u00fc"},"runs_keep_days":0}`},
-		{console.RunChange{RunsKeepDays: new(9), RunsKeep: new(0)}, "for 9 days.", `"runs_keep":0,"secrets":{"token":"a<b>&\u00fc"},"runs_keep_days":9}`},
+		{admin.RunChange{RunsKeep: new(7)}, "for 30 days, up to the latest 7", `"runs_keep":7,"secrets":{"token":"a<b>&\u00fc"}}`},
+		{admin.RunChange{RunsKeepDays: new(0)}, "forever, up to the latest 7", `"runs_keep":7,"secrets":{"token":"a<b>&\u00fc"},"runs_keep_days":0}`},
+		{admin.RunChange{RunsKeepDays: new(9), RunsKeep: new(0)}, "for 9 days.", `"runs_keep":0,"secrets":{"token":"a<b>&\u00fc"},"runs_keep_days":9}`},
 	} {
-		if summary := mustChange(t, srv, console.Change{RunChange: test.change}); !strings.Contains(summary, test.message) {
+		if summary := mustChange(t, srv, admin.Change{RunChange: test.change}); !strings.Contains(summary, test.message) {
 			t.Errorf("summary = %q, want %q", summary, test.message)
 		}
 		data, err := os.ReadFile(filepath.Join(srv.settings.Folder.Value, config.FileName))
@@ -127,8 +127,8 @@ func TestChangeRunRetention(t *testing.T) {
 			t.Errorf("unexpected file contents: %s, %v", data, err)
 		}
 	}
-	wantOrigin(t, srv, func(v console.Values) console.Origin { return v.RunsKeepDays.Origin }, console.OriginFile)
-	_, err := srv.Change(t.Context(), console.Change{RunChange: console.RunChange{RunsKeepDays: new(36_501)}})
+	wantOrigin(t, srv, func(v admin.Values) admin.Origin { return v.RunsKeepDays.Origin }, admin.OriginFile)
+	_, err := srv.Change(t.Context(), admin.Change{RunChange: admin.RunChange{RunsKeepDays: new(36_501)}})
 	if err == nil || !strings.Contains(err.Error(), "between 1 and 36500") {
 		t.Errorf("got %v, want a range error", err)
 	}
@@ -142,14 +142,14 @@ func TestBackupSettings(t *testing.T) {
 	t.Parallel()
 	srv := startServer(t, config.File{Port: new(0)})
 	nas := t.TempDir()
-	change := func(c console.BackupChange) (string, error) {
-		return srv.Change(t.Context(), console.Change{BackupChange: c})
+	change := func(c admin.BackupChange) (string, error) {
+		return srv.Change(t.Context(), admin.Change{BackupChange: c})
 	}
-	summary, err := change(console.BackupChange{BackupFolder: &nas, BackupEvery: new(24 * time.Hour), BackupKeep: new(3)})
+	summary, err := change(admin.BackupChange{BackupFolder: &nas, BackupEvery: new(24 * time.Hour), BackupKeep: new(3)})
 	if err != nil || summary != "Backing up every 24h to "+nas+", keeping the last 3, unencrypted." {
 		t.Errorf("unexpected summary %q, %v", summary, err)
 	}
-	for name, invalid := range map[string]console.BackupChange{
+	for name, invalid := range map[string]admin.BackupChange{
 		"no such folder":    {BackupFolder: new(filepath.Join(nas, "none"))},
 		"relative path":     {BackupFolder: new("nas")},
 		"invalid recipient": {BackupRecipient: new("age1none")},
@@ -161,7 +161,7 @@ func TestBackupSettings(t *testing.T) {
 		}
 	}
 	v, err := srv.Settings(t.Context())
-	if err != nil || v.BackupFolder != (console.Value[string]{Value: nas, Origin: console.OriginFile}) || v.BackupKeep.Value != 3 {
+	if err != nil || v.BackupFolder != (admin.Value[string]{Value: nas, Origin: admin.OriginFile}) || v.BackupKeep.Value != 3 {
 		t.Errorf("unexpected settings: %+v, %v", v.BackupValues, err)
 	}
 	b, err := srv.Backups(t.Context())
@@ -174,7 +174,7 @@ func TestBackupSettings(t *testing.T) {
 	}
 
 	// Reset to the default folder.
-	if _, err := change(console.BackupChange{BackupFolder: new(""), BackupEvery: new(time.Duration(0))}); err != nil {
+	if _, err := change(admin.BackupChange{BackupFolder: new(""), BackupEvery: new(time.Duration(0))}); err != nil {
 		t.Fatal(err)
 	}
 	if b, err := srv.Backups(t.Context()); err != nil || b.Folder != filepath.Join(v.Folder.Value, "backups") || b.Every != 0 {
@@ -192,7 +192,7 @@ func TestBackupSettings(t *testing.T) {
 func TestFailedDesktopChange(t *testing.T) {
 	t.Parallel()
 	srv := startServer(t, config.File{Port: new(0)}) // cannot start at login
-	change := console.Change{DesktopChange: console.DesktopChange{Login: new(true), Tray: new(true)}}
+	change := admin.Change{DesktopChange: admin.DesktopChange{Login: new(true), Tray: new(true)}}
 	if _, err := srv.Change(t.Context(), change); err == nil {
 		t.Fatal("start at login accepted without a window")
 	}

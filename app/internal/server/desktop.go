@@ -4,11 +4,11 @@ import (
 	"context"
 	"errors"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // Log returns the most recent log lines.
-func (srv *Server) Log(context.Context) ([]console.LogLine, error) {
+func (srv *Server) Log(context.Context) ([]admin.LogLine, error) {
 	if srv.logs == nil {
 		return nil, nil
 	}
@@ -16,8 +16,8 @@ func (srv *Server) Log(context.Context) ([]console.LogLine, error) {
 }
 
 // desktopValues adds the start-at-login setting, which is not in the settings file.
-func (srv *Server) desktopValues(v console.Values) console.Values {
-	v.Login = console.Value[bool]{Origin: console.OriginDefault}
+func (srv *Server) desktopValues(v admin.Values) admin.Values {
+	v.Login = admin.Value[bool]{Origin: admin.OriginDefault}
 	if srv.login != nil {
 		v.Login = srv.login.Value()
 	}
@@ -26,7 +26,7 @@ func (srv *Server) desktopValues(v console.Values) console.Values {
 
 // changeDesktop applies the start-at-login and log level settings and returns a summary.
 // The window applies the other desktop settings.
-func (srv *Server) changeDesktop(change console.DesktopChange) (string, error) {
+func (srv *Server) changeDesktop(change admin.DesktopChange) (string, error) {
 	if change.Login != nil {
 		if srv.login == nil {
 			return "", errors.New("start at login is only available in the window")
@@ -40,7 +40,7 @@ func (srv *Server) changeDesktop(change console.DesktopChange) (string, error) {
 }
 
 // DesktopSummary describes a change of the desktop settings.
-func DesktopSummary(change console.DesktopChange) string {
+func DesktopSummary(change admin.DesktopChange) string {
 	switch {
 	case change.Login != nil && *change.Login:
 		return "Hearth now starts in the background when you log in."

@@ -3,14 +3,13 @@ package server
 import (
 	"context"
 
-	"hearth/internal/admin"
 	"hearth/relay"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // Erase erases a stream of the stopped relay in a data folder.
-func Erase(ctx context.Context, folder string, stream console.StreamRef) error {
-	return relay.EditKeys(ctx, folder, func(keys console.Devices) error {
+func Erase(ctx context.Context, folder string, stream admin.StreamRef) error {
+	return relay.EditKeys(ctx, folder, func(keys admin.Devices) error {
 		return keys.(admin.StoppedEditor).EraseStream(ctx, stream)
 	})
 }

@@ -4,11 +4,11 @@ import (
 	"context"
 
 	"hearth/app/internal/config"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // AddHook creates a hook and completes its URL.
-func (srv *Server) AddHook(ctx context.Context, spec console.HookSpec) (console.NewHook, error) {
+func (srv *Server) AddHook(ctx context.Context, spec admin.HookSpec) (admin.NewHook, error) {
 	hook, err := srv.Service.AddHook(ctx, spec)
 	if err != nil {
 		return hook, err
@@ -33,7 +33,7 @@ func configuredAddrs(s config.Settings) []config.ListenAddr {
 
 // withHookURLs expands the path of a new hook to URLs. Plain HTTP gets an IP address, because
 // small devices do not resolve .local names. HTTPS needs the name in the certificate.
-func withHookURLs(hook console.NewHook, s config.Settings, addrs []config.ListenAddr, serverName string) console.NewHook {
+func withHookURLs(hook admin.NewHook, s config.Settings, addrs []config.ListenAddr, serverName string) admin.NewHook {
 	v, path := effectiveValues(s), hook.URL
 	plain := clientURLs(addrs, v.Advertise.Value, config.DiscoveryOptions(v.Interfaces.Value))
 	hook.LocalURL = plain[len(plain)-1] + path
@@ -51,7 +51,7 @@ func withHookURLs(hook console.NewHook, s config.Settings, addrs []config.Listen
 		}
 	}
 	if hook.AllowHTTP {
-		hook.Notes = append(hook.Notes, console.HookHTTPWarning)
+		hook.Notes = append(hook.Notes, admin.HookHTTPWarning)
 	}
 	return hook
 }

@@ -11,7 +11,7 @@ import (
 
 	"hearth/internal/base/escape"
 	"hearth/internal/base/wake"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 const (
@@ -30,7 +30,7 @@ type LogBuffer struct {
 	changed chan struct{} // signaled after a line is added
 
 	mu    sync.Mutex
-	lines []console.LogLine // ring buffer; when full, the oldest line is at next
+	lines []admin.LogLine // ring buffer; when full, the oldest line is at next
 	next  int
 	count uint64
 }
@@ -53,20 +53,20 @@ func (b *LogBuffer) Logger(out io.Writer) *slog.Logger {
 }
 
 // Apply sets the log level if change has one. A nil buffer ignores it.
-func (b *LogBuffer) Apply(change console.DesktopChange) {
+func (b *LogBuffer) Apply(change admin.DesktopChange) {
 	if b != nil && change.LogLevel != nil {
 		b.level.Set(*change.LogLevel)
 	}
 }
 
 // recent returns the buffered lines, oldest first.
-func (b *LogBuffer) recent() []console.LogLine {
+func (b *LogBuffer) recent() []admin.LogLine {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return slices.Concat(b.lines[b.next:], b.lines[:b.next])
 }
 
-func (b *LogBuffer) add(line console.LogLine) {
+func (b *LogBuffer) add(line admin.LogLine) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.count++
@@ -96,7 +96,7 @@ func (h *teeHandler) Enabled(_ context.Context, level slog.Level) bool {
 
 // Handle implements [slog.Handler].
 func (h *teeHandler) Handle(ctx context.Context, r slog.Record) error {
-	h.logs.add(console.LogLine{Time: r.Time, Level: r.Level, Text: h.format(ctx, r)})
+	h.logs.add(admin.LogLine{Time: r.Time, Level: r.Level, Text: h.format(ctx, r)})
 	return h.output.Handle(ctx, r)
 }
 

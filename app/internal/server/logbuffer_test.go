@@ -11,7 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"hearth/app/internal/apptest"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // Records are buffered with their attributes. A level change applies immediately to the
@@ -29,12 +29,12 @@ func TestLogBuffer(t *testing.T) {
 	logs.level.Set(slog.LevelError)
 	log.Warn("dropped")
 
-	want := []console.LogLine{
+	want := []admin.LogLine{
 		{Number: 1, Level: slog.LevelInfo, Text: "listening url=http://127.0.0.1:1"},
 		{Number: 2, Level: slog.LevelWarn, Text: `refused stream="a b" client.address=10.0.0.1`},
 		{Number: 3, Level: slog.LevelDebug, Text: "logged\x00\uFFFD"},
 	}
-	if diff := cmp.Diff(want, logs.recent(), cmpopts.IgnoreFields(console.LogLine{}, "Time")); diff != "" {
+	if diff := cmp.Diff(want, logs.recent(), cmpopts.IgnoreFields(admin.LogLine{}, "Time")); diff != "" {
 		t.Error(diff)
 	}
 	if got := strings.Count(out.String(), "\n"); got != len(want) || strings.Contains(out.String(), "dropped") {

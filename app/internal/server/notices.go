@@ -10,10 +10,10 @@ import (
 
 	"hearth/app/internal/config"
 	"hearth/discovery"
-	"hearth/internal/admin/problem"
 	"hearth/internal/base/macos"
 	"hearth/internal/connect/netkit"
-	"hearth/relay/console"
+	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 )
 
 const (
@@ -70,7 +70,7 @@ func (srv *Server) listensOn(o discovery.Options) bool {
 }
 
 // notices explains why devices cannot find the relay. The caller must hold srv.mu.
-func (srv *Server) notices() []console.Warning {
+func (srv *Server) notices() []admin.Warning {
 	lan := netkit.LANAddress(srv.run.URLs)
 	if lan == "" {
 		return srv.skippedNotice()
@@ -84,12 +84,12 @@ func (srv *Server) notices() []console.Warning {
 		return nil
 	}
 	advice := notAnnouncedAdvice(runtime.GOOS, failure, lan)
-	return []console.Warning{problem.New(problem.NotAnnounced, "", advice).Warning()}
+	return []admin.Warning{problem.New(problem.NotAnnounced, "", advice).Warning()}
 }
 
 // skippedNotice names the skipped interfaces that would give the relay a LAN address. It returns
 // nil if there are none. The caller must hold srv.mu.
-func (srv *Server) skippedNotice() []console.Warning {
+func (srv *Server) skippedNotice() []admin.Warning {
 	var skipped []string
 	for _, u := range srv.node.Snapshot().Status.Unused {
 		if len(skipped) < maxSkipped && srv.listensOn(discovery.Options{Interfaces: []string{u.Interface}}) {
@@ -102,7 +102,7 @@ func (srv *Server) skippedNotice() []console.Warning {
 
 	advice := "Hearth skips " + strings.Join(skipped, ", ") + ". If your LAN is on a skipped interface, enter its name under " +
 		"“Discovery interfaces” in Settings > Advanced, or start the relay with --interface NAME. Otherwise connect the relay to your network."
-	return []console.Warning{problem.New(problem.NoLANAddress, "", advice).Warning()}
+	return []admin.Warning{problem.New(problem.NoLANAddress, "", advice).Warning()}
 }
 
 // notAnnouncedAdvice returns the cause and the cure for a relay with the LAN address lan.

@@ -5,10 +5,9 @@ import (
 	"errors"
 
 	"hearth/app/internal/config"
-	"hearth/internal/admin"
 	"hearth/internal/bucket"
+	"hearth/relay/admin"
 	"hearth/relay/backup"
-	"hearth/relay/console"
 )
 
 // planner is a running or stopped relay.
@@ -93,9 +92,9 @@ func (r *stoppedReader) Offsite(ctx context.Context) (admin.Offsite, error) {
 }
 
 // BackUpOffsite implements [admin.Owner].
-func (r *stoppedReader) BackUpOffsite(ctx context.Context, b console.Bucket) (console.Backup, error) {
+func (r *stoppedReader) BackUpOffsite(ctx context.Context, b admin.Bucket) (admin.Backup, error) {
 	if err := r.loadBackupPlan(); err != nil {
-		return console.Backup{}, err
+		return admin.Backup{}, err
 	}
 	return r.data.BackUpOffsite(ctx, b)
 }
@@ -109,7 +108,7 @@ func (r *stoppedReader) TakeOver(ctx context.Context, t admin.Takeover) ([]strin
 }
 
 // ListOtherBackups implements [admin.Owner].
-func (r *stoppedReader) ListOtherBackups(ctx context.Context, p admin.BackupPlace) ([]console.Backup, error) {
+func (r *stoppedReader) ListOtherBackups(ctx context.Context, p admin.BackupPlace) ([]admin.Backup, error) {
 	if err := r.loadBackupPlan(); err != nil {
 		return nil, err
 	}

@@ -11,10 +11,9 @@ import (
 	"filippo.io/age"
 
 	"hearth/app/internal/config"
-	"hearth/internal/admin"
 	"hearth/internal/bucket/buckettest"
 	"hearth/internal/testutil/archivetest"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // startOffsite starts a relay with daily backups to a bucket.
@@ -28,7 +27,7 @@ func startOffsite(t *testing.T) (*Server, *buckettest.Server) {
 	srv := startServer(t, config.File{})
 	s3 := buckettest.Start(t)
 	change := admin.OffsiteChange{
-		Bucket: new(console.Bucket(s3.Config("relay"))), Every: new(24 * time.Hour), Recipient: new(identity.Recipient().String()),
+		Bucket: new(admin.Bucket(s3.Config("relay"))), Every: new(24 * time.Hour), Recipient: new(identity.Recipient().String()),
 	}
 	if err := srv.ChangeOffsite(t.Context(), change); err != nil {
 		t.Fatal(err)
@@ -54,7 +53,7 @@ func TestChangeOffsiteUnsaved(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	change := admin.OffsiteChange{Bucket: new(console.Bucket(buckettest.Start(t).Config("other"))), Keep: new(1)}
+	change := admin.OffsiteChange{Bucket: new(admin.Bucket(buckettest.Start(t).Config("other"))), Keep: new(1)}
 	if err := srv.ChangeOffsite(t.Context(), change); err == nil {
 		t.Fatal("the change succeeded")
 	}
@@ -75,8 +74,8 @@ func TestOffsiteKey(t *testing.T) {
 		}
 		answers = append(answers, answer)
 	}
-	add(srv.BackUpOffsite(t.Context(), console.Bucket{}))
-	add(srv.TestBucket(t.Context(), console.Bucket{}))
+	add(srv.BackUpOffsite(t.Context(), admin.Bucket{}))
+	add(srv.TestBucket(t.Context(), admin.Bucket{}))
 	add(srv.TakeOver(t.Context(), admin.Takeover{}))
 	add(srv.Offsite(t.Context()))
 	add(srv.Overview(t.Context()))
@@ -88,7 +87,7 @@ func TestOffsiteKey(t *testing.T) {
 	}
 
 	objects := len(s3.Objects(""))
-	if err := srv.ChangeOffsite(t.Context(), admin.OffsiteChange{Bucket: &console.Bucket{}}); err != nil {
+	if err := srv.ChangeOffsite(t.Context(), admin.OffsiteChange{Bucket: &admin.Bucket{}}); err != nil {
 		t.Fatal(err)
 	}
 	saved := config.Settings{Saved: readSaved(t, srv)}.OffsitePlan()
@@ -101,8 +100,8 @@ func TestOffsiteKey(t *testing.T) {
 func TestUnencryptedBackupOmitsKey(t *testing.T) {
 	t.Parallel()
 	srv := startServer(t, config.File{})
-	secret := console.Secret{Name: "offsite_secret", Value: buckettest.Secret}
-	if err := srv.ChangeResources(t.Context(), console.ResourceChange{PutSecret: &secret}); err != nil {
+	secret := admin.Secret{Name: "offsite_secret", Value: buckettest.Secret}
+	if err := srv.ChangeResources(t.Context(), admin.ResourceChange{PutSecret: &secret}); err != nil {
 		t.Fatal(err)
 	}
 	b, err := srv.BackUp(t.Context(), "", nil)

@@ -11,12 +11,11 @@ import (
 	"hearth/app/internal/config"
 	"hearth/app/internal/remote"
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin"
 	"hearth/internal/base/escape"
 	"hearth/internal/data/datafolder"
 	"hearth/relay"
-	"hearth/relay/console"
-	"hearth/relay/consolehttp"
+	"hearth/relay/admin"
+	"hearth/relay/adminhttp"
 )
 
 // Mode selects how [WithOwner] opens a stopped relay.
@@ -79,7 +78,7 @@ func WithOwner(ctx context.Context, f config.FolderFlag, mode Mode, do func(admi
 	}
 
 	existed := config.HasDatabase(folder)
-	return relay.EditKeys(ctx, folder, func(keys console.Devices) error {
+	return relay.EditKeys(ctx, folder, func(keys admin.Devices) error {
 		if !existed {
 			fmt.Fprintf(os.Stderr, "hearth: created a new relay in %s\n", terminal.Printable(folder))
 		}
@@ -149,7 +148,7 @@ func readStopped(ctx context.Context, f config.FolderFlag, folder string, do fun
 type notRunning struct{ admin.Owner }
 
 func newNotRunning(f config.FolderFlag, folder string) notRunning {
-	owner, _ := admin.Adapt(consolehttp.NewClient(func() (url, token string, err error) {
+	owner, _ := admin.Adapt(adminhttp.NewClient(func() (url, token string, err error) {
 		return "", "", remote.NotRunning(folder, f.NoRelayHint(remote.StartHint))
 	}))
 	return notRunning{owner}
@@ -179,15 +178,15 @@ func (r *stoppedReader) assumeBackups() error {
 }
 
 // Overview implements [admin.Owner].
-func (r *stoppedReader) Overview(ctx context.Context) (console.Overview, error) {
+func (r *stoppedReader) Overview(ctx context.Context) (admin.Overview, error) {
 	_ = r.loadBackupPlan() // Protection reports invalid settings
 	return r.data.Overview(ctx)
 }
 
 // Backups implements [admin.Owner].
-func (r *stoppedReader) Backups(ctx context.Context) (console.Backups, error) {
+func (r *stoppedReader) Backups(ctx context.Context) (admin.Backups, error) {
 	if err := r.loadBackupPlan(); err != nil {
-		return console.Backups{}, err
+		return admin.Backups{}, err
 	}
 	return r.data.Backups(ctx)
 }
@@ -201,16 +200,16 @@ func (r *stoppedReader) Protection(ctx context.Context, q admin.ProtectionQuery)
 }
 
 // BackUp implements [admin.Owner].
-func (r *stoppedReader) BackUp(ctx context.Context, folder string, progress func(done, total uint64)) (console.Backup, error) {
+func (r *stoppedReader) BackUp(ctx context.Context, folder string, progress func(done, total uint64)) (admin.Backup, error) {
 	if err := r.loadBackupPlan(); err != nil {
-		return console.Backup{}, err
+		return admin.Backup{}, err
 	}
 	return r.data.BackUp(ctx, folder, progress)
 }
 
 // Change saves backup settings. Other settings need a running relay.
-func (r *stoppedReader) Change(ctx context.Context, change console.Change) (string, error) {
-	if change != (console.Change{BackupChange: change.BackupChange}) {
+func (r *stoppedReader) Change(ctx context.Context, change admin.Change) (string, error) {
+	if change != (admin.Change{BackupChange: change.BackupChange}) {
 		return r.notRunning.Change(ctx, change)
 	}
 	if err := r.loadBackupPlan(); err != nil {
@@ -244,16 +243,16 @@ type stoppedEditor struct {
 
 // AddHook creates a hook with the URL that it has when the relay starts with its saved
 // settings.
-func (e *stoppedEditor) AddHook(ctx context.Context, spec console.HookSpec) (console.NewHook, error) {
+func (e *stoppedEditor) AddHook(ctx context.Context, spec admin.HookSpec) (admin.NewHook, error) {
 	s, err := config.Load(config.ForFolder(e.folder))
 	if err != nil {
-		return console.NewHook{}, err
+		return admin.NewHook{}, err
 	}
 	var serverName string
 	if effectiveValues(s).Share.Value {
 		serverName, err = e.ServerName(s.TLSFiles())
 		if err != nil {
-			return console.NewHook{}, err
+			return admin.NewHook{}, err
 		}
 	}
 

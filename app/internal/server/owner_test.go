@@ -7,15 +7,14 @@ import (
 	"testing"
 
 	"hearth/app/internal/config"
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 func TestWithOwnerStopped(t *testing.T) {
 	ctx := t.Context()
 	f := config.FolderFlag{Data: filepath.Join(t.TempDir(), "data")}
 	addKey := func(o admin.Owner) error {
-		_, err := o.AddKey(ctx, console.KeyRequest{Name: "phone"})
+		_, err := o.AddKey(ctx, admin.KeyRequest{Name: "phone"})
 		return err
 	}
 	wantError := func(mode Mode, want string, do func(admin.Owner) error) {
@@ -37,9 +36,9 @@ func TestWithOwnerStopped(t *testing.T) {
 	// Operations outside the mode fail and name the cause.
 	wantError(Read, "no relay is running", addKey)
 	wantError(Read, "no relay is running", func(o admin.Owner) error { return o.DismissAlerts(ctx, nil) })
-	wantError(Edit, "no relay is running", func(o admin.Owner) error { return o.ArchiveRule(ctx, console.RuleRef{}) })
+	wantError(Edit, "no relay is running", func(o admin.Owner) error { return o.ArchiveRule(ctx, admin.RuleRef{}) })
 	wantError(Read, "no relay is running", func(o admin.Owner) error {
-		_, err := o.Change(ctx, console.Change{Name: new("attic")})
+		_, err := o.Change(ctx, admin.Change{Name: new("attic")})
 		return err
 	})
 

@@ -18,7 +18,7 @@ import (
 	"hearth/internal/base/escape"
 	"hearth/internal/connect/certs"
 	"hearth/internal/connect/locate"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/protocol"
 )
 
@@ -43,32 +43,32 @@ const (
 var errShared = errors.New("the relay requires HTTPS")
 
 // Ask checks whether a relay responds at an address that the user typed.
-func (srv *Server) Ask(ctx context.Context, address string) (console.Check, error) {
+func (srv *Server) Ask(ctx context.Context, address string) (admin.Check, error) {
 	baseURL, err := parseAddress(address)
 	if err != nil {
-		return console.Check{
-			Title: "Invalid address", Outcome: console.OutcomeBad, Detail: escape.ErrorSentence(err),
+		return admin.Check{
+			Title: "Invalid address", Outcome: admin.OutcomeBad, Detail: escape.ErrorSentence(err),
 			Advice: fmt.Sprintf("Enter the address that the other relay shows, such as 192.168.1.5:%d.", config.DefaultPort),
 		}, nil
 	}
 	probeErr := checkHealth(ctx, baseURL)
 	if ctx.Err() != nil {
-		return console.Check{}, ctx.Err()
+		return admin.Check{}, ctx.Err()
 	}
 	if errors.Is(probeErr, errShared) {
-		return console.Check{
-			Title: config.SecureURL(baseURL), Outcome: console.OutcomeGood,
+		return admin.Check{
+			Title: config.SecureURL(baseURL), Outcome: admin.OutcomeGood,
 			Detail: "A relay responded. It requires a key: enter this address with a pairing code in “Connect to my Hearth”.",
 		}, nil
 	}
 	if probeErr != nil {
-		return console.Check{
-			Title: baseURL, Outcome: console.OutcomeBad, Detail: escape.ErrorSentence(probeErr),
+		return admin.Check{
+			Title: baseURL, Outcome: admin.OutcomeBad, Detail: escape.ErrorSentence(probeErr),
 			Advice: "Check that Hearth is running there and shared, that both computers are on the same network, and that no firewall blocks the connection.",
 		}, nil
 	}
-	return console.Check{
-		Title: baseURL, Outcome: console.OutcomeGood,
+	return admin.Check{
+		Title: baseURL, Outcome: admin.OutcomeGood,
 		Detail: "A relay responded. Apps can use this address even if discovery does not find it.",
 	}, nil
 }

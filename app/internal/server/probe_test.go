@@ -9,7 +9,7 @@ import (
 
 	"hearth/app/internal/config"
 	"hearth/internal/testutil/porttest"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // Ask recognizes a relay. For an invalid address, a closed port or another server it
@@ -31,29 +31,29 @@ func TestProbeAddress(t *testing.T) {
 	}))
 	defer degraded.Close()
 	for address, want := range map[string]struct {
-		outcome console.Outcome
+		outcome admin.Outcome
 		message string
 	}{
-		srv.State().URL:                                  {console.OutcomeGood, "A relay responded."},
-		" " + srv.State().URL + "/ ":                     {console.OutcomeGood, "A relay responded."},
-		strings.TrimPrefix(srv.State().URL, "http://"):   {console.OutcomeGood, "A relay responded."},
-		fmt.Sprintf("127.0.0.1:%d", porttest.Reserve(t)): {console.OutcomeBad, "No response: "},
-		degraded.URL:                           {console.OutcomeGood, "A relay responded."},
-		other.URL:                              {console.OutcomeBad, "not a relay"},
-		redirect.URL:                           {console.OutcomeBad, "302 Found"},
-		"nobody..invalid":                      {console.OutcomeBad, "Unknown host nobody..invalid"}, // fails without a DNS query
-		"":                                     {console.OutcomeBad, "Invalid relay address"},
-		"two words":                            {console.OutcomeBad, "Invalid relay address"},
-		"ftp://127.0.0.1":                      {console.OutcomeBad, "Invalid relay address"},
-		"http://me:too@127.0.0.1":              {console.OutcomeBad, "Invalid relay address"},
-		"127.0.0.1:port":                       {console.OutcomeBad, "Invalid relay address"},
-		strings.Repeat("a", maxAddressBytes+1): {console.OutcomeBad, "Invalid relay address"},
+		srv.State().URL:                                  {admin.OutcomeGood, "A relay responded."},
+		" " + srv.State().URL + "/ ":                     {admin.OutcomeGood, "A relay responded."},
+		strings.TrimPrefix(srv.State().URL, "http://"):   {admin.OutcomeGood, "A relay responded."},
+		fmt.Sprintf("127.0.0.1:%d", porttest.Reserve(t)): {admin.OutcomeBad, "No response: "},
+		degraded.URL:                           {admin.OutcomeGood, "A relay responded."},
+		other.URL:                              {admin.OutcomeBad, "not a relay"},
+		redirect.URL:                           {admin.OutcomeBad, "302 Found"},
+		"nobody..invalid":                      {admin.OutcomeBad, "Unknown host nobody..invalid"}, // fails without a DNS query
+		"":                                     {admin.OutcomeBad, "Invalid relay address"},
+		"two words":                            {admin.OutcomeBad, "Invalid relay address"},
+		"ftp://127.0.0.1":                      {admin.OutcomeBad, "Invalid relay address"},
+		"http://me:too@127.0.0.1":              {admin.OutcomeBad, "Invalid relay address"},
+		"127.0.0.1:port":                       {admin.OutcomeBad, "Invalid relay address"},
+		strings.Repeat("a", maxAddressBytes+1): {admin.OutcomeBad, "Invalid relay address"},
 	} {
 		check, err := srv.Ask(t.Context(), address)
 		if err != nil || check.Outcome != want.outcome || !strings.Contains(check.Detail, want.message) {
 			t.Errorf("%.60q: %+v, %v", address, check, err)
 		}
-		if (check.Advice == "") != (check.Outcome == console.OutcomeGood) {
+		if (check.Advice == "") != (check.Outcome == admin.OutcomeGood) {
 			t.Errorf("%.60q: Advice = %q, want advice exactly on failure", address, check.Advice)
 		}
 	}

@@ -9,7 +9,7 @@ import (
 
 	"hearth/app/internal/config"
 	"hearth/internal/base/escape"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // applyNetwork applies the name and network settings and returns a summary. On error the
@@ -93,7 +93,7 @@ func reopen(ctx context.Context, addrs []config.ListenAddr) (listeners []net.Lis
 }
 
 // networkSummary describes a change of the name or network settings.
-func (srv *Server) networkSummary(prev, next console.Values) string {
+func (srv *Server) networkSummary(prev, next admin.Values) string {
 	url := srv.run.URL
 	if len(srv.run.URLs) > 0 {
 		url = srv.run.URLs[0]

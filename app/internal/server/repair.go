@@ -6,10 +6,9 @@ import (
 	"slices"
 
 	"hearth/app/internal/config"
-	"hearth/internal/admin"
 	"hearth/internal/bucket"
 	"hearth/relay"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // Offsite implements [admin.Owner]. It returns only the bucket.
@@ -20,7 +19,7 @@ func (e *stoppedEditor) Offsite(context.Context) (admin.Offsite, error) {
 	}
 
 	saved := s.OffsitePlan().Bucket
-	return admin.Offsite{Bucket: console.Bucket(saved.WithKey(bucket.Config{})), HasKey: saved.HasKey()}, nil
+	return admin.Offsite{Bucket: admin.Bucket(saved.WithKey(bucket.Config{})), HasKey: saved.HasKey()}, nil
 }
 
 // RepairBlobs implements [admin.Owner]. It adds the backups in the settings to r.
@@ -32,7 +31,7 @@ func (e *stoppedEditor) RepairBlobs(ctx context.Context, r admin.RepairRequest) 
 // backups in the settings. Unless record is set, it does not write to the database.
 func WithBlobRepairer(ctx context.Context, folder string, record bool, do func(admin.BlobRepairer) error) error {
 	if record {
-		return relay.EditKeys(ctx, folder, func(keys console.Devices) error {
+		return relay.EditKeys(ctx, folder, func(keys admin.Devices) error {
 			return do(savedRepairer{BlobRepairer: keys.(admin.StoppedEditor), folder: folder})
 		})
 	}
@@ -66,7 +65,7 @@ func (e savedRepairer) RepairBlobs(ctx context.Context, r admin.RepairRequest) (
 	if offsite.URL == "" {
 		offsite = saved.WithKey(offsite)
 	}
-	r.Bucket = console.Bucket(offsite)
+	r.Bucket = admin.Bucket(offsite)
 
 	return e.BlobRepairer.RepairBlobs(ctx, r)
 }

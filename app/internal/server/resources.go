@@ -8,19 +8,19 @@ import (
 
 	"hearth/app/internal/config"
 	"hearth/discovery"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/reflex/actions"
 )
 
-// Resources implements [console.ActionSettings].
-func (srv *Server) Resources(context.Context) (console.Resources, error) {
+// Resources implements [admin.ActionSettings].
+func (srv *Server) Resources(context.Context) (admin.Resources, error) {
 	srv.mu.Lock()
 	defer srv.mu.Unlock()
 	return srv.settings.Saved.Automations.Options().Actions.Resources(), nil
 }
 
-// ChangeResources implements [console.ActionSettings].
-func (srv *Server) ChangeResources(_ context.Context, change console.ResourceChange) error {
+// ChangeResources implements [admin.ActionSettings].
+func (srv *Server) ChangeResources(_ context.Context, change admin.ResourceChange) error {
 	srv.mu.Lock()
 	defer srv.mu.Unlock()
 	if srv.stopping {
@@ -36,26 +36,26 @@ func (srv *Server) ChangeResources(_ context.Context, change console.ResourceCha
 	return srv.relay.PlanOffsite(after.OffsitePlan(), false) // its key may have changed
 }
 
-// Resources implements [console.ActionSettings].
-func (r *stoppedReader) Resources(context.Context) (console.Resources, error) {
+// Resources implements [admin.ActionSettings].
+func (r *stoppedReader) Resources(context.Context) (admin.Resources, error) {
 	return savedResources(r.folder)
 }
 
-// Resources implements [console.ActionSettings].
-func (e *stoppedEditor) Resources(context.Context) (console.Resources, error) {
+// Resources implements [admin.ActionSettings].
+func (e *stoppedEditor) Resources(context.Context) (admin.Resources, error) {
 	return savedResources(e.folder)
 }
 
-func savedResources(folder string) (console.Resources, error) {
+func savedResources(folder string) (admin.Resources, error) {
 	saved, err := config.ReadFile(folder)
 	if err != nil {
-		return console.Resources{}, err
+		return admin.Resources{}, err
 	}
 	return saved.Automations.Options().Actions.Resources(), nil
 }
 
-// ChangeResources implements [console.ActionSettings].
-func (e *stoppedEditor) ChangeResources(_ context.Context, change console.ResourceChange) error {
+// ChangeResources implements [admin.ActionSettings].
+func (e *stoppedEditor) ChangeResources(_ context.Context, change admin.ResourceChange) error {
 	s, err := config.Load(config.ForFolder(e.folder))
 	if err != nil {
 		return err
@@ -64,8 +64,8 @@ func (e *stoppedEditor) ChangeResources(_ context.Context, change console.Resour
 	return err
 }
 
-// TestChannel implements [console.ActionTester]. This process sends the message.
-func (r *stoppedReader) TestChannel(ctx context.Context, request console.ChannelRequest) error {
+// TestChannel implements [admin.ActionTester]. This process sends the message.
+func (r *stoppedReader) TestChannel(ctx context.Context, request admin.ChannelRequest) error {
 	s, err := config.Load(config.ForFolder(r.folder))
 	if err != nil {
 		return err
@@ -80,7 +80,7 @@ func (r *stoppedReader) TestChannel(ctx context.Context, request console.Channel
 }
 
 // localResolver returns a function that resolves .local names by mDNS.
-func localResolver(v console.Values) func(ctx context.Context, host string) ([]netip.Addr, error) {
+func localResolver(v admin.Values) func(ctx context.Context, host string) ([]netip.Addr, error) {
 	var resolver discovery.Resolver
 	return func(ctx context.Context, host string) ([]netip.Addr, error) {
 		return resolver.Lookup(ctx, host, config.DiscoveryOptions(v.Interfaces.Value))

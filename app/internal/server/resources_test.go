@@ -16,19 +16,19 @@ import (
 	"hearth/app/internal/apptest"
 	"hearth/app/internal/config"
 	"hearth/relay"
-	"hearth/relay/console"
-	"hearth/relay/consolehttp"
+	"hearth/relay/admin"
+	"hearth/relay/adminhttp"
 )
 
 // attachedClient returns the console that an attached window uses.
-func attachedClient(t *testing.T, srv *Server) *consolehttp.Client {
+func attachedClient(t *testing.T, srv *Server) *adminhttp.Client {
 	t.Helper()
-	c := consolehttp.NewClient(func() (url, token string, err error) { return srv.State().URL, srv.State().Token, nil })
+	c := adminhttp.NewClient(func() (url, token string, err error) { return srv.State().URL, srv.State().Token, nil })
 	t.Cleanup(func() { c.Close() })
 	return c
 }
 
-func changeResources(t *testing.T, c console.ActionSettings, change console.ResourceChange) {
+func changeResources(t *testing.T, c admin.ActionSettings, change admin.ResourceChange) {
 	t.Helper()
 	if err := c.ChangeResources(t.Context(), change); err != nil {
 		t.Fatal(err)
@@ -57,13 +57,13 @@ func TestResourcesApplyImmediately(t *testing.T) {
 	url, wantBody := startReceiver(t)
 	for _, host := range []string{"127.0.0.1", "localhost"} {
 		address := strings.Replace(url, "http://127.0.0.1", host, 1)
-		test := console.ActionTest{Event: `{"data": {"door": "front"}, "type": "bell"}`, Rule: `{name: r, streams: [house], when: {filter: {kind: on, types: [bell]}},
+		test := admin.ActionTest{Event: `{"data": {"door": "front"}, "type": "bell"}`, Rule: `{name: r, streams: [house], when: {filter: {kind: on, types: [bell]}},
   scope: {fields: [data.door]}, then: {action: webhook, params: {url: "http://` + address + `", body: "{{type}} {{event.data.door}} {{scope}} {{secret.key}}"}}}`}
 		blocked, err := c.BlockedAddresses(t.Context(), test.Rule)
 		if err != nil || !slices.Equal(blocked, []string{address}) {
 			t.Fatalf("blocked = %v, %v; want %s", blocked, err, address)
 		}
-		changeResources(t, c, console.ResourceChange{Allow: blocked, PutSecret: &console.Secret{Name: "key", Value: "<&>1"}})
+		changeResources(t, c, admin.ResourceChange{Allow: blocked, PutSecret: &admin.Secret{Name: "key", Value: "<&>1"}})
 		if blocked, err := c.BlockedAddresses(t.Context(), test.Rule); err != nil || len(blocked) > 0 {
 			t.Errorf("still blocked: %v, %v", blocked, err)
 		}
@@ -71,13 +71,13 @@ func TestResourcesApplyImmediately(t *testing.T) {
 			t.Fatalf("got %q, %v", result, err)
 		}
 		wantBody(`bell front {"data.door":"front"} <&>1`)
-		changeResources(t, c, console.ResourceChange{Disallow: address})
+		changeResources(t, c, admin.ResourceChange{Disallow: address})
 		if _, err := c.TestAction(t.Context(), test); err == nil || !strings.Contains(err.Error(), "allow "+address) {
 			t.Errorf("after removing the address: %v", err)
 		}
-		changeResources(t, c, console.ResourceChange{DeleteSecret: "key"})
+		changeResources(t, c, admin.ResourceChange{DeleteSecret: "key"})
 		_, err = c.TestAction(t.Context(), test)
-		if text, ok := errors.AsType[*console.TextError](err); !ok || text.Mistakes[len(text.Mistakes)-1].Place != "then.params.body" {
+		if text, ok := errors.AsType[*admin.TextError](err); !ok || text.Mistakes[len(text.Mistakes)-1].Place != "then.params.body" {
 			t.Errorf("after deleting the secret: %v", err)
 		}
 	}
@@ -91,8 +91,8 @@ func TestResourceChangesPreserveTheFile(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(folder, config.FileName), []byte(edited), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	changeResources(t, srv, console.ResourceChange{PutSecret: &console.Secret{Name: "key", Value: "1234"}})
-	if srv.ChangeResources(t.Context(), console.ResourceChange{DeleteSecret: "key", Allow: []string{"no port"}}) == nil {
+	changeResources(t, srv, admin.ResourceChange{PutSecret: &admin.Secret{Name: "key", Value: "1234"}})
+	if srv.ChangeResources(t.Context(), admin.ResourceChange{DeleteSecret: "key", Allow: []string{"no port"}}) == nil {
 		t.Error("an invalid address was accepted")
 	}
 	if saved := readSaved(t, srv).Automations; len(saved.Secrets) != 2 || len(saved.Programs) != 1 {
@@ -107,15 +107,15 @@ func TestChannelSecretsAndBackups(t *testing.T) {
 	t.Parallel()
 	c := attachedClient(t, startServer(t, config.File{Port: new(0)}))
 	url, wantBody := startReceiver(t)
-	changeResources(t, c, console.ResourceChange{
-		PutSecret:  &console.Secret{Name: "key", Value: "hidden1"},
-		PutChannel: &console.ChannelRequest{Name: "phone", Type: "ntfy", URL: url + "/hidden2", Token: "hidden3", Problems: true},
+	changeResources(t, c, admin.ResourceChange{
+		PutSecret:  &admin.Secret{Name: "key", Value: "hidden1"},
+		PutChannel: &admin.ChannelRequest{Name: "phone", Type: "ntfy", URL: url + "/hidden2", Token: "hidden3", Problems: true},
 	})
 	if r, err := c.Resources(t.Context()); err != nil || fmt.Sprint(r) != "{[] [key] [{phone ntfy "+url+" true }]}" {
 		t.Errorf("got %v, %v", r, err)
 	}
 	backups, restored := t.TempDir(), t.TempDir()
-	if _, err := c.Change(t.Context(), console.Change{BackupChange: console.BackupChange{BackupFolder: &backups}}); err != nil {
+	if _, err := c.Change(t.Context(), admin.Change{BackupChange: admin.BackupChange{BackupFolder: &backups}}); err != nil {
 		t.Fatal(err)
 	}
 	made, err := c.BackUp(t.Context(), "", func(_, _ uint64) {})
@@ -145,11 +145,11 @@ func TestChannelSecretsAndBackups(t *testing.T) {
 func TestNtfyReceivesMessages(t *testing.T) {
 	ntfy := apptest.StartNtfy(t)
 	c := attachedClient(t, startServer(t, config.File{Port: new(0)}))
-	channel := console.ChannelRequest{Name: "phone", Type: "ntfy", URL: ntfy.URL + "/house"}
+	channel := admin.ChannelRequest{Name: "phone", Type: "ntfy", URL: ntfy.URL + "/house"}
 	if err := c.TestChannel(t.Context(), channel); err != nil {
 		t.Fatal(err)
 	}
-	changeResources(t, c, console.ResourceChange{PutChannel: &channel})
+	changeResources(t, c, admin.ResourceChange{PutChannel: &channel})
 	const rule = `{name: r, streams: [house], when: {filter: {kind: on, types: [bell]}},
   then: {action: notify, params: {title: "{{event.text}}", text: "{{event.text}}", channels: [phone]}}}`
 	want := []apptest.NtfyMessage{{Title: "Test from Hearth", Message: "This channel works."}}
@@ -158,7 +158,7 @@ func TestNtfyReceivesMessages(t *testing.T) {
 		strings.Repeat(`"`, 9000): {Title: strings.Repeat(`"`, 250) + "…", Message: strings.Repeat(`"`, 1746) + "\n[…]\n" + strings.Repeat(`"`, 1746)},
 		strings.Repeat(`<`, 9000): {Title: strings.Repeat(`<`, 250) + "…", Message: strings.Repeat(`<`, 1746) + "\n[…]\n" + strings.Repeat(`<`, 1746)},
 	} {
-		if _, err := c.TestAction(t.Context(), console.ActionTest{Rule: rule, Event: fmt.Sprintf(`{"type":"bell","text":%q}`, text)}); err != nil {
+		if _, err := c.TestAction(t.Context(), admin.ActionTest{Rule: rule, Event: fmt.Sprintf(`{"type":"bell","text":%q}`, text)}); err != nil {
 			t.Fatal(err)
 		}
 		want = append(want, message)

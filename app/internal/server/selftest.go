@@ -21,7 +21,7 @@ import (
 	"hearth/internal/base/escape"
 	"hearth/internal/connect/certs"
 	"hearth/internal/connect/netkit"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 const (
@@ -32,15 +32,15 @@ const (
 
 // SelfTest checks whether other computers can discover and reach the relay. If the relay
 // is closed to the network, that is the only result.
-func (srv *Server) SelfTest(ctx context.Context) ([]console.Check, error) {
+func (srv *Server) SelfTest(ctx context.Context) ([]admin.Check, error) {
 	srv.mu.Lock()
 	addrs := listenerAddrs(srv.listeners)
 	folder := srv.settings.Folder.Value
 	srv.mu.Unlock()
 	state := srv.node.Snapshot()
 	if !reachable(addrs) {
-		return []console.Check{{
-			Title: "Open to the network", Outcome: console.OutcomeBad, Detail: state.Status.Quiet,
+		return []admin.Check{{
+			Title: "Open to the network", Outcome: admin.OutcomeBad, Detail: state.Status.Quiet,
 			Advice: "Turn on sharing under Devices, or start the relay with --share.",
 		}}, nil
 	}
@@ -85,16 +85,16 @@ func (srv *Server) remoteClient(ctx context.Context, state mdns.Snapshot) string
 
 // multicastChecks reports whether multicast works on each interface and whether other
 // devices respond.
-func multicastChecks(results []discovery.MulticastCheck, probeErr error) (checks []console.Check) {
+func multicastChecks(results []discovery.MulticastCheck, probeErr error) (checks []admin.Check) {
 	if probeErr != nil {
-		return []console.Check{{
-			Title: "Connected to a network", Outcome: console.OutcomeBad, Detail: escape.ErrorSentence(probeErr),
+		return []admin.Check{{
+			Title: "Connected to a network", Outcome: admin.OutcomeBad, Detail: escape.ErrorSentence(probeErr),
 			Advice: "Connect this computer to the network that the other devices are on.",
 		}}
 	}
 	works, others := false, 0
 	for _, t := range results {
-		check := console.Check{Title: "Multicast on " + t.Interface, Outcome: outcome(t.Err == nil)}
+		check := admin.Check{Title: "Multicast on " + t.Interface, Outcome: outcome(t.Err == nil)}
 		switch {
 		case errors.Is(t.Err, discovery.ErrPortTaken):
 			check.Detail = fmt.Sprintf("Another program has exclusive use of the discovery port (UDP %d).", netkit.MDNSPort)
@@ -111,13 +111,13 @@ func multicastChecks(results []discovery.MulticastCheck, probeErr error) (checks
 	switch {
 	case !works: // no query was sent
 	case others > 0:
-		checks = append(checks, console.Check{
-			Title: "Other devices respond", Outcome: console.OutcomeGood,
+		checks = append(checks, admin.Check{
+			Title: "Other devices respond", Outcome: admin.OutcomeGood,
 			Detail: "Received responses from " + terminal.Plural(uint64(others), "address", "addresses") + ".",
 		})
 	default:
-		checks = append(checks, console.Check{
-			Title: "Other devices respond", Outcome: console.OutcomeUnknown,
+		checks = append(checks, admin.Check{
+			Title: "Other devices respond", Outcome: admin.OutcomeUnknown,
 			Detail: "No responses. Either no other device uses mDNS, or the network isolates its devices, as guest Wi-Fi does.",
 			Advice: "If a device cannot find the relay, connect both to the same non-guest Wi-Fi and turn off “client isolation” in the router. Or enter the relay's address in your apps.",
 		})
@@ -126,8 +126,8 @@ func multicastChecks(results []discovery.MulticastCheck, probeErr error) (checks
 }
 
 // announcedCheck reports where the relay is announced.
-func announcedCheck(status console.Neighbourhood) console.Check {
-	check := console.Check{Title: cause.AnnouncedCheck, Outcome: outcome(len(status.Announced) > 0)}
+func announcedCheck(status admin.Neighbourhood) admin.Check {
+	check := admin.Check{Title: cause.AnnouncedCheck, Outcome: outcome(len(status.Announced) > 0)}
 	if len(status.Announced) == 0 {
 		check.Detail = status.Quiet
 		check.Advice = "Check the unused interfaces in Settings > Network. Use --interface NAME to announce on one anyway."
@@ -142,7 +142,7 @@ func announcedCheck(status console.Neighbourhood) console.Check {
 }
 
 // probeAnnounced checks that each announced address leads to this relay.
-func (srv *Server) probeAnnounced(ctx context.Context, announced []console.Announcement, port uint16) []console.Check {
+func (srv *Server) probeAnnounced(ctx context.Context, announced []admin.Announcement, port uint16) []admin.Check {
 	var addrs []config.ListenAddr
 	for _, a := range announced {
 		for _, text := range a.Addresses {
@@ -165,7 +165,7 @@ func (srv *Server) probeAnnounced(ctx context.Context, announced []console.Annou
 			return err == nil && prefix.Addr() == addr.WithZone("")
 		})
 	}
-	checks := make([]console.Check, len(addrs))
+	checks := make([]admin.Check, len(addrs))
 	var wg sync.WaitGroup
 	for i, p := range addrs {
 		wg.Go(func() { checks[i] = reachabilityCheck(p, isLocal(p.Addr), checkIdentity(ctx, p, srv.relay.ID())) })
@@ -176,28 +176,28 @@ func (srv *Server) probeAnnounced(ctx context.Context, announced []console.Annou
 
 // reachabilityCheck reports the result of probing p. local is false if the address
 // belongs to another computer, such as a router.
-func reachabilityCheck(p config.ListenAddr, local bool, probeErr error) console.Check {
-	check := console.Check{Title: "Reachable at " + p.String()}
+func reachabilityCheck(p config.ListenAddr, local bool, probeErr error) admin.Check {
+	check := admin.Check{Title: "Reachable at " + p.String()}
 	switch {
 	case probeErr == nil:
-		check.Outcome, check.Detail = console.OutcomeGood, "The relay responds to requests from this computer."
+		check.Outcome, check.Detail = admin.OutcomeGood, "The relay responds to requests from this computer."
 	case errors.Is(probeErr, certs.ErrWrongRelay):
-		check.Outcome, check.Detail = console.OutcomeBad, "Another server responds at this address."
+		check.Outcome, check.Detail = admin.OutcomeBad, "Another server responds at this address."
 		check.Advice = "Correct the announced addresses, or forward the port to this computer."
 	case local:
-		check.Outcome, check.Detail = console.OutcomeBad, escape.ErrorSentence(probeErr)
+		check.Outcome, check.Detail = admin.OutcomeBad, escape.ErrorSentence(probeErr)
 		check.Advice = "This is a local address, so a firewall on this computer is blocking it. Allow the relay's port."
 	default: // many routers do not support NAT loopback
-		check.Outcome, check.Detail = console.OutcomeUnknown, escape.ErrorSentence(probeErr)+" It may still work from another device."
+		check.Outcome, check.Detail = admin.OutcomeUnknown, escape.ErrorSentence(probeErr)+" It may still work from another device."
 		check.Advice = "This address belongs to another computer. Forward the port from that router or container host to this computer."
 	}
 	return check
 }
 
 // addressChangeCheck reports that the relay's address has changed.
-func addressChangeCheck(before []string) console.Check {
-	return console.Check{
-		Title: "Address unchanged", Outcome: console.OutcomeBad,
+func addressChangeCheck(before []string) admin.Check {
+	return admin.Check{
+		Title: "Address unchanged", Outcome: admin.OutcomeBad,
 		Detail: "The relay's address has changed. Previously: " + strings.Join(before, ", ") + ".",
 		Advice: "Update devices that use the old address. Reserve a fixed address for this computer in your router.",
 	}
@@ -206,8 +206,8 @@ func addressChangeCheck(before []string) console.Check {
 // firewallCheck reports whether a firewall may block clients. Reading its rules takes
 // privileges, so only a connection from a remote client proves that it does not. That proof
 // covers only the relay's port, so the rule is shown in either case.
-func firewallCheck(system string, in Inbound, client string) console.Check {
-	check := console.Check{Title: cause.FirewallCheck, Outcome: console.OutcomeUnknown}
+func firewallCheck(system string, in Inbound, client string) admin.Check {
+	check := admin.Check{Title: cause.FirewallCheck, Outcome: admin.OutcomeUnknown}
 	f, ok := detectFirewall(system, os.DirFS("/"))
 	if ok {
 		check.Advice, check.Command = f.admit(in)
@@ -215,7 +215,7 @@ func firewallCheck(system string, in Inbound, client string) console.Check {
 
 	switch {
 	case client != "":
-		check.Outcome, check.Detail = console.OutcomeGood, "Another device has connected from "+client+" since the relay started."
+		check.Outcome, check.Detail = admin.OutcomeGood, "Another device has connected from "+client+" since the relay started."
 		if ok {
 			check.Detail += " Hearth cannot tell whether " + f.name + " also allows phones and discovery."
 		}
@@ -228,9 +228,9 @@ func firewallCheck(system string, in Inbound, client string) console.Check {
 	return check
 }
 
-func outcome(good bool) console.Outcome {
+func outcome(good bool) admin.Outcome {
 	if good {
-		return console.OutcomeGood
+		return admin.OutcomeGood
 	}
-	return console.OutcomeBad
+	return admin.OutcomeBad
 }

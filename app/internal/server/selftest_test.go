@@ -12,7 +12,7 @@ import (
 	"hearth/app/internal/config"
 	"hearth/discovery"
 	"hearth/internal/testutil/porttest"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // Each interface gets a check. Responses are checked only if a query was sent.
@@ -20,22 +20,22 @@ func TestMulticastChecks(t *testing.T) {
 	for name, test := range map[string]struct {
 		results []discovery.MulticastCheck
 		failed  error
-		want    map[string]console.Outcome
+		want    map[string]admin.Outcome
 	}{
-		"no network": {failed: discovery.ErrNoNetwork, want: map[string]console.Outcome{"Connected to a network": console.OutcomeBad}},
+		"no network": {failed: discovery.ErrNoNetwork, want: map[string]admin.Outcome{"Connected to a network": admin.OutcomeBad}},
 		"port in use": {
 			results: []discovery.MulticastCheck{{Interface: "eth0", Err: discovery.ErrPortTaken}},
-			want:    map[string]console.Outcome{"Multicast on eth0": console.OutcomeBad},
+			want:    map[string]admin.Outcome{"Multicast on eth0": admin.OutcomeBad},
 		},
 		"one of two": {
 			results: []discovery.MulticastCheck{{Interface: "eth0", Err: errors.New("not permitted")}, {Interface: "wlan0"}},
-			want:    map[string]console.Outcome{"Multicast on eth0": console.OutcomeBad, "Multicast on wlan0": console.OutcomeGood, "Other devices respond": console.OutcomeUnknown},
+			want:    map[string]admin.Outcome{"Multicast on eth0": admin.OutcomeBad, "Multicast on wlan0": admin.OutcomeGood, "Other devices respond": admin.OutcomeUnknown},
 		},
 	} {
-		got := make(map[string]console.Outcome)
+		got := make(map[string]admin.Outcome)
 		for _, c := range multicastChecks(test.results, test.failed) {
 			got[c.Title] = c.Outcome
-			if c.Detail == "" || (c.Outcome == console.OutcomeGood) != (c.Advice == "") {
+			if c.Detail == "" || (c.Outcome == admin.OutcomeGood) != (c.Advice == "") {
 				t.Errorf("%s: got %+v, want a detail, and advice only on failure", name, c)
 			}
 		}
@@ -51,12 +51,12 @@ func TestReachabilityCheck(t *testing.T) {
 	for name, test := range map[string]struct {
 		local  bool
 		failed error
-		want   console.Outcome
+		want   admin.Outcome
 	}{
-		"local":           {true, nil, console.OutcomeGood},
-		"local, blocked":  {true, failed, console.OutcomeBad},
-		"router":          {false, nil, console.OutcomeGood},
-		"router, blocked": {false, failed, console.OutcomeUnknown},
+		"local":           {true, nil, admin.OutcomeGood},
+		"local, blocked":  {true, failed, admin.OutcomeBad},
+		"router":          {false, nil, admin.OutcomeGood},
+		"router, blocked": {false, failed, admin.OutcomeUnknown},
 	} {
 		c := reachabilityCheck(config.ListenAddr{Addr: config.Loopback, Port: 2451}, test.local, test.failed)
 		if c.Outcome != test.want || c.Detail == "" || (test.failed == nil) != (c.Advice == "") {
@@ -72,16 +72,16 @@ func TestProbeAnnounced(t *testing.T) {
 	web := httptest.NewServer(http.NotFoundHandler())
 	defer web.Close()
 
-	announced := []console.Announcement{{Addresses: []string{"127.0.0.1"}}}
+	announced := []admin.Announcement{{Addresses: []string{"127.0.0.1"}}}
 	for _, test := range []struct {
 		port    uint16
-		outcome console.Outcome
+		outcome admin.Outcome
 		detail  string
 	}{
-		{config.ListenerAddr(srv.listeners[0]).Port, console.OutcomeGood, "The relay responds"},
-		{config.ListenerAddr(other.listeners[0]).Port, console.OutcomeBad, "Another server responds"},
-		{config.ListenerAddr(web.Listener).Port, console.OutcomeBad, "Another server responds"},
-		{uint16(porttest.Reserve(t)), console.OutcomeBad, "No response"},
+		{config.ListenerAddr(srv.listeners[0]).Port, admin.OutcomeGood, "The relay responds"},
+		{config.ListenerAddr(other.listeners[0]).Port, admin.OutcomeBad, "Another server responds"},
+		{config.ListenerAddr(web.Listener).Port, admin.OutcomeBad, "Another server responds"},
+		{uint16(porttest.Reserve(t)), admin.OutcomeBad, "No response"},
 	} {
 		checks := srv.probeAnnounced(t.Context(), announced, test.port)
 		if len(checks) != 1 || checks[0].Outcome != test.outcome || !strings.HasPrefix(checks[0].Detail, test.detail) {
@@ -101,13 +101,13 @@ func TestProbeAnnounced(t *testing.T) {
 func TestFirewallCheck(t *testing.T) {
 	for name, test := range map[string]struct {
 		system, client string
-		want           console.Outcome
+		want           admin.Outcome
 		detail         string
 	}{
-		"firewall":            {"windows", "", console.OutcomeUnknown, "the Windows firewall"},
-		"no firewall":         {"plan9", "", console.OutcomeUnknown, "No firewall was found"},
-		"firewall and client": {"windows", "192.0.2.7", console.OutcomeGood, "192.0.2.7"},
-		"client only":         {"plan9", "192.0.2.7", console.OutcomeGood, "192.0.2.7"},
+		"firewall":            {"windows", "", admin.OutcomeUnknown, "the Windows firewall"},
+		"no firewall":         {"plan9", "", admin.OutcomeUnknown, "No firewall was found"},
+		"firewall and client": {"windows", "192.0.2.7", admin.OutcomeGood, "192.0.2.7"},
+		"client only":         {"plan9", "192.0.2.7", admin.OutcomeGood, "192.0.2.7"},
 	} {
 		c := firewallCheck(test.system, homeInbound, test.client)
 		if c.Outcome != test.want || !strings.Contains(c.Detail, test.detail) {
@@ -115,7 +115,7 @@ func TestFirewallCheck(t *testing.T) {
 		}
 
 		hasFirewall := test.system == "windows"
-		needsAdvice := hasFirewall || c.Outcome != console.OutcomeGood
+		needsAdvice := hasFirewall || c.Outcome != admin.OutcomeGood
 		if (c.Advice != "") != needsAdvice || strings.Contains(c.Command, "localport=2452") != hasFirewall {
 			t.Errorf("%s: unexpected advice %q, %q", name, c.Advice, c.Command)
 		}

@@ -18,9 +18,9 @@ import (
 	"hearth/app/internal/config"
 	"hearth/app/internal/mdns"
 	"hearth/app/internal/remote"
-	"hearth/internal/admin"
-	"hearth/internal/admin/problem"
 	"hearth/relay"
+	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 )
 
 // stopTimeout limits a graceful shutdown, so that the process exits within 5 s.

@@ -20,10 +20,9 @@ import (
 	"hearth/app/internal/config"
 	"hearth/app/internal/remote"
 	"hearth/discovery"
-	"hearth/internal/admin"
 	"hearth/internal/testutil/needtest"
 	"hearth/internal/testutil/porttest"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/protocol"
 )
 
@@ -31,7 +30,7 @@ import (
 func TestChangePort(t *testing.T) {
 	srv := startServer(t, config.File{Port: new(porttest.Reserve(t))})
 	old, port := srv.State().URL, porttest.Reserve(t)
-	summary := mustChange(t, srv, console.Change{Port: &port})
+	summary := mustChange(t, srv, admin.Change{Port: &port})
 	url := fmt.Sprintf("http://127.0.0.1:%d", port)
 	if !strings.Contains(summary, url) {
 		t.Errorf("unexpected summary %q", summary)
@@ -44,7 +43,7 @@ func TestChangePort(t *testing.T) {
 	if saved := readSaved(t, srv); saved.Port == nil || *saved.Port != port {
 		t.Errorf("unexpected saved settings: %+v", saved)
 	}
-	wantOrigin(t, srv, func(v console.Values) console.Origin { return v.Port.Origin }, console.OriginFile)
+	wantOrigin(t, srv, func(v admin.Values) admin.Origin { return v.Port.Origin }, admin.OriginFile)
 }
 
 // A port that is in use is reported and the old port is kept.
@@ -57,7 +56,7 @@ func TestChangePortInUse(t *testing.T) {
 	}
 	defer other.Close()
 	port := int(config.ListenerAddr(other).Port)
-	_, err = srv.Change(t.Context(), console.Change{Port: &port, Name: new("New")})
+	_, err = srv.Change(t.Context(), admin.Change{Port: &port, Name: new("New")})
 	if err == nil || !strings.Contains(err.Error(), fmt.Sprintf("port %d is in use", port)) {
 		t.Errorf("got %v, want a port-in-use error", err)
 	}
@@ -72,7 +71,7 @@ func TestChangeOpen(t *testing.T) {
 	url := srv.State().URL
 	external := networkURLs(t, url)
 	for _, isOpen := range []bool{true, false, true, false} {
-		summary := mustChange(t, srv, console.Change{Open: &isOpen})
+		summary := mustChange(t, srv, admin.Change{Open: &isOpen})
 		if want := "Only this computer"; strings.HasPrefix(summary, want) == isOpen {
 			t.Errorf("open %t: unexpected summary %q", isOpen, summary)
 		}
@@ -106,7 +105,7 @@ func TestChangeRequireKeys(t *testing.T) {
 	srv := startServer(t, config.File{})
 	for _, want := range []int{http.StatusUnauthorized, http.StatusOK} {
 		require := want == http.StatusUnauthorized
-		if summary := mustChange(t, srv, console.Change{RequireKeys: &require}); !strings.Contains(summary, "a key") {
+		if summary := mustChange(t, srv, admin.Change{RequireKeys: &require}); !strings.Contains(summary, "a key") {
 			t.Errorf("summary = %q, want one about keys", summary)
 		}
 		if saved := readSaved(t, srv).RequireKeys; saved == nil || *saved != require {
@@ -136,7 +135,7 @@ func TestChangeOpenPortInUse(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer other.Close()
-	if summary, err := srv.Change(t.Context(), console.Change{Open: new(true)}); err == nil {
+	if summary, err := srv.Change(t.Context(), admin.Change{Open: new(true)}); err == nil {
 		t.Errorf("got %q, want an error", summary)
 	}
 	wantUnchanged(t, srv, before)
@@ -153,7 +152,7 @@ func TestChangeName(t *testing.T) {
 	srv := startServer(t, config.File{})
 	changed, stop := srv.Changes()
 	defer stop()
-	summary := mustChange(t, srv, console.Change{Name: new("  Küche ")})
+	summary := mustChange(t, srv, admin.Change{Name: new("  Küche ")})
 	if !strings.Contains(summary, `"Küche"`) {
 		t.Errorf("unexpected summary %q", summary)
 	}
@@ -166,7 +165,7 @@ func TestChangeName(t *testing.T) {
 	}
 	for _, name := range []string{"", "\t", "a\x00", strings.Repeat("x", config.MaxNameBytes+1)} {
 		before := srv.State()
-		if summary, err := srv.Change(t.Context(), console.Change{Name: &name}); err == nil {
+		if summary, err := srv.Change(t.Context(), admin.Change{Name: &name}); err == nil {
 			t.Errorf("%q: got %q, want an error", name, summary)
 		}
 		wantUnchanged(t, srv, before)
@@ -203,12 +202,12 @@ func TestLocalReaderHasTheRelaysName(t *testing.T) {
 func TestChangeOverridden(t *testing.T) {
 	folder := t.TempDir()
 	srv := startServerWith(t, config.Overrides{
-		Name:   config.Override[string]{Value: new("Given"), Origin: console.OriginFlag},
-		Listen: config.Override[config.ListenAddr]{Value: &config.ListenAddr{Addr: config.Loopback}, Origin: console.OriginEnvironment},
-		Folder: console.Value[string]{Value: folder, Origin: console.OriginFlag},
+		Name:   config.Override[string]{Value: new("Given"), Origin: admin.OriginFlag},
+		Listen: config.Override[config.ListenAddr]{Value: &config.ListenAddr{Addr: config.Loopback}, Origin: admin.OriginEnvironment},
+		Folder: admin.Value[string]{Value: folder, Origin: admin.OriginFlag},
 	}, config.File{Name: new("Kept"), Open: new(true)})
 	before := srv.State()
-	for name, c := range map[string]console.Change{
+	for name, c := range map[string]admin.Change{
 		"name": {Name: new("New")}, "port": {Port: new(1)}, "open": {Open: new(true)},
 	} {
 		if summary, err := srv.Change(t.Context(), c); err == nil || !strings.Contains(err.Error(), "is set by") {
@@ -259,12 +258,12 @@ func TestChangeDesktop(t *testing.T) {
 	}
 	defer srv.Close()
 	before, written := srv.State(), len(logs.recent())
-	theme, level := console.ThemeDark, slog.LevelWarn
+	theme, level := admin.ThemeDark, slog.LevelWarn
 	summary := []string{
-		mustChange(t, srv, console.Change{DesktopChange: console.DesktopChange{Login: new(true)}}),
-		mustChange(t, srv, console.Change{DesktopChange: console.DesktopChange{Tray: new(true)}}),
-		mustChange(t, srv, console.Change{DesktopChange: console.DesktopChange{Theme: &theme}}),
-		mustChange(t, srv, console.Change{DesktopChange: console.DesktopChange{LogLevel: &level}}),
+		mustChange(t, srv, admin.Change{DesktopChange: admin.DesktopChange{Login: new(true)}}),
+		mustChange(t, srv, admin.Change{DesktopChange: admin.DesktopChange{Tray: new(true)}}),
+		mustChange(t, srv, admin.Change{DesktopChange: admin.DesktopChange{Theme: &theme}}),
+		mustChange(t, srv, admin.Change{DesktopChange: admin.DesktopChange{LogLevel: &level}}),
 	}
 	want := []string{"starts in the background", "keeps running in the background", "Theme changed", "level set to WARN"}
 	for i := range want {
@@ -276,11 +275,11 @@ func TestChangeDesktop(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	const file = console.OriginFile
-	if diff := cmp.Diff(console.Desktop{
-		Login: console.Value[bool]{Value: true, Origin: file}, Tray: console.Value[bool]{Value: true, Origin: file},
-		Theme:    console.Value[console.Theme]{Value: theme, Origin: file},
-		LogLevel: console.Value[slog.Level]{Value: level, Origin: file},
+	const file = admin.OriginFile
+	if diff := cmp.Diff(admin.Desktop{
+		Login: admin.Value[bool]{Value: true, Origin: file}, Tray: admin.Value[bool]{Value: true, Origin: file},
+		Theme:    admin.Value[admin.Theme]{Value: theme, Origin: file},
+		LogLevel: admin.Value[slog.Level]{Value: level, Origin: file},
 	}, v.Desktop); diff != "" {
 		t.Error(diff)
 	}
@@ -294,11 +293,11 @@ func TestChangeDesktop(t *testing.T) {
 	}
 
 	login.Err = errors.New("entry is read-only")
-	if _, err := srv.Change(t.Context(), console.Change{DesktopChange: console.DesktopChange{Login: new(false)}}); !errors.Is(err, login.Err) {
+	if _, err := srv.Change(t.Context(), admin.Change{DesktopChange: admin.DesktopChange{Login: new(false)}}); !errors.Is(err, login.Err) {
 		t.Errorf("got %v, want the entry's error", err)
 	}
-	odd := console.Theme("pink")
-	if _, err := srv.Change(t.Context(), console.Change{DesktopChange: console.DesktopChange{Theme: &odd}}); err == nil {
+	odd := admin.Theme("pink")
+	if _, err := srv.Change(t.Context(), admin.Change{DesktopChange: admin.DesktopChange{Theme: &odd}}); err == nil {
 		t.Error("invalid theme accepted")
 	}
 }
@@ -374,7 +373,7 @@ func startServerWith(t *testing.T, o config.Overrides, saved config.File) *Serve
 	return srv
 }
 
-func mustChange(t *testing.T, srv *Server, c console.Change) string {
+func mustChange(t *testing.T, srv *Server, c admin.Change) string {
 	t.Helper()
 	summary, err := srv.Change(t.Context(), c)
 	if err != nil {
@@ -394,7 +393,7 @@ func networkURLs(t *testing.T, url string) []string {
 	return all[:len(all)-1]
 }
 
-func wantOrigin(t *testing.T, srv *Server, of func(console.Values) console.Origin, want console.Origin) {
+func wantOrigin(t *testing.T, srv *Server, of func(admin.Values) admin.Origin, want admin.Origin) {
 	t.Helper()
 	v, err := srv.Settings(t.Context())
 	if err != nil {
@@ -467,7 +466,7 @@ func TestChangeAfterClose(t *testing.T) {
 	if err := srv.Close(); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := srv.Change(t.Context(), console.Change{Port: new(porttest.Reserve(t))}); err == nil || !strings.Contains(err.Error(), "stopping") {
+	if _, err := srv.Change(t.Context(), admin.Change{Port: new(porttest.Reserve(t))}); err == nil || !strings.Contains(err.Error(), "stopping") {
 		t.Errorf("got %v, want an error that the relay is stopping", err)
 	}
 	if diff := cmp.Diff(before.Port, readSaved(t, srv).Port); diff != "" {

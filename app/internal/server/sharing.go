@@ -5,12 +5,12 @@ import (
 	"slices"
 
 	"hearth/app/internal/config"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // ShareInfo adds the relay's addresses to its CA. The welcome page gets an IP address,
 // because not every phone resolves .local names.
-func (srv *Server) ShareInfo(ctx context.Context) (console.ShareInfo, error) {
+func (srv *Server) ShareInfo(ctx context.Context) (admin.ShareInfo, error) {
 	info, err := srv.Service.ShareInfo(ctx)
 	srv.mu.Lock()
 	defer srv.mu.Unlock()
@@ -20,11 +20,11 @@ func (srv *Server) ShareInfo(ctx context.Context) (console.ShareInfo, error) {
 	return info, err
 }
 
-func onNetwork(v console.Values) bool { return v.Share.Value || v.Open.Value }
+func onNetwork(v admin.Values) bool { return v.Share.Value || v.Open.Value }
 
 // effectiveValues returns the settings as clients experience them: an open relay that
 // requires keys is shared.
-func effectiveValues(s config.Settings) console.Values {
+func effectiveValues(s config.Settings) admin.Values {
 	v := s.Values()
 	if v.Open.Value && s.RequireKeys() {
 		v.Open.Value, v.Share.Value = false, true
@@ -34,7 +34,7 @@ func effectiveValues(s config.Settings) console.Values {
 
 // checkCA loads or creates the CA of a shared relay, so that the owner sees a failure
 // before a device does.
-func (srv *Server) checkCA(ctx context.Context, v console.Values) error {
+func (srv *Server) checkCA(ctx context.Context, v admin.Values) error {
 	if !v.Share.Value {
 		return nil
 	}

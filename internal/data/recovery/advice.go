@@ -8,7 +8,7 @@ import (
 
 	"hearth/internal/base/input"
 	"hearth/internal/data/diskspace"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // The files that mark a synced folder and a backup folder.
@@ -22,9 +22,9 @@ var mountFolders = []string{"/media/", "/run/media/", "/mnt/", "/Volumes/"}
 
 // PlacesOf returns the places of a relay's backups. It omits the default backup folder, which is
 // lost with the relay, and must not replace the folder in a file from before that loss.
-func PlacesOf(v console.Values, b console.Bucket) Places {
+func PlacesOf(v admin.Values, b admin.Bucket) Places {
 	p := Places{Relay: v.Name.Value, Bucket: b.URL, Endpoint: b.Endpoint, Region: b.Region}
-	if v.BackupFolder.Origin != console.OriginDefault {
+	if v.BackupFolder.Origin != admin.OriginDefault {
 		p.Folder = v.BackupFolder.Value
 	}
 	return p
@@ -48,7 +48,7 @@ func (p Places) Describe() string {
 
 // NeedOtherKey returns the encrypted backups that the secret key of publicKey may not open. That
 // includes those of earlier versions, which record no key.
-func NeedOtherKey(list []console.Backup, publicKey string) (others []console.Backup) {
+func NeedOtherKey(list []admin.Backup, publicKey string) (others []admin.Backup) {
 	for _, b := range list {
 		other := b.Recipient != publicKey
 		if b.Recipient == "" {

@@ -10,11 +10,10 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/admin"
 	"hearth/internal/connect/certs"
 	"hearth/internal/connect/pairing"
 	"hearth/relay"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/internal/relaytest"
 	"hearth/relay/store/sqlite"
 )
@@ -34,7 +33,7 @@ func (f fixture) redeem(code string, request pairing.Request) (pairing.Grant, er
 	return pairing.Pair(f.ctx, strings.TrimPrefix(f.Server.URL, "http://"), parsed, request)
 }
 
-func (f fixture) code(request console.PairingRequest) string {
+func (f fixture) code(request admin.PairingRequest) string {
 	f.SetShared(true)
 	p, err := f.Sharing().StartPairing(f.ctx, request)
 	f.check(err)
@@ -47,7 +46,7 @@ type linked struct {
 	id string
 }
 
-func (f fixture) link(request console.PairingRequest, previous string) linked {
+func (f fixture) link(request admin.PairingRequest, previous string) linked {
 	grant, err := f.redeem(f.code(request), pairing.Request{Name: "laptop", Link: true, Previous: previous})
 	f.check(err)
 	keys := f.keys()
@@ -65,7 +64,7 @@ func (f fixture) wantError(err error, text string) {
 	}
 }
 
-var asAdmin = console.PairingRequest{Admin: true}
+var asAdmin = admin.PairingRequest{Admin: true}
 
 func TestSecondKeyNeedsPinnedConnection(t *testing.T) {
 	const local, lan, proxy = "127.0.0.1", "192.0.2.7", "192.0.2.2"
@@ -106,7 +105,7 @@ func TestSecondKeyNeedsPinnedConnection(t *testing.T) {
 
 func TestAdministratorReachesEverySpace(t *testing.T) {
 	f := start(t, t.TempDir(), relay.Options{}).pinned()
-	laptop := f.link(console.PairingRequest{Space: "family", Admin: true}, "")
+	laptop := f.link(admin.PairingRequest{Space: "family", Admin: true}, "")
 	f.want(f.do(laptop.AdminKey, "POST "+house+"/commands", installRule, "Hearth-Space", "work"), 200, `"ok":true`)
 	f.want(f.do("", "GET /reflex/v1/rules", "", "Hearth-Space", "work"), 200, private)
 	f.want(f.do(laptop.Key, "GET /reflex/v1/rules", "", "Hearth-Space", "work"), 403, "valid only in space")
@@ -175,12 +174,12 @@ func TestWhoCanBeAdministrator(t *testing.T) {
 	f.wantError(err, "for an administrator")
 	_, err = f.redeem(code, pairing.Request{Name: "first", Link: true})
 	f.check(err)
-	_, err = f.Sharing().StartPairing(f.ctx, console.PairingRequest{Admin: true, Access: console.AccessRead})
+	_, err = f.Sharing().StartPairing(f.ctx, admin.PairingRequest{Admin: true, Access: admin.AccessRead})
 	f.wantError(err, "read-only")
-	f.wantError(f.setAdmin(f.link(console.PairingRequest{Access: console.AccessRead}, "").id, true), "read-only")
+	f.wantError(f.setAdmin(f.link(admin.PairingRequest{Access: admin.AccessRead}, "").id, true), "read-only")
 	f.wantError(f.setAdmin("00000000", true), "not found")
 
-	old, err := f.redeem(f.code(console.PairingRequest{}), pairing.Request{Name: "attic"})
+	old, err := f.redeem(f.code(admin.PairingRequest{}), pairing.Request{Name: "attic"})
 	f.check(err)
 	oldID := f.keys()[2].ID
 	f.wantError(f.setAdmin(oldID, true), "pair it again")
@@ -202,7 +201,7 @@ func TestWhoCanBeAdministrator(t *testing.T) {
 func TestFirstKeyCannotReplaceLink(t *testing.T) {
 	f := start(t, t.TempDir(), relay.Options{}).pinned()
 	laptop := f.link(asAdmin, "")
-	guest := f.link(console.PairingRequest{Space: "guests", Access: console.AccessRead}, laptop.Key)
+	guest := f.link(admin.PairingRequest{Space: "guests", Access: admin.AccessRead}, laptop.Key)
 	if guest.Name == laptop.Name {
 		t.Errorf("the guest took the name %q", guest.Name)
 	}

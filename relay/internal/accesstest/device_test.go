@@ -7,11 +7,10 @@ import (
 
 	"filippo.io/age"
 
-	"hearth/internal/admin"
 	"hearth/internal/bucket/buckettest"
 	"hearth/relay"
+	"hearth/relay/admin"
 	"hearth/relay/backup"
-	"hearth/relay/console"
 	"hearth/relay/internal/relaytest"
 )
 
@@ -20,8 +19,8 @@ func TestDeviceRoute(t *testing.T) {
 	f := start(t, t.TempDir(), relay.Options{Name: "Shelf"})
 	f.seed()
 	f.SetAddresses([]string{"192.0.2.1:2451"})
-	other := f.addKey(console.KeyRequest{Name: private})
-	key := f.addKey(console.KeyRequest{Name: "sensor", Space: "other", Access: console.AccessRead})
+	other := f.addKey(admin.KeyRequest{Name: private})
+	key := f.addKey(admin.KeyRequest{Name: "sensor", Space: "other", Access: admin.AccessRead})
 
 	var s admin.DeviceStatus
 	f.check(json.Unmarshal([]byte(f.want(f.do(key.Secret, "GET /device", ""), 200, `"addresses":["192.0.2.1:2451"]`).body), &s))
@@ -58,11 +57,11 @@ func TestDeviceRouteReportsOffsiteBackup(t *testing.T) {
 	}
 	plan := backup.Plan{Bucket: buckettest.Start(t).Config("relay"), Recipient: identity.Recipient().String()}
 	f := start(t, t.TempDir(), relay.Options{Offsite: plan})
-	made, err := f.Console().(admin.Service).BackUpOffsite(t.Context(), console.Bucket{})
+	made, err := f.Console().(admin.Service).BackUpOffsite(t.Context(), admin.Bucket{})
 	f.check(err)
 
 	var s admin.DeviceStatus
-	key := f.addKey(console.KeyRequest{Name: "laptop"})
+	key := f.addKey(admin.KeyRequest{Name: "laptop"})
 	f.check(json.Unmarshal([]byte(f.do(key.Secret, "GET /device", "").body), &s))
 	if !s.BackedUp.Equal(made.Made) {
 		t.Errorf("backed up at %v, want %v", s.BackedUp, made.Made)

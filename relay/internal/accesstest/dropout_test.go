@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"hearth/relay"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/protocol"
 )
 
@@ -50,7 +50,7 @@ func TestDropoutBlamesNoApp(t *testing.T) {
 		f.drop(target, "{", 100, header(f.OwnerToken(), "Content-Type", mediaType, "Accept", "application/json, text/event-stream"))
 
 		r := f.refusals()[0]
-		e := console.Explain(r)
+		e := admin.Explain(r)
 		if r.Method != strings.Fields(target)[0] || r.Times != 1 || !e.Routine || !strings.Contains(e.What, "connection dropped") {
 			t.Errorf("%s: got %+v for %+v", target, e, r)
 		}
@@ -75,11 +75,11 @@ func TestHookDropoutBlamesNetwork(t *testing.T) {
 		{"gzip-data", "gzip", compressed[:15], len(compressed), "network"},
 		{"complete-request", "gzip", compressed[:15], 15, "Check the body"},
 	} {
-		path := f.addHook(console.HookSpec{Name: test.name})
+		path := f.addHook(admin.HookSpec{Name: test.name})
 		f.drop("POST "+path, test.part, test.length, header("", "Content-Encoding", test.encoding))
 
 		r := f.refusals()[0]
-		if e := console.Explain(r); r.Hook != test.name || e.Routine || !strings.Contains(e.Advice, test.advice) {
+		if e := admin.Explain(r); r.Hook != test.name || e.Routine || !strings.Contains(e.Advice, test.advice) {
 			t.Errorf("%s: got %+v for %+v", test.name, e, r)
 		}
 	}

@@ -8,14 +8,14 @@ import (
 
 	"hearth/internal/testutil/needtest"
 	"hearth/relay"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 func TestPythonExamplesSendKey(t *testing.T) {
 	t.Parallel()
 	python := needtest.Python(t)
 	f := start(t, t.TempDir(), relay.Options{RequireKeys: true})
-	key := f.addKey(console.KeyRequest{Name: "script"}).Secret
+	key := f.addKey(admin.KeyRequest{Name: "script"}).Secret
 	example := func(name, url, key string) *exec.Cmd {
 		cmd := exec.CommandContext(f.ctx, python, "../../../docs/examples/"+name, url, "house")
 		cmd.Env = append(cmd.Environ(), "HEARTH_KEY="+key)

@@ -17,7 +17,7 @@ import (
 
 	"hearth/internal/connect/certs"
 	"hearth/relay"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // vpnHost is the relay's address in a VPN that forwards connections to loopback.
@@ -66,8 +66,8 @@ func (f fixture) wantForwarderWarning(want bool) {
 	f.t.Helper()
 	o, err := f.Console().Overview(f.ctx)
 	f.check(err)
-	got := slices.ContainsFunc(o.Warnings, func(w console.Warning) bool {
-		return w.Code == console.WarningForwarded && strings.Contains(w.Advice, "require_keys")
+	got := slices.ContainsFunc(o.Warnings, func(w admin.Warning) bool {
+		return w.Code == admin.WarningForwarded && strings.Contains(w.Advice, "require_keys")
 	})
 	if got != want {
 		f.t.Errorf("warning about a forwarder: got %t, want %t", got, want)
@@ -82,7 +82,7 @@ func TestForwardedClientsAreNetworkClients(t *testing.T) {
 	t.Cleanup(func() { log.Close() })
 	f := start(t, t.TempDir(), relay.Options{Logger: slog.New(slog.NewTextHandler(log, nil))})
 	f.SetShared(true)
-	key := f.addKey(console.KeyRequest{Name: "laptop", Space: "home"})
+	key := f.addKey(admin.KeyRequest{Name: "laptop", Space: "home"})
 	plain := f.forwarded("http://" + vpnHost)
 
 	for _, target := range []string{"GET /v1/limits", "GET /reflex/v1/rules", "POST /mcp", "POST /mcp/", "GET /metrics", "GET /health", "GET /admin/overview"} {
@@ -158,8 +158,8 @@ func TestNoForwarderWarning(t *testing.T) {
 func TestForwardedHooks(t *testing.T) {
 	f := start(t, t.TempDir(), relay.Options{})
 	f.SetShared(true)
-	strict := f.addHook(console.HookSpec{Name: "strict"})
-	lenient := f.addHook(console.HookSpec{Name: "lenient", AllowHTTP: true})
+	strict := f.addHook(admin.HookSpec{Name: "strict"})
+	lenient := f.addHook(admin.HookSpec{Name: "lenient", AllowHTTP: true})
 
 	container := f.forwarded("http://host.docker.internal:2451")
 	f.want(container.do("", "POST "+strict, "{}"), 200, "")

@@ -20,13 +20,13 @@ import (
 
 	"hearth/internal/testutil/archivetest"
 	"hearth/relay"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/internal/relaytest"
 	"hearth/relay/reflex"
 )
 
 // addHook returns the path of a new hook. The stream defaults to "house".
-func (f fixture) addHook(spec console.HookSpec) string {
+func (f fixture) addHook(spec admin.HookSpec) string {
 	f.t.Helper()
 	spec.Stream = cmp.Or(spec.Stream, "house")
 	hook, err := f.Hooks().AddHook(f.ctx, spec)
@@ -34,7 +34,7 @@ func (f fixture) addHook(spec console.HookSpec) string {
 	return hook.URL
 }
 
-func (f fixture) hooks() []console.Hook {
+func (f fixture) hooks() []admin.Hook {
 	f.t.Helper()
 	list, err := f.Hooks().ListHooks(f.ctx)
 	f.check(err)
@@ -59,7 +59,7 @@ func (f fixture) serveFrom(addr, url string, body io.Reader, headers ...string) 
 
 func TestHookRefusalsPublishNothing(t *testing.T) {
 	f := start(t, t.TempDir(), relay.Options{})
-	path := f.addHook(console.HookSpec{Name: "a"})
+	path := f.addHook(admin.HookSpec{Name: "a"})
 	f.want(f.do(f.OwnerToken(), "PUT /reflex/v1/types/strict", `{"required":["x"]}`), 200, "")
 	gzipped, largest, empty := []string{"Content-Encoding", "gzip"}, `"`+strings.Repeat("a", 1<<20-2)+`"`, f.compress("")
 	for _, c := range []struct {
@@ -100,24 +100,24 @@ func TestHookRefusalsPublishNothing(t *testing.T) {
 
 func TestHookRateAndQuota(t *testing.T) {
 	f := start(t, t.TempDir(), relay.Options{Quotas: map[string]uint64{"small": 10}})
-	slow := "POST " + f.addHook(console.HookSpec{Name: "slow", Rate: 1})
+	slow := "POST " + f.addHook(admin.HookSpec{Name: "slow", Rate: 1})
 	f.want(f.do("", slow, ""), 200, "")
 	if r := f.want(f.do("", slow, ""), 429, "this hook is limited"); r.header.Get("Retry-After") == "" {
 		t.Error("Retry-After is missing")
 	}
 	refusals, err := f.Console().Refusals(f.ctx)
 	f.check(err)
-	if title := console.Explain(refusals[0]).Title; !strings.Contains(title, "hook “slow”") {
+	if title := admin.Explain(refusals[0]).Title; !strings.Contains(title, "hook “slow”") {
 		t.Errorf("%q does not name the hook", title)
 	}
-	f.want(f.do("", "POST "+f.addHook(console.HookSpec{Name: "full", Space: "small"}), "", "Hearth-Space", "default"), 507, "quota_exceeded")
+	f.want(f.do("", "POST "+f.addHook(admin.HookSpec{Name: "full", Space: "small"}), "", "Hearth-Space", "default"), 507, "quota_exceeded")
 }
 
 func TestHookNetworkAccess(t *testing.T) {
 	const lan, public, proxy, ok, needsTLS = "192.168.1.2", "203.0.113.2", "10.0.0.1", "published", "https_required"
 	for _, requireKeys := range []bool{false, true} {
 		f := start(t, t.TempDir(), relay.Options{RequireKeys: requireKeys, TrustedProxies: []netip.Prefix{netip.MustParsePrefix(proxy + "/32")}})
-		strict, lax := f.addHook(console.HookSpec{Name: "strict"}), f.addHook(console.HookSpec{Name: "lax", AllowHTTP: true})
+		strict, lax := f.addHook(admin.HookSpec{Name: "strict"}), f.addHook(admin.HookSpec{Name: "lax", AllowHTTP: true})
 		for _, c := range []struct{ mode, addr, scheme, path, want string }{
 			{"local", lan, "https", lax, "forbidden"},
 			{"shared", public, "https", strict, ok},
@@ -145,8 +145,8 @@ func TestHookNetworkAccess(t *testing.T) {
 // Containers name the relay's computer in their own way, and small devices send no Host.
 func TestHookTokenReplacesHostCheck(t *testing.T) {
 	f := start(t, t.TempDir(), relay.Options{})
-	path := f.addHook(console.HookSpec{Name: "a"})
-	token := strings.TrimPrefix(path, console.HookPrefix)
+	path := f.addHook(admin.HookSpec{Name: "a"})
+	token := strings.TrimPrefix(path, admin.HookPrefix)
 
 	for _, shared := range []bool{false, true} {
 		f.SetShared(shared)
@@ -179,8 +179,8 @@ func TestHookTokenStaysSecret(t *testing.T) {
 	f := start(t, dir, relay.Options{Logger: slog.New(slog.NewTextHandler(log, nil)), SystemEvents: []reflex.SystemEventKind{reflex.Refusals}})
 	f.check(err)
 	defer log.Close()
-	path := f.addHook(console.HookSpec{Name: "a"})
-	token := strings.TrimPrefix(path, console.HookPrefix)
+	path := f.addHook(admin.HookSpec{Name: "a"})
+	token := strings.TrimPrefix(path, admin.HookPrefix)
 	f.want(f.do(token, "GET "+house+"/events", ""), 401, "")
 	f.want(f.do("", "POST "+path, "", "Origin", "https://example.com"), 403, "")
 	f.want(f.do("", "DELETE "+path+"/fail", ""), 405, "")
@@ -210,7 +210,7 @@ func TestHookTokenStaysSecret(t *testing.T) {
 
 func TestHookDeletedDuringUpload(t *testing.T) {
 	f := start(t, t.TempDir(), relay.Options{})
-	path := f.addHook(console.HookSpec{Name: "a"})
+	path := f.addHook(admin.HookSpec{Name: "a"})
 	body, upload := io.Pipe()
 	go func() {
 		_, err := io.WriteString(upload, "x") // returns when the relay reads it
@@ -221,7 +221,7 @@ func TestHookDeletedDuringUpload(t *testing.T) {
 
 func TestHookSenderMayDisconnect(t *testing.T) {
 	f := start(t, t.TempDir(), relay.Options{})
-	path := f.addHook(console.HookSpec{Name: "a"})
+	path := f.addHook(admin.HookSpec{Name: "a"})
 	ctx, cancel := context.WithCancel(f.ctx)
 	cancel()
 	f.ctx = ctx
@@ -230,9 +230,9 @@ func TestHookSenderMayDisconnect(t *testing.T) {
 
 func TestInvalidHooks(t *testing.T) {
 	f := start(t, t.TempDir(), relay.Options{})
-	f.addHook(console.HookSpec{Name: "taken"})
+	f.addHook(admin.HookSpec{Name: "taken"})
 	f.want(f.do("", "POST "+notes, batch("x")), 200, "")
-	for want, spec := range map[string]console.HookSpec{
+	for want, spec := range map[string]admin.HookSpec{
 		"must not be empty":  {Name: " ", Stream: "s"},
 		"already exists":     {Name: "Taken", Stream: "s"},
 		"invalid stream":     {Name: "a", Stream: "_relay"},
@@ -253,7 +253,7 @@ func TestRestoreKeepsHookDeletions(t *testing.T) {
 	dir := t.TempDir()
 	f := start(t, dir, relay.Options{})
 	paths := make(map[string]string)
-	add := func(name string) { paths[name] = f.addHook(console.HookSpec{Name: name}) }
+	add := func(name string) { paths[name] = f.addHook(admin.HookSpec{Name: name}) }
 	empty := f.BackUp(t)
 	add("kept")
 	add("leaked")
@@ -262,8 +262,8 @@ func TestRestoreKeepsHookDeletions(t *testing.T) {
 	f.check(f.Hooks().DeleteHook(f.ctx, "leaked"))
 	f.Stop(t)
 
-	named := func(list []console.Hook, names string) bool {
-		return slices.EqualFunc(list, strings.Fields(names), func(h console.Hook, name string) bool { return h.Name == name })
+	named := func(list []admin.Hook, names string) bool {
+		return slices.EqualFunc(list, strings.Fields(names), func(h admin.Hook, name string) bool { return h.Name == name })
 	}
 	for i, step := range []struct{ file, dir, activated, lost, valid string }{
 		{full, dir, "", "newer", "kept"},
@@ -288,7 +288,7 @@ func TestRestoreKeepsHookDeletions(t *testing.T) {
 func TestHookStatusSurvivesRestart(t *testing.T) {
 	dir := t.TempDir()
 	f := start(t, dir, relay.Options{})
-	target := "POST " + f.addHook(console.HookSpec{Name: "a", IDField: "id"})
+	target := "POST " + f.addHook(admin.HookSpec{Name: "a", IDField: "id"})
 	f.want(f.do("", target, `{"id":1}`), 200, "")
 	f.want(f.do("", target, `{`, "Content-Encoding", "gzip"), 422, "")
 	before := f.hooks()

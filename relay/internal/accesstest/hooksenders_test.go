@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"hearth/relay"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/reflex"
 	"hearth/relay/store"
 )
@@ -57,7 +57,7 @@ func TestHookSenders(t *testing.T) {
 		{"ntfy PUT", "PUT %s", "", "Backup done", []string{"X-Title", "=?UTF-8?B?w6Q=?="}, "", "ntfy PUT", `"Backup done","title":"ä"`, ""},
 	} {
 		stream := fmt.Sprint("s", i)
-		target := fmt.Sprintf(c.target, f.addHook(console.HookSpec{Name: c.name, Stream: stream, TypeField: c.typeField}))
+		target := fmt.Sprintf(c.target, f.addHook(admin.HookSpec{Name: c.name, Stream: stream, TypeField: c.typeField}))
 		headers := append([]string{"Content-Type", c.contentType}, c.headers...)
 		f.want(f.do("", target, c.body, headers...), 200, `"duplicate":false`)
 		f.want(f.do("", target, f.compress(c.body), append(headers, "Content-Encoding", "gzip")...), 200, fmt.Sprint(`"duplicate":`, c.wantID != ""))
@@ -86,20 +86,20 @@ func TestHookSenders(t *testing.T) {
 func TestHookOmitsCopiesThatSchemaForbids(t *testing.T) {
 	f := start(t, t.TempDir(), relay.Options{})
 	f.want(f.do(f.OwnerToken(), "PUT /reflex/v1/types/probe", `{"properties":{"type":{},"data":{}},"additionalProperties":false}`), 200, "")
-	f.want(f.do("", "POST "+f.addHook(console.HookSpec{Name: "probe"}), "t=4", "Content-Type", "application/x-www-form-urlencoded"), 200, "")
+	f.want(f.do("", "POST "+f.addHook(admin.HookSpec{Name: "probe"}), "t=4", "Content-Type", "application/x-www-form-urlencoded"), 200, "")
 	f.want(f.do("", "GET "+house+"/events", ""), 200, `{"type":"probe","data":{"t":"4"}}`)
 }
 
 func TestHookSignalByHead(t *testing.T) {
 	f := start(t, t.TempDir(), relay.Options{})
-	path := f.addHook(console.HookSpec{Name: "job"})
+	path := f.addHook(admin.HookSpec{Name: "job"})
 	f.want(f.do("", "HEAD "+path+"/0", ""), 200, "")
 	f.want(f.do("", "GET "+house+"/events", ""), 200, `{"type":"job","exit_status":0,"data":null}`)
 }
 
 func TestHookKeepsEndOfLongLog(t *testing.T) {
 	f := start(t, t.TempDir(), relay.Options{})
-	path := f.addHook(console.HookSpec{Name: "job"})
+	path := f.addHook(admin.HookSpec{Name: "job"})
 	f.want(f.do("", "POST "+path+"/2", strings.Repeat("ä", 1<<20)+"disk full", "Content-Type", "text/plain"), 200, "")
 
 	want := `{"type":"job.fail","exit_status":2,"data":"` + strings.Repeat("ä", 1<<19-5) + `disk full","truncated":true}`
@@ -111,7 +111,7 @@ func TestHookKeepsEndOfLongLog(t *testing.T) {
 // Only the same ID from the same hook and CloudEvents source is a redelivery.
 func TestHookSendersMayShareIDs(t *testing.T) {
 	f := start(t, t.TempDir(), relay.Options{})
-	a, b := f.addHook(console.HookSpec{Name: "a"}), f.addHook(console.HookSpec{Name: "b"})
+	a, b := f.addHook(admin.HookSpec{Name: "a"}), f.addHook(admin.HookSpec{Name: "b"})
 	f.want(f.do("", "POST "+house+"/events", `{"event":{"type":"t"},"id":"1"}`), 200, "")
 	long := strings.Repeat("x", store.MaxID)
 	for _, redelivery := range []bool{false, true} {

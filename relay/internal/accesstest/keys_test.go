@@ -18,7 +18,7 @@ import (
 	"hearth/internal/base/testhook"
 	"hearth/internal/testutil/archivetest"
 	"hearth/relay"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/internal/relaytest"
 	"hearth/relay/protocol"
 	"hearth/relay/reflex"
@@ -27,7 +27,7 @@ import (
 func TestRevocationEndsConnections(t *testing.T) {
 	dir := t.TempDir()
 	f := start(t, dir, relay.Options{SystemEvents: []reflex.SystemEventKind{reflex.Devices}})
-	key, other := f.addKey(console.KeyRequest{Name: "laptop"}), f.addKey(console.KeyRequest{Name: "phone"})
+	key, other := f.addKey(admin.KeyRequest{Name: "laptop"}), f.addKey(admin.KeyRequest{Name: "phone"})
 	const wait = "GET /v1/wait?watch=notes&timeout=60"
 	responses := make(chan response, 4)
 	upload, uploader := io.Pipe()
@@ -84,7 +84,7 @@ func TestRevocationEndsConnections(t *testing.T) {
 // No timer fires when the clock jumps, so the socket learns of the expiry only with the event.
 func TestEndedKeyGetsNoLastEvent(t *testing.T) {
 	f := start(t, t.TempDir(), relay.Options{})
-	key := f.addKey(console.KeyRequest{Name: "guest", Expires: time.Now().Add(time.Hour)})
+	key := f.addKey(admin.KeyRequest{Name: "guest", Expires: time.Now().Add(time.Hour)})
 	socket := f.follow(header(key.Secret), "")
 	f.want(f.readUntil(socket, "replay_complete"), 200, "")
 
@@ -96,7 +96,7 @@ func TestEndedKeyGetsNoLastEvent(t *testing.T) {
 
 func TestRevocationRefusesStartedAppend(t *testing.T) {
 	f := start(t, t.TempDir(), relay.Options{})
-	key := f.addKey(console.KeyRequest{Name: "laptop"})
+	key := f.addKey(admin.KeyRequest{Name: "laptop"})
 	upload, uploader := io.Pipe()
 	defer uploader.Close()
 	result := make(chan response, 1)
@@ -115,7 +115,7 @@ func TestRevocationRefusesStartedAppend(t *testing.T) {
 // Published clients cannot decode limits that lack the quota, the usage or the rate.
 func TestLimitsOfUnlimitedKey(t *testing.T) {
 	f := start(t, t.TempDir(), relay.Options{})
-	key := f.addKey(console.KeyRequest{Name: "writer", Space: "home"}).Secret
+	key := f.addKey(admin.KeyRequest{Name: "writer", Space: "home"}).Secret
 	f.want(f.do(key, "POST "+notes, batch("123456")), 200, "")
 	f.want(f.do("", "POST "+notes, batch("another space")), 200, "")
 	var limits map[int]any
@@ -127,14 +127,14 @@ func TestLimitsOfUnlimitedKey(t *testing.T) {
 
 func TestLimits(t *testing.T) {
 	f := start(t, t.TempDir(), relay.Options{Quotas: map[string]uint64{"home": 10}})
-	writer := f.addKey(console.KeyRequest{Name: "writer", Space: "home"}).Secret
+	writer := f.addKey(admin.KeyRequest{Name: "writer", Space: "home"}).Secret
 	f.want(f.do(writer, "POST "+notes, batch("123456")), 200, "")
 	f.want(f.do(writer, "POST "+notes, batch("12345")), 507, "quota_exceeded")
 	f.want(f.do(writer, "POST "+house+"/events", `{"type":"a"}`), 507, `"limit":10`)
 	f.want(f.do(writer, "GET "+notes, ""), 200, "123456")
 	f.want(f.do("", "POST "+notes, batch("the default space has no quota")), 200, "")
 
-	slow := f.addKey(console.KeyRequest{Name: "slow", Space: "home", Access: console.AccessRead, Rate: 1}).Secret
+	slow := f.addKey(admin.KeyRequest{Name: "slow", Space: "home", Access: admin.AccessRead, Rate: 1}).Secret
 	var limits protocol.Limits
 	f.check(cbor.Unmarshal([]byte(f.do(slow, "GET /v1/limits", "").body), &limits))
 	if got := fmt.Sprint(limits.Write, *limits.Quota, *limits.Used, *limits.Rate); got != "false 10 6 1" {
@@ -146,7 +146,7 @@ func TestLimits(t *testing.T) {
 			t.Errorf("%s: Retry-After = %d, want 1 to 60", target, seconds)
 		}
 	}
-	socket := f.follow(nil, f.addKey(console.KeyRequest{Name: "socket", Rate: 1}).Secret)
+	socket := f.follow(nil, f.addKey(admin.KeyRequest{Name: "socket", Rate: 1}).Secret)
 	f.want(f.command(socket, publishCommand), 200, "rate_limited")
 }
 
@@ -160,7 +160,7 @@ func TestKeysStaySecret(t *testing.T) {
 	f := start(t, dir, relay.Options{
 		Logger: slog.New(slog.NewTextHandler(log, &slog.HandlerOptions{Level: slog.LevelDebug})), SystemEvents: reflex.SystemEventKinds(),
 	})
-	key := f.addKey(console.KeyRequest{Name: "laptop"})
+	key := f.addKey(admin.KeyRequest{Name: "laptop"})
 	for range 2 {
 		f.do(key.Secret, "POST "+notes, batch("x"))
 		f.do(key.Secret+"0", "GET "+notes, "")

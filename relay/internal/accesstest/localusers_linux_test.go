@@ -9,7 +9,7 @@ import (
 
 	"hearth/internal/testutil/porttest"
 	"hearth/relay"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 const otherUser = "user daemon of this computer needs an access key, or an entry in local_users"
@@ -35,12 +35,12 @@ func TestOtherUserNeedsKey(t *testing.T) {
 
 	refusals, err := f.Console().Refusals(f.ctx)
 	f.check(err)
-	e := console.Explain(refusals[0])
+	e := admin.Explain(refusals[0])
 	if !strings.Contains(e.What, "user daemon") || !strings.Contains(e.Advice, "local_users") {
 		t.Errorf("the refusal is explained as %+v", e)
 	}
 
-	key := f.addKey(console.KeyRequest{Name: "app", Access: console.AccessWrite}).Secret
+	key := f.addKey(admin.KeyRequest{Name: "app", Access: admin.AccessWrite}).Secret
 	f.want(other.do(key, "GET "+notes, ""), 200, "milk")
 	f.want(other.do("", "GET "+notes, ""), 401, otherUser) // on the same connection
 	f.want(f.readUntil(other.follow(nil, key), "welcome"), 200, "")

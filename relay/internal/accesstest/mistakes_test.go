@@ -10,7 +10,7 @@ import (
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 
 	"hearth/relay"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // wantRow checks the status and the explanation of the newest refusal.
@@ -20,7 +20,7 @@ func (f fixture) wantRow(status int, text string) {
 	if len(list) == 0 {
 		f.t.Fatalf("got no refusal, want %q", text)
 	}
-	if e := console.Explain(list[0]); list[0].Status != status || e.Routine || !strings.Contains(e.Title+e.What+e.Advice, text) {
+	if e := admin.Explain(list[0]); list[0].Status != status || e.Routine || !strings.Contains(e.Title+e.What+e.Advice, text) {
 		f.t.Errorf("got %+v and %+v, want %d with %q", list[0], e, status, text)
 	}
 }
@@ -56,7 +56,7 @@ func TestSSEClientGetsARow(t *testing.T) {
 func TestRowNamesMistakeInHookPath(t *testing.T) {
 	f, log := startWithLog(t, t.TempDir(), slog.LevelDebug)
 	f.SetShared(true)
-	token := strings.TrimPrefix(f.addHook(console.HookSpec{Name: "weather", AllowHTTP: true}), console.HookPrefix)
+	token := strings.TrimPrefix(f.addHook(admin.HookSpec{Name: "weather", AllowHTTP: true}), admin.HookPrefix)
 
 	for prefix, want := range map[string]string{"//hooks/": "second slash", "/hooks//": "second slash", "/hook/": "start with /hooks/"} {
 		f.want(f.do("", "POST "+prefix+token, ""), 404, "")
@@ -92,7 +92,7 @@ func TestMisplacedKeyNamesBearer(t *testing.T) {
 	f.SetRequireKeys(true)
 	encode := func(text string) string { return base64.StdEncoding.EncodeToString([]byte(text)) }
 
-	for _, key := range []string{f.addKey(console.KeyRequest{Name: "app"}).Secret, f.OwnerToken()} {
+	for _, key := range []string{f.addKey(admin.KeyRequest{Name: "app"}).Secret, f.OwnerToken()} {
 		for _, h := range [][]string{
 			{"X-API-Key", key},
 			{"X-Auth-Token", key},

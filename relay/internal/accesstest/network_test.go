@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"hearth/relay"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 func TestNetworkPolicy(t *testing.T) {
@@ -18,7 +18,7 @@ func TestNetworkPolicy(t *testing.T) {
 	}
 	for _, requireKeys := range []bool{false, true} {
 		f := start(t, t.TempDir(), relay.Options{RequireKeys: requireKeys, TrustedProxies: []netip.Prefix{netip.MustParsePrefix(proxy + "/32")}})
-		key := f.addKey(console.KeyRequest{Name: "laptop", Space: "home"}).Secret
+		key := f.addKey(admin.KeyRequest{Name: "laptop", Space: "home"}).Secret
 		for i, tt := range []struct {
 			mode, peer, scheme, key string
 			headers                 []string

@@ -9,7 +9,7 @@ import (
 	"github.com/coder/websocket"
 
 	"hearth/relay"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/internal/relaytest"
 )
 
@@ -46,12 +46,12 @@ func TestForeignOriginAccess(t *testing.T) {
 }
 
 func checkForeignRoutes(f fixture) {
-	revoked := f.addKey(console.KeyRequest{Name: "revoked"})
+	revoked := f.addKey(admin.KeyRequest{Name: "revoked"})
 	f.check(f.Devices().RevokeKey(f.ctx, revoked.ID))
 	administrator := f.link(asAdmin, "")
 	page, pinned := f.page(foreignOrigin), f.pinned().page(foreignOrigin)
 	fill := strings.NewReplacer("{stream_id}/{identity}", f.seedBlob(), "{blob_id}", privateBlob, "{stream_id}", "house",
-		"{name}", private, "{run_id}", "run", "/wait", "/wait?watch=notes&timeout=0", "/hooks/{token}", f.addHook(console.HookSpec{Name: "hook"}))
+		"{name}", private, "{run_id}", "run", "/wait", "/wait?watch=notes&timeout=0", "/hooks/{token}", f.addHook(admin.HookSpec{Name: "hook"}))
 
 	for _, c := range []struct {
 		name   string
@@ -60,11 +60,11 @@ func checkForeignRoutes(f fixture) {
 		column int // of the policy
 	}{
 		{"no key", page, "", 0},
-		{"read", page, f.addKey(console.KeyRequest{Name: "read", Access: console.AccessRead}).Secret, 1},
-		{"write", page, f.addKey(console.KeyRequest{Name: "write"}).Secret, 2},
+		{"read", page, f.addKey(admin.KeyRequest{Name: "read", Access: admin.AccessRead}).Secret, 1},
+		{"write", page, f.addKey(admin.KeyRequest{Name: "write"}).Secret, 2},
 		{"owner", page, f.OwnerToken(), 0},
 		{"revoked", page, revoked.Secret, 4},
-		{"other space", page, f.addKey(console.KeyRequest{Name: "other", Space: "other"}).Secret, 5},
+		{"other space", page, f.addKey(admin.KeyRequest{Name: "other", Space: "other"}).Secret, 5},
 		{"first key", pinned, administrator.Key, 2},
 		{"second key", pinned, administrator.AdminKey, 0},
 	} {
@@ -103,7 +103,7 @@ func checkForeignRoutes(f fixture) {
 func TestForeignOriginHeaders(t *testing.T) {
 	f := start(t, t.TempDir(), relay.Options{Origins: []string{"https://listed.example"}})
 	f.SetOpen(true)
-	key := f.addKey(console.KeyRequest{Name: "page"}).Secret
+	key := f.addKey(admin.KeyRequest{Name: "page"}).Secret
 	page := f.page(foreignOrigin)
 	blob := " /blobs/v1/streams/" + f.seedBlob() + "/" + privateBlob
 
@@ -130,7 +130,7 @@ func TestForeignOriginHeaders(t *testing.T) {
 func TestForeignOriginFollowsOnlyOpaqueStreams(t *testing.T) {
 	f := start(t, t.TempDir(), relay.Options{})
 	page := f.page(foreignOrigin)
-	key := f.addKey(console.KeyRequest{Name: "page"}).Secret
+	key := f.addKey(admin.KeyRequest{Name: "page"}).Secret
 	follow := func(key string) *websocket.Conn {
 		c := page.follow(nil, key)
 		f.want(f.readUntil(c, "replay_complete"), 200, "")
@@ -144,7 +144,7 @@ func TestForeignOriginFollowsOnlyOpaqueStreams(t *testing.T) {
 	f.want(f.readUntil(early, "event"), 4403, "only opaque streams")
 	f.want(f.readUntil(page.follow(nil, key), "welcome"), 4403, "only opaque streams")
 
-	app := f.addKey(console.KeyRequest{Name: "app", Space: "app"})
+	app := f.addKey(admin.KeyRequest{Name: "app", Space: "app"})
 	c := follow(app.Secret)
 	f.want(page.do(app.Secret, "POST /v1/streams/house/entries", batch("abc")), 200, "")
 	f.want(f.readUntil(c, "YWJj"), 200, "")
@@ -155,7 +155,7 @@ func TestForeignOriginFollowsOnlyOpaqueStreams(t *testing.T) {
 func TestKeylessPagesDisturbNobody(t *testing.T) {
 	f := start(t, t.TempDir(), relay.Options{})
 	page := f.page(foreignOrigin)
-	key := f.addKey(console.KeyRequest{Name: "page"}).Secret
+	key := f.addKey(admin.KeyRequest{Name: "page"}).Secret
 	f.want(f.do("wrong", "GET "+notes, ""), 401, "")
 
 	for i := range 100 {
@@ -168,7 +168,7 @@ func TestKeylessPagesDisturbNobody(t *testing.T) {
 
 	list, err := f.Console().Refusals(f.ctx)
 	f.check(err)
-	if len(list) != 2 || list[0].Times != 301 || list[0].Space != "" || !console.Explain(list[0]).Routine {
+	if len(list) != 2 || list[0].Times != 301 || list[0].Space != "" || !admin.Explain(list[0]).Routine {
 		t.Errorf("got %+v, want one routine item without a space, and the real refusal", list)
 	}
 

@@ -10,10 +10,10 @@ import (
 	"testing"
 
 	"hearth/relay"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
-func (f fixture) refusals() []console.Refusal {
+func (f fixture) refusals() []admin.Refusal {
 	f.t.Helper()
 	list, err := f.Console().Refusals(f.ctx)
 	f.check(err)
@@ -38,7 +38,7 @@ func startWithLog(t *testing.T, dir string, level slog.Level) (f fixture, log fu
 
 func TestRefusalsNameTheirRequests(t *testing.T) {
 	f := start(t, t.TempDir(), relay.Options{})
-	key := f.addKey(console.KeyRequest{Name: "laptop"}).Secret
+	key := f.addKey(admin.KeyRequest{Name: "laptop"}).Secret
 	for _, test := range []struct{ target, body, title, cause string }{
 		{"POST " + house + "/event", "{}", "unknown URL", "does not serve"},
 		{"GET /v1/limit", "", "unknown URL", "does not serve"},
@@ -54,7 +54,7 @@ func TestRefusalsNameTheirRequests(t *testing.T) {
 			f.do(key, test.target, test.body)
 		}
 		r := f.refusals()[0]
-		e := console.Explain(r)
+		e := admin.Explain(r)
 		if r.Method+" "+r.Path != test.target || r.Times != 3 || !r.First.Before(r.Last) {
 			t.Errorf("%s: got %+v", test.target, r)
 		}
@@ -64,12 +64,12 @@ func TestRefusalsNameTheirRequests(t *testing.T) {
 	}
 
 	f.want(f.do("", "GET /v1/limits", "", "Authorization", key), 401, "Bearer")
-	if r := f.refusals()[0]; !strings.Contains(console.Explain(r).What, `"Bearer"`) {
+	if r := f.refusals()[0]; !strings.Contains(admin.Explain(r).What, `"Bearer"`) {
 		t.Errorf("a key without its scheme: got %+v", r)
 	}
 	f.SetShared(true)
 	f.do("", "POST /pair", "{}")
-	if r := f.refusals()[0]; !strings.Contains(console.Explain(r).Advice, "server name") {
+	if r := f.refusals()[0]; !strings.Contains(admin.Explain(r).Advice, "server name") {
 		t.Errorf("pairing: got %+v", r)
 	}
 
@@ -128,10 +128,10 @@ func TestRefusalsHideTokens(t *testing.T) {
 func TestAddressesAndRefusalsOutliveTheRelay(t *testing.T) {
 	dir := t.TempDir()
 	f := start(t, dir, relay.Options{})
-	f.do(f.addKey(console.KeyRequest{Name: "header"}).Secret, "GET /v1/limit", "")
-	f.command(f.follow(nil, f.addKey(console.KeyRequest{Name: "hello"}).Secret), publishCommand)
-	f.addKey(console.KeyRequest{Name: "unused"})
-	want := func(keys []console.Key) {
+	f.do(f.addKey(admin.KeyRequest{Name: "header"}).Secret, "GET /v1/limit", "")
+	f.command(f.follow(nil, f.addKey(admin.KeyRequest{Name: "hello"}).Secret), publishCommand)
+	f.addKey(admin.KeyRequest{Name: "unused"})
+	want := func(keys []admin.Key) {
 		t.Helper()
 		if keys[0].Address != "127.0.0.1" || keys[1].Address != "127.0.0.1" || keys[2].Address != "" {
 			t.Errorf("got %+v", keys)
@@ -157,7 +157,7 @@ func TestAddressesAndRefusalsOutliveTheRelay(t *testing.T) {
 	for _, damaged := range []string{"null", `{"a":"b"}`} {
 		f.check(os.WriteFile(filepath.Join(dir, "addresses.json"), []byte(damaged), 0o600))
 		f = start(t, dir, relay.Options{})
-		f.want(f.do(f.addKey(console.KeyRequest{Name: damaged}).Secret, "GET /v1/limits", ""), 200, "")
+		f.want(f.do(f.addKey(admin.KeyRequest{Name: damaged}).Secret, "GET /v1/limits", ""), 200, "")
 		f.Stop(t)
 	}
 }

@@ -9,8 +9,8 @@ import (
 	"filippo.io/age"
 
 	"hearth/relay"
+	"hearth/relay/admin"
 	"hearth/relay/backup"
-	"hearth/relay/console"
 	"hearth/relay/internal/relaytest"
 )
 
@@ -18,16 +18,16 @@ func TestRestoreKeepsRevocations(t *testing.T) {
 	dir := t.TempDir()
 	f := start(t, dir, relay.Options{})
 	empty := f.BackUp(t)
-	keys := make(map[string]console.NewKey)
+	keys := make(map[string]admin.NewKey)
 	for _, name := range []string{"kept", "stolen"} {
-		keys[name] = f.addKey(console.KeyRequest{Name: name})
+		keys[name] = f.addKey(admin.KeyRequest{Name: name})
 	}
 	full := f.BackUp(t)
-	keys["newer"] = f.addKey(console.KeyRequest{Name: "newer"})
+	keys["newer"] = f.addKey(admin.KeyRequest{Name: "newer"})
 	f.check(f.Devices().RevokeKey(f.ctx, keys["stolen"].ID))
 	f.Stop(t)
 
-	names := func(list []console.Key) (names []string) {
+	names := func(list []admin.Key) (names []string) {
 		for _, k := range list {
 			names = append(names, k.Name)
 		}
@@ -73,7 +73,7 @@ func TestOnlyEncryptedBackupsCarryIdentityAndCA(t *testing.T) {
 	}
 	for encrypted, recipient := range map[bool]string{false: "", true: identity.Recipient().String()} {
 		f := start(t, t.TempDir(), relay.Options{Backups: backup.Plan{Recipient: recipient}})
-		key, before, dir := f.addKey(console.KeyRequest{Name: "laptop"}), ca(f), t.TempDir()
+		key, before, dir := f.addKey(admin.KeyRequest{Name: "laptop"}), ca(f), t.TempDir()
 		done := relaytest.Restore(t, relay.Restore{File: f.BackUp(t), Identities: []byte(identity.String())}, dir)
 		_, err := os.Stat(filepath.Join(dir, "ca-key.pem"))
 		restored := start(t, dir, relay.Options{})

@@ -11,9 +11,8 @@ import (
 	"strings"
 	"testing"
 
-	"hearth/internal/admin"
 	"hearth/relay"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/internal/relaytest"
 )
 
@@ -135,7 +134,7 @@ var privateBlob = fmt.Sprintf("%x", sha256.Sum256([]byte(private)))
 // seedBlob stores a blob in the default space and returns the name and identity of its stream.
 func (f fixture) seedBlob() string {
 	f.want(f.do(f.OwnerToken(), "POST /v1/streams/"+private+"/entries", batch("x")), 200, "")
-	s, err := f.Console().Stream(f.ctx, console.StreamRef{Space: "default", Name: private})
+	s, err := f.Console().Stream(f.ctx, admin.StreamRef{Space: "default", Name: private})
 	f.check(err)
 	path := private + "/" + s.Identity
 	f.want(f.do(f.OwnerToken(), "PUT /blobs/v1/streams/"+path+"/"+privateBlob, private), 200, "")
@@ -152,23 +151,23 @@ func TestRouteAccess(t *testing.T) {
 			t.Errorf("%s must be both served and listed with its access policy", route)
 		}
 	}
-	revoked := f.addKey(console.KeyRequest{Name: "revoked"})
+	revoked := f.addKey(admin.KeyRequest{Name: "revoked"})
 	f.check(f.Devices().RevokeKey(f.ctx, revoked.ID))
 	credentials := []struct{ name, key string }{
 		{"no key", ""},
-		{"read", f.addKey(console.KeyRequest{Name: "read", Access: console.AccessRead}).Secret},
-		{"write", f.addKey(console.KeyRequest{Name: "write"}).Secret},
+		{"read", f.addKey(admin.KeyRequest{Name: "read", Access: admin.AccessRead}).Secret},
+		{"write", f.addKey(admin.KeyRequest{Name: "write"}).Secret},
 		{"owner", f.OwnerToken()},
 		{"revoked", revoked.Secret},
-		{"other space", f.addKey(console.KeyRequest{Name: "other", Space: "other"}).Secret},
+		{"other space", f.addKey(admin.KeyRequest{Name: "other", Space: "other"}).Secret},
 	}
-	administrator, dormant := f.link(asAdmin, ""), f.link(console.PairingRequest{}, "")
+	administrator, dormant := f.link(asAdmin, ""), f.link(admin.PairingRequest{}, "")
 	demoted, stolen := f.link(asAdmin, ""), f.link(asAdmin, "")
 	f.check(f.setAdmin(demoted.id, false))
 	f.check(f.Devices().RevokeKey(f.ctx, stolen.id))
 	fill := strings.NewReplacer("{stream_id}/{identity}", f.seedBlob(), "{blob_id}", privateBlob,
 		"{stream_id}/entries", "notes/entries", "{stream_id}", "house", "{name}", private, "{run_id}", f.seed(),
-		"/wait", "/wait?watch=notes&timeout=0", "/explain", "/explain?seq=1", "/hooks/{token}", f.addHook(console.HookSpec{Name: "hook"}))
+		"/wait", "/wait?watch=notes&timeout=0", "/explain", "/explain?seq=1", "/hooks/{token}", f.addHook(admin.HookSpec{Name: "hook"}))
 	// The other space goes first, while the seeded data is unchanged.
 	for i, c := range slices.Backward(credentials) {
 		for p, list := range routes {
@@ -270,8 +269,8 @@ func (f fixture) try(key, target string) response {
 // WebSockets and MCP carry reads and writes on one route.
 func TestCommandsNeedWriteAccess(t *testing.T) {
 	f := start(t, t.TempDir(), relay.Options{})
-	reader := f.addKey(console.KeyRequest{Name: "reader", Access: console.AccessRead}).Secret
-	writer := f.addKey(console.KeyRequest{Name: "writer", Space: "home"})
+	reader := f.addKey(admin.KeyRequest{Name: "reader", Access: admin.AccessRead}).Secret
+	writer := f.addKey(admin.KeyRequest{Name: "writer", Space: "home"})
 
 	f.want(f.command(f.follow(header(reader), ""), publishCommand), 200, "read-only")
 	f.want(f.command(f.follow(nil, reader), publishCommand), 200, "read-only")

@@ -13,7 +13,7 @@ import (
 
 	"hearth/internal/testutil/fasttest"
 	"hearth/relay"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/internal/relaytest"
 	"hearth/relay/protocol"
 )
@@ -54,14 +54,14 @@ func (f fixture) check(err error) {
 	}
 }
 
-func (f fixture) addKey(r console.KeyRequest) console.NewKey {
+func (f fixture) addKey(r admin.KeyRequest) admin.NewKey {
 	f.t.Helper()
 	key, err := f.Devices().AddKey(f.ctx, r)
 	f.check(err)
 	return key
 }
 
-func (f fixture) keys() []console.Key {
+func (f fixture) keys() []admin.Key {
 	f.t.Helper()
 	keys, err := f.Devices().Keys(f.ctx)
 	f.check(err)

@@ -6,11 +6,10 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/admin"
 	"hearth/internal/testutil/waittest"
 	"hearth/relay"
+	"hearth/relay/admin"
 	"hearth/relay/backup"
-	"hearth/relay/console"
 	"hearth/relay/internal/relaytest"
 )
 
@@ -27,7 +26,7 @@ func TestWithdrawalReachesBackup(t *testing.T) {
 				f := start(t, dir, o)
 				laptop := f.link(asAdmin, "")
 				editor := f.Console().(admin.Editor)
-				_, err := editor.AddHook(f.ctx, console.HookSpec{Name: "door", Stream: "house"})
+				_, err := editor.AddHook(f.ctx, admin.HookSpec{Name: "door", Stream: "house"})
 				f.check(err)
 				if _, err := os.Stat(filepath.Join(dir, "backup-due")); err == nil {
 					t.Error("a new key or hook has made a backup due")
@@ -39,11 +38,11 @@ func TestWithdrawalReachesBackup(t *testing.T) {
 					f.check(withdraw(f, editor, laptop.id))
 				} else {
 					f.Stop(t)
-					f.check(relay.EditKeys(f.ctx, dir, func(keys console.Devices) error { return withdraw(f, keys.(admin.Editor), laptop.id) }))
+					f.check(relay.EditKeys(f.ctx, dir, func(keys admin.Devices) error { return withdraw(f, keys.(admin.Editor), laptop.id) }))
 					f = start(t, dir, o)
 				}
 
-				var backups console.Backups
+				var backups admin.Backups
 				waittest.Eventually(t, time.Millisecond, "the interim backup", func() bool {
 					backups, err = f.Console().Backups(f.ctx)
 					f.check(err)

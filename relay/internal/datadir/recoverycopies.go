@@ -1,8 +1,8 @@
 package datadir
 
 import (
-	"hearth/internal/admin"
 	"hearth/internal/data/appstate"
+	"hearth/relay/admin"
 )
 
 const (

@@ -17,10 +17,9 @@ import (
 	"strings"
 	"testing"
 
-	"hearth/internal/admin"
 	"hearth/internal/testutil/needtest"
 	"hearth/relay"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/relaytest"
 	"hearth/relay/store"
@@ -90,12 +89,12 @@ func filesWith(t *testing.T, root, text string) (found []string) {
 func checkAllOrNothing(t *testing.T, root, dir string) (erased bool) {
 	t.Helper()
 	srv := relaytest.Start(t, dir)
-	v, err := srv.Console().Verify(t.Context(), console.StreamRef{}, nil)
+	v, err := srv.Console().Verify(t.Context(), admin.StreamRef{}, nil)
 	if err != nil || !v.Sound() || srv.Stream(t, "notes").Blobs != 1 {
 		t.Fatalf("Verify = %+v, %v", v, err)
 	}
 	_, err = srv.Console().Stream(t.Context(), relaytest.Ref("diary"))
-	erased = errors.Is(err, console.ErrNotFound)
+	erased = errors.Is(err, admin.ErrNotFound)
 	if blocked := srv.Append(t, "diary", 1, []byte("more")) == http.StatusForbidden; blocked != erased {
 		t.Errorf("erased = %v, but blocked = %v", erased, blocked)
 	}
@@ -245,9 +244,9 @@ func TestErasedNameIsBlocked(t *testing.T) {
 	}
 	const notify = "{action: notify, params: {title: Door}}"
 	owner := func() admin.Service { return srv.Console().(admin.Service) }
-	waitForRun := func(rule string, status console.RunStatus) (list console.RunList) {
+	waitForRun := func(rule string, status admin.RunStatus) (list admin.RunList) {
 		relaytest.Eventually(t, rule+" has run", func() bool {
-			list, _ = owner().RuleRuns(ctx, console.RunQuery{Rule: rule, Status: []console.RunStatus{status}, Limit: 1})
+			list, _ = owner().RuleRuns(ctx, admin.RunQuery{Rule: rule, Status: []admin.RunStatus{status}, Limit: 1})
 			return len(list.Runs) == 1
 		})
 		return list
@@ -256,10 +255,10 @@ func TestErasedNameIsBlocked(t *testing.T) {
 	noError(t, putRule("watch", "doors", notify))
 	noError(t, putRule("obsolete", "doors", notify))
 	noError(t, putRule("forward", "hall", "{action: publish, params: {stream: doors, event: {type: forwarded}}}"))
-	hook, err := owner().AddHook(ctx, console.HookSpec{Name: "bell", Stream: "doors"})
+	hook, err := owner().AddHook(ctx, admin.HookSpec{Name: "bell", Stream: "doors"})
 	noError(t, err)
 	srv.Publish(t, "doors", "opened")
-	waitForRun("watch", console.RunSucceeded)
+	waitForRun("watch", admin.RunSucceeded)
 	archive := srv.Export(t, "doors")
 	srv.Stop(t)
 
@@ -277,7 +276,7 @@ func TestErasedNameIsBlocked(t *testing.T) {
 	}
 	refusals, err := owner().Refusals(ctx)
 	noError(t, err)
-	if len(refusals) != 1 || !strings.Contains(console.Explain(refusals[0]).Title, "was erased") {
+	if len(refusals) != 1 || !strings.Contains(admin.Explain(refusals[0]).Title, "was erased") {
 		t.Errorf("refusals = %+v, want one that is explained as an erasure", refusals)
 	}
 	wantRefusal("event", srv.Reflex(t, http.MethodPost, "streams/doors/events", `{"event":{"type":"opened"}}`))
@@ -295,21 +294,21 @@ func TestErasedNameIsBlocked(t *testing.T) {
 		t.Errorf("new rule: got %v", err)
 	}
 	srv.Publish(t, "hall", "opened")
-	if run := waitForRun("forward", console.RunDeadLettered).Runs[0]; !strings.Contains(run.Error, "was erased") {
+	if run := waitForRun("forward", admin.RunDeadLettered).Runs[0]; !strings.Contains(run.Error, "was erased") {
 		t.Errorf("publish action: got %q", run.Error)
 	}
 
 	// The stream's rules and alerts can still be managed, without creating it.
-	noError(t, owner().SwitchRule(ctx, console.RuleRef{Space: "default", Name: "obsolete"}, false))
-	noError(t, owner().ArchiveRule(ctx, console.RuleRef{Space: "default", Name: "obsolete"}))
+	noError(t, owner().SwitchRule(ctx, admin.RuleRef{Space: "default", Name: "obsolete"}, false))
+	noError(t, owner().ArchiveRule(ctx, admin.RuleRef{Space: "default", Name: "obsolete"}))
 	_, err = owner().Alerts(ctx)
 	noError(t, err)
-	if _, err := owner().Stream(ctx, doors); !errors.Is(err, console.ErrNotFound) {
+	if _, err := owner().Stream(ctx, doors); !errors.Is(err, admin.ErrNotFound) {
 		t.Fatalf("the stream exists again: %v", err)
 	}
 
 	// After the release, the kept rule runs on the new stream.
 	noError(t, owner().ReleaseStream(ctx, admin.StreamName(doors)))
 	srv.Publish(t, "doors", "opened")
-	waitForRun("watch", console.RunSucceeded)
+	waitForRun("watch", admin.RunSucceeded)
 }

@@ -11,11 +11,10 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/admin"
 	"hearth/internal/base/testhook"
 	"hearth/relay"
+	"hearth/relay/admin"
 	"hearth/relay/backup"
-	"hearth/relay/console"
 	"hearth/relay/internal/relaytest"
 	"hearth/relay/protocol"
 	"hearth/relay/reflex"
@@ -35,7 +34,7 @@ type sharedRelay struct {
 	owner admin.Service
 	share *faultDisk
 	plan  backup.Plan
-	first console.Backup
+	first admin.Backup
 	blob  protocol.BlobID
 }
 
@@ -93,7 +92,7 @@ func TestShareThatHangs(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			channel, reported := startChannel(t, "backup failed")
 			o := relay.Options{SystemEvents: []reflex.SystemEventKind{reflex.Backups}}
-			o.Automations.Actions.Channels = map[string]actions.Channel{"phone": {Type: console.ChannelNtfy, URL: channel.URL, Topic: "house", Problems: true}}
+			o.Automations.Actions.Channels = map[string]actions.Channel{"phone": {Type: admin.ChannelNtfy, URL: channel.URL, Topic: "house", Problems: true}}
 			r := startSharedRelay(t, o)
 			ctx := t.Context()
 

@@ -14,7 +14,7 @@ import (
 
 	"hearth/internal/testutil/needtest"
 	"hearth/relay"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/internal/relaytest"
 )
 
@@ -84,7 +84,7 @@ func checkKilledImport(t *testing.T, dir string, from *relaytest.Server, file []
 	for _, name := range []string{"first", "known", "last"} {
 		whole := from.Stream(t, name)
 		s, err := r.Console().Stream(t.Context(), relaytest.Ref(name))
-		missing := errors.Is(err, console.ErrNotFound) && name != "known"
+		missing := errors.Is(err, admin.ErrNotFound) && name != "known"
 		if !missing && (err != nil || s.Head != whole.Head && (name != "known" || s.Head != 1)) {
 			t.Errorf("%s has head %d, %v; want complete or unchanged", name, s.Head, err)
 		}
@@ -92,14 +92,14 @@ func checkKilledImport(t *testing.T, dir string, from *relaytest.Server, file []
 	if _, err := os.Stat(filepath.Join(dir, "import.part")); !errors.Is(err, os.ErrNotExist) {
 		t.Errorf("spool file: got %v, want ErrNotExist", err)
 	}
-	v, err := r.Console().Verify(t.Context(), console.StreamRef{}, nil)
+	v, err := r.Console().Verify(t.Context(), admin.StreamRef{}, nil)
 	if err != nil || !v.Sound() {
 		t.Errorf("Verify = %+v, %v", v, err)
 	}
 	if _, err := r.Archives().Import(t.Context(), bytes.NewReader(file)); err != nil {
 		t.Error(err)
 	}
-	v, err = r.Console().Verify(t.Context(), console.StreamRef{}, nil)
+	v, err = r.Console().Verify(t.Context(), admin.StreamRef{}, nil)
 	if err != nil || !v.Sound() || v.Entries != 10 {
 		t.Errorf("Verify = %+v, %v", v, err)
 	}

@@ -17,8 +17,8 @@ import (
 
 	"hearth/internal/testutil/needtest"
 	"hearth/relay"
+	"hearth/relay/admin"
 	"hearth/relay/backup"
-	"hearth/relay/console"
 	"hearth/relay/internal/relaytest"
 )
 
@@ -148,12 +148,12 @@ func TestKilledDuringRestore(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		v, err := r.Console().Verify(t.Context(), console.StreamRef{}, nil)
+		v, err := r.Console().Verify(t.Context(), admin.StreamRef{}, nil)
 		if err != nil || !v.Sound() {
 			t.Fatalf("Verify = %+v, %v", v, err)
 		}
-		_, err = r.Console().Stream(t.Context(), console.StreamRef{Space: "default", Name: "mine"})
-		restored := errors.Is(err, console.ErrNotFound)
+		_, err = r.Console().Stream(t.Context(), admin.StreamRef{Space: "default", Name: "mine"})
+		restored := errors.Is(err, admin.ErrNotFound)
 		if err := r.Shutdown(t.Context()); err != nil {
 			t.Fatal(err)
 		}
@@ -233,7 +233,7 @@ func TestInterruptedRestore(t *testing.T) {
 					t.Fatal(err)
 				}
 				defer data.Close()
-				list, err := data.Streams(t.Context(), console.StreamRef{}, 9)
+				list, err := data.Streams(t.Context(), admin.StreamRef{}, 9)
 				if err != nil || len(list) != 1 || list[0].Name != stream {
 					t.Errorf("%s holds %+v, %v", folder, list, err)
 				}

@@ -18,10 +18,9 @@ import (
 	"go.uber.org/goleak"
 	"modernc.org/sqlite"
 
-	"hearth/internal/admin"
 	"hearth/relay"
+	"hearth/relay/admin"
 	"hearth/relay/backup"
-	"hearth/relay/console"
 	"hearth/relay/internal/relaytest"
 	"hearth/relay/reflex/actions"
 )
@@ -79,7 +78,7 @@ func runJob() (code int, ok bool) {
 }
 
 func erase(ctx context.Context, dir, stream string) error {
-	return relay.EditKeys(ctx, dir, func(keys console.Devices) error {
+	return relay.EditKeys(ctx, dir, func(keys admin.Devices) error {
 		return keys.(admin.StoppedEditor).EraseStream(ctx, relaytest.Ref(stream))
 	})
 }

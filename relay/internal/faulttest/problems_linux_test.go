@@ -17,13 +17,13 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/admin/problem"
 	"hearth/internal/data/diskspace"
 	"hearth/internal/testutil/mounttest"
 	"hearth/relay"
-	"hearth/relay/console"
-	"hearth/relay/consolehttp"
-	"hearth/relay/internal/consoleservice"
+	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
+	"hearth/relay/adminhttp"
+	"hearth/relay/adminservice"
 	"hearth/relay/internal/relaytest"
 	"hearth/relay/reflex/actions"
 )
@@ -47,8 +47,8 @@ func wantProblem(t *testing.T, dir, title string) {
 	t.Helper()
 	channel, reported := startChannel(t, title)
 	var o relay.Options
-	o.Automations.Actions.Channels = map[string]actions.Channel{"phone": {Type: console.ChannelNtfy, URL: channel.URL, Topic: "house", Problems: true}}
-	if _, err := relaytest.StartWith(t, dir, o).Console().Verify(t.Context(), console.StreamRef{}, func(_, _ uint64) {}); err != nil {
+	o.Automations.Actions.Channels = map[string]actions.Channel{"phone": {Type: admin.ChannelNtfy, URL: channel.URL, Topic: "house", Problems: true}}
+	if _, err := relaytest.StartWith(t, dir, o).Console().Verify(t.Context(), admin.StreamRef{}, func(_, _ uint64) {}); err != nil {
 		t.Fatal(err)
 	}
 	relaytest.Eventually(t, title, reported)
@@ -90,9 +90,9 @@ func TestDiskProblemsReachChannel(t *testing.T) {
 			if code, err := tryAppend(channel.Client(), "http://"+p.address, "notes", []byte("x")); code == "" {
 				t.Fatalf("the write was not refused: %v", err)
 			}
-			owner := consolehttp.NewClient(func() (url, token string, err error) { return "http://" + p.address, p.token, nil })
+			owner := adminhttp.NewClient(func() (url, token string, err error) { return "http://" + p.address, p.token, nil })
 			defer owner.Close()
-			_, _ = owner.Verify(t.Context(), console.StreamRef{}, func(_, _ uint64) {}) // only triggers the next check early
+			_, _ = owner.Verify(t.Context(), admin.StreamRef{}, func(_, _ uint64) {}) // only triggers the next check early
 			relaytest.Eventually(t, "a message", reported)
 		})
 	}
@@ -103,7 +103,7 @@ func TestFullDiskEnds(t *testing.T) {
 	disk := t.TempDir()
 	mounttest.Tmpfs(t, disk, "16m")
 	srv := relaytest.Start(t, filepath.Join(disk, "data"))
-	isFull := func() bool { return consoleservice.Problems(t.Context(), srv.Console()).Has(problem.DiskFull) }
+	isFull := func() bool { return adminservice.Problems(t.Context(), srv.Console()).Has(problem.DiskFull) }
 
 	_ = os.WriteFile(filepath.Join(disk, "filler"), make([]byte, 16<<20), 0o600) // it does not fit
 	if status := srv.Append(t, "notes", 1, []byte("a")); status != http.StatusInsufficientStorage || !isFull() {
@@ -154,10 +154,10 @@ func TestQuotaIsNamedAsCause(t *testing.T) {
 		t.Fatalf("the write was not refused: %v", err)
 	}
 
-	owner := consolehttp.NewClient(func() (url, token string, err error) { return "http://" + p.address, p.token, nil })
+	owner := adminhttp.NewClient(func() (url, token string, err error) { return "http://" + p.address, p.token, nil })
 	defer owner.Close()
 	relaytest.Eventually(t, "advice about a quota", func() bool {
-		return slices.ContainsFunc(consoleservice.Problems(t.Context(), owner), func(p problem.Problem) bool {
+		return slices.ContainsFunc(adminservice.Problems(t.Context(), owner), func(p problem.Problem) bool {
 			return p.Code == problem.DatabaseFailing && strings.Contains(p.Advice, "quota")
 		})
 	})

@@ -10,9 +10,8 @@ import (
 	"slices"
 	"testing"
 
-	"hearth/internal/admin"
 	"hearth/relay"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/internal/relaytest"
 )
 
@@ -56,7 +55,7 @@ func (h *household) testGuestBackup(t *testing.T) {
 	owner := srv.Console().(admin.Service)
 	keys, err := owner.Keys(t.Context())
 	noError(t, err)
-	laptop := slices.IndexFunc(keys, func(k console.Key) bool { return k.Name == "laptop" })
+	laptop := slices.IndexFunc(keys, func(k admin.Key) bool { return k.Name == "laptop" })
 	noError(t, owner.RevokeKey(t.Context(), keys[laptop].ID))
 	guest := filepath.Join(t.TempDir(), "copy-0a1b2c3d-hearth-29990101T000000Z.backup")
 	noError(t, os.Rename(srv.BackUp(t), guest))
@@ -112,7 +111,7 @@ func (h *household) testRefusal(t *testing.T) {
 	}
 
 	noError(t, only("doors", cut(h.database)))
-	if err := only("dorrs", cut(h.database)); !errors.Is(err, console.ErrNotFound) {
+	if err := only("dorrs", cut(h.database)); !errors.Is(err, admin.ErrNotFound) {
 		t.Errorf("mistyped stream: got %v, want ErrNotFound", err)
 	}
 	for _, table := range []string{"access_key", "schedule", "letter", "command"} {

@@ -15,11 +15,10 @@ import (
 	"strings"
 	"testing"
 
-	"hearth/internal/admin"
 	"hearth/internal/testutil/needtest"
 	"hearth/relay"
+	"hearth/relay/admin"
 	"hearth/relay/backup"
-	"hearth/relay/console"
 	"hearth/relay/internal/relaytest"
 	"hearth/relay/reflex"
 )
@@ -113,9 +112,9 @@ func (h *history) snapshot(t *testing.T) {
 func (h *history) add(t *testing.T, names ...string) {
 	t.Helper()
 	for _, name := range names {
-		_, err := h.owner().AddKey(t.Context(), console.KeyRequest{Name: name})
+		_, err := h.owner().AddKey(t.Context(), admin.KeyRequest{Name: name})
 		noError(t, err)
-		_, err = h.owner().AddHook(t.Context(), console.HookSpec{Name: name, Stream: "doors"})
+		_, err = h.owner().AddHook(t.Context(), admin.HookSpec{Name: name, Stream: "doors"})
 		noError(t, err)
 		h.putRule(t, "doors", "name: "+name+"\nwhen: {filter: {kind: on, types: [rang]}}")
 	}
@@ -126,10 +125,10 @@ func (h *history) remove(t *testing.T, name string) {
 	t.Helper()
 	keys, err := h.owner().Keys(t.Context())
 	noError(t, err)
-	i := slices.IndexFunc(keys, func(k console.Key) bool { return k.Name == name })
+	i := slices.IndexFunc(keys, func(k admin.Key) bool { return k.Name == name })
 	noError(t, h.owner().RevokeKey(t.Context(), keys[i].ID))
 	noError(t, h.owner().DeleteHook(t.Context(), name))
-	noError(t, h.owner().ArchiveRule(t.Context(), console.RuleRef{Space: "default", Name: name}))
+	noError(t, h.owner().ArchiveRule(t.Context(), admin.RuleRef{Space: "default", Name: name}))
 }
 
 func (h *history) putRule(t *testing.T, stream, rule string) {
@@ -196,7 +195,7 @@ func settleRules(t *testing.T, srv *relaytest.Server, streams ...string) {
 func (h *history) waitForAbsence(t *testing.T) {
 	t.Helper()
 	relaytest.Eventually(t, "the absence has fired", func() bool {
-		list, err := h.srv.Automations().RuleRuns(t.Context(), console.RunQuery{Rule: "quiet", Limit: 1})
+		list, err := h.srv.Automations().RuleRuns(t.Context(), admin.RunQuery{Rule: "quiet", Limit: 1})
 		return err == nil && len(list.Runs) > 0
 	})
 	settleRules(t, h.srv, "rooms")
@@ -220,7 +219,7 @@ func (h *history) discardAndErase(t *testing.T) {
 
 	done := relaytest.Restore(t, relay.Restore{File: filepath.Join(h.backups, h.newest), Force: true}, h.dir)
 	noError(t, os.RemoveAll(done.Aside))
-	noError(t, relay.EditKeys(t.Context(), h.dir, func(e console.Devices) error {
+	noError(t, relay.EditKeys(t.Context(), h.dir, func(e admin.Devices) error {
 		return e.(admin.StoppedEditor).EraseStream(t.Context(), relaytest.Ref("secret"))
 	}))
 

@@ -16,9 +16,8 @@ import (
 	"zombiezen.com/go/sqlite"
 	"zombiezen.com/go/sqlite/sqlitex"
 
-	"hearth/internal/admin"
+	"hearth/relay/admin"
 	"hearth/relay/backup"
-	"hearth/relay/console"
 	"hearth/relay/internal/relaytest"
 	"hearth/relay/protocol"
 	"hearth/relay/reflex"
@@ -46,12 +45,12 @@ func newHousehold(t *testing.T) *household {
 	owner := srv.Console().(admin.Service)
 	doors := relaytest.Ref("doors")
 
-	var stolen console.NewKey
+	var stolen admin.NewKey
 	for _, name := range []string{"laptop", "stolen"} {
 		var err error
-		stolen, err = owner.AddKey(ctx, console.KeyRequest{Name: name})
+		stolen, err = owner.AddKey(ctx, admin.KeyRequest{Name: name})
 		noError(t, err)
-		_, err = owner.AddHook(ctx, console.HookSpec{Name: name, Stream: "doors"})
+		_, err = owner.AddHook(ctx, admin.HookSpec{Name: name, Stream: "doors"})
 		noError(t, err)
 	}
 	for _, rule := range []string{
@@ -83,7 +82,7 @@ func newHousehold(t *testing.T) *household {
 
 	noError(t, owner.RevokeKey(ctx, stolen.ID))
 	noError(t, owner.DeleteHook(ctx, "stolen"))
-	noError(t, owner.ArchiveRule(ctx, console.RuleRef{Space: "default", Name: "obsolete"}))
+	noError(t, owner.ArchiveRule(ctx, admin.RuleRef{Space: "default", Name: "obsolete"}))
 	srv.Append(t, "recent", 1, []byte("in no backup"))
 	writeRound(t, srv, 3)
 	waitForCreation(t, srv, "recent")
@@ -139,8 +138,8 @@ func waitForCreation(t *testing.T, srv *relaytest.Server, stream string) {
 func waitForRuns(t *testing.T, srv *relaytest.Server, n int) {
 	t.Helper()
 	relaytest.Eventually(t, fmt.Sprint(n, " runs have succeeded"), func() bool {
-		list, err := srv.Automations().RuleRuns(t.Context(), console.RunQuery{Rule: "third", Limit: 100})
-		unfinished := slices.ContainsFunc(list.Runs, func(r console.Run) bool { return r.Status != console.RunSucceeded })
+		list, err := srv.Automations().RuleRuns(t.Context(), admin.RunQuery{Rule: "third", Limit: 100})
+		unfinished := slices.ContainsFunc(list.Runs, func(r admin.Run) bool { return r.Status != admin.RunSucceeded })
 		return err == nil && len(list.Runs) == n && !unfinished
 	})
 }

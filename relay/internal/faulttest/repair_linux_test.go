@@ -11,9 +11,9 @@ import (
 	"syscall"
 	"testing"
 
-	"hearth/internal/admin"
 	"hearth/internal/testutil/mounttest"
 	"hearth/internal/testutil/needtest"
+	"hearth/relay/admin"
 	"hearth/relay/internal/transfer"
 )
 

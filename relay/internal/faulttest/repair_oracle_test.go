@@ -14,10 +14,9 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/admin"
 	"hearth/relay"
+	"hearth/relay/admin"
 	"hearth/relay/backup"
-	"hearth/relay/console"
 	"hearth/relay/internal/relaytest"
 	sqlitestore "hearth/relay/store/sqlite"
 )
@@ -152,7 +151,7 @@ func (s *pageSweep) try(t *testing.T, d pageDamage) string {
 	}
 }
 
-func streamName(ref console.StreamRef) string { return ref.Name }
+func streamName(ref admin.StreamRef) string { return ref.Name }
 
 // classifyMissed reports whether damage that verification has missed changes a stored value.
 func (s *pageSweep) classifyMissed(t *testing.T, dir string, d pageDamage) string {
@@ -243,10 +242,10 @@ func withoutBlobs(rows []string) []string {
 // fetchBlobs repairs the blobs as the window does or, if verify is set, as the command does.
 func fetchBlobs(t *testing.T, dir string, verify bool) {
 	t.Helper()
-	noError(t, relay.EditKeys(t.Context(), dir, func(e console.Devices) error {
+	noError(t, relay.EditKeys(t.Context(), dir, func(e admin.Devices) error {
 		editor := e.(admin.StoppedEditor)
 		if verify {
-			_, err := editor.Verify(t.Context(), console.StreamRef{}, nil)
+			_, err := editor.Verify(t.Context(), admin.StreamRef{}, nil)
 			noError(t, err)
 		}
 		_, err := editor.RepairBlobs(t.Context(), admin.RepairRequest{})
@@ -321,7 +320,7 @@ func checkRules(t *testing.T, srv *relaytest.Server, start time.Time, report adm
 	}
 	settleRules(t, srv, "rooms")
 
-	list, err := srv.Automations().RuleRuns(t.Context(), console.RunQuery{Limit: 100})
+	list, err := srv.Automations().RuleRuns(t.Context(), admin.RunQuery{Limit: 100})
 	noError(t, err)
 	ends := 0
 	for _, run := range list.Runs {

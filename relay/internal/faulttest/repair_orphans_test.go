@@ -14,8 +14,8 @@ import (
 	"zombiezen.com/go/sqlite"
 	"zombiezen.com/go/sqlite/sqlitex"
 
-	"hearth/internal/admin"
 	"hearth/internal/testutil/needtest"
+	"hearth/relay/admin"
 	"hearth/relay/internal/relaytest"
 )
 

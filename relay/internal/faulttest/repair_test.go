@@ -18,11 +18,10 @@ import (
 	"zombiezen.com/go/sqlite"
 	"zombiezen.com/go/sqlite/sqlitex"
 
-	"hearth/internal/admin"
 	"hearth/internal/testutil/needtest"
 	"hearth/relay"
+	"hearth/relay/admin"
 	"hearth/relay/backup"
-	"hearth/relay/console"
 	"hearth/relay/internal/relaytest"
 	"hearth/relay/internal/transfer"
 )
@@ -354,7 +353,7 @@ func (h *household) testUnfinishedRuns(t *testing.T) {
 
 	srv := relaytest.Start(t, dir)
 	relaytest.Eventually(t, "the first run has ended", func() bool {
-		list, err := srv.Automations().RuleRuns(t.Context(), console.RunQuery{Status: []console.RunStatus{console.RunRunning}, Limit: 1})
+		list, err := srv.Automations().RuleRuns(t.Context(), admin.RunQuery{Status: []admin.RunStatus{admin.RunRunning}, Limit: 1})
 		return err == nil && len(list.Runs) == 0
 	})
 }

@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"hearth/internal/admin"
+	"hearth/relay/admin"
 	"hearth/relay/internal/relaytest"
 )
 

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"time"
 
-	"hearth/internal/admin"
 	"hearth/internal/data/appstate"
+	"hearth/relay/admin"
 	"hearth/relay/durable"
 	"hearth/relay/internal/datadir"
 	"hearth/relay/protocol"

@@ -5,8 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 )
@@ -40,17 +39,17 @@ type refusalID struct {
 
 // lasts reports whether r will repeat until a person acts. The events protocol has no such
 // refusal: it restarts a reader whose cursor does not fit. A blob's refusal follows one of its stream.
-func lasts(r console.Refusal) bool {
+func lasts(r admin.Refusal) bool {
 	switch protocol.Code(r.Code) {
 	case protocol.CursorAhead, protocol.CursorDiverged, protocol.StreamReplaced, protocol.StreamNotFound, protocol.EpochBehind:
-		return !strings.HasPrefix(r.Path, "/blobs/") && !console.Explain(r).Routine
+		return !strings.HasPrefix(r.Path, "/blobs/") && !admin.Explain(r).Routine
 	default:
 		return false
 	}
 }
 
 // NoteRefusal records a single refusal of a request for a stream, if the refusal lasts. It does no I/O.
-func (t *Table) NoteRefusal(stream string, r console.Refusal) {
+func (t *Table) NoteRefusal(stream string, r admin.Refusal) {
 	if !lasts(r) {
 		return
 	}
@@ -71,7 +70,7 @@ func (t *Table) NoteRefusal(stream string, r console.Refusal) {
 }
 
 func (r Refused) id() refusalID {
-	return refusalID{ref: r.Ref(), key: r.Key, write: r.Refusal.Action == console.ActionWrite}
+	return refusalID{ref: r.Ref(), key: r.Key, write: r.Refusal.Action == admin.ActionWrite}
 }
 
 // putRefusal makes r the newest refusal. The caller holds t.mu.

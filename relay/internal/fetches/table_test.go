@@ -8,7 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 )
@@ -72,8 +72,8 @@ func TestOnlyNewPositionsAreSavedSoon(t *testing.T) {
 	})
 }
 
-func ahead(key string) console.Refusal {
-	return console.Refusal{Code: string(protocol.CursorAhead), Action: console.ActionRead, Space: "default", Key: key, Times: 1}
+func ahead(key string) admin.Refusal {
+	return admin.Refusal{Code: string(protocol.CursorAhead), Action: admin.ActionRead, Space: "default", Key: key, Times: 1}
 }
 
 func TestRefusalsAreLimited(t *testing.T) {

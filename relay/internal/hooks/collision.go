@@ -6,7 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/reflex"
 	"hearth/relay/store"
 )
@@ -32,7 +32,7 @@ func (s sender) qualify(id string) string {
 // The store compares IDs across a stream, but each sender chooses its own. An event whose ID
 // belongs to another sender is therefore published in a second write, with a qualified ID. A
 // redelivery takes the same steps and is a duplicate of that event.
-func (s *Handler) publishDistinct(ctx context.Context, spec *console.HookSpec, events []reflex.NewEvent) ([]store.Published, error) {
+func (s *Handler) publishDistinct(ctx context.Context, spec *admin.HookSpec, events []reflex.NewEvent) ([]store.Published, error) {
 	caller := reflex.Caller{Space: spec.Space, Actor: reflex.Actor{Kind: reflex.Source, Name: spec.Name}}
 	published, err := s.options.Service.Publish(ctx, caller, spec.Stream, reflex.Publication{Events: events})
 	if err != nil {

@@ -13,7 +13,7 @@ import (
 
 	"hearth/internal/base/cause"
 	"hearth/relay/access"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/guard"
 	"hearth/relay/internal/httpkit"
 	"hearth/relay/reflex"
@@ -52,7 +52,7 @@ func NewHandler(o Options) *Handler {
 }
 
 // Matches reports whether r is for a Handler.
-func Matches(r *http.Request) bool { return strings.HasPrefix(r.URL.Path, console.HookPrefix) }
+func Matches(r *http.Request) bool { return strings.HasPrefix(r.URL.Path, admin.HookPrefix) }
 
 // ServeHTTP implements [http.Handler].
 func (s *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {

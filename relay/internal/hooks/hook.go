@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"hearth/relay/access"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/reflex"
 	"hearth/relay/store"
 )
@@ -17,7 +17,7 @@ import (
 // hook is the run-time state of one hook.
 type hook struct {
 	digest  access.Digest
-	spec    console.HookSpec
+	spec    admin.HookSpec
 	grant   *access.Grant // applies the rate limit; ends when the hook is deleted
 	unsaved atomic.Bool
 
@@ -27,7 +27,7 @@ type hook struct {
 
 // savedState is the JSON of a stored hook. Older releases ignore Job, and drop it when they save.
 type savedState struct {
-	console.Hook
+	admin.Hook
 	Job jobResult `json:"job,omitzero"`
 }
 
@@ -59,15 +59,15 @@ func (h *hook) record() store.Hook {
 }
 
 func (h *hook) setLastEvent(eventType string, p store.Published) {
-	event := console.HookEvent{At: time.Now().UTC(), Type: eventType, Position: p.Seq, Duplicate: p.Duplicate}
+	event := admin.HookEvent{At: time.Now().UTC(), Type: eventType, Position: p.Seq, Duplicate: p.Duplicate}
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.state.LastEvent, h.state.LastRefusal = event, console.HookRefusal{}
+	h.state.LastEvent, h.state.LastRefusal = event, admin.HookRefusal{}
 	h.unsaved.Store(true)
 }
 
 // recoverLastEvent records an event from the stream, unless the hook knows of a later request.
-func (h *hook) recoverLastEvent(event console.HookEvent) {
+func (h *hook) recoverLastEvent(event admin.HookEvent) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if event.Position != h.state.LastEvent.Position && event.At.After(h.state.LastEvent.At) {
@@ -90,6 +90,6 @@ func (h *hook) setJobResult(job jobResult) {
 func (h *hook) setLastRefusal(message string) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.state.LastRefusal = console.HookRefusal{At: time.Now().UTC(), Message: fmt.Sprintf("%.400s", message)}
+	h.state.LastRefusal = admin.HookRefusal{At: time.Now().UTC(), Message: fmt.Sprintf("%.400s", message)}
 	h.unsaved.Store(true)
 }

@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"hearth/internal/admin/jobs"
-	"hearth/relay/console"
+	"hearth/relay/admin"
+	"hearth/relay/admin/jobs"
 	"hearth/relay/store"
 )
 
@@ -55,7 +55,7 @@ func (r *Registry) JobResults(ctx context.Context) (map[string]string, error) {
 // searchResult brings known up to the head of the stream. If it reaches a limit, the job has no
 // result, because the events beyond the limit may contradict known. It also gives h the reports
 // that a crash has kept it from saving.
-func (r *Registry) searchResult(ctx context.Context, h *hook, hook console.Hook, known jobResult) (jobResult, error) {
+func (r *Registry) searchResult(ctx context.Context, h *hook, hook admin.Hook, known jobResult) (jobResult, error) {
 	ref := store.Ref(hook.Ref())
 	stream, err := r.store.Stream(ctx, ref)
 	if err != nil {
@@ -94,7 +94,7 @@ func (r *Registry) searchResult(ctx context.Context, h *hook, hook console.Hook,
 
 			eventType, _ := store.Text(e.Type) // an invalid type matches nothing
 			if jobs.IsReport(hook, eventType) {
-				h.recoverLastEvent(console.HookEvent{At: record.WrittenAt.UTC(), Type: eventType, Position: record.Seq})
+				h.recoverLastEvent(admin.HookEvent{At: record.WrittenAt.UTC(), Type: eventType, Position: record.Seq})
 			}
 			if slices.Contains(types, eventType) {
 				found.Result = jobs.Result(hook, record.Data)

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 )
@@ -58,7 +58,7 @@ func TestResultSearchIsLimited(t *testing.T) {
 		s := &busyStream{head: year, event: store.AppendEnvelope(nil, 1, id, store.AppendTime(nil, time.Now()), []byte(origin), id, []byte(event))}
 
 		r := &Registry{store: s}
-		hook := console.Hook{HookSpec: console.HookSpec{Name: "borg", Stream: "job-reports", Type: "borg"}}
+		hook := admin.Hook{HookSpec: admin.HookSpec{Name: "borg", Stream: "job-reports", Type: "borg"}}
 		r.insert(newHook(digestOf(""), savedState{Hook: hook, Job: jobResult{Result: "ok", Link: linkAt(c.searched).String(), Words: !c.released}}))
 
 		for range 2 { // the second call must read nothing

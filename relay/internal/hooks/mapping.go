@@ -13,7 +13,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"hearth/internal/base/escape"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/reflex"
 	"hearth/relay/store"
 )
@@ -46,7 +46,7 @@ type message struct {
 
 // mapRequest converts a request to events. They do not alias its body. Errors are returned as
 // a *reflex.Rejection.
-func mapRequest(spec *console.HookSpec, r *request) ([]reflex.NewEvent, error) {
+func mapRequest(spec *admin.HookSpec, r *request) ([]reflex.NewEvent, error) {
 	messages, err := splitRequest(r)
 	if err != nil {
 		return nil, err
@@ -85,7 +85,7 @@ func splitRequest(r *request) ([]message, error) {
 	return []message{m}, err
 }
 
-func (m *message) event(spec *console.HookSpec, r *request) (reflex.NewEvent, error) {
+func (m *message) event(spec *admin.HookSpec, r *request) (reflex.NewEvent, error) {
 	name := m.find("type", gitHubEvent, spec.TypeField, spec.TypeHeader)
 	id := r.signal.eventID(m.find("id", "X-Github-Delivery", spec.IDField, spec.IDHeader))
 

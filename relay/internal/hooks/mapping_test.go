@@ -11,7 +11,7 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/reflex"
 	"hearth/relay/store"
 )
@@ -28,7 +28,7 @@ const (
 
 var tooDeep = strings.Repeat("[", 64) + strings.Repeat("]", 64)
 
-var testSpec = console.HookSpec{Type: "t", TypeField: "k.0.name", TypeHeader: "x-kind", IDField: "n", IDHeader: "x-id"}
+var testSpec = admin.HookSpec{Type: "t", TypeField: "k.0.name", TypeHeader: "x-kind", IDField: "n", IDHeader: "x-id"}
 
 // mappings lists requests with their events, each followed by its ID, or with their error.
 var mappings = []struct{ name, path, headers, query, body, want, wantErr string }{

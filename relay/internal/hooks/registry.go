@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"hearth/relay/access"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/store"
 )
 
@@ -50,11 +50,11 @@ type Store interface {
 	Back(ctx context.Context, ref store.Ref, before uint64, limit int) ([]store.Record, error)
 }
 
-// Registry implements [console.Hooks]. It keeps the hooks in memory, so that a lookup never
+// Registry implements [admin.Hooks]. It keeps the hooks in memory, so that a lookup never
 // reads the database. It is safe for concurrent use.
 type Registry struct {
 	store    Store
-	changed  func(change string, spec console.HookSpec)
+	changed  func(change string, spec admin.HookSpec)
 	byDigest sync.Map // access.Digest to *hook; lookups must not wait for mu
 
 	mu    sync.Mutex // held during writes to the store
@@ -62,7 +62,7 @@ type Registry struct {
 }
 
 // Open loads the hooks in s. The registry calls changed when a hook is added or deleted.
-func Open(ctx context.Context, s Store, changed func(change string, spec console.HookSpec)) (*Registry, error) {
+func Open(ctx context.Context, s Store, changed func(change string, spec admin.HookSpec)) (*Registry, error) {
 	stored, err := s.Hooks(ctx)
 	if err != nil {
 		return nil, err
@@ -80,8 +80,8 @@ func Open(ctx context.Context, s Store, changed func(change string, spec console
 }
 
 // Describe decodes the stored hooks that are not deleted.
-func Describe(stored []store.Hook) ([]console.Hook, error) {
-	list := []console.Hook{}
+func Describe(stored []store.Hook) ([]admin.Hook, error) {
+	list := []admin.Hook{}
 	for _, h := range stored {
 		if h.Deleted() {
 			continue
@@ -111,7 +111,7 @@ func digestOf(token string) access.Digest { return sha256.Sum256([]byte(token)) 
 
 // find returns the hook whose token is in a URL path, or nil, and the path after the token.
 func (r *Registry) find(path string) (h *hook, rest string) {
-	path, ok := strings.CutPrefix(path, console.HookPrefix)
+	path, ok := strings.CutPrefix(path, admin.HookPrefix)
 	if !ok {
 		return nil, ""
 	}
@@ -139,48 +139,48 @@ func (r *Registry) index(name string) int {
 	return slices.IndexFunc(r.hooks, func(h *hook) bool { return strings.EqualFold(h.spec.Name, name) })
 }
 
-// ListHooks implements [console.Hooks].
-func (r *Registry) ListHooks(context.Context) ([]console.Hook, error) {
+// ListHooks implements [admin.Hooks].
+func (r *Registry) ListHooks(context.Context) ([]admin.Hook, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	list := make([]console.Hook, len(r.hooks))
+	list := make([]admin.Hook, len(r.hooks))
 	for i, h := range r.hooks {
 		list[i] = h.snapshot().Hook
 	}
 	return list, nil
 }
 
-// AddHook implements [console.Hooks].
-func (r *Registry) AddHook(ctx context.Context, spec console.HookSpec) (console.NewHook, error) {
+// AddHook implements [admin.Hooks].
+func (r *Registry) AddHook(ctx context.Context, spec admin.HookSpec) (admin.NewHook, error) {
 	spec = withDefaults(spec)
 	if err := checkSpec(spec); err != nil {
-		return console.NewHook{}, err
+		return admin.NewHook{}, err
 	}
 	if s, err := r.store.Stream(ctx, store.Ref(spec.Ref())); err == nil && s.Kind != store.Events {
-		return console.NewHook{}, fmt.Errorf("stream %q holds an app's entries, not events: choose another stream", spec.Stream)
+		return admin.NewHook{}, fmt.Errorf("stream %q holds an app's entries, not events: choose another stream", spec.Stream)
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	switch {
 	case r.index(spec.Name) >= 0:
-		return console.NewHook{}, fmt.Errorf("a hook named %q already exists, and its URL stays valid: choose another name, or delete that hook to get a new URL", spec.Name)
+		return admin.NewHook{}, fmt.Errorf("a hook named %q already exists, and its URL stays valid: choose another name, or delete that hook to get a new URL", spec.Name)
 	case len(r.hooks) >= maxHooks:
-		return console.NewHook{}, fmt.Errorf("a relay holds at most %d hooks: delete one first", maxHooks)
+		return admin.NewHook{}, fmt.Errorf("a relay holds at most %d hooks: delete one first", maxHooks)
 	}
 	var secret [tokenSize]byte
 	rand.Read(secret[:])
 	token := tokenPrefix + hex.EncodeToString(secret[:])
-	state := console.Hook{HookSpec: spec, Created: time.Now().UTC()}
+	state := admin.Hook{HookSpec: spec, Created: time.Now().UTC()}
 	h := newHook(digestOf(token), savedState{Hook: state})
 	if err := r.store.PutHooks(context.WithoutCancel(ctx), h.record()); err != nil {
-		return console.NewHook{}, err
+		return admin.NewHook{}, err
 	}
 	r.insert(h)
 	r.changed(Added, spec)
-	return console.NewHook{Hook: state, URL: console.HookPrefix + token}, nil
+	return admin.NewHook{Hook: state, URL: admin.HookPrefix + token}, nil
 }
 
-// DeleteHook implements [console.Hooks]. It disables the URL before it writes to the store,
+// DeleteHook implements [admin.Hooks]. It disables the URL before it writes to the store,
 // so a sender cannot keep its access by filling the disk.
 func (r *Registry) DeleteHook(ctx context.Context, name string) error {
 	r.mu.Lock()

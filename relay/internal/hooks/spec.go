@@ -9,7 +9,7 @@ import (
 	"golang.org/x/net/http/httpguts"
 
 	"hearth/relay/access"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/internal/keyring"
 	"hearth/relay/protocol"
 	"hearth/relay/reflex"
@@ -18,16 +18,16 @@ import (
 // maxSelector limits a configured field or header name, in bytes.
 const maxSelector = 128
 
-func withDefaults(s console.HookSpec) console.HookSpec {
+func withDefaults(s admin.HookSpec) admin.HookSpec {
 	s.Name = strings.TrimSpace(s.Name)
 	s.Space = cmp.Or(s.Space, access.DefaultSpace)
 	s.Type = cmp.Or(strings.TrimSpace(s.Type), eventType(s.Name))
-	s.Rate = cmp.Or(s.Rate, console.DefaultHookRate)
+	s.Rate = cmp.Or(s.Rate, admin.DefaultHookRate)
 	return s
 }
 
-func checkSpec(s console.HookSpec) error {
-	if err := keyring.Check(console.KeyRequest{Name: s.Name, Space: s.Space, Rate: s.Rate}); err != nil {
+func checkSpec(s admin.HookSpec) error {
+	if err := keyring.Check(admin.KeyRequest{Name: s.Name, Space: s.Space, Rate: s.Rate}); err != nil {
 		return err
 	}
 	if _, err := protocol.ParseName(s.Stream); err != nil {

@@ -7,12 +7,12 @@ import (
 	"hearth/internal/base/cause"
 	"hearth/internal/base/escape"
 	"hearth/relay/access"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // Device describes a device that redeems a pairing code.
 type Device struct {
-	console.KeyRequest
+	admin.KeyRequest
 	Link     bool   // the device is a link, so it gets an administrator key
 	Admin    bool   // requires Link
 	Previous string // from an earlier pairing: the administrator key, or else the access key
@@ -20,7 +20,7 @@ type Device struct {
 
 // Paired holds the keys of a device that has just paired.
 type Paired struct {
-	console.NewKey
+	admin.NewKey
 	AdminSecret string // the administrator key; empty unless the device is a link
 }
 

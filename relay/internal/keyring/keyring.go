@@ -14,7 +14,7 @@ import (
 
 	"hearth/internal/base/escape"
 	"hearth/relay/access"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/internal/datadir"
 	"hearth/relay/store"
 )
@@ -46,11 +46,11 @@ const (
 // Withdraws reports whether the change takes rights away.
 func (c Change) Withdraws() bool { return c == Revoked || c == Demoted }
 
-// Keyring implements [console.Devices]. It is safe for concurrent use.
+// Keyring implements [admin.Devices]. It is safe for concurrent use.
 type Keyring struct {
 	store     Store
 	addresses *Addresses
-	changed   func(Change, console.Key)
+	changed   func(Change, admin.Key)
 	grants    sync.Map // access.Digest to *access.Grant; lookups must not wait for mu
 
 	mu      sync.Mutex // held during writes to the store
@@ -69,7 +69,7 @@ type entry struct {
 
 // Open loads the keys in s. The keyring calls changed after each change, with its lock
 // held.
-func Open(ctx context.Context, s Store, addresses *Addresses, changed func(Change, console.Key)) (*Keyring, error) {
+func Open(ctx context.Context, s Store, addresses *Addresses, changed func(Change, admin.Key)) (*Keyring, error) {
 	keys, err := s.AccessKeys(ctx)
 	if err != nil {
 		return nil, err
@@ -101,23 +101,23 @@ func (k *Keyring) Lookup(digest access.Digest) *access.Grant {
 }
 
 // Describe converts a stored key for display.
-func Describe(key store.AccessKey) console.Key {
-	level := console.AccessRead
+func Describe(key store.AccessKey) admin.Key {
+	level := admin.AccessRead
 	if key.Write {
-		level = console.AccessWrite
+		level = admin.AccessWrite
 	}
-	return console.Key{
+	return admin.Key{
 		ID: access.Digest(key.Digest).ID(), Name: key.Name, Space: key.Space, Access: level, Rate: key.Rate,
 		Created: key.Created, Expires: key.Expires, Revoked: key.Revoked, LastSeen: key.LastSeen, Traffic: key.Traffic,
 		Linked: len(key.AdminDigest) > 0, Admin: key.Admin, Synced: key.Sync.Last, SyncAlert: syncAlert(key.Sync),
 	}
 }
 
-// Keys implements [console.Devices].
-func (k *Keyring) Keys(context.Context) ([]console.Key, error) {
+// Keys implements [admin.Devices].
+func (k *Keyring) Keys(context.Context) ([]admin.Key, error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	list := make([]console.Key, len(k.entries))
+	list := make([]admin.Key, len(k.entries))
 	for i, e := range k.entries {
 		waiting := e.updateUsage()
 		list[i] = Describe(e.key)
@@ -151,8 +151,8 @@ func (e *entry) updateUsage() int {
 	return waiting
 }
 
-// AddKey implements [console.Devices].
-func (k *Keyring) AddKey(ctx context.Context, r console.KeyRequest) (console.NewKey, error) {
+// AddKey implements [admin.Devices].
+func (k *Keyring) AddKey(ctx context.Context, r admin.KeyRequest) (admin.NewKey, error) {
 	added, err := k.add(ctx, Device{KeyRequest: r}, false)
 	return added.NewKey, err
 }
@@ -190,7 +190,7 @@ func (k *Keyring) add(ctx context.Context, d Device, makeUnique bool) (Paired, e
 		secret, digest = access.NewKey()
 	}
 	key := store.AccessKey{
-		Digest: digest[:], Name: name, Space: cmp.Or(d.Space, access.DefaultSpace), Write: d.Access != console.AccessRead,
+		Digest: digest[:], Name: name, Space: cmp.Or(d.Space, access.DefaultSpace), Write: d.Access != admin.AccessRead,
 		Rate: d.Rate, Created: storedTime(time.Now()), Expires: storedTime(d.Expires),
 	}
 	if previous != nil {
@@ -219,7 +219,7 @@ func (k *Keyring) add(ctx context.Context, d Device, makeUnique bool) (Paired, e
 	}
 	k.insert(key)
 	k.changed(Added, Describe(key))
-	return Paired{NewKey: console.NewKey{Key: Describe(key), Secret: secret}, AdminSecret: adminSecret}, nil
+	return Paired{NewKey: admin.NewKey{Key: Describe(key), Secret: secret}, AdminSecret: adminSecret}, nil
 }
 
 // findReplaced returns the active device that a pairing with secret replaces, or nil. A link
@@ -258,9 +258,9 @@ func (k *Keyring) find(id string) *entry {
 	return nil
 }
 
-var errNotFound = fmt.Errorf("key %w", console.ErrNotFound)
+var errNotFound = fmt.Errorf("key %w", admin.ErrNotFound)
 
-// RenameKey implements [console.Devices].
+// RenameKey implements [admin.Devices].
 func (k *Keyring) RenameKey(ctx context.Context, id, name string) error {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -281,7 +281,7 @@ func (k *Keyring) RenameKey(ctx context.Context, id, name string) error {
 	return nil
 }
 
-// RevokeKey implements [console.Devices]. It blocks the key before it writes to the store,
+// RevokeKey implements [admin.Devices]. It blocks the key before it writes to the store,
 // so a device cannot keep its access by filling the disk.
 func (k *Keyring) RevokeKey(ctx context.Context, id string) error {
 	k.mu.Lock()

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"hearth/relay/access"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/store"
 	"hearth/relay/store/sqlite"
 )
@@ -30,7 +30,7 @@ func (s *faultyStore) PutAccessKeys(ctx context.Context, keys ...store.AccessKey
 }
 
 // setUp returns a keyring with one key, named "laptop".
-func setUp(t *testing.T) (*Keyring, *faultyStore, console.NewKey) {
+func setUp(t *testing.T) (*Keyring, *faultyStore, admin.NewKey) {
 	t.Helper()
 	db, err := sqlite.Open(t.Context(), filepath.Join(t.TempDir(), "db"), sqlite.Options{})
 	if err != nil {
@@ -38,11 +38,11 @@ func setUp(t *testing.T) (*Keyring, *faultyStore, console.NewKey) {
 	}
 	t.Cleanup(func() { db.Close() })
 	s := &faultyStore{Store: db}
-	k, err := Open(t.Context(), s, LoadAddresses(t.TempDir(), nil), func(Change, console.Key) {})
+	k, err := Open(t.Context(), s, LoadAddresses(t.TempDir(), nil), func(Change, admin.Key) {})
 	if err != nil {
 		t.Fatal(err)
 	}
-	key, err := k.AddKey(t.Context(), console.KeyRequest{Name: "laptop"})
+	key, err := k.AddKey(t.Context(), admin.KeyRequest{Name: "laptop"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -51,7 +51,7 @@ func setUp(t *testing.T) (*Keyring, *faultyStore, console.NewKey) {
 
 func TestInvalidRequests(t *testing.T) {
 	k, s, _ := setUp(t)
-	for want, r := range map[string]console.KeyRequest{
+	for want, r := range map[string]admin.KeyRequest{
 		"empty":         {Name: " "},
 		"too long":      {Name: strings.Repeat("ä", 65)},
 		"non-printable": {Name: "a\u202eb"},
@@ -75,7 +75,7 @@ func TestNames(t *testing.T) {
 	k, s, first := setUp(t)
 	long := strings.Repeat("ä", 62)
 	for _, tt := range [][2]string{{"laptop", "laptop 2"}, {"laptop", "laptop 3"}, {long + "ab", long + "ab"}, {long + "ab", long + " 2"}} {
-		if key, err := k.Pair(t.Context(), Device{KeyRequest: console.KeyRequest{Name: tt[0]}}); err != nil || key.Name != tt[1] {
+		if key, err := k.Pair(t.Context(), Device{KeyRequest: admin.KeyRequest{Name: tt[0]}}); err != nil || key.Name != tt[1] {
 			t.Errorf("Pair(%q) = %q, %v; want %q", tt[0], key.Name, err, tt[1])
 		}
 	}

@@ -7,7 +7,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/protocol"
 )
 
@@ -29,12 +29,12 @@ func invalid(format string, args ...any) error { return &InvalidError{fmt.Sprint
 
 // Check validates a request, except for the uniqueness of its name. The error is an
 // [*InvalidError].
-func Check(r console.KeyRequest) error {
+func Check(r admin.KeyRequest) error {
 	_, spaceErr := protocol.ParseName(r.Space)
 	switch {
 	case r.Space != "" && spaceErr != nil:
 		return invalid("invalid space: %v", spaceErr)
-	case r.Access != "" && r.Access != console.AccessRead && r.Access != console.AccessWrite:
+	case r.Access != "" && r.Access != admin.AccessRead && r.Access != admin.AccessWrite:
 		return invalid("invalid access %.40q: use read or write", r.Access)
 	case !r.Expires.IsZero() && !r.Expires.After(time.Now()):
 		return invalid("the expiry time must be in the future")

@@ -5,23 +5,23 @@ import (
 	"time"
 
 	"hearth/internal/base/clock"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/store"
 )
 
 const day = 24 * time.Hour
 
-// syncAlert returns [console.Key.SyncAlert].
+// syncAlert returns [admin.Key.SyncAlert].
 func syncAlert(s store.KeySync) string {
 	switch {
 	case s.Muted:
-		return console.SyncAlertOff
+		return admin.SyncAlertOff
 	case s.Counted.IsZero():
 		return ""
-	case s.Days >= console.SilentDays:
-		return console.SyncAlertRaised
+	case s.Days >= admin.SilentDays:
+		return admin.SyncAlertRaised
 	}
-	return console.SyncAlertOn
+	return admin.SyncAlertOn
 }
 
 // RecordSync records that the device with the given key ID has synced a folder. It writes to the
@@ -48,7 +48,7 @@ func (k *Keyring) RecordSync(ctx context.Context, id string) (saved bool, err er
 // CountSilence counts the days since each device synced, and returns the keys whose alert that
 // raises. A longer gap between calls counts as one day: the relay was off, so no device could
 // sync, or the clock has jumped.
-func (k *Keyring) CountSilence(ctx context.Context) (raised []console.Key, err error) {
+func (k *Keyring) CountSilence(ctx context.Context) (raised []admin.Key, err error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 
@@ -58,7 +58,7 @@ func (k *Keyring) CountSilence(ctx context.Context) (raised []console.Key, err e
 		s := &e.key.Sync
 		elapsed := now.Sub(s.Counted)
 		switch {
-		case syncAlert(*s) != console.SyncAlertOn || e.grant.Err() != nil || elapsed.Abs() < day:
+		case syncAlert(*s) != admin.SyncAlertOn || e.grant.Err() != nil || elapsed.Abs() < day:
 			continue
 		case elapsed < 0: // the clock was set back
 			s.Counted = now
@@ -72,7 +72,7 @@ func (k *Keyring) CountSilence(ctx context.Context) (raised []console.Key, err e
 
 		e.unsaved = true
 		changed = true
-		if s.Days == console.SilentDays {
+		if s.Days == admin.SilentDays {
 			raised = append(raised, Describe(e.key))
 		}
 	}
@@ -84,7 +84,7 @@ func (k *Keyring) CountSilence(ctx context.Context) (raised []console.Key, err e
 
 // MarkReported records that a channel has the alert about a silent device.
 func (k *Keyring) MarkReported(ctx context.Context, id string) error {
-	return k.editSync(ctx, id, func(s *store.KeySync) { s.Reported = s.Days >= console.SilentDays })
+	return k.editSync(ctx, id, func(s *store.KeySync) { s.Reported = s.Days >= admin.SilentDays })
 }
 
 // SetSyncAlert implements [admin.Editor].

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"hearth/internal/testutil/waittest"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // T is the part of testing.T that rapid.T also implements.
@@ -18,8 +18,8 @@ type T interface {
 }
 
 // Ref returns a reference to a stream in the default space.
-func Ref(name string) console.StreamRef {
-	return console.StreamRef{Space: "default", Name: name}
+func Ref(name string) admin.StreamRef {
+	return admin.StreamRef{Space: "default", Name: name}
 }
 
 // Eventually polls done and fails the test if it is still false after

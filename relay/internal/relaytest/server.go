@@ -13,7 +13,7 @@ import (
 
 	"hearth/internal/base/testhook"
 	"hearth/relay"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 func init() { testhook.NoVerify = "true" }
@@ -81,7 +81,7 @@ func (srv *Server) Append(t *testing.T, stream string, epoch uint32, entries ...
 }
 
 // Stream returns a stream of the default space.
-func (srv *Server) Stream(t T, name string) console.Stream {
+func (srv *Server) Stream(t T, name string) admin.Stream {
 	t.Helper()
 	s, err := srv.Console().Stream(context.Background(), Ref(name))
 	if err != nil {
@@ -143,7 +143,7 @@ func Restore(t *testing.T, o relay.Restore, dir string) relay.Restored {
 // Export returns an archive of the named streams.
 func (srv *Server) Export(t T, names ...string) []byte {
 	t.Helper()
-	var refs []console.StreamRef
+	var refs []admin.StreamRef
 	for _, name := range names {
 		refs = append(refs, Ref(name))
 	}
@@ -155,7 +155,7 @@ func (srv *Server) Export(t T, names ...string) []byte {
 }
 
 // Import imports an archive, which must succeed.
-func (srv *Server) Import(t T, file []byte) []console.Imported {
+func (srv *Server) Import(t T, file []byte) []admin.Imported {
 	t.Helper()
 	streams, err := srv.Archives().Import(context.Background(), bytes.NewReader(file))
 	if err != nil {

@@ -15,7 +15,7 @@ import (
 	"hearth/internal/connect/certs"
 	"hearth/internal/connect/pairing"
 	"hearth/relay/access"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/guard"
 	"hearth/relay/internal/keyring"
 	"hearth/relay/protocol"
@@ -64,7 +64,7 @@ func (s *Service) servePair(w http.ResponseWriter, r *http.Request) error {
 	if json.Unmarshal(body, &request) != nil {
 		return refusal(protocol.BadRequest, `a pairing request must be a JSON object with the strings "secret" and "name"`)
 	}
-	if err := keyring.Check(console.KeyRequest{Name: request.Name}); err != nil {
+	if err := keyring.Check(admin.KeyRequest{Name: request.Name}); err != nil {
 		return refusal(protocol.BadRequest, err.Error())
 	}
 
@@ -127,13 +127,13 @@ func (s *Service) redeem(ctx context.Context, from netip.Addr, request pairing.R
 			return keyring.Paired{}, errNeedsLink
 		}
 		key, err := s.options.AddKey(context.WithoutCancel(ctx), keyring.Device{
-			KeyRequest: console.KeyRequest{Name: request.Name, Space: o.Space, Access: o.Access},
+			KeyRequest: admin.KeyRequest{Name: request.Name, Space: o.Space, Access: o.Access},
 			Link:       request.Link, Admin: o.Admin, Previous: request.Previous,
 		})
 		if err != nil {
 			return keyring.Paired{}, err
 		}
-		o.end(console.PairingDone)
+		o.end(admin.PairingDone)
 		o.Device = key.Name
 		s.options.Changed()
 		return key, nil

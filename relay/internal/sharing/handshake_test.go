@@ -19,7 +19,7 @@ import (
 
 	"hearth/internal/base/cause"
 	"hearth/internal/connect/certs"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/internal/httpkit"
 )
 
@@ -63,7 +63,7 @@ func TestDiagnoseKnowsTheCertificate(t *testing.T) {
 	} {
 		test.certificates.host = host
 		test.handshake.Err = &net.OpError{Op: "remote error", Err: errors.New("tls: bad certificate")}
-		e := console.Explain(console.Refusal{Code: cause.TLSFailed, Message: test.certificates.Diagnose(test.handshake)})
+		e := admin.Explain(admin.Refusal{Code: cause.TLSFailed, Message: test.certificates.Diagnose(test.handshake)})
 		if !strings.Contains(e.Advice, test.advice) || e.Routine != test.routine {
 			t.Errorf("%+v: got %+v, want %q and routine %t", test.handshake, e, test.advice, test.routine)
 		}

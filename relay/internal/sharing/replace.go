@@ -9,9 +9,9 @@ import (
 	"os"
 	"path/filepath"
 
-	"hearth/internal/admin"
 	"hearth/internal/data/datafolder"
 	"hearth/relay/access"
+	"hearth/relay/admin"
 	"hearth/relay/durable"
 	"hearth/relay/internal/datadir"
 )

@@ -15,7 +15,7 @@ import (
 	"hearth/internal/base/clock"
 	"hearth/internal/connect/pairing"
 	"hearth/relay/access"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/internal/keyring"
 )
 
@@ -35,7 +35,7 @@ type Options struct {
 	Unfinished   func(netip.Addr) // receives a device that has not finished pairing in time
 }
 
-// Service implements [console.Sharing]. Pairing codes exist only in memory.
+// Service implements [admin.Sharing]. Pairing codes exist only in memory.
 type Service struct {
 	options   Options
 	relayName atomic.Pointer[string]
@@ -48,7 +48,7 @@ type Service struct {
 
 // offer is a pairing code that the owner has created.
 type offer struct {
-	console.Pairing
+	admin.Pairing
 	code    pairing.Code
 	created time.Time     // on the monotonic clock
 	creator *access.Grant // of the administrator who created the code; nil for the owner
@@ -70,64 +70,64 @@ func (s *Service) SetRelayName(name string) { s.relayName.Store(&name) }
 // RelayName returns the name that devices receive.
 func (s *Service) RelayName() string { return *s.relayName.Load() }
 
-// ShareInfo implements [console.Sharing]. It leaves the addresses to the program.
-func (s *Service) ShareInfo(context.Context) (console.ShareInfo, error) {
+// ShareInfo implements [admin.Sharing]. It leaves the addresses to the program.
+func (s *Service) ShareInfo(context.Context) (admin.ShareInfo, error) {
 	ca, err := s.options.Certificates.CA()
 	if err != nil {
-		return console.ShareInfo{}, err
+		return admin.ShareInfo{}, err
 	}
-	return console.ShareInfo{CA: ca.PEM(), Pin: s.options.Certificates.pin()}, nil
+	return admin.ShareInfo{CA: ca.PEM(), Pin: s.options.Certificates.pin()}, nil
 }
 
-// StartPairing implements [console.Sharing].
-func (s *Service) StartPairing(ctx context.Context, request console.PairingRequest) (console.Pairing, error) {
-	space, level := cmp.Or(request.Space, access.DefaultSpace), cmp.Or(request.Access, console.AccessWrite)
-	if err := keyring.Check(console.KeyRequest{Name: "device", Space: space, Access: level}); err != nil {
-		return console.Pairing{}, err
+// StartPairing implements [admin.Sharing].
+func (s *Service) StartPairing(ctx context.Context, request admin.PairingRequest) (admin.Pairing, error) {
+	space, level := cmp.Or(request.Space, access.DefaultSpace), cmp.Or(request.Access, admin.AccessWrite)
+	if err := keyring.Check(admin.KeyRequest{Name: "device", Space: space, Access: level}); err != nil {
+		return admin.Pairing{}, err
 	}
-	if request.Admin && level == console.AccessRead {
-		return console.Pairing{}, errors.New("an administrator can change everything, so it cannot be read-only")
+	if request.Admin && level == admin.AccessRead {
+		return admin.Pairing{}, errors.New("an administrator can change everything, so it cannot be read-only")
 	}
 	code, err := pairing.NewCode(s.options.RelayID)
 	if err != nil {
-		return console.Pairing{}, err
+		return admin.Pairing{}, err
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if !s.options.Enabled() {
-		return console.Pairing{}, errNotShared
+		return admin.Pairing{}, errNotShared
 	}
 	if len(s.waiting()) >= maxWaiting {
-		return console.Pairing{}, fmt.Errorf("%d pairing codes are already waiting: use one, or wait until one expires", maxWaiting)
+		return admin.Pairing{}, fmt.Errorf("%d pairing codes are already waiting: use one, or wait until one expires", maxWaiting)
 	}
 	maps.DeleteFunc(s.offers, func(_ string, o *offer) bool { return time.Since(o.created) > 2*codeLifetime })
 	if previous := s.shortCodeOffer(); previous != nil {
-		s.endShortCode(previous, console.ShortCodeSuperseded)
+		s.endShortCode(previous, admin.ShortCodeSuperseded)
 	}
 
 	short := pairing.NewShortCode()
-	p := console.Pairing{
+	p := admin.Pairing{
 		ID: rand.Text(), Code: code.String(), ShortCode: short.String(), Space: space, Access: level, Admin: request.Admin,
-		Expires: clock.Now().Add(codeLifetime), State: console.PairingWaiting,
+		Expires: clock.Now().Add(codeLifetime), State: admin.PairingWaiting,
 	}
 	creator, _ := access.FromContext(ctx)
 	s.offers[p.ID] = &offer{Pairing: p, code: code, short: short, created: time.Now(), creator: creator.Grant}
 	return p, nil
 }
 
-// Pairing implements [console.Sharing].
-func (s *Service) Pairing(_ context.Context, id string) (console.Pairing, error) {
+// Pairing implements [admin.Sharing].
+func (s *Service) Pairing(_ context.Context, id string) (admin.Pairing, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	o := s.offers[id]
 	if o == nil {
-		return console.Pairing{}, console.ErrNotFound
+		return admin.Pairing{}, admin.ErrNotFound
 	}
 	o.expire()
 	return o.Pairing, nil
 }
 
-// CancelPairing implements [console.Sharing].
+// CancelPairing implements [admin.Sharing].
 func (s *Service) CancelPairing(_ context.Context, id string) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -148,7 +148,7 @@ func (s *Service) CancelIfDisabled() {
 func (s *Service) waiting() (offers []*offer) {
 	for _, o := range s.offers {
 		o.expire()
-		if o.State == console.PairingWaiting {
+		if o.State == admin.PairingWaiting {
 			offers = append(offers, o)
 		}
 	}
@@ -159,13 +159,13 @@ func (s *Service) waiting() (offers []*offer) {
 // checks both clocks: the monotonic clock stops during sleep, and the wall clock can be set back.
 func (o *offer) expire() {
 	valid := time.Since(o.created) < codeLifetime && clock.Now().Before(o.Expires) && o.creator.Err() == nil
-	if !valid && o.State == console.PairingWaiting {
-		o.end(console.PairingExpired)
+	if !valid && o.State == admin.PairingWaiting {
+		o.end(admin.PairingExpired)
 	}
 }
 
 // end sets the final state of an offer. The short code ends with the offer.
-func (o *offer) end(state console.PairingState) {
+func (o *offer) end(state admin.PairingState) {
 	o.State = state
 	o.ShortCode = ""
 	o.ShortCodeEnd = ""

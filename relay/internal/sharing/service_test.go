@@ -15,7 +15,7 @@ import (
 
 	"hearth/internal/connect/certs"
 	"hearth/internal/connect/pairing"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/guard"
 	"hearth/relay/internal/keyring"
 )
@@ -39,7 +39,7 @@ func newFixture(t *testing.T) *fixture {
 			return keyring.Paired{}, f.storeErr
 		},
 	})
-	p, err := f.StartPairing(t.Context(), console.PairingRequest{})
+	p, err := f.StartPairing(t.Context(), admin.PairingRequest{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -145,13 +145,13 @@ func TestRefusalsKeepTheCode(t *testing.T) {
 
 func TestStartPairingLimits(t *testing.T) {
 	f := newFixture(t)
-	for _, r := range []console.PairingRequest{{Space: "a b"}, {Access: "owner"}} {
+	for _, r := range []admin.PairingRequest{{Space: "a b"}, {Access: "owner"}} {
 		if _, err := f.StartPairing(t.Context(), r); err == nil {
 			t.Errorf("accepted %+v", r)
 		}
 	}
 	for n := 2; n <= maxWaiting+1; n++ {
-		if _, err := f.StartPairing(t.Context(), console.PairingRequest{}); (err == nil) != (n <= maxWaiting) {
+		if _, err := f.StartPairing(t.Context(), admin.PairingRequest{}); (err == nil) != (n <= maxWaiting) {
 			t.Errorf("code %d: %v", n, err)
 		}
 	}

@@ -8,7 +8,7 @@ import (
 	"hearth/internal/base/cause"
 	"hearth/internal/connect/pairing"
 	"hearth/relay/access"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/protocol"
 )
 
@@ -63,7 +63,7 @@ func (s *Service) takeAttempt() (pairing.ShortCode, pairing.Code, error) {
 
 	o.attempts++
 	if o.attempts == maxAttempts {
-		s.endShortCode(o, console.ShortCodeExhausted)
+		s.endShortCode(o, admin.ShortCodeExhausted)
 	}
 	return o.short, o.code, nil
 }
@@ -88,7 +88,7 @@ func (s *Service) shortCodeOffer() *offer {
 }
 
 // endShortCode ends the short code of an offer that keeps waiting. The caller must hold s.mu.
-func (s *Service) endShortCode(o *offer, reason console.ShortCodeEnd) {
+func (s *Service) endShortCode(o *offer, reason admin.ShortCodeEnd) {
 	o.ShortCode = ""
 	o.ShortCodeEnd = reason
 	s.options.Changed()

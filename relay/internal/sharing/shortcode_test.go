@@ -13,7 +13,7 @@ import (
 	"github.com/gtank/ristretto255"
 
 	"hearth/internal/connect/pairing"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/guard"
 )
 
@@ -31,7 +31,7 @@ func shortRequest(sessionIDBytes int, share *ristretto255.Element) *http.Request
 // guess returns a valid request from a device that does not know the digits.
 func guess() *http.Request { return shortRequest(16, ristretto255.NewGeneratorElement()) }
 
-func (f *fixture) wantEnded(t *testing.T, state console.PairingState, reason console.ShortCodeEnd) {
+func (f *fixture) wantEnded(t *testing.T, state admin.PairingState, reason admin.ShortCodeEnd) {
 	t.Helper()
 	if p, _ := f.Pairing(t.Context(), f.id); p.State != state || p.ShortCode != "" || p.ShortCodeEnd != reason {
 		t.Errorf("pairing %+v, want state %q and reason %q", p, state, reason)
@@ -53,10 +53,10 @@ func TestShortCodeAnswersTenRequests(t *testing.T) {
 	if answered.Load() != 10 {
 		t.Errorf("answered %d requests", answered.Load())
 	}
-	f.wantEnded(t, console.PairingWaiting, console.ShortCodeExhausted)
+	f.wantEnded(t, admin.PairingWaiting, admin.ShortCodeExhausted)
 
 	f.want(t, attempt(0, f.secret), "ok")
-	f.wantEnded(t, console.PairingDone, "")
+	f.wantEnded(t, admin.PairingDone, "")
 }
 
 func TestRefusalsCostNoAttempt(t *testing.T) {
@@ -83,11 +83,11 @@ func TestRefusalsCostNoAttempt(t *testing.T) {
 
 func TestOnlyNewestOfferHasShortCode(t *testing.T) {
 	f := newFixture(t)
-	newer, err := f.StartPairing(t.Context(), console.PairingRequest{})
+	newer, err := f.StartPairing(t.Context(), admin.PairingRequest{})
 	if short, _ := pairing.ParseShortCode(newer.ShortCode); !f.HasShortCode(short) {
 		t.Fatalf("pairing %+v, %v", newer, err)
 	}
-	f.wantEnded(t, console.PairingWaiting, console.ShortCodeSuperseded)
+	f.wantEnded(t, admin.PairingWaiting, admin.ShortCodeSuperseded)
 
 	f.CancelPairing(t.Context(), newer.ID)
 	f.want(t, guess(), "unauthorized")
@@ -99,11 +99,11 @@ func TestShortCodeEndsWithOffer(t *testing.T) {
 		f := newFixture(t)
 		time.Sleep(codeLifetime)
 		f.want(t, guess(), "unauthorized")
-		f.wantEnded(t, console.PairingExpired, "")
+		f.wantEnded(t, admin.PairingExpired, "")
 
 		f = newFixture(t)
 		f.want(t, attempt(0, f.secret), "ok")
 		f.want(t, guess(), "unauthorized")
-		f.wantEnded(t, console.PairingDone, "")
+		f.wantEnded(t, admin.PairingDone, "")
 	})
 }

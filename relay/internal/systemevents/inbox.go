@@ -17,7 +17,7 @@ import (
 	"hearth/internal/base/cause"
 	"hearth/internal/base/clock"
 	"hearth/internal/data/appstate"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/durable"
 	"hearth/relay/protocol"
 	"hearth/relay/reflex"
@@ -30,7 +30,7 @@ const (
 	maxInboxScan = 100_000
 )
 
-// Inbox implements [console.BasicInbox]. It derives alerts from the noticed events in the
+// Inbox implements [admin.BasicInbox]. It derives alerts from the noticed events in the
 // _relay streams when asked, so notifying costs no extra write. Its file is a snapshot that
 // [Inbox.Start] creates. If the file is corrupt, only the dismissals are lost.
 type Inbox struct {
@@ -51,7 +51,7 @@ type inboxState struct {
 
 // inboxAlert is an alert with the firing that raised it.
 type inboxAlert struct {
-	console.Alert
+	admin.Alert
 	Stream  string `json:"stream,omitempty"`
 	RunID   string `json:"run_id,omitempty"`  // cleared once the run has been looked up
 	Scope   string `json:"scope,omitempty"`   // the scope's key, if an absence may have fired
@@ -101,8 +101,8 @@ func readInbox(path string) inboxState {
 	return inboxState{Cursors: make(map[string]string)}
 }
 
-// Alerts implements [console.BasicInbox].
-func (b *Inbox) Alerts(ctx context.Context) ([]console.Alert, error) {
+// Alerts implements [admin.BasicInbox].
+func (b *Inbox) Alerts(ctx context.Context) ([]admin.Alert, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if err := b.update(ctx); err != nil {
@@ -116,15 +116,15 @@ func (b *Inbox) Alerts(ctx context.Context) ([]console.Alert, error) {
 		_ = b.save(b.state) // without this snapshot, the next start repeats the work
 	}
 
-	list := make([]console.Alert, len(b.state.Alerts))
+	list := make([]admin.Alert, len(b.state.Alerts))
 	for i, a := range b.state.Alerts {
 		list[i] = a.Alert
 	}
 	return list, nil
 }
 
-// DismissAlerts implements [console.BasicInbox].
-func (b *Inbox) DismissAlerts(ctx context.Context, refs []console.AlertRef) error {
+// DismissAlerts implements [admin.BasicInbox].
+func (b *Inbox) DismissAlerts(ctx context.Context, refs []admin.AlertRef) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if err := b.update(ctx); err != nil || len(b.state.Alerts) == 0 {
@@ -225,21 +225,21 @@ func sortAlerts(list []inboxAlert) {
 	slices.SortStableFunc(list, func(x, y inboxAlert) int { return y.At.Compare(x.At) })
 }
 
-// trimAlerts shortens list, which is newest first, to console.MaxAlerts. It drops the oldest
+// trimAlerts shortens list, which is newest first, to admin.MaxAlerts. It drops the oldest
 // alerts of the rules that have the most, so that one rule cannot displace another.
 func trimAlerts(list []inboxAlert) []inboxAlert {
-	counts := make(map[console.RuleRef]int)
+	counts := make(map[admin.RuleRef]int)
 	ranks := make([]int, len(list)) // number of newer alerts from the same rule
 	order := make([]int, len(list))
 	for i, a := range list {
-		rule := console.RuleRef{Space: a.Space, Name: a.Rule}
+		rule := admin.RuleRef{Space: a.Space, Name: a.Rule}
 		ranks[i] = counts[rule]
 		counts[rule]++
 		order[i] = i
 	}
 
 	slices.SortStableFunc(order, func(i, j int) int { return cmp.Compare(ranks[i], ranks[j]) })
-	order = order[:min(len(order), console.MaxAlerts)]
+	order = order[:min(len(order), admin.MaxAlerts)]
 	slices.Sort(order)
 
 	kept := make([]inboxAlert, len(order))
@@ -271,8 +271,8 @@ func alertsIn(space string, page store.Page) (list []inboxAlert, err error) {
 		}
 		var n reflex.Noticed
 		if e, err := store.ReadEnvelope(entry.Data); err == nil && string(e.Type) == `"noticed"` && json.Unmarshal(e.Event, &n) == nil {
-			alert := console.Alert{
-				AlertRef: console.AlertRef{Space: space, Position: entry.Seq}, At: e.TS, Title: n.Title, Text: n.Text, Rule: n.Rule,
+			alert := admin.Alert{
+				AlertRef: admin.AlertRef{Space: space, Position: entry.Seq}, At: e.TS, Title: n.Title, Text: n.Text, Rule: n.Rule,
 			}
 			list = append(list, inboxAlert{Alert: alert, Stream: n.Stream, RunID: n.RunID})
 		}

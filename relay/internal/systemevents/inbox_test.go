@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/reflex"
 	"hearth/relay/store/sqlite"
 	"hearth/relay/store/sqlite/sqlitetest"
@@ -51,7 +51,7 @@ func TestInboxKeepsAlertsUntilDismissed(t *testing.T) {
 	b := openInbox(t, path)
 	addAlerts(t, b, "default", "a", "b", "c")
 	addAlerts(t, b, "other", "x")
-	if err := b.DismissAlerts(t.Context(), []console.AlertRef{{Space: "default", Position: 3}, {Space: "other", Position: 1}, {}}); err != nil {
+	if err := b.DismissAlerts(t.Context(), []admin.AlertRef{{Space: "default", Position: 3}, {Space: "other", Position: 1}, {}}); err != nil {
 		t.Fatal(err)
 	}
 	addAlerts(t, b, "default", "d")
@@ -85,7 +85,7 @@ func TestFailedDismissalKeepsAlert(t *testing.T) {
 	b := openInbox(t, filepath.Join(t.TempDir(), "alerts.json"))
 	addAlerts(t, b, "default", "a")
 	b.path = filepath.Join(t.TempDir(), "missing", "alerts.json")
-	if err := b.DismissAlerts(t.Context(), []console.AlertRef{{Space: "default", Position: 1}}); err == nil {
+	if err := b.DismissAlerts(t.Context(), []admin.AlertRef{{Space: "default", Position: 1}}); err == nil {
 		t.Error("no error")
 	}
 	wantAlerts(t, b, "a")
@@ -99,7 +99,7 @@ func TestInboxKeepsNewestAlerts(t *testing.T) {
 	}
 	addAlerts(t, b, "default", titles...)
 	list, err := b.Alerts(t.Context())
-	if err != nil || len(list) != console.MaxAlerts || list[0].Title != "519" || list[99].Title != "420" {
+	if err != nil || len(list) != admin.MaxAlerts || list[0].Title != "519" || list[99].Title != "420" {
 		t.Errorf("got %v, %v", list, err)
 	}
 }
@@ -118,7 +118,7 @@ func TestStormDoesNotDisplaceOtherRules(t *testing.T) {
 	}
 
 	list, err := b.Alerts(t.Context())
-	if err != nil || len(list) != console.MaxAlerts || list[0].Title != "1199" || list[98].Title != "1101" || list[99].Title != "leak" {
+	if err != nil || len(list) != admin.MaxAlerts || list[0].Title != "1199" || list[98].Title != "1101" || list[99].Title != "leak" {
 		t.Errorf("got %v, %v", list, err)
 	}
 }

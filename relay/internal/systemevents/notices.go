@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/actions"
 	"hearth/relay/store"
@@ -23,9 +23,9 @@ type Notices struct {
 	changed func() // wakes the windows
 
 	mu     sync.Mutex
-	latest []console.Notice // oldest first
-	ids    []string         // IDs of latest
-	last   uint64           // number of the newest notice
+	latest []admin.Notice // oldest first
+	ids    []string       // IDs of latest
+	last   uint64         // number of the newest notice
 }
 
 // NewNotices returns Notices that publish to s and call changed for each new notice.
@@ -65,7 +65,7 @@ func (n *Notices) show(notice actions.Notice) {
 		n.latest, n.ids = slices.Delete(n.latest, 0, 1), slices.Delete(n.ids, 0, 1)
 	}
 	n.last++
-	n.latest = append(n.latest, console.Notice{
+	n.latest = append(n.latest, admin.Notice{
 		Number: n.last, At: time.Now(), Title: notice.Title, Text: notice.Text, Rule: notice.Actor.Rule,
 	})
 	n.ids = append(n.ids, notice.ID)
@@ -73,10 +73,10 @@ func (n *Notices) show(notice actions.Notice) {
 }
 
 // After returns the retained notices with a higher number, oldest first.
-func (n *Notices) After(number uint64) []console.Notice {
+func (n *Notices) After(number uint64) []admin.Notice {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	list := []console.Notice{}
+	list := []admin.Notice{}
 	for _, notice := range n.latest {
 		if notice.Number > number {
 			list = append(list, notice)

@@ -8,10 +8,10 @@ import (
 	"sync/atomic"
 	"time"
 
-	"hearth/internal/admin/problem"
 	"hearth/internal/base/clock"
 	"hearth/internal/base/testhook"
 	"hearth/internal/base/wake"
+	"hearth/relay/admin/problem"
 	"hearth/relay/reflex/actions"
 )
 

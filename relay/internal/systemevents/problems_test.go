@@ -9,7 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"hearth/internal/admin/problem"
+	"hearth/relay/admin/problem"
 	"hearth/relay/reflex/actions"
 )
 

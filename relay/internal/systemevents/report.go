@@ -9,8 +9,8 @@ import (
 	"hearth/internal/bucket"
 	"hearth/internal/data/diskspace"
 	"hearth/relay/access"
+	"hearth/relay/admin"
 	"hearth/relay/backup"
-	"hearth/relay/console"
 	"hearth/relay/reflex"
 	"hearth/relay/store"
 )
@@ -109,14 +109,14 @@ func backupFailureReason(err error) reflex.BackupFailure {
 
 // ReportVerification reports the result of verifying one stream, or all streams if only
 // is zero.
-func (p *Publisher) ReportVerification(only console.StreamRef, v console.Verification) {
+func (p *Publisher) ReportVerification(only admin.StreamRef, v admin.Verification) {
 	event := reflex.Verified{
 		Stream: only.Name, Streams: v.Streams, Entries: v.Entries, Bytes: v.Bytes, Damaged: len(v.Damaged), Faults: len(v.Faults),
 	}
 	for _, d := range v.Damaged {
 		p.add(d.Space, reflex.StreamCorrupt{Stream: d.Name, Position: d.Position})
 	}
-	if only == (console.StreamRef{}) {
+	if only == (admin.StreamRef{}) {
 		p.broadcast(event)
 	} else {
 		p.add(only.Space, event)

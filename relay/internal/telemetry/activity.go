@@ -7,12 +7,12 @@ import (
 	"sync"
 	"time"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/store"
 )
 
 const (
-	// windowMinutes is the length of the activity history. It matches console.Hour.
+	// windowMinutes is the length of the activity history. It matches admin.Hour.
 	windowMinutes = 60
 
 	// maxDevices limits the tracked clients. It exceeds any home's needs and bounds
@@ -27,8 +27,8 @@ const (
 // activity tracks recent client activity. It is kept in memory only.
 type activity struct {
 	mu      sync.Mutex
-	minutes window[console.Minute]
-	devices map[deviceKey]*console.Device
+	minutes window[admin.Minute]
+	devices map[deviceKey]*admin.Device
 	streams map[store.Ref]*window[uint16]
 }
 
@@ -74,7 +74,7 @@ func (a *activity) recordWrite(t time.Time, client, key string, ref store.Ref, e
 	m.Writes++
 	m.Entries += entries
 	m.Bytes += uint64(bytes)
-	a.touchDevice(t, client, key, console.ActionWrite, ref.Name).Writes++
+	a.touchDevice(t, client, key, admin.ActionWrite, ref.Name).Writes++
 	w := a.streams[ref]
 	if w == nil {
 		if a.streams == nil {
@@ -95,44 +95,44 @@ func (a *activity) recordRead(t time.Time, client, key, stream string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.minutes.at(t).Reads++
-	a.touchDevice(t, client, key, console.ActionRead, stream).Reads++
+	a.touchDevice(t, client, key, admin.ActionRead, stream).Reads++
 }
 
 func (a *activity) recordWait(t time.Time, client, key string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.touchDevice(t, client, key, console.ActionWait, "")
+	a.touchDevice(t, client, key, admin.ActionWait, "")
 }
 
 func (a *activity) recordFollow(t time.Time, client, key, stream string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.touchDevice(t, client, key, console.ActionFollow, stream)
+	a.touchDevice(t, client, key, admin.ActionFollow, stream)
 }
 
 // recordRefusal counts a refusal. A client that was not admitted to a space is not listed
 // as a device.
-func (a *activity) recordRefusal(t time.Time, r console.Refusal) {
+func (a *activity) recordRefusal(t time.Time, r admin.Refusal) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.minutes.at(t).Refused++
 	if r.Space != "" {
-		a.touchDevice(t, r.Client, r.Key, console.ActionRefused, r.Stream)
+		a.touchDevice(t, r.Client, r.Key, admin.ActionRefused, r.Stream)
 	}
 }
 
 // touchDevice updates and returns a client's record. The caller holds a.mu.
-func (a *activity) touchDevice(t time.Time, client, key string, action console.Action, stream string) *console.Device {
+func (a *activity) touchDevice(t time.Time, client, key string, action admin.Action, stream string) *admin.Device {
 	id := deviceKey{client, key}
 	d := a.devices[id]
 	if d == nil {
 		if a.devices == nil {
-			a.devices = make(map[deviceKey]*console.Device)
+			a.devices = make(map[deviceKey]*admin.Device)
 		}
 		if len(a.devices) >= maxDevices {
-			evictOldest(a.devices, func(x, y *console.Device) int { return x.Seen.Compare(y.Seen) })
+			evictOldest(a.devices, func(x, y *admin.Device) int { return x.Seen.Compare(y.Seen) })
 		}
-		d = &console.Device{Client: client, Key: key}
+		d = &admin.Device{Client: client, Key: key}
 		a.devices[id] = d
 	}
 	d.Seen, d.Action, d.Stream = t, action, stream
@@ -149,10 +149,10 @@ func evictOldest[K comparable, V any](m map[K]V, order func(a, b V) int) {
 }
 
 // snapshot returns the activity of the hour up to t.
-func (a *activity) snapshot(t time.Time) console.Activity {
+func (a *activity) snapshot(t time.Time) admin.Activity {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	out := console.Activity{Minutes: a.minutes.list(t)}
+	out := admin.Activity{Minutes: a.minutes.list(t)}
 	last := time.Unix(a.minutes.last*60, 0)
 	for i := range out.Minutes {
 		out.Minutes[i].Start = last.Add(time.Duration(i-windowMinutes+1) * time.Minute)
@@ -160,17 +160,17 @@ func (a *activity) snapshot(t time.Time) console.Activity {
 	for _, d := range a.devices {
 		out.Devices = append(out.Devices, *d)
 	}
-	slices.SortFunc(out.Devices, func(a, b console.Device) int { return b.Seen.Compare(a.Seen) })
+	slices.SortFunc(out.Devices, func(a, b admin.Device) int { return b.Seen.Compare(a.Seen) })
 	return out
 }
 
 // streamHour returns a stream's batches per minute for the hour up to t.
-func (a *activity) streamHour(t time.Time, ref store.Ref) console.Hour {
+func (a *activity) streamHour(t time.Time, ref store.Ref) admin.Hour {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	w := a.streams[ref]
 	if w == nil {
-		return console.Hour{}
+		return admin.Hour{}
 	}
-	return console.Hour(w.list(t))
+	return admin.Hour(w.list(t))
 }

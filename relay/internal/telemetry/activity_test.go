@@ -8,7 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/store"
 )
 
@@ -21,10 +21,10 @@ func TestActivityMinutes(t *testing.T) {
 	a.recordWrite(start, "::1", "", ref, 3, 100)
 	a.recordWrite(start.Add(59*time.Second), "::1", "", ref, 1, 10)
 	a.recordRead(start.Add(2*time.Minute), "::1", "", "notes")
-	a.recordRefusal(start.Add(2*time.Minute), console.Refusal{Client: "::2", Space: "default", Stream: "notes"})
-	a.recordRefusal(start.Add(-time.Hour), console.Refusal{Client: "192.0.2.7"}) // the clock was set back
+	a.recordRefusal(start.Add(2*time.Minute), admin.Refusal{Client: "::2", Space: "default", Stream: "notes"})
+	a.recordRefusal(start.Add(-time.Hour), admin.Refusal{Client: "192.0.2.7"}) // the clock was set back
 
-	want := make([]console.Minute, windowMinutes)
+	want := make([]admin.Minute, windowMinutes)
 	for i := range want {
 		want[i].Start = start.Add(time.Duration(i-windowMinutes+3) * time.Minute)
 	}
@@ -49,7 +49,7 @@ func TestActivityMinutes(t *testing.T) {
 		for _, m := range a.snapshot(start.Add(later)).Minutes {
 			writes += m.Writes
 		}
-		if kept := later < windowMinutes*time.Minute; (writes == 2) != kept || (a.streamHour(start.Add(later), ref) != console.Hour{}) != kept {
+		if kept := later < windowMinutes*time.Minute; (writes == 2) != kept || (a.streamHour(start.Add(later), ref) != admin.Hour{}) != kept {
 			t.Errorf("after %v: %d writes, hour %v", later, writes, a.streamHour(start.Add(later), ref))
 		}
 	}
@@ -84,7 +84,7 @@ func TestActivityIsBounded(t *testing.T) {
 	if want := fmt.Sprintf("10.0.%d.%d", last>>8, last&255); devices[0].Client != want || !devices[0].Seen.Equal(now) {
 		t.Errorf("newest device = %+v, want the last writer", devices[0])
 	}
-	if a.streamHour(now, store.Ref{Space: "default", Name: fmt.Sprintf("s-%d", last)}) == (console.Hour{}) {
+	if a.streamHour(now, store.Ref{Space: "default", Name: fmt.Sprintf("s-%d", last)}) == (admin.Hour{}) {
 		t.Error("the newest stream was evicted")
 	}
 }

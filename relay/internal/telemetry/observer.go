@@ -11,7 +11,7 @@ import (
 
 	"hearth/internal/base/escape"
 	"hearth/relay/access"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/fetches"
 	"hearth/relay/internal/systemevents"
@@ -61,22 +61,22 @@ func New(dir string, s Store, table *fetches.Table, events *systemevents.Publish
 func (o *Observer) LongPolls() int { return int(o.waiting.Load()) }
 
 // Activity returns the client activity of the last hour.
-func (o *Observer) Activity() console.Activity { return o.activity.snapshot(time.Now()) }
+func (o *Observer) Activity() admin.Activity { return o.activity.snapshot(time.Now()) }
 
 // NoActivity returns an hour without activity that ends now.
-func NoActivity() console.Activity { return new(activity).snapshot(time.Now()) }
+func NoActivity() admin.Activity { return new(activity).snapshot(time.Now()) }
 
 // StreamHour returns a stream's batches per minute for the hour up to now.
-func (o *Observer) StreamHour(now time.Time, ref store.Ref) console.Hour {
+func (o *Observer) StreamHour(now time.Time, ref store.Ref) admin.Hour {
 	return o.activity.streamHour(now, ref)
 }
 
 // Refusals returns the recent refusals, newest first.
-func (o *Observer) Refusals() []console.Refusal { return o.refusals.recent() }
+func (o *Observer) Refusals() []admin.Refusal { return o.refusals.recent() }
 
 // LastRefusal returns the latest refusal with a code, even if the list has dropped it, or the zero
 // value. Only [protocol.QuotaExceeded] takes a space.
-func (o *Observer) LastRefusal(code protocol.Code, space string) console.Refusal {
+func (o *Observer) LastRefusal(code protocol.Code, space string) admin.Refusal {
 	return o.refusals.last(kind{string(code), space})
 }
 

@@ -11,7 +11,7 @@ import (
 	"hearth/internal/base/escape"
 	"hearth/internal/base/lazyregexp"
 	"hearth/relay/access"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/protocol"
 )
 
@@ -30,13 +30,13 @@ var escapedQuery = lazyregexp.New(`(%3[fF]).+`)
 // RefusedEarly records the failure of a client that has sent no request. The code is
 // [cause.TLSFailed] or [cause.PairingUnfinished]. Only the log gets err, which may be nil.
 func (o *Observer) RefusedEarly(from netip.Addr, code, message string, err error) {
-	r := console.Refusal{Code: code, Message: message, Action: console.ActionOther}
+	r := admin.Refusal{Code: code, Message: message, Action: admin.ActionOther}
 	o.recordRefusal(context.Background(), access.Client{Remote: from}, r, err)
 }
 
 // recordRefusal records a refusal. err is logged and may hold details that the client
 // did not receive.
-func (o *Observer) recordRefusal(ctx context.Context, v access.Client, r console.Refusal, err error) {
+func (o *Observer) recordRefusal(ctx context.Context, v access.Client, r admin.Refusal, err error) {
 	o.metrics.refusals.WithLabelValues(r.Code).Inc()
 
 	level := slog.LevelInfo
@@ -79,7 +79,7 @@ func (o *Observer) recordRefusal(ctx context.Context, v access.Client, r console
 }
 
 // withoutTokens limits the client's input in r, and masks what may be a token in it.
-func (o *Observer) withoutTokens(ctx context.Context, r console.Refusal) console.Refusal {
+func (o *Observer) withoutTokens(ctx context.Context, r admin.Refusal) admin.Refusal {
 	if tokenPattern().MatchString(r.Stream) && !o.namesStream(ctx, r) {
 		r.Stream = mask(r.Stream)
 	}
@@ -91,7 +91,7 @@ func (o *Observer) withoutTokens(ctx context.Context, r console.Refusal) console
 }
 
 // namesStream reports whether r.Stream is a name and no misplaced token. The window links to such a stream.
-func (o *Observer) namesStream(ctx context.Context, r console.Refusal) bool {
+func (o *Observer) namesStream(ctx context.Context, r admin.Refusal) bool {
 	if r.Folder || r.Hook != "" {
 		return true
 	}
@@ -105,7 +105,7 @@ func (o *Observer) namesStream(ctx context.Context, r console.Refusal) bool {
 func mask(text string) string { return tokenPattern().ReplaceAllString(text, "…") }
 
 // maskQuotes masks the credentials in text, and its quotes of what mask hides in the request of r. It keeps other long numbers.
-func maskQuotes(text string, r console.Refusal) string {
+func maskQuotes(text string, r admin.Refusal) string {
 	return tokenPattern().ReplaceAllStringFunc(access.Redact(text), func(digits string) string {
 		if strings.Contains(r.Path, digits) || strings.Contains(r.Method, digits) {
 			return "…"

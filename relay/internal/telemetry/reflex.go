@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"hearth/relay/access"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/guard"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/reflexhttp"
@@ -108,18 +108,18 @@ func (o *Observer) Followed(ctx context.Context, v access.Client, ref store.Ref,
 }
 
 // eventActions maps reflexr.v1 actions to console actions.
-var eventActions = map[reflexhttp.Action]console.Action{
-	reflexhttp.Publish: console.ActionWrite,
-	reflexhttp.Command: console.ActionWrite,
-	reflexhttp.Read:    console.ActionRead,
-	reflexhttp.Follow:  console.ActionFollow,
-	reflexhttp.Work:    console.ActionWrite,
-	reflexhttp.Other:   console.ActionOther,
+var eventActions = map[reflexhttp.Action]admin.Action{
+	reflexhttp.Publish: admin.ActionWrite,
+	reflexhttp.Command: admin.ActionWrite,
+	reflexhttp.Read:    admin.ActionRead,
+	reflexhttp.Follow:  admin.ActionFollow,
+	reflexhttp.Work:    admin.ActionWrite,
+	reflexhttp.Other:   admin.ActionOther,
 }
 
 // Refused implements [reflexhttp.Observer].
 func (o reflexObserver) Refused(ctx context.Context, r reflexhttp.Refusal) {
-	out := console.Refusal{
+	out := admin.Refusal{
 		Code: string(r.Rejection.Type), Status: r.Rejection.Type.Status(), Message: r.Rejection.Message,
 		Action: eventActions[r.Action], Stream: r.Stream, Hook: r.Hook, Limit: uint64(r.Rejection.Limit),
 		Method: r.Method, Path: r.Path,

@@ -8,7 +8,7 @@ import (
 
 	"hearth/internal/base/wake"
 	"hearth/internal/data/appstate"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/durable"
 )
 
@@ -20,38 +20,38 @@ const (
 	refusalFileName = "refusals.json"
 )
 
-// savedRefusal is a [console.Refusal] with the keys of the file, which differ from those of the routes.
+// savedRefusal is a [admin.Refusal] with the keys of the file, which differ from those of the routes.
 type savedRefusal struct {
-	Code      string         `json:"Code"`
-	Status    int            `json:"Status"`
-	Message   string         `json:"Message"`
-	Action    console.Action `json:"Action"`
-	Space     string         `json:"Space"`
-	Stream    string         `json:"Stream"`
-	Client    string         `json:"Client"`
-	Key       string         `json:"Key"`
-	Hook      string         `json:"Hook,omitempty"`
-	Folder    bool           `json:"Folder,omitempty"`
-	Method    string         `json:"Method,omitempty"`
-	Path      string         `json:"Path,omitempty"`
-	HasCursor bool           `json:"HasCursor,omitempty"`
-	Position  uint64         `json:"Position"`
-	Head      uint64         `json:"Head"`
-	Epoch     uint32         `json:"Epoch"`
-	Limit     uint64         `json:"Limit"`
-	Used      uint64         `json:"Used,omitempty"`
-	First     time.Time      `json:"First"`
-	Last      time.Time      `json:"Last"`
-	Times     int            `json:"Times"`
+	Code      string       `json:"Code"`
+	Status    int          `json:"Status"`
+	Message   string       `json:"Message"`
+	Action    admin.Action `json:"Action"`
+	Space     string       `json:"Space"`
+	Stream    string       `json:"Stream"`
+	Client    string       `json:"Client"`
+	Key       string       `json:"Key"`
+	Hook      string       `json:"Hook,omitempty"`
+	Folder    bool         `json:"Folder,omitempty"`
+	Method    string       `json:"Method,omitempty"`
+	Path      string       `json:"Path,omitempty"`
+	HasCursor bool         `json:"HasCursor,omitempty"`
+	Position  uint64       `json:"Position"`
+	Head      uint64       `json:"Head"`
+	Epoch     uint32       `json:"Epoch"`
+	Limit     uint64       `json:"Limit"`
+	Used      uint64       `json:"Used,omitempty"`
+	First     time.Time    `json:"First"`
+	Last      time.Time    `json:"Last"`
+	Times     int          `json:"Times"`
 }
 
 // SavedRefusals returns the list that the relay of the data folder dir has saved. An unreadable file
 // must not stop the relay, so it counts as empty.
-func SavedRefusals(dir string, logger *slog.Logger) []console.Refusal {
-	var list []console.Refusal
+func SavedRefusals(dir string, logger *slog.Logger) []admin.Refusal {
+	var list []admin.Refusal
 	for _, saved := range appstate.ReadOptional[[]savedRefusal](dir, refusalFileName, logger) {
 		if saved.Code != "" {
-			list = append(list, console.Refusal(saved))
+			list = append(list, admin.Refusal(saved))
 		}
 	}
 	return list[:min(len(list), maxRefusals)]
@@ -88,7 +88,7 @@ func (o *Observer) SaveRefusals() {
 	o.saveFailed = err != nil
 }
 
-func encodeRefusals(list []console.Refusal) ([]byte, error) {
+func encodeRefusals(list []admin.Refusal) ([]byte, error) {
 	saved := make([]savedRefusal, len(list))
 	for i, r := range list {
 		saved[i] = savedRefusal(r)

@@ -13,7 +13,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 func openObserver(dir string) *Observer {
@@ -24,7 +24,7 @@ func TestRefusalsSurviveCrash(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		dir := t.TempDir()
 		before := openObserver(dir)
-		refusal := console.Refusal{Code: "bad_request", First: time.Now(), Last: time.Now(), Times: 1}
+		refusal := admin.Refusal{Code: "bad_request", First: time.Now(), Last: time.Now(), Times: 1}
 		for i := range maxRefusals + 10 {
 			refusal.Key = strconv.Itoa(i)
 			before.refusals.add(refusal)
@@ -50,7 +50,7 @@ func TestCorruptRefusalFileIsReplaced(t *testing.T) {
 		t.Fatal(err)
 	}
 	o := openObserver(dir)
-	o.refusals.add(console.Refusal{Code: "bad_request", Message: strings.Repeat("x", 4<<20)})
+	o.refusals.add(admin.Refusal{Code: "bad_request", Message: strings.Repeat("x", 4<<20)})
 	o.SaveRefusals()
 	if list := openObserver(dir).Refusals(); len(list) != 1 || len(list[0].Message) != maxMessage+len("…") {
 		t.Errorf("got %d refusals, want one with a shortened message", len(list))
@@ -60,7 +60,7 @@ func TestCorruptRefusalFileIsReplaced(t *testing.T) {
 func TestRoutineRefusalHidesNoOther(t *testing.T) {
 	o := openObserver(t.TempDir())
 	for _, message := range []string{"invalid batch", "the request body is incomplete or timed out"} {
-		o.refusals.add(console.Refusal{Code: "bad_request", Stream: "notes", Folder: true, Message: message, Last: time.Now(), Times: 1})
+		o.refusals.add(admin.Refusal{Code: "bad_request", Stream: "notes", Folder: true, Message: message, Last: time.Now(), Times: 1})
 	}
 	if list := o.Refusals(); len(list) != 2 {
 		t.Errorf("got %+v, want both refusals", list)
@@ -70,14 +70,14 @@ func TestRoutineRefusalHidesNoOther(t *testing.T) {
 // Version 0.11 wrote the file.
 func TestStoredRefusalsKeepTheirKeys(t *testing.T) {
 	first := time.Date(2026, time.December, 1, 8, 0, 0, 0, time.UTC)
-	want := []console.Refusal{
+	want := []admin.Refusal{
 		{
-			Code: "quota_exceeded", Status: 507, Message: "the space is full", Action: console.ActionWrite,
+			Code: "quota_exceeded", Status: 507, Message: "the space is full", Action: admin.ActionWrite,
 			Space: "family", Stream: "photos", Client: "192.168.1.20", Key: "key1", Hook: "bell", Folder: true,
 			Method: "POST", Path: "/v1/streams/photos/entries", HasCursor: true,
 			Position: 1, Head: 2, Epoch: 3, Limit: 4, Used: 5, First: first, Last: first.Add(time.Hour), Times: 6,
 		},
-		{Code: "not_found", Status: 404, Action: console.ActionRead, First: first, Last: first, Times: 1},
+		{Code: "not_found", Status: 404, Action: admin.ActionRead, First: first, Last: first, Times: 1},
 	}
 	if diff := cmp.Diff(want, SavedRefusals("testdata", nil)); diff != "" {
 		t.Errorf("refusals (-want +got):\n%s", diff)

@@ -7,7 +7,7 @@ import (
 
 	"hearth/internal/base/escape"
 	"hearth/relay/access"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/protocol"
 )
 
@@ -45,7 +45,7 @@ func (s sender) isKeyless() bool { return s.key == "" && s.hook == "" }
 
 // A row is a refusal with its repeats.
 type row struct {
-	console.Refusal
+	admin.Refusal
 	sender  sender
 	id      rowID
 	routine bool
@@ -53,11 +53,11 @@ type row struct {
 
 // rowID is equal for the refusals that share a row.
 type rowID struct {
-	request     console.Refusal
-	explanation console.Explanation
+	request     admin.Refusal
+	explanation admin.Explanation
 }
 
-func newRow(r console.Refusal) *row {
+func newRow(r admin.Refusal) *row {
 	r.Message = escape.Abbreviate(r.Message, maxMessage)
 	s := sender{key: r.Key, hook: r.Hook}
 	if s.isKeyless() {
@@ -68,18 +68,18 @@ func newRow(r console.Refusal) *row {
 	stable := r
 	stable.HasCursor = r.HasCursor || r.Position > 0 // an earlier release has saved only the position
 	stable.Position, stable.Head, stable.Used = 0, 0, 0
-	explanation := console.Explain(stable)
+	explanation := admin.Explain(stable)
 	return &row{Refusal: r, sender: s, id: idOf(stable, explanation), routine: explanation.Routine}
 }
 
 // idOf identifies a refusal by its client, its request and its explanation.
-func idOf(r console.Refusal, explanation console.Explanation) rowID {
+func idOf(r admin.Refusal, explanation admin.Explanation) rowID {
 	// Any website can cause these two codes, with any request.
 	switch protocol.Code(r.Code) {
 	case protocol.OriginRefused:
-		return rowID{request: console.Refusal{Code: r.Code, Hook: r.Hook}}
+		return rowID{request: admin.Refusal{Code: r.Code, Hook: r.Hook}}
 	case protocol.HostRefused:
-		return rowID{request: console.Refusal{Code: r.Code, Hook: r.Hook, Client: r.Client}}
+		return rowID{request: admin.Refusal{Code: r.Code, Hook: r.Hook, Client: r.Client}}
 	default:
 	}
 
@@ -91,7 +91,7 @@ func idOf(r console.Refusal, explanation console.Explanation) rowID {
 // kind groups the refusals that indicate one problem of the relay.
 type kind struct{ code, space string }
 
-func kindOf(r console.Refusal) kind {
+func kindOf(r admin.Refusal) kind {
 	if r.Code == string(protocol.QuotaExceeded) {
 		return kind{r.Code, r.Space}
 	}
@@ -103,22 +103,22 @@ func kindOf(r console.Refusal) kind {
 type refusalLog struct {
 	mu     sync.Mutex
 	rows   []*row // newest first
-	latest map[kind]console.Refusal
+	latest map[kind]admin.Refusal
 	total  uint64
 }
 
 // load restores a saved list, which is newest first.
-func (l *refusalLog) load(saved []console.Refusal) {
+func (l *refusalLog) load(saved []admin.Refusal) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.latest = make(map[kind]console.Refusal)
+	l.latest = make(map[kind]admin.Refusal)
 	for _, r := range slices.Backward(saved) {
 		l.insert(newRow(r))
 	}
 }
 
 // add records a refusal whose First, Last and Times describe a single occurrence.
-func (l *refusalLog) add(r console.Refusal) {
+func (l *refusalLog) add(r admin.Refusal) {
 	added := newRow(r)
 
 	l.mu.Lock()
@@ -163,13 +163,13 @@ func (l *refusalLog) trim(limit int, inGroup func(*row) bool) {
 
 // isKeylessPage reports whether a web page was refused that showed neither a known key nor a
 // hook's token.
-func isKeylessPage(v access.Client, r console.Refusal) bool {
+func isKeylessPage(v access.Client, r admin.Refusal) bool {
 	page := v.Foreign || r.Code == string(protocol.OriginRefused)
 	return page && v.Key == "" && r.Hook == ""
 }
 
 // recent returns the refusals, newest first.
-func (l *refusalLog) recent() (list []console.Refusal) {
+func (l *refusalLog) recent() (list []admin.Refusal) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, r := range l.rows {
@@ -179,7 +179,7 @@ func (l *refusalLog) recent() (list []console.Refusal) {
 }
 
 // last returns the latest refusal of a kind.
-func (l *refusalLog) last(k kind) console.Refusal {
+func (l *refusalLog) last(k kind) admin.Refusal {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.latest[k]

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"hearth/relay/access"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/store"
 	"hearth/relay/streamhttp"
 )
@@ -80,11 +80,11 @@ func (o *Observer) Waited(ctx context.Context, v access.Client, watched, differ 
 
 // Refused implements [streamhttp.Observer].
 func (o *Observer) Refused(ctx context.Context, r streamhttp.Refusal) {
-	out := console.Refusal{
+	out := admin.Refusal{
 		Code: string(r.Problem.Code), Status: r.Status, Message: r.Problem.Message,
-		Action: console.Action(r.Action), Stream: r.Stream, Position: r.Position, HasCursor: r.HasCursor,
+		Action: admin.Action(r.Action), Stream: r.Stream, Position: r.Position, HasCursor: r.HasCursor,
 		Method: r.Method, Path: r.Path,
-		Folder: r.UserAgent == console.SyncUserAgent && r.Stream != "",
+		Folder: r.UserAgent == admin.SyncUserAgent && r.Stream != "",
 	}
 	if r.Problem.Head != nil {
 		out.Head = *r.Problem.Head

@@ -11,9 +11,9 @@ import (
 	"filippo.io/age"
 
 	"hearth/relay"
+	"hearth/relay/admin"
 	"hearth/relay/archive"
 	"hearth/relay/backup"
-	"hearth/relay/console"
 	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/relaytest"
 )
@@ -160,7 +160,7 @@ func TestDamagedExport(t *testing.T) {
 	data := bytes.Replace(from.export("album"), []byte("photo"), []byte("phOto"), 1)
 
 	to := newBlobRelay(t)
-	if refusal, ok := errors.AsType[*console.ImportError](to.load(data)); !ok || !strings.Contains(refusal.Advice, "restore --force") {
+	if refusal, ok := errors.AsType[*admin.ImportError](to.load(data)); !ok || !strings.Contains(refusal.Advice, "restore --force") {
 		t.Errorf("got %v, want advice to restore the file", refusal)
 	}
 

@@ -6,7 +6,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"hearth/relay"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/internal/relaytest"
 )
 
@@ -49,7 +49,7 @@ func TestReflexBackedUp(t *testing.T) {
 	if diff := cmp.Diff(want, query(restored)); diff != "" {
 		t.Errorf("after the restore (-before +after):\n%s", diff)
 	}
-	if v, err := restored.Console().Verify(t.Context(), console.StreamRef{}, nil); err != nil || !v.Sound() {
+	if v, err := restored.Console().Verify(t.Context(), admin.StreamRef{}, nil); err != nil || !v.Sound() {
 		t.Errorf("Verify = %+v, %v", v, err)
 	}
 }
@@ -61,7 +61,7 @@ func TestReflexExported(t *testing.T) {
 	file := from.Export(t, "orders")
 	for _, before := range []uint64{0, 4} {
 		got := to.Import(t, file)
-		if diff := cmp.Diff([]console.Imported{{StreamRef: relaytest.Ref("orders"), Archived: 4, Before: before, Head: 4}}, got); diff != "" {
+		if diff := cmp.Diff([]admin.Imported{{StreamRef: relaytest.Ref("orders"), Archived: 4, Before: before, Head: 4}}, got); diff != "" {
 			t.Fatalf("imported (-want +got):\n%s", diff)
 		}
 	}
@@ -72,7 +72,7 @@ func TestReflexExported(t *testing.T) {
 		t.Errorf("duplicate: source answers %s, target answers %s", want["duplicate"], got)
 	}
 	to.Append(t, "notes", 1, []byte("one"))
-	if v, err := to.Console().Verify(t.Context(), console.StreamRef{}, nil); err != nil || !v.Sound() {
+	if v, err := to.Console().Verify(t.Context(), admin.StreamRef{}, nil); err != nil || !v.Sound() {
 		t.Errorf("Verify = %+v, %v", v, err)
 	}
 }

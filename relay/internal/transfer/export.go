@@ -8,8 +8,8 @@ import (
 	"io"
 	"time"
 
+	"hearth/relay/admin"
 	"hearth/relay/archive"
-	"hearth/relay/console"
 	"hearth/relay/internal/blobstore"
 	"hearth/relay/store"
 )
@@ -30,7 +30,7 @@ type exportedStream struct {
 
 // Export writes streams and their blobs to an archive with the manifest m, stamped with the
 // current time. The caller keeps blobs from being deleted meanwhile.
-func Export(ctx context.Context, from Source, blobs blobstore.Store, to io.Writer, refs []console.StreamRef, m archive.Manifest) error {
+func Export(ctx context.Context, from Source, blobs blobstore.Store, to io.Writer, refs []admin.StreamRef, m archive.Manifest) error {
 	// Check all streams first, so that nothing is written if one is missing.
 	streams := make([]exportedStream, len(refs))
 	for i, ref := range refs {

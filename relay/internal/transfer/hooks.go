@@ -6,8 +6,8 @@ import (
 	"encoding/json"
 	"slices"
 
+	"hearth/relay/admin"
 	"hearth/relay/archive"
-	"hearth/relay/console"
 	"hearth/relay/internal/hooks"
 	"hearth/relay/store"
 )
@@ -32,8 +32,8 @@ func BackUpHooks(ctx context.Context, read HookReader) (archive.File, error) {
 
 // HookDiff describes the effect of a restore on hooks.
 type HookDiff struct {
-	Activated []console.Hook // exist only after the restore
-	Lost      []console.Hook // exist only before the restore
+	Activated []admin.Hook // exist only after the restore
+	Lost      []admin.Hook // exist only before the restore
 
 	hooks []store.Hook // to store, in order
 }

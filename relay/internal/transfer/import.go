@@ -11,8 +11,8 @@ import (
 	"sync"
 	"time"
 
+	"hearth/relay/admin"
 	"hearth/relay/archive"
-	"hearth/relay/console"
 	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/datadir"
 	"hearth/relay/protocol"
@@ -31,18 +31,18 @@ type Importer struct {
 }
 
 // Import verifies an archive and compares it with the store, then adds the missing
-// entries. Each stream is imported atomically. It returns console.ErrImporting if another
+// entries. Each stream is imported atomically. It returns admin.ErrImporting if another
 // import is running.
-func (im *Importer) Import(ctx context.Context, from io.Reader) (_ []console.Imported, err error) {
+func (im *Importer) Import(ctx context.Context, from io.Reader) (_ []admin.Imported, err error) {
 	if !im.mu.TryLock() {
-		return nil, console.ErrImporting
+		return nil, admin.ErrImporting
 	}
 	defer im.mu.Unlock()
 
 	var start bytes.Buffer
 	r, err := archive.NewReader(io.TeeReader(from, &start))
 	if bytes.HasPrefix(start.Bytes(), []byte("age-encryption")) {
-		return nil, &console.ImportError{
+		return nil, &admin.ImportError{
 			Reason: "cannot import the file, because it is encrypted", Err: err,
 			Advice: `nothing was changed; open it with "hearth restore --recovery-file RECOVERY_FILE --data EMPTY_FOLDER FILE", and export from there`,
 		}
@@ -159,7 +159,7 @@ func (j *importJob) compare(ctx context.Context, archived store.Stream) (importe
 	s := importedStream{Stream: archived}
 	if _, blocked := j.erased[archived.Ref]; blocked {
 		refusal := &store.ErasedError{Ref: archived.Ref}
-		s.conflict = &console.ImportError{Reason: "forbidden: " + refusal.Error(), Advice: "nothing was changed", Err: refusal}
+		s.conflict = &admin.ImportError{Reason: "forbidden: " + refusal.Error(), Advice: "nothing was changed", Err: refusal}
 		return s, nil
 	}
 
@@ -268,10 +268,10 @@ func (j *importJob) importStream(ctx context.Context, it *recordIterator, s impo
 	return j.store.Restore(ctx, restore)
 }
 
-func (j *importJob) results() []console.Imported {
-	list := make([]console.Imported, len(j.streams))
+func (j *importJob) results() []admin.Imported {
+	list := make([]admin.Imported, len(j.streams))
 	for n, s := range j.streams {
-		list[n] = console.Imported{StreamRef: console.StreamRef(s.Ref), Archived: s.Head, Before: s.before, Head: max(s.before, s.Head)}
+		list[n] = admin.Imported{StreamRef: admin.StreamRef(s.Ref), Archived: s.Head, Before: s.before, Head: max(s.before, s.Head)}
 	}
 	return list
 }
@@ -332,7 +332,7 @@ func trimThrough(w store.VerifiedSegment, after uint64) store.VerifiedSegment {
 
 // conflictError explains why a stream cannot be imported.
 func conflictError(ref store.Ref, format string, args ...any) error {
-	return &console.ImportError{
+	return &admin.ImportError{
 		Reason: fmt.Sprintf("cannot import stream %q: ", ref.Name) + fmt.Sprintf(format, args...),
 		Advice: "nothing was changed; import it into another relay or data folder (--data)",
 	}
@@ -342,7 +342,7 @@ func divergedError(ref store.Ref, seq uint64) error {
 	return conflictError(ref, "the local and archived histories differ at position %d or before", seq)
 }
 
-// toImportError converts an archive corruption error to a *console.ImportError.
+// toImportError converts an archive corruption error to a *admin.ImportError.
 func toImportError(err error) error {
 	corruption, ok := errors.AsType[*archive.CorruptError](err)
 	if !ok {
@@ -353,5 +353,5 @@ func toImportError(err error) error {
 	if errors.Is(err, archive.ErrBlobContent) {
 		todo += `; if it is the last copy, read the rest with "hearth restore --force --data EMPTY_FOLDER FILE", and export from there`
 	}
-	return &console.ImportError{Reason: corruption.Error(), Err: corruption, Advice: todo}
+	return &admin.ImportError{Reason: corruption.Error(), Err: corruption, Advice: todo}
 }

@@ -19,8 +19,8 @@ import (
 
 	"hearth/internal/testutil/needtest"
 	"hearth/relay"
+	"hearth/relay/admin"
 	"hearth/relay/archive"
-	"hearth/relay/console"
 	"hearth/relay/internal/relaytest"
 	"hearth/relay/store"
 )
@@ -74,7 +74,7 @@ func TestExportImportRoundTrip(t *testing.T) {
 		want := from.Stream(t, name)
 
 		got := to.Import(t, late)
-		if diff := cmp.Diff([]console.Imported{{StreamRef: relaytest.Ref(name), Archived: want.Head, Head: want.Head}}, got); diff != "" {
+		if diff := cmp.Diff([]admin.Imported{{StreamRef: relaytest.Ref(name), Archived: want.Head, Head: want.Head}}, got); diff != "" {
 			t.Fatalf("imported (-want +got):\n%s", diff)
 		}
 		if !bytes.Equal(streamsOf(late), streamsOf(to.Export(t, name))) {
@@ -89,7 +89,7 @@ func TestExportImportRoundTrip(t *testing.T) {
 		}
 		for _, srv := range []*relaytest.Server{to, parts} {
 			got := srv.Stream(t, name)
-			got.Hour, want.Hour = console.Hour{}, console.Hour{}
+			got.Hour, want.Hour = admin.Hour{}, admin.Hour{}
 			if diff := cmp.Diff(want, got); diff != "" {
 				t.Fatalf("stream (-want +got):\n%s", diff)
 			}
@@ -99,13 +99,13 @@ func TestExportImportRoundTrip(t *testing.T) {
 				t.Fatal(err)
 			}
 			verdict, err := srv.Console().Check(context.Background(), relaytest.Ref(name), fmt.Sprintf("%d.%s.%s", seq, want.Identity, entries[0].Link))
-			if err != nil || verdict.Answer != console.AnswerEntries || verdict.Behind != want.Head-seq {
+			if err != nil || verdict.Answer != admin.AnswerEntries || verdict.Behind != want.Head-seq {
 				t.Fatalf("Check at position %d = %+v, %v", seq, verdict, err)
 			}
 		}
 	})
 	for _, srv := range []*relaytest.Server{to, parts} {
-		v, err := srv.Console().Verify(t.Context(), console.StreamRef{}, nil)
+		v, err := srv.Console().Verify(t.Context(), admin.StreamRef{}, nil)
 		if err != nil || !v.Sound() || v.Streams != names {
 			t.Errorf("Verify = %+v, %v", v, err)
 		}
@@ -139,14 +139,14 @@ func TestImportConflict(t *testing.T) {
 			test.prepare(to)
 			before := to.Export(t, "notes")
 			_, err := to.Archives().Import(t.Context(), bytes.NewReader(file))
-			refused, ok := errors.AsType[*console.ImportError](err)
+			refused, ok := errors.AsType[*admin.ImportError](err)
 			if !ok || !strings.Contains(refused.Reason, test.why) || refused.Advice == "" {
 				t.Fatalf("got %v, want an ImportError with a reason and a hint", err)
 			}
 			if !bytes.Equal(streamsOf(before), streamsOf(to.Export(t, "notes"))) {
 				t.Error("the stream changed")
 			}
-			if _, err := to.Console().Stream(t.Context(), relaytest.Ref("others")); !errors.Is(err, console.ErrNotFound) {
+			if _, err := to.Console().Stream(t.Context(), relaytest.Ref("others")); !errors.Is(err, admin.ErrNotFound) {
 				t.Errorf("another stream was imported: %v", err)
 			}
 		})
@@ -161,7 +161,7 @@ func TestImportTorn(t *testing.T) {
 	to.Import(t, from.Export(t, "notes"))
 	from.Append(t, "notes", 0, []byte("three"))
 	torn := withoutBatchEnd(t, from.Export(t, "notes"), 2)
-	if _, err := to.Archives().Import(t.Context(), bytes.NewReader(torn)); !relaytest.IsError[*console.ImportError](err) {
+	if _, err := to.Archives().Import(t.Context(), bytes.NewReader(torn)); !relaytest.IsError[*admin.ImportError](err) {
 		t.Errorf("got %v, want an ImportError", err)
 	}
 	if got := to.Stream(t, "notes"); got.Head != 2 {
@@ -226,12 +226,12 @@ func TestImportCorrupt(t *testing.T) {
 			corrupt = append(corrupt, corrupt[:at]...)
 		}
 		_, err := to.Archives().Import(context.Background(), bytes.NewReader(corrupt))
-		refused, ok := errors.AsType[*console.ImportError](err)
+		refused, ok := errors.AsType[*admin.ImportError](err)
 		if !ok || !strings.Contains(refused.Reason, "at byte ") || refused.Advice == "" {
 			t.Fatalf("got %v, want an ImportError with an offset and a hint", err)
 		}
 	})
-	if _, err := to.Console().Stream(t.Context(), relaytest.Ref("notes")); !errors.Is(err, console.ErrNotFound) {
+	if _, err := to.Console().Stream(t.Context(), relaytest.Ref("notes")); !errors.Is(err, admin.ErrNotFound) {
 		t.Errorf("Stream: got %v, want ErrNotFound", err)
 	}
 	left, err := filepath.Glob(filepath.Join(dir, "import*"))
@@ -258,8 +258,8 @@ func TestExport(t *testing.T) {
 		t.Fatal(err)
 	}
 	var out bytes.Buffer
-	both := []console.StreamRef{relaytest.Ref("notes"), relaytest.Ref("none")}
-	if err := r.Archives().Export(t.Context(), &out, both); !errors.Is(err, console.ErrNotFound) || out.Len() > 0 {
+	both := []admin.StreamRef{relaytest.Ref("notes"), relaytest.Ref("none")}
+	if err := r.Archives().Export(t.Context(), &out, both); !errors.Is(err, admin.ErrNotFound) || out.Len() > 0 {
 		t.Errorf("got %v and %d bytes, want ErrNotFound and no output", err, out.Len())
 	}
 	if err := r.Shutdown(t.Context()); err != nil {
@@ -289,14 +289,14 @@ func TestImportBackup(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := []console.Imported{
+	want := []admin.Imported{
 		{StreamRef: relaytest.Ref("notes"), Archived: 1, Head: 1}, {StreamRef: relaytest.Ref("tasks"), Archived: 2, Head: 2},
 	}
 	if diff := cmp.Diff(want, to.Import(t, file)); diff != "" {
 		t.Errorf("imported (-want +got):\n%s", diff)
 	}
 	_, err = to.Archives().Import(t.Context(), strings.NewReader("age-encryption.org/v1\n-> X25519 "))
-	refused, ok := errors.AsType[*console.ImportError](err)
+	refused, ok := errors.AsType[*admin.ImportError](err)
 	if !ok || !strings.Contains(refused.Reason, "it is encrypted") || !strings.Contains(refused.Advice, "hearth restore") {
 		t.Errorf("got %v, want an ImportError about encryption", err)
 	}

@@ -6,8 +6,8 @@ import (
 	"errors"
 	"fmt"
 
+	"hearth/relay/admin"
 	"hearth/relay/archive"
-	"hearth/relay/console"
 	"hearth/relay/internal/blobstore"
 	"hearth/relay/store"
 )
@@ -34,7 +34,7 @@ func (j *importJob) checkBlob(ctx context.Context, s *importedStream, b archive.
 
 	wanted, err := j.wantsBlob(ctx, *s, b)
 	if wanted {
-		s.conflict = &console.ImportError{
+		s.conflict = &admin.ImportError{
 			Reason: fmt.Sprintf("cannot import stream %q: the file is an incremental or incomplete backup, and lacks its blobs", s.Name),
 			Advice: "nothing was changed; restore the backup into an empty data folder (--data), and export the stream from there",
 		}

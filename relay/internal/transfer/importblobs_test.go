@@ -11,8 +11,8 @@ import (
 	"testing"
 
 	"hearth/internal/testutil/needtest"
+	"hearth/relay/admin"
 	"hearth/relay/backup"
-	"hearth/relay/console"
 	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/relaytest"
 	"hearth/relay/internal/transfer"
@@ -28,7 +28,7 @@ func TestImportRefusesIncrementalBackup(t *testing.T) {
 	from.must(err)
 
 	to := newBlobRelay(t)
-	if err := to.load(file); !relaytest.IsError[*console.ImportError](err) {
+	if err := to.load(file); !relaytest.IsError[*admin.ImportError](err) {
 		t.Errorf("got %v, want an ImportError", err)
 	}
 	to.want(map[string][]string{})

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"hearth/relay/access"
+	"hearth/relay/admin"
 	"hearth/relay/archive"
-	"hearth/relay/console"
 	"hearth/relay/internal/keyring"
 	"hearth/relay/store"
 )
@@ -30,10 +30,10 @@ func BackUpKeys(ctx context.Context, read KeyReader) (archive.File, error) {
 
 // KeyDiff describes the effect of a restore on access keys.
 type KeyDiff struct {
-	Activated []console.Key // active only after the restore
-	Lost      []console.Key // active only before the restore
-	Demoted   []console.Key // administrators in the backup, but not after the restore
-	Active    int           // number of active keys after the restore
+	Activated []admin.Key // active only after the restore
+	Lost      []admin.Key // active only before the restore
+	Demoted   []admin.Key // administrators in the backup, but not after the restore
+	Active    int         // number of active keys after the restore
 
 	keys []store.AccessKey // to store
 }

@@ -16,11 +16,10 @@ import (
 
 	"github.com/rogpeppe/go-internal/robustio"
 
-	"hearth/internal/admin"
 	"hearth/internal/base/cause"
 	"hearth/internal/data/appstate"
+	"hearth/relay/admin"
 	"hearth/relay/backup"
-	"hearth/relay/console"
 	"hearth/relay/durable"
 	"hearth/relay/internal/datadir"
 	"hearth/relay/internal/hooks"
@@ -164,7 +163,7 @@ func (r *repairJob) stageRepair(ctx context.Context) error {
 	}.Run(ctx)
 	r.report.Places = r.request.Places
 	if cause.Has[*store.NotFoundError](err) {
-		err = console.ErrNotFound
+		err = admin.ErrNotFound
 	}
 	if err := errors.Join(err, entries.close()); err != nil {
 		return err

@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"hearth/internal/admin"
+	"hearth/relay/admin"
 	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/datadir"
 	"hearth/relay/protocol"

@@ -14,8 +14,8 @@ import (
 
 	"github.com/rogpeppe/go-internal/robustio"
 
-	"hearth/internal/admin"
 	"hearth/internal/base/escape"
+	"hearth/relay/admin"
 	"hearth/relay/durable"
 )
 

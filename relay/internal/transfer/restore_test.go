@@ -16,9 +16,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"hearth/relay"
+	"hearth/relay/admin"
 	"hearth/relay/archive"
 	"hearth/relay/backup"
-	"hearth/relay/console"
 	"hearth/relay/internal/relaytest"
 )
 
@@ -98,10 +98,10 @@ func TestAfterRestore(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer aside.Close()
-	if s, err := aside.Stream(t.Context(), console.StreamRef{Space: "default", Name: "back"}); err != nil || s.Head != 3 {
+	if s, err := aside.Stream(t.Context(), admin.StreamRef{Space: "default", Name: "back"}); err != nil || s.Head != 3 {
 		t.Errorf("Stream = %+v, %v; want head 3", s, err)
 	}
-	if v, err := aside.Verify(t.Context(), console.StreamRef{}, nil); err != nil || !v.Sound() || v.Streams != 6 {
+	if v, err := aside.Verify(t.Context(), admin.StreamRef{}, nil); err != nil || !v.Sound() || v.Streams != 6 {
 		t.Errorf("Verify = %+v, %v", v, err)
 	}
 }

@@ -15,10 +15,9 @@ import (
 	"filippo.io/age"
 	"github.com/google/go-cmp/cmp"
 
-	"hearth/internal/admin"
 	"hearth/relay"
+	"hearth/relay/admin"
 	"hearth/relay/backup"
-	"hearth/relay/console"
 	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/relaytest"
 	"hearth/relay/internal/transfer"
@@ -98,7 +97,7 @@ func (r blobRelay) load(file []byte) error {
 	return err
 }
 
-func (r blobRelay) overview() console.Overview {
+func (r blobRelay) overview() admin.Overview {
 	r.Helper()
 	data, err := relay.OpenReadOnly(r.Context(), r.dir)
 	r.must(err)
@@ -281,7 +280,7 @@ func TestRestoreLackingBlobs(t *testing.T) {
 	from.must(os.Remove(blobPath(copies, videos, "missing")))
 
 	to := newBlobRelay(t)
-	lacking := []console.StreamRef{relaytest.Ref("photos"), relaytest.Ref("videos")}
+	lacking := []admin.StreamRef{relaytest.Ref("photos"), relaytest.Ref("videos")}
 	_, err := relay.Restore{File: file}.Run(t.Context(), to.dir)
 	if incomplete, ok := errors.AsType[*relay.IncompleteError](err); !ok || !slices.Equal(incomplete.LackingBlobs, lacking) {
 		t.Errorf("got %v, want an IncompleteError for photos and videos", err)

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"hearth/internal/base/lazyregexp"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 const (
@@ -44,7 +44,7 @@ type Channel struct {
 func (c Channel) Check() error {
 	u, err := url.Parse(c.URL)
 	switch {
-	case c.Type != console.ChannelNtfy && c.Type != console.ChannelGotify:
+	case c.Type != admin.ChannelNtfy && c.Type != admin.ChannelGotify:
 		return errors.New(`the type must be "ntfy" or "gotify"`)
 	case len(c.URL) > maxChannelURL:
 		return fmt.Errorf("the server URL must be at most %d bytes", maxChannelURL)
@@ -52,9 +52,9 @@ func (c Channel) Check() error {
 		return errors.New("the server must be a URL that starts with https:// or http://")
 	case u.User != nil || strings.ContainsAny(c.URL, "?#"):
 		return errors.New("the server URL must not contain a password, ? or #; set the token separately")
-	case c.Type == console.ChannelNtfy && strings.Trim(u.Path, "/") != "":
+	case c.Type == admin.ChannelNtfy && strings.Trim(u.Path, "/") != "":
 		return errors.New("the server URL must not contain a path; set the topic separately")
-	case c.Type == console.ChannelGotify && c.Topic != "":
+	case c.Type == admin.ChannelGotify && c.Topic != "":
 		return errors.New("a Gotify channel has no topic")
 	case !topicPattern().MatchString(c.Topic):
 		return errors.New("the topic must be at most 64 characters from A-Z, a-z, 0-9, - and _")
@@ -67,9 +67,9 @@ func (c Channel) Check() error {
 // Missing returns the required secret that the channel lacks: "topic", "token" or "".
 func (c Channel) Missing() string {
 	switch {
-	case c.Type == console.ChannelNtfy && c.Topic == "":
+	case c.Type == admin.ChannelNtfy && c.Topic == "":
 		return "topic"
-	case c.Type == console.ChannelGotify && c.Token == "":
+	case c.Type == admin.ChannelGotify && c.Token == "":
 		return "token"
 	}
 	return ""

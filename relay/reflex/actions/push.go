@@ -13,7 +13,7 @@ import (
 	"strings"
 	"time"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/reflex/rules"
 )
 
@@ -65,7 +65,7 @@ func (s *Set) Push(ctx context.Context, c Channel, title, text string) error {
 }
 
 // TestChannel sends a test message to the channel of a request.
-func (s *Set) TestChannel(ctx context.Context, request console.ChannelRequest) error {
+func (s *Set) TestChannel(ctx context.Context, request admin.ChannelRequest) error {
 	c, err := s.options.Settings().ResolveChannel(request)
 	if err != nil {
 		return err
@@ -107,7 +107,7 @@ func (c Channel) webhook(m message) (webhookAction, error) {
 
 	path := "/"
 	headers := make(map[string]textTemplate)
-	if c.Type == console.ChannelGotify {
+	if c.Type == admin.ChannelGotify {
 		path = strings.TrimSuffix(strings.TrimRight(u.EscapedPath(), "/"), "/message") + "/message"
 		body["priority"] = m.priority.gotify
 		headers["X-Gotify-Key"] = literalText(c.Token)
@@ -141,7 +141,7 @@ func (c Channel) readReceipt(host string, body io.Reader) error {
 	}
 
 	service := "an ntfy"
-	if c.Type == console.ChannelGotify {
+	if c.Type == admin.ChannelGotify {
 		service = "a Gotify"
 		var receipt struct {
 			ID uint64 `json:"id"`

@@ -12,7 +12,7 @@ import (
 	"unicode/utf8"
 
 	"hearth/internal/base/lazyregexp"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // maxSecretLen limits a secret that is set through the console, in bytes. Web servers
@@ -32,15 +32,15 @@ var (
 const maxHost = 253
 
 // Resources describes the settings without revealing any secret.
-func (s Settings) Resources() console.Resources {
-	r := console.Resources{
-		Addresses: append([]string{}, s.Webhooks...), Secrets: slices.AppendSeq([]string{}, maps.Keys(s.Secrets)), Channels: []console.Channel{},
+func (s Settings) Resources() admin.Resources {
+	r := admin.Resources{
+		Addresses: append([]string{}, s.Webhooks...), Secrets: slices.AppendSeq([]string{}, maps.Keys(s.Secrets)), Channels: []admin.Channel{},
 	}
 	slices.Sort(r.Addresses)
 	slices.Sort(r.Secrets)
 	for _, name := range slices.Sorted(maps.Keys(s.Channels)) {
 		c := s.Channels[name]
-		channel := console.Channel{Name: name, Type: c.Type, URL: c.URL, Problems: c.Problems}
+		channel := admin.Channel{Name: name, Type: c.Type, URL: c.URL, Problems: c.Problems}
 		if err := c.Ready(); err != nil {
 			channel.Warning = err.Error()
 		}
@@ -50,7 +50,7 @@ func (s Settings) Resources() console.Resources {
 }
 
 // With validates a change and returns a copy with it applied.
-func (s Settings) With(change console.ResourceChange) (Settings, error) {
+func (s Settings) With(change admin.ResourceChange) (Settings, error) {
 	s.Webhooks = slices.DeleteFunc(slices.Clone(s.Webhooks), func(target string) bool { return target == change.Disallow })
 	s.Secrets, s.Channels = maps.Collect(maps.All(s.Secrets)), maps.Collect(maps.All(s.Channels))
 	delete(s.Secrets, change.DeleteSecret)
@@ -102,14 +102,14 @@ func parseAddress(text string) (host, port string, err error) {
 
 // ResolveChannel returns the valid and complete channel that a request describes. It
 // reuses stored secrets only for the same server, so that a request cannot redirect them.
-func (s Settings) ResolveChannel(r console.ChannelRequest) (Channel, error) {
+func (s Settings) ResolveChannel(r admin.ChannelRequest) (Channel, error) {
 	c := Channel{Type: r.Type, URL: strings.TrimSpace(r.URL), Topic: strings.TrimSpace(r.Topic), Token: strings.TrimSpace(r.Token), Problems: r.Problems}
 	stored := s.Channels[strings.TrimSpace(r.Name)]
 	if u, err := url.Parse(c.URL); err == nil && c.URL != stored.URL {
 		// Move the secret out of a URL that was copied from the service.
-		if topic := strings.Trim(u.Path, "/"); c.Type == console.ChannelNtfy && (c.Topic == "" || c.Topic == topic) {
+		if topic := strings.Trim(u.Path, "/"); c.Type == admin.ChannelNtfy && (c.Topic == "" || c.Topic == topic) {
 			c.Topic, u.Path = topic, ""
-		} else if c.Type == console.ChannelGotify {
+		} else if c.Type == admin.ChannelGotify {
 			c.Token = cmp.Or(c.Token, u.Query().Get("token"))
 			u.Path, u.RawQuery, u.Fragment = strings.TrimSuffix(u.Path, "/message"), "", ""
 		}

@@ -4,13 +4,13 @@ import (
 	"strings"
 	"testing"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 func TestResolveChannel(t *testing.T) {
 	const server = "https://push.example.com"
 	s := Settings{Channels: map[string]Channel{"old": {Type: "ntfy", URL: server + "/", Topic: "t1", Token: "k1"}}}
-	type request = console.ChannelRequest
+	type request = admin.ChannelRequest
 	for r, want := range map[request]Channel{
 		{Type: "ntfy", URL: " " + server + "/t2/\n"}:          {Type: "ntfy", URL: server, Topic: "t2"},
 		{Type: "gotify", URL: server + "/g/message?token=k2"}: {Type: "gotify", URL: server + "/g", Token: "k2"},
@@ -44,7 +44,7 @@ func TestAllowAddress(t *testing.T) {
 		"  NAS.local.:80  ": "nas.local:80", "https://nas.local/hook?key=1": "nas.local:443", "http://[::1]:8123": "[::1]:8123",
 		"": "", "nas.local": "", "*:80": "", "192.168.0.0/16:80": "", "nas:0": "", "ftp://nas": "",
 	} {
-		s, err := Settings{}.With(console.ResourceChange{Allow: []string{text, text}})
+		s, err := Settings{}.With(admin.ResourceChange{Allow: []string{text, text}})
 		if got := strings.Join(s.Webhooks, " "); got != want || (err != nil) != (want == "") {
 			t.Errorf("%q: got %q, %v; want %q", text, got, err, want)
 		}

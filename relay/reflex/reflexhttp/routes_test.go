@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"hearth/relay"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 var options = relay.Options{}
@@ -167,7 +167,7 @@ func TestRefusalsAreRecorded(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var m console.Minute
+	var m admin.Minute
 	for _, minute := range activity.Minutes { // the test may span two minutes
 		m.Writes += minute.Writes
 		m.Entries += minute.Entries

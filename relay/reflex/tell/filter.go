@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 	"strings"
 
-	"hearth/relay/console/render"
+	"hearth/relay/admin/render"
 	"hearth/relay/reflex/rules"
 )
 

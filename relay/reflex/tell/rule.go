@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"hearth/relay/console/render"
+	"hearth/relay/admin/render"
 	"hearth/relay/reflex/rules"
 )
 

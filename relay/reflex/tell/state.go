@@ -1,7 +1,7 @@
 package tell
 
 import (
-	"hearth/relay/console/render"
+	"hearth/relay/admin/render"
 	"hearth/relay/reflex/rules"
 )
 

@@ -9,7 +9,7 @@ import (
 	"zombiezen.com/go/sqlite"
 	"zombiezen.com/go/sqlite/sqlitex"
 
-	"hearth/internal/admin"
+	"hearth/relay/admin"
 )
 
 // probeGrowth makes each seek past a bad page reach an eighth farther than the last. About 350

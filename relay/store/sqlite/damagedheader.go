@@ -13,7 +13,7 @@ import (
 
 	"zombiezen.com/go/sqlite"
 
-	"hearth/internal/admin"
+	"hearth/relay/admin"
 )
 
 const (

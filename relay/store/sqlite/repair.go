@@ -12,7 +12,7 @@ import (
 	"zombiezen.com/go/sqlite"
 	"zombiezen.com/go/sqlite/sqlitex"
 
-	"hearth/internal/admin"
+	"hearth/relay/admin"
 	"hearth/relay/archive"
 	"hearth/relay/durable"
 	"hearth/relay/internal/blobstore"

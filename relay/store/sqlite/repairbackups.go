@@ -4,7 +4,7 @@ import (
 	"errors"
 	"slices"
 
-	"hearth/internal/admin"
+	"hearth/relay/admin"
 	"hearth/relay/archive"
 	"hearth/relay/internal/blobstore"
 	"hearth/relay/protocol"

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
-	"hearth/internal/admin"
 	"hearth/internal/base/clock"
+	"hearth/relay/admin"
 	"hearth/relay/internal/blobstore"
 	"hearth/relay/protocol"
 	"hearth/relay/store"

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"hearth/internal/admin"
+	"hearth/relay/admin"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 )

@@ -1,7 +1,7 @@
 package sqlite
 
 import (
-	"hearth/internal/admin"
+	"hearth/relay/admin"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 )

@@ -6,7 +6,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -24,12 +24,12 @@ type allRuns struct {
 }
 
 type runFilter struct {
-	status []console.RunStatus
+	status []admin.RunStatus
 	held   bool
 }
 
 // unfinished lists the statuses of queued and running runs.
-var unfinished = []console.RunStatus{console.RunPending, console.RunRunning, console.RunRetrying}
+var unfinished = []admin.RunStatus{admin.RunPending, admin.RunRunning, admin.RunRetrying}
 
 const (
 	heldFilter   = "Held after a restore"
@@ -43,10 +43,10 @@ var runFilters = []struct {
 	{"All statuses", runFilter{}},
 	{failedFilter, runFilter{}},
 	{"Unfinished", runFilter{status: unfinished}},
-	{"Retrying", runFilter{status: []console.RunStatus{console.RunRetrying}}},
+	{"Retrying", runFilter{status: []admin.RunStatus{admin.RunRetrying}}},
 	{heldFilter, runFilter{status: unfinished, held: true}},
-	{"Succeeded", runFilter{status: []console.RunStatus{console.RunSucceeded}}},
-	{"Skipped or cancelled", runFilter{status: []console.RunStatus{console.RunSkipped, console.RunCancelled}}},
+	{"Succeeded", runFilter{status: []admin.RunStatus{admin.RunSucceeded}}},
+	{"Skipped or cancelled", runFilter{status: []admin.RunStatus{admin.RunSkipped, admin.RunCancelled}}},
 }
 
 var allRunColumns = widgets.Columns{MinFlexWidth: 110, List: []widgets.Column{
@@ -69,7 +69,7 @@ func newAllRuns(env *shell.Env, onDone func(error)) *allRuns {
 		v.runs.list.Refresh()
 	})
 	detail = container.NewStack(empty, v.pane.Content)
-	v.runs = newRunList(env, &allRunColumns, func(r console.Run) ([]string, []fyne.ThemeColorName) {
+	v.runs = newRunList(env, &allRunColumns, func(r admin.Run) ([]string, []fyne.ThemeColorName) {
 		state, color := runStatus(r, env.Now())
 		return []string{
 			format.WithSpace(r.Space, r.Rule),
@@ -101,7 +101,7 @@ func (v *allRuns) applyFilter() {
 	}
 	widgets.Swap(v.body, v.list)
 	c := runFilters[max(0, v.filter.SelectedIndex())]
-	v.runs.setQuery(console.RunQuery{Status: c.status, Held: c.held})
+	v.runs.setQuery(admin.RunQuery{Status: c.status, Held: c.held})
 }
 
 func (v *allRuns) reload() {

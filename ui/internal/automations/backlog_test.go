@@ -7,7 +7,7 @@ import (
 
 	"fyne.io/fyne/v2/test"
 
-	"hearth/internal/admin"
+	"hearth/relay/admin"
 	"hearth/ui/internal/uitest"
 )
 

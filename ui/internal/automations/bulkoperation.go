@@ -10,7 +10,7 @@ import (
 
 	"hearth/internal/automation/outdated"
 	"hearth/internal/base/escape"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"
 )
@@ -77,8 +77,8 @@ type bulkResult struct {
 // operateRuns applies do to all runs that match q. It retries the oldest run first, so that
 // ordered runs keep their order. It skips the newest first, so that no blocked run starts.
 // A retry leaves out the runs that are outdated.
-func (op *bulkOperation) operateRuns(ctx context.Context, q console.RunQuery, do console.RunOperation) (result bulkResult) {
-	var runs []console.Run
+func (op *bulkOperation) operateRuns(ctx context.Context, q admin.RunQuery, do admin.RunOperation) (result bulkResult) {
+	var runs []admin.Run
 	for {
 		page, err := op.env.Console.RuleRuns(ctx, q)
 		if err != nil {
@@ -92,7 +92,7 @@ func (op *bulkOperation) operateRuns(ctx context.Context, q console.RunQuery, do
 	}
 
 	var leftOut map[int]outdated.Tick
-	if do == console.RetryRun {
+	if do == admin.RetryRun {
 		slices.Reverse(runs)
 		leftOut, result.abortErr = findOutdated(ctx, op.env.Console, runs)
 		if result.abortErr != nil {

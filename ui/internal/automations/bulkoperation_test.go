@@ -8,8 +8,7 @@ import (
 
 	"fyne.io/fyne/v2/test"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 )
@@ -23,16 +22,16 @@ type operationLog struct {
 
 const smallPage = 4
 
-func (l *operationLog) RuleRuns(ctx context.Context, q console.RunQuery) (console.RunList, error) {
+func (l *operationLog) RuleRuns(ctx context.Context, q admin.RunQuery) (admin.RunList, error) {
 	q.Limit = smallPage
 	if q.Held {
 		q.Held = false
-		q.Status = []console.RunStatus{console.RunDeadLettered}
+		q.Status = []admin.RunStatus{admin.RunDeadLettered}
 	}
 	return l.Owner.RuleRuns(ctx, q)
 }
 
-func (l *operationLog) OperateRun(ctx context.Context, ref console.RunRef, op console.RunOperation) error {
+func (l *operationLog) OperateRun(ctx context.Context, ref admin.RunRef, op admin.RunOperation) error {
 	run, err := l.RuleRun(ctx, ref)
 	if err != nil {
 		return err
@@ -54,7 +53,7 @@ func TestBulkOrder(t *testing.T) {
 			s.WaitFor("dead letters", func() bool { return len(v.runs.failed.all) == runs })
 
 			first := v.runs.failed.all[runs-1]
-			if err := s.Env.Console.OperateRun(t.Context(), console.RunRef{StreamRef: first.StreamRef, ID: first.Run}, console.RetryRun); err != nil {
+			if err := s.Env.Console.OperateRun(t.Context(), admin.RunRef{StreamRef: first.StreamRef, ID: first.Run}, admin.RetryRun); err != nil {
 				t.Fatal(err)
 			}
 			s.WaitFor("the first run to fail last", func() bool { return v.runs.failed.all[0].Run == first.Run })

@@ -9,7 +9,7 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/base/escape"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -19,13 +19,13 @@ import (
 // deadLetterResult is the outcome of retrying or skipping all dead letters.
 type deadLetterResult struct {
 	bulkResult
-	op     console.RunOperation
+	op     admin.RunOperation
 	events int // failed evaluations, which cannot be retried
 }
 
 // createFooter creates the count and the "Retry all" and "Skip all" buttons.
 func (v *deadLetters) createFooter() {
-	retry := widgets.NewButton("Retry all", func() { v.applyToAll(console.RetryRun) })
+	retry := widgets.NewButton("Retry all", func() { v.applyToAll(admin.RetryRun) })
 	skip := widgets.NewButton("Skip all…", v.confirmSkipAll)
 	retry.Importance, skip.Importance = widget.LowImportance, widget.LowImportance
 	v.bulk = newBulkOperation(v.env, v.updateSummary, retry, skip)
@@ -60,11 +60,11 @@ func (v *deadLetters) updateSummary() {
 
 func (v *deadLetters) confirmSkipAll() {
 	shell.Confirm(widgets.WindowOf(v.body), "Skip all dead letters?",
-		"Failed runs will not be retried, and failed evaluations will be acknowledged.", "Skip all", func() { v.applyToAll(console.SkipRun) })
+		"Failed runs will not be retried, and failed evaluations will be acknowledged.", "Skip all", func() { v.applyToAll(admin.SkipRun) })
 }
 
 // applyToAll applies op to all current dead letters, including unlisted ones.
-func (v *deadLetters) applyToAll(op console.RunOperation) {
+func (v *deadLetters) applyToAll(op admin.RunOperation) {
 	if len(v.all) == 0 {
 		return
 	}
@@ -76,8 +76,8 @@ func (v *deadLetters) applyToAll(op console.RunOperation) {
 
 // resolveAll applies op to the dead-lettered runs. A skip also acknowledges the failed
 // evaluations up to the number newest.
-func (v *deadLetters) resolveAll(ctx context.Context, newest uint64, op console.RunOperation) deadLetterResult {
-	q := console.RunQuery{Status: []console.RunStatus{console.RunDeadLettered}, Limit: maxDeadLetters}
+func (v *deadLetters) resolveAll(ctx context.Context, newest uint64, op admin.RunOperation) deadLetterResult {
+	q := admin.RunQuery{Status: []admin.RunStatus{admin.RunDeadLettered}, Limit: maxDeadLetters}
 	result := deadLetterResult{bulkResult: v.bulk.operateRuns(ctx, q, op), op: op}
 
 	for before := newest + 1; result.abortErr == nil; {
@@ -91,7 +91,7 @@ func (v *deadLetters) resolveAll(ctx context.Context, newest uint64, op console.
 		for _, l := range list {
 			switch {
 			case l.Run != "" || result.abortErr != nil:
-			case op == console.RetryRun:
+			case op == admin.RetryRun:
 				result.events++
 			default:
 				err := v.env.Console.Acknowledge(ctx, l.StreamRef, l.Number)
@@ -105,7 +105,7 @@ func (v *deadLetters) resolveAll(ctx context.Context, newest uint64, op console.
 // summary describes the outcome. It includes the time because it stays on screen.
 func (r deadLetterResult) summary(now time.Time) string {
 	parts := []string{"At " + now.Local().Format(format.ClockLayout) + ","}
-	if r.op == console.RetryRun {
+	if r.op == admin.RetryRun {
 		parts = append(parts, format.Plural(r.done, "run was", "runs were"), "queued for retry.")
 	} else {
 		parts = append(parts, format.Plural(r.done, "dead letter was", "dead letters were"), "skipped.")

@@ -12,7 +12,7 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/base/escape"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -33,9 +33,9 @@ var deadLetterColumns = widgets.Columns{MinFlexWidth: 90, List: []widgets.Column
 // failed to evaluate.
 type deadLetters struct {
 	env      *shell.Env
-	all      []console.DeadLetter // newest first
+	all      []admin.DeadLetter // newest first
 	loaded   bool
-	selected console.DeadLetter // number 0 means none
+	selected admin.DeadLetter // number 0 means none
 	reloader *shell.Reloader
 
 	list        *widgets.RowList
@@ -70,7 +70,7 @@ func newDeadLetters(env *shell.Env, onDone func(error)) *deadLetters {
 	v.list = widgets.NewRowList(&deadLetterColumns, style.TwoLineRowHeight, (*deadLetterRows)(v))
 	v.pane = newRunPane(env, func() {
 		if v.pane.Content.Hidden && v.selected.Run != "" { // closed by the user
-			v.showDetail(console.DeadLetter{})
+			v.showDetail(admin.DeadLetter{})
 		}
 		v.updateLayout()
 	})
@@ -119,7 +119,7 @@ func (v *deadLetters) prepare() func(context.Context) (func(), error) {
 	}
 }
 
-func (v *deadLetters) show(all []console.DeadLetter) {
+func (v *deadLetters) show(all []admin.DeadLetter) {
 	if v.loaded && slices.Equal(v.all, all) {
 		return
 	}
@@ -127,14 +127,14 @@ func (v *deadLetters) show(all []console.DeadLetter) {
 	added := 0
 	if top < len(v.all) {
 		added = slices.IndexFunc(
-			append(slices.Clone(all), console.DeadLetter{}),
-			func(l console.DeadLetter) bool { return l.Number <= v.all[top].Number },
+			append(slices.Clone(all), admin.DeadLetter{}),
+			func(l admin.DeadLetter) bool { return l.Number <= v.all[top].Number },
 		) - top
 	}
 	v.all, v.loaded = all, true
 	v.updateSummary()
 	if v.selected.Run == "" && !slices.Contains(all, v.selected) { // acknowledged; a resolved run stays open
-		v.showDetail(console.DeadLetter{})
+		v.showDetail(admin.DeadLetter{})
 	}
 	v.updateLayout()
 	v.list.Refresh()
@@ -142,13 +142,13 @@ func (v *deadLetters) show(all []console.DeadLetter) {
 }
 
 // showDetail selects l. The zero value clears the selection.
-func (v *deadLetters) showDetail(l console.DeadLetter) {
+func (v *deadLetters) showDetail(l admin.DeadLetter) {
 	v.selected = l
 	v.errorText.SetOrHide("")
 	if l.Run == "" {
 		v.pane.close()
 	} else {
-		v.pane.open(console.RunRef{StreamRef: l.StreamRef, ID: l.Run})
+		v.pane.open(admin.RunRef{StreamRef: l.StreamRef, ID: l.Run})
 	}
 	v.title.Set(l.Rule)
 	v.reason.Set(fmt.Sprintf("Evaluation failed at event %s of %s: %s",
@@ -209,7 +209,7 @@ func (r *deadLetterRows) SelectedRow() int {
 	if r.selected.Number == 0 {
 		return -1
 	}
-	return slices.IndexFunc(r.all, func(l console.DeadLetter) bool { return l.Number == r.selected.Number })
+	return slices.IndexFunc(r.all, func(l admin.DeadLetter) bool { return l.Number == r.selected.Number })
 }
 
 func (r *deadLetterRows) SelectRow(i int) { (*deadLetters)(r).showDetail(r.all[i]) }

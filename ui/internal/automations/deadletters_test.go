@@ -9,9 +9,8 @@ import (
 
 	"fyne.io/fyne/v2/test"
 
-	"hearth/internal/admin"
 	"hearth/internal/testutil/needtest"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
@@ -61,7 +60,7 @@ func TestOldDeadLettersAreRetried(t *testing.T) {
 	s.WaitFor("the list to overflow", func() bool { return v.runs.failed.all[0].Number == run.Number+5*maxDeadLetters/4 })
 	test.Tap(uitest.FindButton(t, v.runs.failed.body, "Retry all"))
 	s.WaitFor("a second attempt", func() bool {
-		r, err := s.Env.Console.RuleRun(t.Context(), console.RunRef{StreamRef: run.StreamRef, ID: run.Run})
+		r, err := s.Env.Console.RuleRun(t.Context(), admin.RunRef{StreamRef: run.StreamRef, ID: run.Run})
 		return err == nil && len(r.Attempts) == 2
 	})
 	uitest.WantText(t, v.runs.failed.body, "1 run was queued for retry. 1,250 failed evaluations remain")
@@ -75,25 +74,25 @@ type fakeDeadLetters struct {
 	operate func(ctx context.Context, run string) error
 }
 
-func (l *fakeDeadLetters) DeadLetters(_ context.Context, before uint64, limit int) (list []console.DeadLetter, _ error) {
+func (l *fakeDeadLetters) DeadLetters(_ context.Context, before uint64, limit int) (list []admin.DeadLetter, _ error) {
 	for n := l.last; n > 0 && len(list) < limit; n-- {
 		if before == 0 || n < before {
-			list = append(list, console.DeadLetter{Number: n, Run: format.Number(n)})
+			list = append(list, admin.DeadLetter{Number: n, Run: format.Number(n)})
 		}
 	}
 	return list, nil
 }
 
-func (l *fakeDeadLetters) RuleRuns(ctx context.Context, q console.RunQuery) (page console.RunList, _ error) {
+func (l *fakeDeadLetters) RuleRuns(ctx context.Context, q admin.RunQuery) (page admin.RunList, _ error) {
 	list, err := l.DeadLetters(ctx, q.Before, q.Limit)
 	for _, letter := range list {
-		page.Runs = append(page.Runs, console.Run{RunRef: console.RunRef{ID: letter.Run}})
+		page.Runs = append(page.Runs, admin.Run{RunRef: admin.RunRef{ID: letter.Run}})
 		page.Next = letter.Number
 	}
 	return page, err
 }
 
-func (l *fakeDeadLetters) OperateRun(ctx context.Context, run console.RunRef, _ console.RunOperation) error {
+func (l *fakeDeadLetters) OperateRun(ctx context.Context, run admin.RunRef, _ admin.RunOperation) error {
 	return l.operate(ctx, run.ID)
 }
 
@@ -140,11 +139,11 @@ func TestRetryAndSkipDeadLetter(t *testing.T) {
 	uitest.WantText(t, v.runs.failed.body, "call", "dead letter", "Attempt 1")
 	test.Tap(v.runs.failed.pane.retry)
 	s.WaitFor("a second attempt", func() bool {
-		return len(v.runs.failed.pane.run.Attempts) == 2 && v.runs.failed.pane.run.Status == console.RunDeadLettered
+		return len(v.runs.failed.pane.run.Attempts) == 2 && v.runs.failed.pane.run.Status == admin.RunDeadLettered
 	})
 	test.Tap(v.runs.failed.pane.skip)
 	s.WaitFor("no dead letter", func() bool {
-		return v.runs.failed.pane.run.Status == console.RunSkipped && len(v.runs.failed.all) == 0
+		return v.runs.failed.pane.run.Status == admin.RunSkipped && len(v.runs.failed.all) == 0
 	})
 	v.runs.failed.pane.close()
 	s.Reload()

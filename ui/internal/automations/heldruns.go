@@ -9,8 +9,8 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/admin/problem"
-	"hearth/relay/console"
+	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -28,8 +28,8 @@ type heldBanner struct {
 
 func newHeldBanner(env *shell.Env, openList func()) *heldBanner {
 	h := &heldBanner{message: widgets.NewParagraph("", theme.ColorNameForeground)}
-	resume := widgets.NewButton("Resume all", func() { h.applyToAll(console.RetryRun) })
-	skip := widgets.NewButton("Skip all", func() { h.applyToAll(console.SkipRun) })
+	resume := widgets.NewButton("Resume all", func() { h.applyToAll(admin.RetryRun) })
+	skip := widgets.NewButton("Skip all", func() { h.applyToAll(admin.SkipRun) })
 	h.bulk = newBulkOperation(env, h.render, resume, skip)
 	view := widgets.NewButton("View runs", openList)
 	view.Importance = widget.LowImportance
@@ -60,7 +60,7 @@ func (h *heldBanner) render() {
 	h.content.Refresh()
 }
 
-func (h *heldBanner) applyToAll(op console.RunOperation) {
+func (h *heldBanner) applyToAll(op admin.RunOperation) {
 	h.bulk.start(func(ctx context.Context) string {
 		result := h.bulk.operateRuns(ctx, problem.HeldQuery(runPageSize), op)
 		if ctx.Err() != nil { // the remaining count is feedback enough

@@ -8,8 +8,8 @@ import (
 	"fyne.io/fyne/v2/theme"
 
 	"hearth/internal/base/escape"
-	"hearth/relay/console"
-	"hearth/relay/console/render"
+	"hearth/relay/admin"
+	"hearth/relay/admin/render"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -21,7 +21,7 @@ const maxRefusalLen = 400
 
 // hookItem is a hook with the summary of its last event.
 type hookItem struct {
-	console.Hook
+	admin.Hook
 	summary string
 }
 
@@ -77,7 +77,7 @@ func (c *hookCard) set(h hookItem, now time.Time) (changed bool) {
 	return changed
 }
 
-func describeHook(s console.HookSpec) string {
+func describeHook(s admin.HookSpec) string {
 	text := "Stream " + format.FullName(s.Ref()) + " · type "
 	if from := cmp.Or(s.TypeField, s.TypeHeader); from != "" {
 		text += "from " + from + ", else "
@@ -93,7 +93,7 @@ func describeHook(s console.HookSpec) string {
 	return text
 }
 
-func describeHookEvent(e console.HookEvent, now time.Time) string {
+func describeHookEvent(e admin.HookEvent, now time.Time) string {
 	if e.At.IsZero() {
 		return "Waiting for the first event"
 	}

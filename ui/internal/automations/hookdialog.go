@@ -13,7 +13,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -48,7 +48,7 @@ func openHookDialog(env *shell.Env, w fyne.Window) {
 	}
 	d.name, d.stream, d.eventType = d.entry("The sender, such as nightly job"), d.entry(defaultHookStream), d.entry("Same as the name")
 	warning := widgets.NewMessage(theme.ColorNameWarning)
-	warning.Set(console.HookHTTPWarning)
+	warning.Set(admin.HookHTTPWarning)
 	d.allowHTTP = widgets.NewCheck("Allow plain HTTP from the local network, for small devices", func(on bool) {
 		warning.Hidden = !on
 		d.showForm()
@@ -71,13 +71,13 @@ func openHookDialog(env *shell.Env, w fyne.Window) {
 func (d *hookDialog) newOptions() *fyne.Container {
 	d.typeField, d.typeHeader = d.entry("Field, such as status"), d.entry("Such as X-Event")
 	d.idField, d.idHeader = d.entry("Field, such as order.id"), d.entry("Such as Webhook-Id")
-	d.space, d.rate = d.entry(format.DefaultSpace), d.entry(strconv.Itoa(console.DefaultHookRate)+" requests per minute")
+	d.space, d.rate = d.entry(format.DefaultSpace), d.entry(strconv.Itoa(admin.DefaultHookRate)+" requests per minute")
 	options := container.NewGridWithColumns(2,
 		widgets.Field("Type from", d.typeField), widgets.Field("or header", d.typeHeader),
 		widgets.Field("ID from", d.idField), widgets.Field("or header", d.idHeader),
 		widgets.Field("Rate limit", d.rate),
 	)
-	if slices.ContainsFunc(d.env.Keys, func(k console.Key) bool { return k.Space != format.DefaultSpace }) {
+	if slices.ContainsFunc(d.env.Keys, func(k admin.Key) bool { return k.Space != format.DefaultSpace }) {
 		options.Add(widgets.Field("Space", d.space))
 	}
 	options.Hidden = true
@@ -93,13 +93,13 @@ func (d *hookDialog) entry(placeholder string) *widgets.Entry {
 
 func (d *hookDialog) showForm() { d.dialog.Show(d.form, d.name) }
 
-func (d *hookDialog) spec() (console.HookSpec, error) {
+func (d *hookDialog) spec() (admin.HookSpec, error) {
 	text := func(e *widgets.Entry) string { return strings.TrimSpace(e.Text) }
-	rate, err := strconv.ParseUint(cmp.Or(text(d.rate), strconv.Itoa(console.DefaultHookRate)), 10, 32)
+	rate, err := strconv.ParseUint(cmp.Or(text(d.rate), strconv.Itoa(admin.DefaultHookRate)), 10, 32)
 	if err != nil || rate == 0 {
-		return console.HookSpec{}, errors.New("invalid rate limit: enter the number of requests per minute, such as 60")
+		return admin.HookSpec{}, errors.New("invalid rate limit: enter the number of requests per minute, such as 60")
 	}
-	return console.HookSpec{
+	return admin.HookSpec{
 		Name: text(d.name), Space: text(d.space), Stream: cmp.Or(text(d.stream), defaultHookStream), Type: text(d.eventType),
 		TypeField: text(d.typeField), TypeHeader: text(d.typeHeader), IDField: text(d.idField), IDHeader: text(d.idHeader),
 		Rate: uint32(rate), AllowHTTP: d.allowHTTP.Checked,
@@ -130,7 +130,7 @@ func (d *hookDialog) fail(err error) {
 }
 
 // showURL reopens the dialog if necessary, because the URL cannot be shown later.
-func (d *hookDialog) showURL(hook console.NewHook, ca string) {
+func (d *hookDialog) showURL(hook admin.NewHook, ca string) {
 	d.dialog.Open()
 	url := widgets.Mono(hook.URL)
 	url.Truncate = true

@@ -7,8 +7,8 @@ import (
 
 	"fyne.io/fyne/v2"
 
-	"hearth/internal/admin/jobs"
-	"hearth/relay/console"
+	"hearth/relay/admin"
+	"hearth/relay/admin/jobs"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
@@ -20,7 +20,7 @@ const hookPageSize = 25
 // hookList lists the hooks, newest first, each with its last event or refusal.
 type hookList struct {
 	env        *shell.Env
-	createRule func(stream console.StreamRef, eventType string)
+	createRule func(stream admin.StreamRef, eventType string)
 	reloader   *shell.Reloader
 	limit      int // maximum number of cards
 
@@ -32,7 +32,7 @@ type hookList struct {
 
 // newHookList returns the tab. It calls onLoad with the outcome of each reload, and
 // createRule to open the rule form.
-func newHookList(env *shell.Env, onLoad func(error), createRule func(stream console.StreamRef, eventType string)) *hookList {
+func newHookList(env *shell.Env, onLoad func(error), createRule func(stream admin.StreamRef, eventType string)) *hookList {
 	v := &hookList{env: env, createRule: createRule, limit: hookPageSize, list: widgets.VBox(style.SmallGap)}
 	v.reloader = &shell.Reloader{RunAsync: env.RunAsync, OnDone: onLoad, Prepare: func() func(context.Context) (func(), error) {
 		limit := v.limit
@@ -75,12 +75,12 @@ func (v *hookList) load(ctx context.Context, limit int) (func(), error) {
 
 // summary describes the content of a hook's last event. It is empty if the event cannot be
 // read, because the hook must still be listed.
-func (v *hookList) summary(ctx context.Context, h console.Hook) string {
+func (v *hookList) summary(ctx context.Context, h admin.Hook) string {
 	position := h.LastEvent.Position
 	if position == 0 {
 		return ""
 	}
-	list, err := v.env.Console.Events(ctx, h.Ref(), console.EventQuery{Before: position + 1, Limit: 1, Scan: 1, Actor: "source:" + h.Name})
+	list, err := v.env.Console.Events(ctx, h.Ref(), admin.EventQuery{Before: position + 1, Limit: 1, Scan: 1, Actor: "source:" + h.Name})
 	if err != nil || len(list.Events) == 0 {
 		return ""
 	}
@@ -106,7 +106,7 @@ func (v *hookList) show(items []hookItem, more bool) {
 	}
 }
 
-func (v *hookList) confirmDelete(hook console.Hook) {
+func (v *hookList) confirmDelete(hook admin.Hook) {
 	w := widgets.WindowOf(v.body)
 	text := "The URL of “" + hook.Name + "” stops working immediately. Its events and rules are kept."
 	if jobs.Is(hook) {

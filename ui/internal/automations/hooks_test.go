@@ -9,7 +9,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 	"hearth/ui/internal/widgets"
@@ -22,7 +22,7 @@ func openHooks(t *testing.T, rules *[]string) (*screentest.Harness, *hookList) {
 		if err != nil {
 			t.Error(err)
 		}
-	}, func(ref console.StreamRef, eventType string) { *rules = append(*rules, ref.Name, eventType) })
+	}, func(ref admin.StreamRef, eventType string) { *rules = append(*rules, ref.Name, eventType) })
 	h.Show(v.body, v.reload)
 	h.Reload()
 	return h, v
@@ -66,7 +66,7 @@ func TestCreateUseAndDeleteHook(t *testing.T) {
 
 func TestHookOptions(t *testing.T) {
 	h, v := openHooks(t, nil)
-	h.Env.Keys = []console.Key{{Space: "sp"}}
+	h.Env.Keys = []admin.Key{{Space: "sp"}}
 	v.create()
 	for _, check := range uitest.FindAll[*widget.Check](h.Dialog()) {
 		check.SetChecked(true)
@@ -79,7 +79,7 @@ func TestHookOptions(t *testing.T) {
 	uitest.WantText(t, h.Dialog(), "not encrypted", "Invalid rate limit")
 	entries[len(entries)-2].SetText("5")
 	h.TapDialog("Create hook")
-	want := console.HookSpec{
+	want := admin.HookSpec{
 		Name: "n", Stream: "s", Type: "t", TypeField: "tf", TypeHeader: "th", IDField: "if", IDHeader: "ih", Space: "sp", Rate: 5, AllowHTTP: true,
 	}
 	if got, err := h.Relay.Hooks().ListHooks(t.Context()); err != nil || len(got) != 1 || got[0].HookSpec != want {

@@ -9,9 +9,8 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/admin"
-	"hearth/internal/admin/jobs"
-	"hearth/relay/console"
+	"hearth/relay/admin"
+	"hearth/relay/admin/jobs"
 	"hearth/ui/internal/phone"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -19,7 +18,7 @@ import (
 )
 
 // addJob adds a job, and first the channel for a new phone, if any. If the job fails, it removes that channel.
-func addJob(ctx context.Context, owner admin.Owner, spec jobs.Spec, newPhone *console.ChannelRequest) (hook console.NewHook, err error) {
+func addJob(ctx context.Context, owner admin.Owner, spec jobs.Spec, newPhone *admin.ChannelRequest) (hook admin.NewHook, err error) {
 	if newPhone == nil {
 		return jobs.Add(ctx, owner, spec)
 	}
@@ -33,14 +32,14 @@ func addJob(ctx context.Context, owner admin.Owner, spec jobs.Spec, newPhone *co
 	if err == nil {
 		return hook, nil
 	}
-	if undoErr := owner.ChangeResources(context.WithoutCancel(ctx), console.ResourceChange{DeleteChannel: spec.Channel}); undoErr != nil {
+	if undoErr := owner.ChangeResources(context.WithoutCancel(ctx), admin.ResourceChange{DeleteChannel: spec.Channel}); undoErr != nil {
 		err = fmt.Errorf("%w; the new phone could not be removed, so remove it yourself", err)
 	}
 	return hook, err
 }
 
 // jobCommands returns a page with the command that reports a job, for each computer that can use it.
-func jobCommands(env *shell.Env, hook console.NewHook, info console.ShareInfo, onDone func()) *fyne.Container {
+func jobCommands(env *shell.Env, hook admin.NewHook, info admin.ShareInfo, onDone func()) *fyne.Container {
 	advice := "Add the command to the job's cron line after a semicolon, so that it reports success or failure. "
 	if runtime.GOOS == "windows" {
 		advice = "Run the command when the job succeeds, or with /fail added when it fails. On Linux, add it to the cron line after a semicolon. "
@@ -70,7 +69,7 @@ func jobCommands(env *shell.Env, hook console.NewHook, info console.ShareInfo, o
 
 // shareInfo returns what the sender of an HTTPS hook needs. It ignores errors, because the
 // URL cannot be shown later.
-func shareInfo(ctx context.Context, env *shell.Env, hook console.NewHook) (info console.ShareInfo) {
+func shareInfo(ctx context.Context, env *shell.Env, hook admin.NewHook) (info admin.ShareInfo) {
 	if strings.HasPrefix(hook.URL, "https:") {
 		info, _ = env.Console.ShareInfo(ctx)
 	}

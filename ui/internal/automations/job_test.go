@@ -18,10 +18,9 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/admin"
-	"hearth/internal/admin/jobs"
 	"hearth/internal/testutil/needtest"
-	"hearth/relay/console"
+	"hearth/relay/admin"
+	"hearth/relay/admin/jobs"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 	"hearth/ui/internal/widgets"
@@ -34,22 +33,22 @@ type sharedOwner struct {
 	ruleErr error
 }
 
-func (o *sharedOwner) AddHook(ctx context.Context, spec console.HookSpec) (console.NewHook, error) {
+func (o *sharedOwner) AddHook(ctx context.Context, spec admin.HookSpec) (admin.NewHook, error) {
 	hook, err := o.Owner.AddHook(ctx, spec)
 	hook.LocalURL = "http://" + o.addr + hook.URL
 	hook.URL = "https://hearth-1a2b3c4d.local:2451" + hook.URL
 	return hook, err
 }
 
-func (o *sharedOwner) ShareInfo(ctx context.Context) (console.ShareInfo, error) {
+func (o *sharedOwner) ShareInfo(ctx context.Context) (admin.ShareInfo, error) {
 	info, err := o.Owner.ShareInfo(ctx)
 	info.PageURL = "http://" + o.addr + "/"
 	return info, err
 }
 
-func (o *sharedOwner) PutRule(ctx context.Context, in console.StreamRef, text string) (console.Rule, error) {
+func (o *sharedOwner) PutRule(ctx context.Context, in admin.StreamRef, text string) (admin.Rule, error) {
 	if o.ruleErr != nil && strings.Contains(text, "works again") { // the last rule
-		return console.Rule{}, o.ruleErr
+		return admin.Rule{}, o.ruleErr
 	}
 	return o.Owner.PutRule(ctx, in, text)
 }
@@ -189,11 +188,11 @@ func TestJobThatNeverReports(t *testing.T) {
 	for _, name := range []string{"Nightly backup (NAS)", `Büro, "Süd" {{1+1}} 100% $limit`} {
 		t.Run(name, func(t *testing.T) {
 			f := newJobFixture(t)
-			channel := &console.ChannelRequest{Type: console.ChannelNtfy, URL: f.ntfy, Topic: "a"}
+			channel := &admin.ChannelRequest{Type: admin.ChannelNtfy, URL: f.ntfy, Topic: "a"}
 			if _, err := addJob(t.Context(), f.owner, jobs.Spec{Name: name, Limit: 100 * time.Millisecond}, channel); err != nil {
 				t.Fatal(err)
 			}
-			var notices []console.Notice
+			var notices []admin.Notice
 			f.WaitFor("the alert in the window and on the phone", func() bool {
 				notices, _ = f.owner.Notices(t.Context(), 0)
 				return len(notices) > 0 && len(f.messages) > 0
@@ -226,7 +225,7 @@ func TestJobWithPhone(t *testing.T) {
 	f.TapDialog("Done")
 	f.want([3]int{2, 6, 1})
 	for name, within := range map[string]string{"first": "26 hours", "second": "32 days"} {
-		r, err := f.owner.Rule(t.Context(), console.RuleRef{Space: "default", Name: name + " did not report"})
+		r, err := f.owner.Rule(t.Context(), admin.RuleRef{Space: "default", Name: name + " did not report"})
 		if err != nil || !strings.Contains(r.Text, `"phone"`) {
 			t.Errorf("rule %s = %s, %v; want the phone", name, r.Text, err)
 		}
@@ -273,9 +272,9 @@ func TestJobIsNeverHalfCreated(t *testing.T) {
 }
 
 func TestFailedJobIsNotGreen(t *testing.T) {
-	rule := console.Rule{
-		RuleRef: console.RuleRef{Name: "backup failed"}, On: true,
-		Streams: []console.RuleInStream{{Stream: "job-reports", Active: "active"}},
+	rule := admin.Rule{
+		RuleRef: admin.RuleRef{Name: "backup failed"}, On: true,
+		Streams: []admin.RuleInStream{{Stream: "job-reports", Active: "active"}},
 	}
 	if label, color := ruleState(rule, time.Now()); label != "active" || color != theme.ColorNameWarning {
 		t.Errorf("got %q in the color %s", label, color)

@@ -9,9 +9,9 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/admin/jobs"
 	"hearth/internal/base/input"
-	"hearth/relay/console"
+	"hearth/relay/admin"
+	"hearth/relay/admin/jobs"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/phone"
 	"hearth/ui/internal/shell"
@@ -37,7 +37,7 @@ type jobDialog struct {
 	env       *shell.Env
 	dialog    *widgets.PagedDialog // locked while saving
 	job       jobs.Spec
-	onCreated func(console.RuleRef)
+	onCreated func(admin.RuleRef)
 
 	name   *widgets.Entry
 	phone  *phone.Form
@@ -45,9 +45,9 @@ type jobDialog struct {
 	page   *fyne.Container
 }
 
-func openJobDialog(env *shell.Env, w fyne.Window, onCreated func(console.RuleRef)) {
+func openJobDialog(env *shell.Env, w fyne.Window, onCreated func(admin.RuleRef)) {
 	env.RunAsync(func(ctx context.Context) (_ func(), err error) {
-		var resources console.Resources
+		var resources admin.Resources
 		if !env.Missing.ActionSettings {
 			resources, err = env.Console.Resources(ctx)
 		}
@@ -60,7 +60,7 @@ func openJobDialog(env *shell.Env, w fyne.Window, onCreated func(console.RuleRef
 	}, func(err error) { widgets.ShowError(w, "Cannot open the template", err) })
 }
 
-func (d *jobDialog) showForm(channels []console.Channel) {
+func (d *jobDialog) showForm(channels []admin.Channel) {
 	d.name = widgets.NewEntry()
 	d.name.SetPlaceHolder("Such as nightly job")
 	d.name.OnSubmitted = widgets.GuardArg(func(string) { d.create() })
@@ -89,7 +89,7 @@ func (d *jobDialog) showForm(channels []console.Channel) {
 }
 
 // channelChoice preselects the first channel that can deliver, or offers to add a phone.
-func (d *jobDialog) channelChoice(channels []console.Channel) fyne.CanvasObject {
+func (d *jobDialog) channelChoice(channels []admin.Channel) fyne.CanvasObject {
 	var options []widgets.Option[string]
 	for _, c := range channels {
 		if c.Warning == "" {
@@ -120,7 +120,7 @@ func (d *jobDialog) create() {
 	}
 	spec := d.job
 	spec.Name = strings.TrimSpace(d.name.Text)
-	var newPhone *console.ChannelRequest
+	var newPhone *admin.ChannelRequest
 	if d.phone.Content.Visible() {
 		newPhone = new(d.phone.Request())
 	}

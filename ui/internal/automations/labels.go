@@ -11,7 +11,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 
 	"hearth/internal/automation/jobrule"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/style"
 )
@@ -24,7 +24,7 @@ func streamsShort(names []string) string {
 	switch {
 	case len(names) != 1:
 		return format.Plural(len(names), "stream", "streams")
-	case names[0] == console.RelayStream:
+	case names[0] == admin.RelayStream:
 		return systemStreamShort
 	default:
 		return names[0]
@@ -32,7 +32,7 @@ func streamsShort(names []string) string {
 }
 
 // lastFired does not say "never", because a restore drops the record of earlier firings.
-func lastFired(s console.RuleInStream, now time.Time) string {
+func lastFired(s admin.RuleInStream, now time.Time) string {
 	if s.FiredAt.IsZero() {
 		return "–"
 	}
@@ -40,7 +40,7 @@ func lastFired(s console.RuleInStream, now time.Time) string {
 }
 
 // ruleTotals aggregates a rule's state over its streams and returns their names.
-func ruleTotals(r console.Rule) (all console.RuleInStream, names []string) {
+func ruleTotals(r admin.Rule) (all admin.RuleInStream, names []string) {
 	for _, s := range r.Streams {
 		names = append(names, s.Stream)
 		all.Behind += s.Behind
@@ -63,7 +63,7 @@ func ruleTotals(r console.Rule) (all console.RuleInStream, names []string) {
 }
 
 // ruleState returns a short status label and its color.
-func ruleState(r console.Rule, now time.Time) (string, fyne.ThemeColorName) {
+func ruleState(r admin.Rule, now time.Time) (string, fyne.ThemeColorName) {
 	all, streams := ruleTotals(r)
 	isJobFailure := slices.Contains(streams, jobrule.Stream) && strings.HasSuffix(r.Name, jobrule.Failed)
 	switch {
@@ -110,20 +110,20 @@ func shortTime(t, now time.Time) string {
 }
 
 // runStatus returns a short status label and its color.
-func runStatus(r console.Run, now time.Time) (string, fyne.ThemeColorName) {
+func runStatus(r admin.Run, now time.Time) (string, fyne.ThemeColorName) {
 	if r.Held {
 		return "held", theme.ColorNameWarning
 	}
 	switch r.Status {
-	case console.RunPending:
+	case admin.RunPending:
 		return "waiting", theme.ColorNameForeground
-	case console.RunRunning:
+	case admin.RunRunning:
 		return "running", theme.ColorNamePrimary
-	case console.RunRetrying:
+	case admin.RunRetrying:
 		return "retrying " + timeUntil(r.NextAt, now), theme.ColorNameWarning
-	case console.RunSucceeded:
+	case admin.RunSucceeded:
 		return "succeeded", theme.ColorNameSuccess
-	case console.RunDeadLettered:
+	case admin.RunDeadLettered:
 		return "dead letter", theme.ColorNameError
 	default:
 		return string(r.Status), style.ColorMuted
@@ -145,8 +145,8 @@ func timeUntil(t, now time.Time) string {
 }
 
 // attemptCount formats the number of attempts, with the limit where it is relevant.
-func attemptCount(r console.Run) string {
-	if r.Status == console.RunSucceeded || r.MaxAttempts == 0 || r.Tried == 0 {
+func attemptCount(r admin.Run) string {
+	if r.Status == admin.RunSucceeded || r.MaxAttempts == 0 || r.Tried == 0 {
 		return format.Number(r.Tried)
 	}
 	return format.Number(r.Tried) + " of " + format.Number(max(r.MaxAttempts, r.Tried))

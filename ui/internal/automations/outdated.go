@@ -7,11 +7,10 @@ import (
 
 	"fyne.io/fyne/v2"
 
-	"hearth/internal/admin"
-	"hearth/internal/admin/browse"
-	"hearth/internal/admin/problem"
 	"hearth/internal/automation/outdated"
-	"hearth/relay/console"
+	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
+	"hearth/relay/browse"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 )
@@ -20,7 +19,7 @@ import (
 const maxHeldRuns = 1000
 
 // findOutdated returns the tick of each run that is [outdated], by the run's index.
-func findOutdated(ctx context.Context, owner admin.Owner, runs []console.Run) (map[int]outdated.Tick, error) {
+func findOutdated(ctx context.Context, owner admin.Owner, runs []admin.Run) (map[int]outdated.Tick, error) {
 	held, err := owner.RuleRuns(ctx, problem.HeldQuery(maxHeldRuns))
 	if err != nil {
 		return nil, err
@@ -28,7 +27,7 @@ func findOutdated(ctx context.Context, owner admin.Owner, runs []console.Run) (m
 	return outdated.Find(identify(runs), identify(held.Runs), tickReader(ctx, owner))
 }
 
-func identify(runs []console.Run) []outdated.Run {
+func identify(runs []admin.Run) []outdated.Run {
 	list := make([]outdated.Run, len(runs))
 	for i, run := range runs {
 		list[i] = outdated.Run{Space: run.Space, Stream: run.Name, ID: run.ID, FiredAt: run.FiredAt}
@@ -40,8 +39,8 @@ func identify(runs []console.Run) []outdated.Run {
 func tickReader(ctx context.Context, owner admin.Owner) outdated.Reader {
 	return func(space, name string, after uint64) iter.Seq2[[]byte, error] {
 		return func(yield func([]byte, error) bool) {
-			stream, err := owner.Stream(ctx, console.StreamRef{Space: space, Name: name})
-			if errors.Is(err, console.ErrNotFound) { // the retry reports it for each run
+			stream, err := owner.Stream(ctx, admin.StreamRef{Space: space, Name: name})
+			if errors.Is(err, admin.ErrNotFound) { // the retry reports it for each run
 				return
 			}
 			if err != nil {
@@ -67,9 +66,9 @@ func describeOutdated(n int) string {
 
 // confirmOutdated calls retry, after a confirmation if the run is outdated. It does not ask if the
 // stream is unreadable, so that a single run can always be retried.
-func confirmOutdated(env *shell.Env, w fyne.Window, run console.Run, retry func()) {
+func confirmOutdated(env *shell.Env, w fyne.Window, run admin.Run, retry func()) {
 	env.RunAsync(func(ctx context.Context) (func(), error) {
-		ticks, _ := findOutdated(ctx, env.Console, []console.Run{run})
+		ticks, _ := findOutdated(ctx, env.Console, []admin.Run{run})
 		tick, isOutdated := ticks[0]
 		if !isOutdated {
 			return retry, nil

@@ -10,9 +10,8 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/admin"
 	"hearth/internal/base/escape"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/ruleeditor"
 	"hearth/ui/internal/shell"
@@ -26,7 +25,7 @@ const maxStreamLines = 5
 // ruleDetail shows a rule's summary, status and recent runs.
 type ruleDetail struct {
 	env   *shell.Env
-	rule  console.Rule
+	rule  admin.Rule
 	shown bool
 
 	name, version *widgets.Label
@@ -41,7 +40,7 @@ type ruleDetail struct {
 	content       *fyne.Container
 }
 
-func newRuleDetail(env *shell.Env, onDone func(error), edit func(console.Rule), onResize func()) *ruleDetail {
+func newRuleDetail(env *shell.Env, onDone func(error), edit func(admin.Rule), onResize func()) *ruleDetail {
 	d := &ruleDetail{
 		env:       env,
 		name:      widgets.Bold(""),
@@ -74,7 +73,7 @@ func newRuleDetail(env *shell.Env, onDone func(error), edit func(console.Rule), 
 }
 
 // show displays a rule. The run list is kept if the rule and version are unchanged.
-func (d *ruleDetail) show(r console.Rule) {
+func (d *ruleDetail) show(r admin.Rule) {
 	same := d.shown && r.RuleRef == d.rule.RuleRef && r.Version == d.rule.Version
 	d.rule, d.shown = r, true
 	d.name.Set(format.RuleName(r.RuleRef))
@@ -87,7 +86,7 @@ func (d *ruleDetail) show(r console.Rule) {
 	if !same {
 		d.showError("")
 		d.pane.close()
-		d.runs.setQuery(console.RunQuery{In: console.StreamRef{Space: r.Space}, Rule: r.Name})
+		d.runs.setQuery(admin.RunQuery{In: admin.StreamRef{Space: r.Space}, Rule: r.Name})
 	}
 	d.content.Refresh()
 }
@@ -96,7 +95,7 @@ func (d *ruleDetail) clear() {
 	if !d.shown {
 		return
 	}
-	d.shown, d.rule = false, console.Rule{}
+	d.shown, d.rule = false, admin.Rule{}
 	d.pane.close()
 }
 
@@ -116,7 +115,7 @@ func (d *ruleDetail) refreshTimes() {
 }
 
 // ruleStatus formats a rule's description, errors and per-stream state.
-func ruleStatus(r console.Rule, now time.Time) string {
+func ruleStatus(r admin.Rule, now time.Time) string {
 	var lines []string
 	if r.Description != "" {
 		lines = append(lines, r.Description)
@@ -138,12 +137,12 @@ func ruleStatus(r console.Rule, now time.Time) string {
 		lines = append(lines, "A start or end is pending until "+shortTime(all.Due, now)+". A different report cancels it.")
 	}
 	for i, s := range r.Streams {
-		where := format.FullName(console.StreamRef{Space: r.Space, Name: s.Stream})
+		where := format.FullName(admin.StreamRef{Space: r.Space, Name: s.Stream})
 		if s.Trouble != "" {
 			lines = append(lines, fmt.Sprintf("Evaluation failed in %s: %s", where, escape.Sentence(s.Trouble)))
 		}
 		if len(r.Streams) > 1 && i < maxStreamLines {
-			state, _ := ruleState(console.Rule{On: r.On, Streams: []console.RuleInStream{s}}, now)
+			state, _ := ruleState(admin.Rule{On: r.On, Streams: []admin.RuleInStream{s}}, now)
 			line := fmt.Sprintf("%s: %s, %s behind", where, state, format.Number(s.Behind))
 			if !s.FiredAt.IsZero() {
 				line += ", last fired " + lastFired(s, now)
@@ -230,7 +229,7 @@ func (d *ruleDetail) apply(change func(context.Context) error) {
 }
 
 // revert resets the checkbox after a change of a rule was cancelled, or has failed with err.
-func (d *ruleDetail) revert(ref console.RuleRef, err error) {
+func (d *ruleDetail) revert(ref admin.RuleRef, err error) {
 	if ref != d.rule.RuleRef {
 		return
 	}

@@ -6,7 +6,7 @@ import (
 
 	"fyne.io/fyne/v2/test"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/uitest"
 )
 
@@ -16,7 +16,7 @@ func TestActiveScopesAreNamed(t *testing.T) {
 	s.SaveRule(`{"name":"lamp","streams":["house"],"scope":{"fields":["door"]},"then":{"action":"publish","params":{"event":{"type":"lamp"}}},
 		"when":{"filter":{"kind":"on","types":["door"]},"pattern":{"kind":"state","is":{"kind":"where","field":"open","op":"eq","value":true},"fire":"both"}}}`)
 	s.Publish(`{"type":"door","door":"front","open":false}`, `{"type":"door","door":"garage","open":true}`)
-	v.rules.open(console.RuleRef{Space: "default", Name: "lamp"})
+	v.rules.open(admin.RuleRef{Space: "default", Name: "lamp"})
 	detail := v.rules.detail
 	s.WaitFor("the active scope", func() bool { return strings.Contains(uitest.VisibleText(detail.content), named) })
 

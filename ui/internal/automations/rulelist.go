@@ -11,7 +11,7 @@ import (
 	"fyne.io/fyne/v2/container"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/ruleeditor"
 	"hearth/ui/internal/shell"
@@ -22,12 +22,12 @@ import (
 // ruleList is the Rules tab.
 type ruleList struct {
 	env           *shell.Env
-	all           []console.Rule // sorted by space and name
-	shown         []*console.Rule
+	all           []admin.Rule // sorted by space and name
+	shown         []*admin.Rule
 	loaded        bool
-	selected      console.RuleRef // zero for none
-	index         int             // of the selection in shown, or -1
-	scrollPending bool            // scroll to the selection once it is listed
+	selected      admin.RuleRef // zero for none
+	index         int           // of the selection in shown, or -1
+	scrollPending bool          // scroll to the selection once it is listed
 	reloader      *shell.Reloader
 
 	filter    *widgets.Entry
@@ -47,7 +47,7 @@ var ruleColumns = widgets.Columns{MinFlexWidth: 170, List: []widgets.Column{
 	{Title: "State", Width: 92, Color: theme.ColorNameForeground},
 }}
 
-func newRuleList(env *shell.Env, newErrorSink func() func(error), edit func(console.Rule), welcome fyne.CanvasObject) *ruleList {
+func newRuleList(env *shell.Env, newErrorSink func() func(error), edit func(admin.Rule), welcome fyne.CanvasObject) *ruleList {
 	v := &ruleList{env: env, index: -1, emptyView: welcome, filter: widgets.NewEntry()}
 	v.reloader = &shell.Reloader{RunAsync: env.RunAsync, Prepare: v.prepare, OnDone: newErrorSink()}
 	v.filter.SetPlaceHolder("Filter rules")
@@ -136,8 +136,8 @@ func (v *ruleList) prepare() func(context.Context) (func(), error) {
 }
 
 // addScheduleSummaries adds the times to the summary of each rule that runs at a set time.
-func addScheduleSummaries(rules []console.Rule, schedules []console.Schedule) {
-	summaries := make(map[console.RuleRef]string)
+func addScheduleSummaries(rules []admin.Rule, schedules []admin.Schedule) {
+	summaries := make(map[admin.RuleRef]string)
 	for _, s := range schedules {
 		summaries[format.ScheduleRef(s)] = s.Summary
 	}
@@ -148,7 +148,7 @@ func addScheduleSummaries(rules []console.Rule, schedules []console.Schedule) {
 	}
 }
 
-func (v *ruleList) show(all []console.Rule) {
+func (v *ruleList) show(all []admin.Rule) {
 	if v.loaded && reflect.DeepEqual(v.all, all) {
 		return
 	}
@@ -170,8 +170,8 @@ func (v *ruleList) applyFilter() {
 			v.shown = append(v.shown, r)
 		}
 	}
-	v.index = slices.IndexFunc(v.shown, func(r *console.Rule) bool { return r.RuleRef == v.selected })
-	if i := slices.IndexFunc(v.all, func(r console.Rule) bool { return r.RuleRef == v.selected }); i >= 0 {
+	v.index = slices.IndexFunc(v.shown, func(r *admin.Rule) bool { return r.RuleRef == v.selected })
+	if i := slices.IndexFunc(v.all, func(r admin.Rule) bool { return r.RuleRef == v.selected }); i >= 0 {
 		v.detail.show(v.all[i])
 	} else {
 		v.detail.clear()
@@ -185,7 +185,7 @@ func (v *ruleList) applyFilter() {
 }
 
 // open selects a rule, even one that is not listed yet.
-func (v *ruleList) open(ref console.RuleRef) {
+func (v *ruleList) open(ref admin.RuleRef) {
 	v.selected, v.scrollPending = ref, true
 	v.filter.SetText("")
 	v.applyFilter()
@@ -196,8 +196,8 @@ func (v *ruleList) refreshTimes() {
 	v.detail.refreshTimes()
 }
 
-func (v *ruleList) exists(ref console.RuleRef) bool {
-	return slices.ContainsFunc(v.all, func(r console.Rule) bool { return r.RuleRef == ref })
+func (v *ruleList) exists(ref admin.RuleRef) bool {
+	return slices.ContainsFunc(v.all, func(r admin.Rule) bool { return r.RuleRef == ref })
 }
 
 // ruleRows implements widgets.RowModel.

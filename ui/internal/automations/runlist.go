@@ -9,7 +9,7 @@ import (
 	"fyne.io/fyne/v2/container"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -27,14 +27,14 @@ const (
 // runList lists runs, newest first. A reload refreshes the newest page and the visible one.
 type runList struct {
 	env        *shell.Env
-	query      console.RunQuery
-	all        []console.Run
+	query      admin.RunQuery
+	all        []admin.Run
 	next       uint64 // cursor for older runs; 0 if there are none
 	wantOlder  bool   // the user scrolled near the end
 	generation int    // incremented per query to detect stale results
 	reloader   *shell.Reloader
 
-	cells     func(console.Run) ([]string, []fyne.ThemeColorName)
+	cells     func(admin.Run) ([]string, []fyne.ThemeColorName)
 	emptyText string
 	pane      *runPane // shows the selected run
 	list      *widgets.RowList
@@ -43,7 +43,7 @@ type runList struct {
 }
 
 // newRunList returns a list that formats each run with cells.
-func newRunList(env *shell.Env, c *widgets.Columns, cells func(console.Run) ([]string, []fyne.ThemeColorName), pane *runPane, onDone func(error)) *runList {
+func newRunList(env *shell.Env, c *widgets.Columns, cells func(admin.Run) ([]string, []fyne.ThemeColorName), pane *runPane, onDone func(error)) *runList {
 	r := &runList{
 		env:       env,
 		cells:     cells,
@@ -58,7 +58,7 @@ func newRunList(env *shell.Env, c *widgets.Columns, cells func(console.Run) ([]s
 }
 
 // setQuery clears the list and loads the runs that match q.
-func (r *runList) setQuery(q console.RunQuery) {
+func (r *runList) setQuery(q admin.RunQuery) {
 	r.query, r.all, r.next, r.wantOlder = q, nil, 0, false
 	r.generation++
 	r.emptyView.Set("Loading runs…")
@@ -83,7 +83,7 @@ func (r *runList) prepare() func(context.Context) (func(), error) {
 	}
 	r.wantOlder = false
 	return func(ctx context.Context) (func(), error) {
-		var pages []console.RunList
+		var pages []admin.RunList
 		for _, query.Before = range from {
 			page, err := r.env.Console.RuleRuns(ctx, query)
 			if err != nil {
@@ -103,7 +103,7 @@ func (r *runList) prepare() func(context.Context) (func(), error) {
 func (r *runList) top() int { return int(r.list.GetScrollOffset() / (r.list.Height + 1)) }
 
 // applyPages merges loaded pages and preserves the scroll position.
-func (r *runList) applyPages(from []uint64, pages []console.RunList) {
+func (r *runList) applyPages(from []uint64, pages []admin.RunList) {
 	before, top := r.all, r.top()
 	for i, page := range pages {
 		r.all, r.next = mergePage(r.all, r.next, from[i], page)
@@ -119,8 +119,8 @@ func (r *runList) applyPages(from []uint64, pages []console.RunList) {
 	if top < len(before) {
 		anchor := before[top].Number
 		r.list.PreserveScroll(slices.IndexFunc(
-			append(r.all, console.Run{}),
-			func(run console.Run) bool { return run.Number <= anchor },
+			append(r.all, admin.Run{}),
+			func(run admin.Run) bool { return run.Number <= anchor },
 		) - top)
 	}
 }
@@ -128,16 +128,16 @@ func (r *runList) applyPages(from []uint64, pages []console.RunList) {
 // mergePage replaces the range of all that page covers. Both are sorted newest first,
 // and from is the cursor that the page was read with. It returns the list and the cursor
 // for older runs.
-func mergePage(all []console.Run, next, from uint64, page console.RunList) ([]console.Run, uint64) {
+func mergePage(all []admin.Run, next, from uint64, page admin.RunList) ([]admin.Run, uint64) {
 	oldest := uint64(0) // lower bound of the page
 	if page.Next > 0 {
 		oldest = page.Next
 	}
-	above := slices.IndexFunc(all, func(r console.Run) bool { return from == 0 || r.Number < from })
+	above := slices.IndexFunc(all, func(r admin.Run) bool { return from == 0 || r.Number < from })
 	if above < 0 {
 		above = len(all)
 	}
-	below := slices.IndexFunc(all, func(r console.Run) bool { return r.Number < oldest })
+	below := slices.IndexFunc(all, func(r admin.Run) bool { return r.Number < oldest })
 	if below < 0 || above == 0 && below == 0 { // no older runs, or a possible gap before them
 		return slices.Concat(all[:above], page.Runs), page.Next
 	}
@@ -164,7 +164,7 @@ func (r *runRows) Row(i int) widgets.RowState {
 }
 
 func (r *runRows) SelectedRow() int {
-	return slices.IndexFunc(r.all, func(run console.Run) bool { return run.RunRef == r.pane.ref })
+	return slices.IndexFunc(r.all, func(run admin.Run) bool { return run.RunRef == r.pane.ref })
 }
 
 func (r *runRows) SelectRow(i int) { r.pane.open(r.all[i].RunRef) }
@@ -176,8 +176,8 @@ var runColumns = widgets.Columns{MinFlexWidth: 108, List: []widgets.Column{
 	{Title: "Status", Width: 104, Color: theme.ColorNameForeground},
 }}
 
-func runCells(env *shell.Env) func(console.Run) ([]string, []fyne.ThemeColorName) {
-	return func(r console.Run) ([]string, []fyne.ThemeColorName) {
+func runCells(env *shell.Env) func(admin.Run) ([]string, []fyne.ThemeColorName) {
+	return func(r admin.Run) ([]string, []fyne.ThemeColorName) {
 		state, color := runStatus(r, env.Now())
 		return []string{
 			format.DateTime(r.CreatedAt),
@@ -187,7 +187,7 @@ func runCells(env *shell.Env) func(console.Run) ([]string, []fyne.ThemeColorName
 }
 
 // scopeName returns the run's scope, or a dash.
-func scopeName(r console.Run) string {
+func scopeName(r admin.Run) string {
 	if r.Scope == "" {
 		return "–"
 	}

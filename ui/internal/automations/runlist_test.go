@@ -5,11 +5,11 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
-func numberedRuns(numbers ...uint64) []console.Run {
-	list := make([]console.Run, len(numbers))
+func numberedRuns(numbers ...uint64) []admin.Run {
+	list := make([]admin.Run, len(numbers))
 	for i, n := range numbers {
 		list[i].Number = n
 	}
@@ -35,8 +35,8 @@ func TestRunsAreMerged(t *testing.T) {
 		{"complete page", []uint64{9, 8, 7}, 7, 0, []uint64{9}, 0, []uint64{9}, 0},
 		{"none", []uint64{9, 8, 7}, 7, 0, nil, 0, nil, 0},
 	} {
-		got, next := mergePage(numberedRuns(test.all...), test.next, test.from, console.RunList{Runs: numberedRuns(test.page...), Next: test.pageNext})
-		if diff := cmp.Diff(numberedRuns(test.want...), append([]console.Run{}, got...)); diff != "" || next != test.wantNext {
+		got, next := mergePage(numberedRuns(test.all...), test.next, test.from, admin.RunList{Runs: numberedRuns(test.page...), Next: test.pageNext})
+		if diff := cmp.Diff(numberedRuns(test.want...), append([]admin.Run{}, got...)); diff != "" || next != test.wantNext {
 			t.Errorf("%s: next = %d, want %d (-want +got):\n%s", test.name, next, test.wantNext, diff)
 		}
 	}

@@ -13,7 +13,7 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/base/escape"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -32,8 +32,8 @@ const (
 type runPane struct {
 	*widgets.ItemPane
 	env      *shell.Env
-	ref      console.RunRef // zero for none
-	run      console.Run
+	ref      admin.RunRef // zero for none
+	run      admin.Run
 	reloader *shell.Reloader
 
 	state             *widgets.Label
@@ -53,9 +53,9 @@ func newRunPane(env *shell.Env, onToggle func()) *runPane {
 			p.ShowError(escape.Sentence("cannot load the run: " + err.Error()))
 		}
 	}}
-	p.retry = widgets.NewIconButton("Retry", theme.ViewRefreshIcon(), func() { p.operate(console.RetryRun) })
-	p.skip = widgets.NewButton("Skip", func() { p.operate(console.SkipRun) })
-	p.stop = widgets.NewButton("Cancel", func() { p.operate(console.CancelRun) })
+	p.retry = widgets.NewIconButton("Retry", theme.ViewRefreshIcon(), func() { p.operate(admin.RetryRun) })
+	p.skip = widgets.NewButton("Skip", func() { p.operate(admin.SkipRun) })
+	p.stop = widgets.NewButton("Cancel", func() { p.operate(admin.CancelRun) })
 	copyID := widgets.NewCopyButton("", func() string { return p.ref.ID })
 	open := widgets.NewButton("Open stream", func() { p.env.Navigate(shell.Link{To: shell.ToStream, Stream: p.ref.StreamRef}) })
 	open.Importance = widget.LowImportance
@@ -70,17 +70,17 @@ func newRunPane(env *shell.Env, onToggle func()) *runPane {
 	return p
 }
 
-func (p *runPane) open(ref console.RunRef) {
+func (p *runPane) open(ref admin.RunRef) {
 	if p.ref == ref {
 		return
 	}
-	p.ref, p.run = ref, console.Run{}
+	p.ref, p.run = ref, admin.Run{}
 	p.ShowError("")
 	p.reloader.Reload()
 }
 
 func (p *runPane) reload() {
-	if p.ref != (console.RunRef{}) {
+	if p.ref != (admin.RunRef{}) {
 		p.reloader.Reload()
 	}
 }
@@ -90,19 +90,19 @@ func (p *runPane) prepare() func(context.Context) (func(), error) {
 	return func(ctx context.Context) (func(), error) {
 		run, err := p.env.Console.RuleRun(ctx, ref)
 		return func() {
-			if ref == p.ref && ref != (console.RunRef{}) && !reflect.DeepEqual(run, p.run) {
+			if ref == p.ref && ref != (admin.RunRef{}) && !reflect.DeepEqual(run, p.run) {
 				p.show(run)
 			}
 		}, err
 	}
 }
 
-func (p *runPane) show(run console.Run) {
+func (p *runPane) show(run admin.Run) {
 	p.run = run
 	p.Name.Set("Run " + run.ID)
-	p.updateButton(p.retry, console.RetryRun)
-	p.updateButton(p.skip, console.SkipRun)
-	p.updateButton(p.stop, console.CancelRun)
+	p.updateButton(p.retry, admin.RetryRun)
+	p.updateButton(p.skip, admin.SkipRun)
+	p.updateButton(p.stop, admin.CancelRun)
 	p.refreshTimes()
 	if p.Content.Hidden {
 		p.Content.Show()
@@ -112,32 +112,32 @@ func (p *runPane) show(run console.Run) {
 }
 
 // updateButton shows b only if op applies to the run.
-func (p *runPane) updateButton(b *widgets.Button, op console.RunOperation) {
+func (p *runPane) updateButton(b *widgets.Button, op admin.RunOperation) {
 	label := operationName(p.run, op)
 	b.SetText(label)
 	b.Hidden = label == ""
 }
 
 // operationName returns the button label for op, or "" if op does not apply to r.
-func operationName(r console.Run, op console.RunOperation) string {
+func operationName(r admin.Run, op admin.RunOperation) string {
 	switch op {
-	case console.RetryRun:
+	case admin.RetryRun:
 		switch {
 		case r.Held:
 			return "Resume"
-		case r.Status == console.RunRetrying:
+		case r.Status == admin.RunRetrying:
 			return "Retry now"
-		case r.Status != console.RunSucceeded && r.Status != console.RunPending:
+		case r.Status != admin.RunSucceeded && r.Status != admin.RunPending:
 			return "Retry"
 		}
-	case console.SkipRun:
+	case admin.SkipRun:
 		switch r.Status {
-		case console.RunPending, console.RunRetrying, console.RunDeadLettered:
+		case admin.RunPending, admin.RunRetrying, admin.RunDeadLettered:
 			return "Skip"
 		}
-	case console.CancelRun:
+	case admin.CancelRun:
 		switch r.Status {
-		case console.RunPending, console.RunRunning, console.RunRetrying:
+		case admin.RunPending, admin.RunRunning, admin.RunRetrying:
 			return "Cancel"
 		}
 	}
@@ -145,9 +145,9 @@ func operationName(r console.Run, op console.RunOperation) string {
 }
 
 // operate applies op to the shown run. It asks before it retries an outdated run.
-func (p *runPane) operate(op console.RunOperation) {
+func (p *runPane) operate(op admin.RunOperation) {
 	ref := p.ref
-	if op != console.RetryRun {
+	if op != admin.RetryRun {
 		p.send(ref, op)
 		return
 	}
@@ -155,7 +155,7 @@ func (p *runPane) operate(op console.RunOperation) {
 }
 
 // send applies op to a run in the background.
-func (p *runPane) send(ref console.RunRef, op console.RunOperation) {
+func (p *runPane) send(ref admin.RunRef, op admin.RunOperation) {
 	p.ShowError("")
 	p.env.RunAsync(func(ctx context.Context) (func(), error) {
 		return func() {
@@ -171,7 +171,7 @@ func (p *runPane) send(ref console.RunRef, op console.RunOperation) {
 }
 
 func (p *runPane) close() {
-	p.ref, p.run = console.RunRef{}, console.Run{}
+	p.ref, p.run = admin.RunRef{}, admin.Run{}
 	if !p.Content.Hidden {
 		p.Content.Hide()
 		p.onToggle()
@@ -213,7 +213,7 @@ func (p *runPane) showAttempts(now time.Time) {
 }
 
 // attemptTitle formats an attempt's number, start, duration and failure reason.
-func attemptTitle(a console.Attempt, now time.Time) string {
+func attemptTitle(a admin.Attempt, now time.Time) string {
 	title := fmt.Sprintf("Attempt %s · %s", format.Number(a.Number), format.Timestamp(a.Started, now))
 	if took := a.Ended.Sub(a.Started); !a.Ended.IsZero() && took >= 100*time.Millisecond {
 		title += fmt.Sprintf(" · %.1f s", took.Seconds())
@@ -225,7 +225,7 @@ func attemptTitle(a console.Attempt, now time.Time) string {
 }
 
 // runInfo describes a run's trigger and progress.
-func runInfo(r console.Run, now time.Time) string {
+func runInfo(r admin.Run, now time.Time) string {
 	var lines []string
 	if r.Held {
 		lines = append(lines, "This run may already have run before a backup was restored. It is held until you resume or skip it.")

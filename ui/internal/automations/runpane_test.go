@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // A slow attempt also shows its duration, which once pushed the pane out of a small window.
@@ -12,10 +12,10 @@ func TestSlowAttemptKeepsThePaneNarrow(t *testing.T) {
 	s, _ := openAutomations(t)
 	width := func(took time.Duration) float32 {
 		start := s.Env.Now()
-		attempt := console.Attempt{Number: 1, Started: start, Ended: start.Add(took), Reason: "invalid_parameters", Error: "failed"}
+		attempt := admin.Attempt{Number: 1, Started: start, Ended: start.Add(took), Reason: "invalid_parameters", Error: "failed"}
 
 		p := newRunPane(s.Env, func() {})
-		p.run.Attempts = []console.Attempt{attempt}
+		p.run.Attempts = []admin.Attempt{attempt}
 		p.showAttempts(start)
 		return p.attempts.MinSize().Width
 	}

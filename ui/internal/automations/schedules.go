@@ -13,7 +13,7 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/base/escape"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -23,9 +23,9 @@ import (
 // scheduleList is the Schedules tab.
 type scheduleList struct {
 	env      *shell.Env
-	all      []console.Schedule // sorted by space and name
+	all      []admin.Schedule // sorted by space and name
 	loaded   bool
-	selected console.RuleRef // zero for none
+	selected admin.RuleRef // zero for none
 	reloader *shell.Reloader
 
 	list                *widgets.RowList
@@ -45,7 +45,7 @@ var scheduleColumns = widgets.Columns{MinFlexWidth: 120, List: []widgets.Column{
 	{Title: "Next tick", Width: 84, Color: theme.ColorNameForeground},
 }}
 
-func newScheduleList(env *shell.Env, onDone func(error), edit func(console.Schedule), create func()) *scheduleList {
+func newScheduleList(env *shell.Env, onDone func(error), edit func(admin.Schedule), create func()) *scheduleList {
 	v := &scheduleList{
 		env:       env,
 		name:      widgets.Bold(""),
@@ -106,7 +106,7 @@ func (v *scheduleList) prepare() func(context.Context) (func(), error) {
 	}
 }
 
-func (v *scheduleList) show(all []console.Schedule) {
+func (v *scheduleList) show(all []admin.Schedule) {
 	if v.loaded && reflect.DeepEqual(v.all, all) {
 		return
 	}
@@ -121,7 +121,7 @@ func (v *scheduleList) show(all []console.Schedule) {
 }
 
 // showDetail selects a schedule, even one that is not listed yet.
-func (v *scheduleList) showDetail(ref console.RuleRef) {
+func (v *scheduleList) showDetail(ref admin.RuleRef) {
 	if ref != v.selected {
 		v.errorText.SetOrHide("")
 	}
@@ -143,8 +143,8 @@ func (v *scheduleList) showDetail(ref console.RuleRef) {
 	v.detail.Refresh()
 }
 
-func (v *scheduleList) exists(ref console.RuleRef) bool {
-	return slices.ContainsFunc(v.all, func(s console.Schedule) bool { return format.ScheduleRef(s) == ref })
+func (v *scheduleList) exists(ref admin.RuleRef) bool {
+	return slices.ContainsFunc(v.all, func(s admin.Schedule) bool { return format.ScheduleRef(s) == ref })
 }
 
 func (v *scheduleList) refreshTimes() {
@@ -163,7 +163,7 @@ func (v *scheduleList) refreshTimes() {
 	}
 }
 
-func nextTick(s console.Schedule, now time.Time) string {
+func nextTick(s admin.Schedule, now time.Time) string {
 	if s.Next.IsZero() {
 		return "never"
 	}
@@ -176,7 +176,7 @@ func (v *scheduleList) confirmDelete() {
 		"The schedule will stop ticking. Rules that wait for its ticks are kept, but no longer run.", "Delete", func() { v.delete(ref) })
 }
 
-func (v *scheduleList) delete(ref console.RuleRef) {
+func (v *scheduleList) delete(ref admin.RuleRef) {
 	v.env.RunAsync(func(ctx context.Context) (func(), error) {
 		return v.env.Reload, v.env.Console.DropSchedule(ctx, ref.Space, ref.Name)
 	}, func(err error) {
@@ -201,7 +201,7 @@ func (r *scheduleRows) Row(i int) widgets.RowState {
 }
 
 func (r *scheduleRows) SelectedRow() int {
-	return slices.IndexFunc(r.all, func(s console.Schedule) bool { return format.ScheduleRef(s) == r.selected })
+	return slices.IndexFunc(r.all, func(s admin.Schedule) bool { return format.ScheduleRef(s) == r.selected })
 }
 
 func (r *scheduleRows) SelectRow(i int) {

@@ -11,7 +11,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 
 	"hearth/internal/base/escape"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/ruleeditor"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -64,13 +64,13 @@ func New(env *shell.Env) *Screen {
 	v := &Screen{env: env, badge: widgets.NewBadge(), errorText: widgets.NewMessage(theme.ColorNameError)}
 	v.onEditError = v.newErrorSink()
 	v.rule = ruleeditor.NewRule(env, ruleeditor.Callbacks{
-		Exists:  func(ref console.RuleRef) bool { return v.rules.exists(ref) },
+		Exists:  func(ref admin.RuleRef) bool { return v.rules.exists(ref) },
 		OnSaved: v.ShowRule,
 		OnClose: v.closeEditor,
 	})
 	v.schedule = ruleeditor.NewSchedule(env, ruleeditor.Callbacks{
-		Exists:  func(ref console.RuleRef) bool { return v.schedules.exists(ref) },
-		OnSaved: func(ref console.RuleRef) { v.schedules.showDetail(ref) },
+		Exists:  func(ref admin.RuleRef) bool { return v.schedules.exists(ref) },
+		OnSaved: func(ref admin.RuleRef) { v.schedules.showDetail(ref) },
 		OnClose: v.closeEditor,
 	})
 	var watchJob func()
@@ -82,7 +82,7 @@ func New(env *shell.Env) *Screen {
 	v.runs = newAllRuns(env, v.newErrorSink())
 	v.schedules = newScheduleList(
 		env, v.newErrorSink(),
-		func(schedule console.Schedule) { v.schedule.Edit(schedule); v.setBody(v.schedule.Content) },
+		func(schedule admin.Schedule) { v.schedule.Edit(schedule); v.setBody(v.schedule.Content) },
 		v.create,
 	)
 	v.views = []tabView{tabRules: v.rules, tabRuns: v.runs, tabSchedules: v.schedules}
@@ -157,7 +157,7 @@ func (v *Screen) SetCounts(deadLetters, held int) {
 }
 
 // ShowRule selects a rule in the Rules tab.
-func (v *Screen) ShowRule(ref console.RuleRef) {
+func (v *Screen) ShowRule(ref admin.RuleRef) {
 	v.selectTab(tabRules)
 	v.rules.open(ref)
 }
@@ -225,12 +225,12 @@ func (v *Screen) createRule(t *ruleeditor.Template) {
 }
 
 // CreateRuleFor opens the editor with a new rule for one type of event in a stream.
-func (v *Screen) CreateRuleFor(stream console.StreamRef, eventType string) {
+func (v *Screen) CreateRuleFor(stream admin.StreamRef, eventType string) {
 	v.rule.CreateFor(stream, eventType)
 	v.setBody(v.rule.Content)
 }
 
-func (v *Screen) edit(r console.Rule) {
+func (v *Screen) edit(r admin.Rule) {
 	v.env.RunAsync(func(ctx context.Context) (func(), error) {
 		rule, err := ruleeditor.Load(ctx, v.env.Console, r.RuleRef)
 		return func() {

@@ -7,8 +7,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -19,7 +18,7 @@ import (
 type bucketDialog struct {
 	*widgets.PagedDialog
 	env     *shell.Env
-	current console.Bucket
+	current admin.Bucket
 	test    *shell.Job
 	key     *keyDialog // shows its pages in this dialog
 
@@ -112,7 +111,7 @@ func (d *bucketDialog) askKey(state keyState, change admin.OffsiteChange) {
 }
 
 // finish offers to update the recovery file, unless only the bucket's key has changed.
-func (d *bucketDialog) finish(state keyState, b console.Bucket) {
+func (d *bucketDialog) finish(state keyState, b admin.Bucket) {
 	d.env.Reload()
 	if b.URL == d.current.URL && b.Endpoint == d.current.Endpoint && b.Region == d.current.Region {
 		d.Close()

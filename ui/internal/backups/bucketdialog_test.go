@@ -8,9 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"hearth/internal/admin"
 	"hearth/internal/bucket/buckettest"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/widgets"
 )
@@ -20,10 +19,10 @@ func TestBucketDialog(t *testing.T) {
 	uitest.WantNoText(t, s.View.content, offsiteName)
 	uitest.TapText(t, s.View.content, "Backup settings")
 	uitest.TapText(t, s.View.content, "Set up…")
-	for want, spoil := range map[string]func(*console.Bucket){
-		"Enter the bucket's address": func(b *console.Bucket) { b.URL = " " },
-		"no-such-bucket":             func(b *console.Bucket) { b.URL = "s3://no-such-bucket/x" },
-		"key":                        func(b *console.Bucket) { b.KeyID = "WRONG" },
+	for want, spoil := range map[string]func(*admin.Bucket){
+		"Enter the bucket's address": func(b *admin.Bucket) { b.URL = " " },
+		"no-such-bucket":             func(b *admin.Bucket) { b.URL = "s3://no-such-bucket/x" },
+		"key":                        func(b *admin.Bucket) { b.KeyID = "WRONG" },
 	} {
 		b := s.bucket
 		spoil(&b)
@@ -52,7 +51,7 @@ func TestBucketDialog(t *testing.T) {
 func TestOffsiteSetUpEndsWithTheFile(t *testing.T) {
 	offsite := openOffsite(t)
 	offsite.Values.BackupRecipient.Value = ""
-	offsite.Values.BackupKeepWeekly.Origin = console.OriginDefault
+	offsite.Values.BackupKeepWeekly.Origin = admin.OriginDefault
 	s := keyFixture{Harness: offsite.Harness, path: filepath.Join(t.TempDir(), "recovery.txt")}
 	server := offsite.server
 
@@ -70,7 +69,7 @@ func TestOffsiteSetUpEndsWithTheFile(t *testing.T) {
 		return plan(c)
 	}
 
-	first := console.Bucket(server.Config("first"))
+	first := admin.Bucket(server.Config("first"))
 	openBucketDialog(s.Env, s.Frame, admin.Offsite{})
 	fillBucket(s.Dialog(), first)
 	s.TapDialog("Save")
@@ -95,7 +94,7 @@ func TestOffsiteSetUpEndsWithTheFile(t *testing.T) {
 		t.Errorf("retention = %+v", c)
 	}
 
-	second := console.Bucket(server.Config("second"))
+	second := admin.Bucket(server.Config("second"))
 	openBucketDialog(s.Env, s.Frame, admin.Offsite{Bucket: first})
 	fillBucket(s.Dialog(), second)
 	s.TapDialog("Save")

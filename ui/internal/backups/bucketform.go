@@ -6,7 +6,7 @@ import (
 
 	"fyne.io/fyne/v2"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
 )
@@ -19,7 +19,7 @@ type bucketForm struct {
 }
 
 // newBucketForm returns a form that is filled with b. Enter calls submit.
-func newBucketForm(b console.Bucket, keyHint string, submit func()) *bucketForm {
+func newBucketForm(b admin.Bucket, keyHint string, submit func()) *bucketForm {
 	entry := func(value, hint string) *widgets.Entry {
 		e := widgets.NewEntry()
 		e.SetPlaceHolder(hint)
@@ -49,9 +49,9 @@ func newBucketForm(b console.Bucket, keyHint string, submit func()) *bucketForm 
 
 // read returns the typed bucket. It needs an address, because none would select or remove the
 // saved bucket. The relay checks the rest.
-func (f *bucketForm) read() (console.Bucket, error) {
+func (f *bucketForm) read() (admin.Bucket, error) {
 	value := func(e *widgets.Entry) string { return strings.TrimSpace(e.Text) }
-	b := console.Bucket{URL: value(f.url), Endpoint: value(f.endpoint), Region: value(f.region), KeyID: value(f.keyID), Secret: value(f.secret)}
+	b := admin.Bucket{URL: value(f.url), Endpoint: value(f.endpoint), Region: value(f.region), KeyID: value(f.keyID), Secret: value(f.secret)}
 	if b.URL == "" {
 		return b, errors.New("enter the bucket's address, in the form s3://BUCKET/PREFIX")
 	}

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"hearth/internal/admin"
+	"hearth/relay/admin"
 )
 
 // directoryItem is a file or a subdirectory in a backup.

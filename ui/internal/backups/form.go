@@ -13,9 +13,8 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/admin"
 	"hearth/internal/data/recovery"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/durable"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
@@ -30,8 +29,8 @@ const incrementalLabel = "Save space…"
 type form struct {
 	env          *shell.Env
 	window       fyne.Window
-	values       console.BackupValues
-	state        console.Backups
+	values       admin.BackupValues
+	state        admin.Backups
 	inDataFolder bool
 
 	folder, encryption *widgets.Label
@@ -52,7 +51,7 @@ func newForm(env *shell.Env, w fyne.Window) *form {
 	f.fullCopies = widgets.HBoxGrow(style.SmallGap, 0,
 		widgets.SmallPrint("Each backup copies all files again."), widgets.NewButton(incrementalLabel, f.confirmIncremental))
 	f.schedule = newScheduleForm(env, w, func(c admin.OffsiteChange) {
-		f.save(console.BackupChange{BackupEvery: c.Every, BackupAt: c.At, BackupKeep: c.Keep, BackupKeepWeekly: c.KeepWeekly, BackupKeepMonthly: c.KeepMonthly})
+		f.save(admin.BackupChange{BackupEvery: c.Every, BackupAt: c.At, BackupKeep: c.Keep, BackupKeepWeekly: c.KeepWeekly, BackupKeepMonthly: c.KeepMonthly})
 	})
 	f.plan = formCard(
 		shell.FormRow(homeName, "Use another disk or a network share",
@@ -76,7 +75,7 @@ func formCard(rows ...fyne.CanvasObject) *widgets.Panel {
 	return widgets.Card(lines)
 }
 
-func (f *form) show(v console.Values, state console.Backups) {
+func (f *form) show(v admin.Values, state admin.Backups) {
 	changed := v.BackupValues != f.values || len(state.Kept) != len(f.state.Kept)
 	f.values = v.BackupValues
 	f.state = state
@@ -113,17 +112,17 @@ func (f *form) showEncryption() {
 
 func (f *form) showSchedule() {
 	v := f.values
-	plan := console.Backups{
+	plan := admin.Backups{
 		Every: v.BackupEvery.Value, At: v.BackupAt.Value,
 		Keep: v.BackupKeep.Value, KeepWeekly: v.BackupKeepWeekly.Value, KeepMonthly: v.BackupKeepMonthly.Value,
 		Kept: f.state.Kept, Failed: f.state.Failed,
 	}
 
 	// The folder remembers the numbers that the settings lack.
-	if v.BackupKeepWeekly.Origin == console.OriginDefault {
+	if v.BackupKeepWeekly.Origin == admin.OriginDefault {
 		plan.KeepWeekly = max(plan.KeepWeekly, f.state.KeepWeekly)
 	}
-	if v.BackupKeepMonthly.Origin == console.OriginDefault {
+	if v.BackupKeepMonthly.Origin == admin.OriginDefault {
 		plan.KeepMonthly = max(plan.KeepMonthly, f.state.KeepMonthly)
 	}
 	f.schedule.show(plan, supportsPeriods(v))
@@ -132,23 +131,23 @@ func (f *form) showSchedule() {
 // hasPlan reports whether the user has ever set up backups at home.
 func (f *form) hasPlan() bool {
 	v := f.values
-	return v.BackupEvery.Value != 0 || v.BackupFolder.Origin != console.OriginDefault || v.BackupIncremental.Origin != console.OriginDefault
+	return v.BackupEvery.Value != 0 || v.BackupFolder.Origin != admin.OriginDefault || v.BackupIncremental.Origin != admin.OriginDefault
 }
 
-func (f *form) save(change console.BackupChange) { f.saveThen(change, func() {}, f.showError) }
+func (f *form) save(change admin.BackupChange) { f.saveThen(change, func() {}, f.showError) }
 
 // saveThen applies a change. The first folder or schedule starts a new plan, which is incremental.
 // It gets the recommended retention unless the user has chosen one.
-func (f *form) saveThen(change console.BackupChange, onSaved func(), onError func(error)) {
+func (f *form) saveThen(change admin.BackupChange, onSaved func(), onError func(error)) {
 	isNew := !f.hasPlan() && (change.BackupFolder != nil || change.BackupEvery != nil)
 	if isNew {
 		change.BackupIncremental = new(true)
 	}
 
-	origins := []console.Origin{f.values.BackupKeep.Origin, f.values.BackupKeepWeekly.Origin, f.values.BackupKeepMonthly.Origin}
-	chosen := slices.ContainsFunc(origins, func(o console.Origin) bool { return o != console.OriginDefault })
+	origins := []admin.Origin{f.values.BackupKeep.Origin, f.values.BackupKeepWeekly.Origin, f.values.BackupKeepMonthly.Origin}
+	chosen := slices.ContainsFunc(origins, func(o admin.Origin) bool { return o != admin.OriginDefault })
 
-	f.env.ChangeSettings(console.Change{BackupChange: change}, func(v console.Values, _ string) {
+	f.env.ChangeSettings(admin.Change{BackupChange: change}, func(v admin.Values, _ string) {
 		f.show(v, f.state)
 		if isNew && !chosen {
 			f.recommendRetention()
@@ -187,7 +186,7 @@ func (f *form) askRelayFolder() {
 		if strings.TrimSpace(path.Text) == "" {
 			return
 		}
-		f.saveThen(console.BackupChange{BackupFolder: new(path.Text)}, onSaved, func(err error) {
+		f.saveThen(admin.BackupChange{BackupFolder: new(path.Text)}, onSaved, func(err error) {
 			failure.SetOrHide(format.Error(err))
 			d.Show(page, path)
 		})
@@ -220,19 +219,19 @@ func (f *form) chooseFolder() {
 
 // saveFolder ends the set-up with saving or updating the recovery file.
 func (f *form) saveFolder(path string) {
-	f.saveThen(console.BackupChange{BackupFolder: &path}, func() { finishSetUp(f.env, f.window) }, f.showError)
+	f.saveThen(admin.BackupChange{BackupFolder: &path}, func() { finishSetUp(f.env, f.window) }, f.showError)
 }
 
 func (f *form) confirmIncremental() {
 	const text = "New backups share one copy of your files, so copy or move the backup folder only as a whole. " +
 		"The first needs room for all files once more. Existing backups stay until the plan replaces them."
-	enable := widgets.PrimaryButton("Copy only new files", func() { f.save(console.BackupChange{BackupIncremental: new(true)}) })
+	enable := widgets.PrimaryButton("Copy only new files", func() { f.save(admin.BackupChange{BackupIncremental: new(true)}) })
 	widgets.ShowMessage(f.window, "Save space?", text, widgets.NewButton("Cancel", func() {}), enable)
 }
 
 func (f *form) confirmTurnOff() {
 	const text = "Anyone who has a new backup can read its events. Keep your recovery file: existing backups still need it."
 	shell.Confirm(f.window, "Turn off encryption?", text, "Turn off", func() {
-		f.save(console.BackupChange{BackupRecipient: new("")})
+		f.save(admin.BackupChange{BackupRecipient: new("")})
 	})
 }

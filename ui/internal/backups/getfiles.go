@@ -10,9 +10,8 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/admin"
 	"hearth/internal/base/escape"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/platform"
 	"hearth/ui/internal/shell"
@@ -31,7 +30,7 @@ type getFilesDialog struct {
 	*readDialog
 	contents admin.BackupContents
 
-	passphrases    map[console.StreamRef]string
+	passphrases    map[admin.StreamRef]string
 	lastPassphrase string // is tried on all folders
 
 	// The directory that is shown. folder is nil for the list of folders.
@@ -41,7 +40,7 @@ type getFilesDialog struct {
 }
 
 func openGetFilesDialog(env *shell.Env, w fyne.Window, reader admin.BackupReader, b listedBackup) {
-	d := &getFilesDialog{readDialog: newReadDialog(env, w, "Get files from a backup", reader, b), passphrases: map[console.StreamRef]string{}}
+	d := &getFilesDialog{readDialog: newReadDialog(env, w, "Get files from a backup", reader, b), passphrases: map[admin.StreamRef]string{}}
 	d.start = d.load
 	d.open()
 }

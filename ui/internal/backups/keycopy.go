@@ -7,9 +7,8 @@ import (
 
 	"fyne.io/fyne/v2"
 
-	"hearth/internal/admin"
 	"hearth/internal/data/recovery"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
@@ -74,7 +73,7 @@ func (r *keyResult) recordCopy(ctx context.Context, env *shell.Env) error {
 	}
 
 	err := env.Console.RecordRecoveryCopy(ctx, file)
-	if errors.Is(err, console.ErrNotFound) || errors.Is(err, admin.ErrUnsupported) { // an earlier relay does not warn
+	if errors.Is(err, admin.ErrNotFound) || errors.Is(err, admin.ErrUnsupported) { // an earlier relay does not warn
 		return nil
 	}
 	if err != nil {

@@ -8,9 +8,8 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/admin"
 	"hearth/internal/data/recovery"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -266,8 +265,8 @@ func (d *keyDialog) apply(c keyChoice, onError func(error)) {
 			return func() { d.adopt(c) }, saveBucket(ctx, d.env.Console, change)
 		}, d.back)
 	case d.env.Console != nil && c.publicKey != d.state.recipient:
-		change := console.Change{BackupChange: console.BackupChange{BackupRecipient: &c.publicKey}}
-		d.env.ChangeSettings(change, func(console.Values, string) { d.adopt(c) }, onError)
+		change := admin.Change{BackupChange: admin.BackupChange{BackupRecipient: &c.publicKey}}
+		d.env.ChangeSettings(change, func(admin.Values, string) { d.adopt(c) }, onError)
 	default:
 		d.adopt(c)
 	}

@@ -10,10 +10,9 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/admin"
 	"hearth/internal/data/recovery"
+	"hearth/relay/admin"
 	"hearth/relay/backup"
-	"hearth/relay/console"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 	"hearth/ui/internal/widgets"
@@ -49,11 +48,11 @@ func newKeyFixture(t *testing.T) keyFixture {
 	t.Helper()
 	h := screentest.New(t)
 	h.Values = screentest.DefaultSettings
-	h.Values.BackupFolder = console.Value[string]{Value: "/srv/backups", Origin: console.OriginFile}
-	h.Values.BackupKeepWeekly.Origin = console.OriginDefault
+	h.Values.BackupFolder = admin.Value[string]{Value: "/srv/backups", Origin: admin.OriginFile}
+	h.Values.BackupKeepWeekly.Origin = admin.OriginDefault
 	h.Show(widgets.VBox(0), func() {})
 
-	folders := &sealingFolders{FakeHistory: screentest.NewFakeHistory(console.Folder{})}
+	folders := &sealingFolders{FakeHistory: screentest.NewFakeHistory(admin.Folder{})}
 	h.Env.Folders = folders
 	return keyFixture{Harness: h, folders: folders, path: filepath.Join(t.TempDir(), "recovery.txt")}
 }
@@ -104,7 +103,7 @@ func TestCreateRecoveryFile(t *testing.T) {
 		"still needs the passphrase of “Photos”. Its key is missing.", "is on this computer")
 
 	file := s.read(s.path)
-	wantChanges(t, s.Harness, console.BackupChange{BackupRecipient: new(file.PublicKey(""))})
+	wantChanges(t, s.Harness, admin.BackupChange{BackupRecipient: new(file.PublicKey(""))})
 	s.wantChosen(file.PublicKey(""))
 
 	s.TapDialog("Save a copy…")
@@ -205,7 +204,7 @@ func TestChangeOfKeyNamesEarlierBackups(t *testing.T) {
 	s.wantChosen("")
 
 	s.TapDialog("Change the key")
-	wantChanges(t, s.Harness, console.BackupChange{BackupRecipient: &key})
+	wantChanges(t, s.Harness, admin.BackupChange{BackupRecipient: &key})
 	if keyNote(made, earlier) != "" || !strings.HasSuffix(keyNote(made, key), recovery.KeyID(earlier)) {
 		t.Errorf("notes = %q and %q, want only the second to name the key", keyNote(made, earlier), keyNote(made, key))
 	}

@@ -10,10 +10,9 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/admin"
 	"hearth/internal/base/escape"
 	"hearth/internal/retention"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -29,8 +28,8 @@ var backupColumns = &widgets.Columns{List: []widgets.Column{
 
 // listedBackup is a backup and its location.
 type listedBackup struct {
-	console.Backup
-	source   console.RestoreRequest // without a recovery file
+	admin.Backup
+	source   admin.RestoreRequest // without a recovery file
 	warnings []string
 }
 
@@ -42,20 +41,20 @@ func (b listedBackup) destination() string {
 }
 
 // listBackups returns the backups of both destinations, newest first.
-func listBackups(home console.Backups, offsite admin.Offsite, recipient string) (list []listedBackup) {
-	add := func(state console.Backups, source func(name string) console.RestoreRequest) {
+func listBackups(home admin.Backups, offsite admin.Offsite, recipient string) (list []listedBackup) {
+	add := func(state admin.Backups, source func(name string) admin.RestoreRequest) {
 		for i, b := range slices.Concat(state.Kept, state.Uncounted, state.Others) {
 			other := i >= len(state.Kept)+len(state.Uncounted)
 			list = append(list, listedBackup{Backup: b, source: source(b.Name), warnings: backupWarnings(b, other, recipient)})
 		}
 	}
-	add(home, func(name string) console.RestoreRequest {
-		return console.RestoreRequest{File: relayPath(home.Folder, name)}
+	add(home, func(name string) admin.RestoreRequest {
+		return admin.RestoreRequest{File: relayPath(home.Folder, name)}
 	})
-	add(offsite.Backups, func(name string) console.RestoreRequest {
+	add(offsite.Backups, func(name string) admin.RestoreRequest {
 		b := offsite.Bucket
 		b.URL += "/" + name
-		return console.RestoreRequest{Bucket: b}
+		return admin.RestoreRequest{Bucket: b}
 	})
 
 	slices.SortStableFunc(list, func(a, b listedBackup) int { return b.Made.Compare(a.Made) })
@@ -63,7 +62,7 @@ func listBackups(home console.Backups, offsite admin.Offsite, recipient string) 
 }
 
 // backupWarnings lists what sets a backup apart. other means that the relay's data does not continue it.
-func backupWarnings(b console.Backup, other bool, recipient string) (list []string) {
+func backupWarnings(b admin.Backup, other bool, recipient string) (list []string) {
 	if b.Unrecorded {
 		return []string{"unrecorded: may be another relay's, and is never deleted"}
 	}

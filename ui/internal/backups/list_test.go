@@ -7,8 +7,7 @@ import (
 
 	"fyne.io/fyne/v2"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/uitest"
 )
 
@@ -16,10 +15,10 @@ import (
 func manyBackups(now time.Time) screenState {
 	return screenState{
 		hasOffsite: true,
-		home:       console.Backups{Folder: "/nas", Keep: 30, Kept: dailyBackups(now, 25)},
+		home:       admin.Backups{Folder: "/nas", Keep: 30, Kept: dailyBackups(now, 25)},
 		offsite: admin.Offsite{
-			Bucket:  console.Bucket{URL: "s3://home/x"},
-			Backups: console.Backups{Folder: "s3://home/x", Keep: 30, Kept: dailyBackups(now.Add(time.Hour), 25)},
+			Bucket:  admin.Bucket{URL: "s3://home/x"},
+			Backups: admin.Backups{Folder: "s3://home/x", Keep: 30, Kept: dailyBackups(now.Add(time.Hour), 25)},
 		},
 	}
 }
@@ -74,7 +73,7 @@ func TestListExplainsRetention(t *testing.T) {
 	kept := dailyBackups(s.Now, 2)
 	kept[0].Reason = "daily"
 	kept[1].Reason = "monthly"
-	v.show(screenState{home: console.Backups{Folder: "/nas", Keep: 7, Kept: kept}})
+	v.show(screenState{home: admin.Backups{Folder: "/nas", Keep: 7, Kept: kept}})
 
 	for i, suffix := range []string{"", " · kept longer (monthly)"} {
 		if got, want := v.list.Row(i).Cells[3], encryptionLabel(kept[i])+suffix; got != want {

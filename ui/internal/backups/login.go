@@ -5,15 +5,14 @@ import (
 
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"
 )
 
 // offersLogin reports whether the relay runs in this window and does not start at login, so that
 // its backups stop at the next reboot. Call it off the UI thread.
-func offersLogin(env *shell.Env, settings console.Values) bool {
+func offersLogin(env *shell.Env, settings admin.Values) bool {
 	if env.Link != nil || env.Missing.Settings || settings.Login.Value {
 		return false
 	}
@@ -21,7 +20,7 @@ func offersLogin(env *shell.Env, settings console.Values) bool {
 		return true
 	}
 
-	command, err := env.Restorer.RestoreCommand(console.RestoreRequest{}) // only a service has one
+	command, err := env.Restorer.RestoreCommand(admin.RestoreRequest{}) // only a service has one
 	return err == nil && command == ""
 }
 
@@ -36,7 +35,7 @@ func newLoginCheck(offered bool) *widget.Check {
 // takeOver takes over the storage. With login, it first turns on start at login.
 func takeOver(ctx context.Context, c admin.Owner, login bool) error {
 	if login {
-		change := console.Change{DesktopChange: console.DesktopChange{Login: &login}}
+		change := admin.Change{DesktopChange: admin.DesktopChange{Login: &login}}
 		if _, err := c.Change(ctx, change); err != nil {
 			return err
 		}

@@ -4,29 +4,28 @@ import (
 	"context"
 	"errors"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // A new plan gets its retention after its destination is saved. The destination may hold the
 // backups of an earlier plan, and remember to keep them longer.
 
 // readDestinations makes the relay read what its destinations remember. An earlier relay returns
-// [console.ErrNotFound].
+// [admin.ErrNotFound].
 func readDestinations(ctx context.Context, relay admin.Owner) error {
 	_, err := relay.Protection(ctx, admin.ProtectionQuery{Recheck: true})
 	return err
 }
 
 // folderRetention returns the change that completes a new plan for the backup folder.
-func folderRetention(ctx context.Context, relay admin.Owner) (console.BackupChange, error) {
+func folderRetention(ctx context.Context, relay admin.Owner) (admin.BackupChange, error) {
 	if err := readDestinations(ctx, relay); err != nil {
-		return console.BackupChange{}, err
+		return admin.BackupChange{}, err
 	}
 
 	plan, err := relay.Backups(ctx)
 	p := admin.AtLeastRecommended(plan)
-	return console.BackupChange{BackupKeep: &p.Keep, BackupKeepWeekly: &p.Weekly, BackupKeepMonthly: &p.Monthly}, err
+	return admin.BackupChange{BackupKeep: &p.Keep, BackupKeepWeekly: &p.Weekly, BackupKeepMonthly: &p.Monthly}, err
 }
 
 // saveBucket applies a change of the bucket. One with a schedule starts a new plan.
@@ -36,7 +35,7 @@ func saveBucket(ctx context.Context, relay admin.Owner, change admin.OffsiteChan
 	}
 
 	err := readDestinations(ctx, relay)
-	if errors.Is(err, console.ErrNotFound) { // the relay keeps only a number of backups
+	if errors.Is(err, admin.ErrNotFound) { // the relay keeps only a number of backups
 		return nil
 	}
 	if err != nil {

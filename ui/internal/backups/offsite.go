@@ -8,8 +8,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -22,7 +21,7 @@ func LoadOffsite(ctx context.Context, c admin.Buckets) (state *admin.Offsite, er
 	switch {
 	case err == nil:
 		state = &o
-	case !errors.Is(err, admin.ErrUnsupported) && !errors.Is(err, console.ErrNotFound):
+	case !errors.Is(err, admin.ErrUnsupported) && !errors.Is(err, admin.ErrNotFound):
 		return nil, fmt.Errorf("cannot list off-site backups: %w", err)
 	}
 	return state, nil
@@ -88,6 +87,6 @@ func (f *offsiteForm) confirmRemove() {
 	const text = "Off-site backups stop, and Hearth forgets the bucket and its key. Nothing in the bucket is deleted, so your provider may still charge for it."
 	shell.Confirm(f.window, "Remove the bucket?", text, "Remove", func() {
 		f.onRemove()
-		f.save(admin.OffsiteChange{Bucket: new(console.Bucket)})
+		f.save(admin.OffsiteChange{Bucket: new(admin.Bucket)})
 	})
 }

@@ -17,13 +17,12 @@ import (
 	"filippo.io/age"
 	"fyne.io/fyne/v2"
 
-	"hearth/internal/admin"
 	"hearth/internal/bucket"
 	"hearth/internal/bucket/buckettest"
 	"hearth/internal/retention"
+	"hearth/relay/admin"
+	"hearth/relay/adminhttp"
 	"hearth/relay/backup"
-	"hearth/relay/console"
-	"hearth/relay/consolehttp"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
@@ -34,7 +33,7 @@ import (
 type offsiteFixture struct {
 	*screentest.Fixture[*Screen]
 	server *buckettest.Server
-	bucket console.Bucket
+	bucket admin.Bucket
 }
 
 func openOffsite(t *testing.T) offsiteFixture {
@@ -54,7 +53,7 @@ func openOffsite(t *testing.T) offsiteFixture {
 	planOffsite(s.Harness)
 	s.Values.BackupRecipient.Value = key.Recipient().String()
 	s.Reload()
-	return offsiteFixture{s, server, console.Bucket(server.Config("my backups"))}
+	return offsiteFixture{s, server, admin.Bucket(server.Config("my backups"))}
 }
 
 // planOffsite makes the harness apply changes to its relay, as the program does.
@@ -85,7 +84,7 @@ func planOffsite(h *screentest.Harness) {
 }
 
 // fillBucket types b into the visible fields of a dialog.
-func fillBucket(dialog fyne.CanvasObject, b console.Bucket) {
+func fillBucket(dialog fyne.CanvasObject, b admin.Bucket) {
 	values := []string{b.URL, b.Endpoint, b.Region, b.KeyID, b.Secret}
 	for i, e := range uitest.FindAll[*widgets.Entry](dialog) {
 		e.SetText(values[i])
@@ -134,11 +133,11 @@ func TestOffsitePlan(t *testing.T) {
 
 	uitest.WantText(t, c.plan, "At 03:00")
 
-	var chosen console.Bucket
-	s.Env.RestoreBucket = func(b console.Bucket) { chosen = b }
+	var chosen admin.Bucket
+	s.Env.RestoreBucket = func(b admin.Bucket) { chosen = b }
 	s.View.list.SelectRow(slices.IndexFunc(s.View.list.backups, func(b listedBackup) bool { return b.destination() == offsiteName }))
 	uitest.TapText(t, s.View.content, "Restore…")
-	if want := (console.Bucket{URL: s.bucket.URL + "/" + c.state.Backups.Kept[0].Name, Endpoint: s.bucket.Endpoint}); chosen != want {
+	if want := (admin.Bucket{URL: s.bucket.URL + "/" + c.state.Backups.Kept[0].Name, Endpoint: s.bucket.Endpoint}); chosen != want {
 		t.Errorf("Restore… opens %#v, want %#v", chosen, want)
 	}
 
@@ -209,8 +208,8 @@ func TestOffsiteFailureAndCancel(t *testing.T) {
 func TestFailureAtHomeDoesNotStopUpload(t *testing.T) {
 	s := openOffsite(t)
 	s.setUp()
-	s.Env.Console = fakeBackup{s.Env.Console, func(context.Context, func(done, total uint64)) (console.Backup, error) {
-		return console.Backup{}, errors.New("the disk is broken")
+	s.Env.Console = fakeBackup{s.Env.Console, func(context.Context, func(done, total uint64)) (admin.Backup, error) {
+		return admin.Backup{}, errors.New("the disk is broken")
 	}}
 	s.backUp()
 	uitest.WantText(t, s.View.home.content, "Backup failed: the disk is broken.")
@@ -230,8 +229,8 @@ func TestBucketAloneLeavesDataFolderEmpty(t *testing.T) {
 func TestScheduledUploadShowsProgress(t *testing.T) {
 	_, v := openBackups(t)
 	v.show(screenState{hasOffsite: true, offsite: admin.Offsite{
-		Bucket: console.Bucket{URL: "s3://home/x"}, Note: "The bucket keeps versions.",
-		Backups: console.Backups{Keep: 7, Running: true, Done: 30e6, Total: 80e6},
+		Bucket: admin.Bucket{URL: "s3://home/x"}, Note: "The bucket keeps versions.",
+		Backups: admin.Backups{Keep: 7, Running: true, Done: 30e6, Total: 80e6},
 	}})
 	uitest.WantText(t, v.content, "Uploading… 30 MB of 80 MB", "The bucket keeps versions.")
 }
@@ -303,10 +302,10 @@ func (r olderRelay) Offsite(ctx context.Context) (admin.Offsite, error) { return
 
 func TestOlderRelayHasNoOffsiteCard(t *testing.T) {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		consolehttp.Refuse(w, &consolehttp.Refusal{Status: http.StatusNotFound, Code: "not_found", Message: "no such route"})
+		adminhttp.Refuse(w, &adminhttp.Refusal{Status: http.StatusNotFound, Code: "not_found", Message: "no such route"})
 	}))
 	defer server.Close()
-	client := consolehttp.NewClient(func() (url, token string, err error) { return server.URL, "", nil })
+	client := adminhttp.NewClient(func() (url, token string, err error) { return server.URL, "", nil })
 	defer client.Close()
 
 	h := screentest.New(t)

@@ -5,8 +5,7 @@ import (
 
 	"fyne.io/fyne/v2"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -19,7 +18,7 @@ type othersCard struct {
 	env     *shell.Env
 	window  fyne.Window
 	place   admin.BackupPlace
-	backups []console.Backup
+	backups []admin.Backup
 
 	delete  *widgets.Button
 	about   *widgets.Paragraph
@@ -35,7 +34,7 @@ func newOthersCard(env *shell.Env, w fyne.Window) *othersCard {
 }
 
 // show offers the deletion only to the owner of the place.
-func (c *othersCard) show(place admin.BackupPlace, b console.Backups, foreign bool) {
+func (c *othersCard) show(place admin.BackupPlace, b admin.Backups, foreign bool) {
 	c.place = place
 	c.backups = b.Others
 

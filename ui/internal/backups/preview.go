@@ -7,9 +7,8 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/admin"
 	"hearth/internal/base/escape"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/widgets"
 )
@@ -18,7 +17,7 @@ const foldersNote = "Files in synced folders do not change. To get earlier files
 
 // preview is what a restore would do.
 type preview struct {
-	console.RestorePreview
+	admin.RestorePreview
 	folders  []admin.BackupFolder // empty if unknown
 	replaces string               // see [RestoreDialog]
 	database string               // the target of a linked database, or ""
@@ -27,7 +26,7 @@ type preview struct {
 }
 
 // load verifies a backup and lists its folders. A restore does not depend on that list.
-func (p *preview) load(ctx context.Context, r console.Restorer, request console.RestoreRequest, progress func(done, total uint64)) (err error) {
+func (p *preview) load(ctx context.Context, r admin.Restorer, request admin.RestoreRequest, progress func(done, total uint64)) (err error) {
 	p.RestorePreview, err = r.PreviewRestore(ctx, request, progress)
 	if locator, ok := r.(admin.DatabaseLocator); ok {
 		p.database = locator.LinkedDatabase()
@@ -176,7 +175,7 @@ func (p preview) linkNote() string {
 
 // consequences describes what a restore means for devices, in words that hold before and
 // after it. It returns "" if they are unaffected.
-func consequences(s console.RestoreSummary) string {
+func consequences(s admin.RestoreSummary) string {
 	var parts []string
 	if s.Affected > 0 {
 		parts = append(parts, "The backup lacks later changes of "+format.Plural(s.Affected, "folder or app", "folders or apps")+". Computers upload the files that they have, but not those that they have left off. Apps may have to sync again.")
@@ -214,7 +213,7 @@ func consequences(s console.RestoreSummary) string {
 }
 
 // ruleConsequences names the rules whose devices the owner must check, or returns "".
-func ruleConsequences(s console.RestoreSummary) string {
+func ruleConsequences(s admin.RestoreSummary) string {
 	var parts []string
 	if len(s.StateRules) > 0 {
 		parts = append(parts, "These rules can have a wrong state, so check their devices: "+quoteNames(s.StateRules, len(s.StateRules))+".")

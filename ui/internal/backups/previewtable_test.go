@@ -5,15 +5,14 @@ import (
 
 	"fyne.io/fyne/v2"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/uitest"
 )
 
 func TestChangeTableHasSizesOnlyWithFolders(t *testing.T) {
-	notes := console.StreamRef{Space: "default", Name: "notes"}
+	notes := admin.StreamRef{Space: "default", Name: "notes"}
 	var p preview
-	p.Streams = []console.StreamChange{{StreamRef: notes, Before: 12, After: 9, Result: "rolled back", Affected: true}}
+	p.Streams = []admin.StreamChange{{StreamRef: notes, Before: 12, After: 9, Result: "rolled back", Affected: true}}
 	show := func() fyne.CanvasObject {
 		w := uitest.NewWindow(t)
 		w.SetContent(newChangeTable(p))

@@ -10,9 +10,8 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/admin"
 	"hearth/internal/data/recovery"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -28,7 +27,7 @@ type readDialog struct {
 	reader admin.BackupReader
 
 	backup  listedBackup
-	request console.RestoreRequest
+	request admin.RestoreRequest
 	start   func() // reads the backup with the current request
 
 	task *shell.ProgressTask // nil before the first read
@@ -108,7 +107,7 @@ func (d *readDialog) read(status string, list listFunc, show func(admin.BackupCo
 	}, d.showProblem)
 }
 
-type listFunc func(context.Context, console.RestoreRequest, func(done, total uint64)) (admin.BackupContents, error)
+type listFunc func(context.Context, admin.RestoreRequest, func(done, total uint64)) (admin.BackupContents, error)
 
 func canOpen(path string) bool {
 	f, err := os.Open(path)
@@ -125,7 +124,7 @@ func (d *readDialog) showProblem(err error) {
 	case errors.Is(err, admin.ErrNoBucketKey):
 		d.askBucketKey()
 		return
-	case errors.Is(err, admin.ErrWrongRecoveryFile), errors.Is(err, console.ErrRecoveryFileNeeded):
+	case errors.Is(err, admin.ErrWrongRecoveryFile), errors.Is(err, admin.ErrRecoveryFileNeeded):
 		d.askRecoveryFile(errorText(err))
 		return
 	}

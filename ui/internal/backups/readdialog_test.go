@@ -11,8 +11,7 @@ import (
 	"fyne.io/fyne/v2"
 	"github.com/google/go-cmp/cmp"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 	"hearth/ui/internal/widgets"
@@ -20,37 +19,37 @@ import (
 
 // fakeReader has the covered folder Notes, and Photos with the passphrase "secret".
 type fakeReader struct {
-	console.Restorer
+	admin.Restorer
 	contents admin.BackupContents
 	result   admin.Extraction
 	err      error
 	during   func(context.Context) error // runs in GetFiles; may be nil
 
-	request   console.RestoreRequest
+	request   admin.RestoreRequest
 	selection admin.BackupSelection
 	dir       string
 	closed    int
 }
 
-var notes, photos = console.StreamRef{Name: "notes"}, console.StreamRef{Name: "photos"}
+var notes, photos = admin.StreamRef{Name: "notes"}, admin.StreamRef{Name: "photos"}
 
-func (f *fakeReader) ListBackup(_ context.Context, r console.RestoreRequest, _ func(done, total uint64)) (admin.BackupContents, error) {
+func (f *fakeReader) ListBackup(_ context.Context, r admin.RestoreRequest, _ func(done, total uint64)) (admin.BackupContents, error) {
 	f.request = r
 	return f.contents, f.err
 }
 
-func (f *fakeReader) CheckBackup(ctx context.Context, r console.RestoreRequest, progress func(done, total uint64)) (admin.BackupContents, error) {
+func (f *fakeReader) CheckBackup(ctx context.Context, r admin.RestoreRequest, progress func(done, total uint64)) (admin.BackupContents, error) {
 	return f.ListBackup(ctx, r, progress)
 }
 
-func (*fakeReader) ListBackupFiles(_ context.Context, _ console.RestoreRequest, s admin.BackupSelection) ([]admin.BackupFile, error) {
+func (*fakeReader) ListBackupFiles(_ context.Context, _ admin.RestoreRequest, s admin.BackupSelection) ([]admin.BackupFile, error) {
 	if s.Stream == photos && s.Passphrase != "secret" {
 		return nil, admin.ErrFolderLocked
 	}
 	return []admin.BackupFile{{Path: "a\nb.txt", Size: 1000}, {Path: "tax.txt"}, {Path: "tax/2025/a.pdf", Size: 2000}, {Path: "tax/b.pdf", Size: 3000}}, nil
 }
 
-func (f *fakeReader) GetFiles(ctx context.Context, _ console.RestoreRequest, s admin.BackupSelection, dir string, _ func(done, total uint64)) (admin.Extraction, error) {
+func (f *fakeReader) GetFiles(ctx context.Context, _ admin.RestoreRequest, s admin.BackupSelection, dir string, _ func(done, total uint64)) (admin.Extraction, error) {
 	f.selection = s
 	f.dir = dir
 	if f.during != nil {
@@ -108,7 +107,7 @@ func TestCheck(t *testing.T) {
 	s := openReader(t)
 	s.start("Check")
 	uitest.WantText(t, s.Dialog(), "is intact.", "Notes 4 6.0 kB The recovery file opens it", "Photos 9.0 GB stored Needs its passphrase", "does not open 1 folder")
-	want := console.RestoreRequest{RecoveryFile: s.recoveryFile, Bucket: console.Bucket{URL: "s3://home/x/" + s.View.list.backups[0].Name}}
+	want := admin.RestoreRequest{RecoveryFile: s.recoveryFile, Bucket: admin.Bucket{URL: "s3://home/x/" + s.View.list.backups[0].Name}}
 	if s.reader.request != want {
 		t.Errorf("request = %+v, want %+v", s.reader.request, want)
 	}

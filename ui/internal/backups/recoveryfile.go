@@ -6,10 +6,9 @@ import (
 	"slices"
 	"strings"
 
-	"hearth/internal/admin"
 	"hearth/internal/data/foldername"
 	"hearth/internal/data/recovery"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 )
@@ -18,7 +17,7 @@ import (
 const maxNamedFolders = 6
 
 // keyNote says if a backup needs another recovery file than new backups do.
-func keyNote(b console.Backup, recipient string) string {
+func keyNote(b admin.Backup, recipient string) string {
 	if b.Recipient == "" || recovery.KeyID(b.Recipient) == recovery.KeyID(recipient) {
 		return ""
 	}
@@ -30,7 +29,7 @@ type keyState struct {
 	recipient     string // "" if backups are not encrypted
 	dataFolder    string // on the relay's computer
 	places        recovery.Places
-	local, remote []console.Backup // in the folder and in the bucket
+	local, remote []admin.Backup // in the folder and in the bucket
 	coverage      admin.Coverage
 }
 
@@ -75,7 +74,7 @@ func (s keyState) changeNote(publicKey string) string {
 	note := "The new recovery key applies to both the backup folder and the bucket. Each other computer needs the new file once, to cover its folders."
 
 	var parts []string
-	count := func(place string, list []console.Backup) {
+	count := func(place string, list []admin.Backup) {
 		if earlier := recovery.NeedOtherKey(list, publicKey); len(earlier) > 0 {
 			parts = append(parts, format.Plural(len(earlier), "backup", "backups")+" in the "+place)
 		}

@@ -10,9 +10,8 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/admin"
 	"hearth/internal/base/escape"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"
@@ -121,7 +120,7 @@ func (r *repair) run(accepted admin.Report) {
 }
 
 func (r *repair) showDatabase(result admin.DatabaseRepair, err error) {
-	encrypted := slices.ContainsFunc(result.Unread, func(b admin.UnreadBackup) bool { return errors.Is(b.Err, console.ErrRecoveryFileNeeded) })
+	encrypted := slices.ContainsFunc(result.Unread, func(b admin.UnreadBackup) bool { return errors.Is(b.Err, admin.ErrRecoveryFileNeeded) })
 	switch {
 	case err == nil && result.Intact:
 		r.showResult(admin.Report{{Text: "The database is intact, so nothing was changed. If the problem returns, check the disk and the log."}}, nil)
@@ -217,4 +216,4 @@ func reportPage(report admin.Report) fyne.CanvasObject {
 	return page
 }
 
-func quoteStream(ref console.StreamRef) string { return "“" + format.FullName(ref) + "”" }
+func quoteStream(ref admin.StreamRef) string { return "“" + format.FullName(ref) + "”" }

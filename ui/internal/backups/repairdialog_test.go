@@ -4,8 +4,7 @@ import (
 	"context"
 	"testing"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 )
@@ -97,7 +96,7 @@ func TestLinkedDatabaseIsNamedFirst(t *testing.T) {
 	uitest.WantText(t, h.Dialog(), "symbolic link to /mnt/ssd/hearth.db")
 
 	var p preview
-	if err := p.load(t.Context(), relay, console.RestoreRequest{Bucket: sampleBucket}, nil); err != nil {
+	if err := p.load(t.Context(), relay, admin.RestoreRequest{Bucket: sampleBucket}, nil); err != nil {
 		t.Fatal(err)
 	}
 	h.Frame.SetContent(p.content(nil))

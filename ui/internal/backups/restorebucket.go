@@ -8,7 +8,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
 )
@@ -16,7 +16,7 @@ import (
 const savedKeyNote = "If the backup has no working bucket key, Hearth saves this key, so that off-site backups continue."
 
 // OpenBucket asks for a bucket and the recovery file. b is empty, or names an off-site backup.
-func (d *RestoreDialog) OpenBucket(b console.Bucket) {
+func (d *RestoreDialog) OpenBucket(b admin.Bucket) {
 	if d.open() {
 		d.request.Bucket = b
 		d.askBucket(nil)
@@ -24,11 +24,11 @@ func (d *RestoreDialog) OpenBucket(b console.Bucket) {
 }
 
 // OpenRemoteBucket is like OpenRemote for a bucket.
-func (d *RestoreDialog) OpenRemoteBucket(b console.Bucket) {
+func (d *RestoreDialog) OpenRemoteBucket(b admin.Bucket) {
 	if b.URL == "" {
-		b = console.Bucket{URL: "s3://BUCKET/PREFIX", Endpoint: "ENDPOINT"}
+		b = admin.Bucket{URL: "s3://BUCKET/PREFIX", Endpoint: "ENDPOINT"}
 	}
-	d.showRemoteCommand(console.RestoreRequest{Bucket: b, RecoveryFile: "RECOVERY-FILE"})
+	d.showRemoteCommand(admin.RestoreRequest{Bucket: b, RecoveryFile: "RECOVERY-FILE"})
 }
 
 // fillBucket takes a missing address from the recovery file.
@@ -46,14 +46,14 @@ func (d *RestoreDialog) askKey(problem error) {
 	var form *bucketForm
 	submit := func() {
 		typed, _ := form.read() // it has an address
-		d.request.Bucket = console.Bucket{KeyID: typed.KeyID, Secret: typed.Secret}
+		d.request.Bucket = admin.Bucket{KeyID: typed.KeyID, Secret: typed.Secret}
 		if (typed.KeyID == "") != (typed.Secret == "") {
 			d.askKey(errors.New("enter both the key ID and its secret"))
 			return
 		}
 		d.check()
 	}
-	form = newBucketForm(console.Bucket{URL: d.places.Bucket, KeyID: d.request.Bucket.KeyID, Secret: d.request.Bucket.Secret}, "", submit)
+	form = newBucketForm(admin.Bucket{URL: d.places.Bucket, KeyID: d.request.Bucket.KeyID, Secret: d.request.Bucket.Secret}, "", submit)
 
 	place := func(label, value string) fyne.CanvasObject {
 		l := widgets.NewLabel(oneLine(value), theme.ColorNameForeground)
@@ -81,7 +81,7 @@ func (d *RestoreDialog) askBucket(problem error) {
 		var err error
 		d.request.Bucket, err = form.read()
 		if err == nil && d.request.RecoveryFile == "" {
-			err = console.ErrRecoveryFileNeeded
+			err = admin.ErrRecoveryFileNeeded
 		}
 		if err != nil {
 			d.askBucket(err)

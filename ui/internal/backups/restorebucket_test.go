@@ -9,24 +9,24 @@ import (
 	"hearth/internal/bucket"
 	"hearth/internal/bucket/buckettest"
 	"hearth/internal/data/recovery"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 )
 
-var sampleBucket = console.Bucket{URL: "s3://home/x", Endpoint: "http://127.0.0.1:1", Region: "r", KeyID: "id", Secret: "hidden-value"}
+var sampleBucket = admin.Bucket{URL: "s3://home/x", Endpoint: "http://127.0.0.1:1", Region: "r", KeyID: "id", Secret: "hidden-value"}
 
 // bucketRestorer accepts only the key of sampleBucket.
 type bucketRestorer struct{ fakeRestorer }
 
-func (bucketRestorer) PreviewRestore(_ context.Context, r console.RestoreRequest, _ func(done, total uint64)) (p console.RestorePreview, err error) {
+func (bucketRestorer) PreviewRestore(_ context.Context, r admin.RestoreRequest, _ func(done, total uint64)) (p admin.RestorePreview, err error) {
 	if r.Bucket.Secret != sampleBucket.Secret {
 		err = errors.New("the key is wrong")
 	}
 	p.URL = sampleBucket.URL + "/newest.backup.age"
 	if r.Bucket.URL == "" { // the recovery file names the places
-		p = console.RestorePreview{SourceNotes: []string{"a newer backup is damaged"}}
-		p.Request = console.RestoreRequest{File: "/mnt/nas/newest.backup.age", RecoveryFile: r.RecoveryFile}
+		p = admin.RestorePreview{SourceNotes: []string{"a newer backup is damaged"}}
+		p.Request = admin.RestoreRequest{File: "/mnt/nas/newest.backup.age", RecoveryFile: r.RecoveryFile}
 	}
 	return p, err
 }
@@ -40,9 +40,9 @@ func chooseRecoveryFile(h *screentest.Harness) string {
 
 func TestRestoreFromBucketAfterFailedStart(t *testing.T) {
 	h := screentest.New(t)
-	var got console.RestoreRequest
+	var got admin.RestoreRequest
 	restorer := bucketRestorer{fakeRestorer{request: &got, restore: func(context.Context) error { return nil }}}
-	ShowStartupProblem(h.Env, h.Frame, &fakeStartup{Restorer: restorer, cause: console.CauseMissingDatabase}, nil, nil)
+	ShowStartupProblem(h.Env, h.Frame, &fakeStartup{Restorer: restorer, cause: admin.CauseMissingDatabase}, nil, nil)
 	uitest.TapText(t, h.Frame.Content(), "Restore a backup…")
 	h.TapDialog("Bucket…")
 
@@ -63,7 +63,7 @@ func TestRestoreFromBucketAfterFailedStart(t *testing.T) {
 	h.TapDialog("Restore")
 	previewed := sampleBucket
 	previewed.URL += "/newest.backup.age"
-	if want := (console.RestoreRequest{Bucket: previewed, RecoveryFile: key}); got != want {
+	if want := (admin.RestoreRequest{Bucket: previewed, RecoveryFile: key}); got != want {
 		t.Errorf("request = %#v, want %#v", got, want)
 	}
 }
@@ -72,7 +72,7 @@ func TestBucketCommandNamesTheVariables(t *testing.T) {
 	h := screentest.New(t)
 	h.Env.Restorer = fakeRestorer{service: true}
 	d := NewRestoreDialog(h.Env, h.Frame, nil, nil)
-	d.OpenBucket(console.Bucket{})
+	d.OpenBucket(admin.Bucket{})
 	uitest.WantNoText(t, h.Dialog(), "Secret")
 	fillBucket(h.Dialog(), sampleBucket)
 	chooseRecoveryFile(h)
@@ -80,7 +80,7 @@ func TestBucketCommandNamesTheVariables(t *testing.T) {
 	uitest.WantText(t, h.Dialog(), "AWS_SECRET_ACCESS_KEY", "Copy command")
 	h.TapDialog("Cancel")
 
-	d.OpenRemoteBucket(console.Bucket{})
+	d.OpenRemoteBucket(admin.Bucket{})
 	h.Drain()
 	uitest.WantText(t, h.Dialog(), "RECOVERY-FILE", "AWS_SECRET_ACCESS_KEY")
 }
@@ -91,7 +91,7 @@ type workingRestorer struct {
 	work func(ctx context.Context, progress func(done, total uint64))
 }
 
-func (r workingRestorer) Restore(ctx context.Context, _ console.RestoreRequest, progress func(done, total uint64)) error {
+func (r workingRestorer) Restore(ctx context.Context, _ admin.RestoreRequest, progress func(done, total uint64)) error {
 	r.work(ctx, progress)
 	return nil
 }

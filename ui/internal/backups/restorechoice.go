@@ -7,15 +7,14 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
 )
 
 // offerBackups explains a failure, with a button for each backup that avoids it.
-func (d *RestoreDialog) offerBackups(offer *console.ChoiceError) {
+func (d *RestoreDialog) offerBackups(offer *admin.ChoiceError) {
 	page := widgets.Page()
 	action := widgets.PrimaryButton("Try again", d.check)
 	if errors.Is(offer, admin.ErrWrongRecoveryFile) {
@@ -34,11 +33,11 @@ func (d *RestoreDialog) offerBackups(offer *console.ChoiceError) {
 }
 
 // alternative offers the best backup beside a damaged or incomplete backup.
-func (d *RestoreDialog) alternative(c console.BackupChoice) fyne.CanvasObject {
+func (d *RestoreDialog) alternative(c admin.BackupChoice) fyne.CanvasObject {
 	return widgets.VBox(style.SmallGap, text("This is the best other backup. Its file is verified."), d.choiceRow(c))
 }
 
-func (d *RestoreDialog) choiceRow(c console.BackupChoice) fyne.CanvasObject {
+func (d *RestoreDialog) choiceRow(c admin.BackupChoice) fyne.CanvasObject {
 	name := widgets.Mono(format.ShortenMiddle(oneLine(cmp.Or(c.Request.Bucket.URL, c.Request.File)), format.MaxLineLen))
 	name.Truncate, name.TruncateMiddle = true, true
 
@@ -79,7 +78,7 @@ func (d *RestoreDialog) askDate() {
 	), list)
 }
 
-func (d *RestoreDialog) useChoice(c console.BackupChoice) {
-	d.request = d.pin(console.RestorePreview{Request: c.Request})
+func (d *RestoreDialog) useChoice(c admin.BackupChoice) {
+	d.request = d.pin(admin.RestorePreview{Request: c.Request})
 	d.check()
 }

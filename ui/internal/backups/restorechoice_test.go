@@ -8,34 +8,33 @@ import (
 
 	"fyne.io/fyne/v2"
 
-	"hearth/internal/admin"
 	"hearth/internal/data/recovery"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/uitest"
 )
 
 // offeringRestorer fails unless a request names the backup that it offers.
 type offeringRestorer struct {
 	fakeRestorer
-	offer *console.ChoiceError
+	offer *admin.ChoiceError
 }
 
-func (r offeringRestorer) PreviewRestore(_ context.Context, request console.RestoreRequest, _ func(done, total uint64)) (console.RestorePreview, error) {
+func (r offeringRestorer) PreviewRestore(_ context.Context, request admin.RestoreRequest, _ func(done, total uint64)) (admin.RestorePreview, error) {
 	if request.File != r.offer.Choices[0].Request.File {
-		return console.RestorePreview{}, r.offer
+		return admin.RestorePreview{}, r.offer
 	}
-	return console.RestorePreview{Request: request, Newer: console.NewerBackups{Count: 2, Newest: time.Now(), OldKey: true}}, nil
+	return admin.RestorePreview{Request: request, Newer: admin.NewerBackups{Count: 2, Newest: time.Now(), OldKey: true}}, nil
 }
 
 func TestUseOfferedBackup(t *testing.T) {
 	path := newRecoveryFile(t, recovery.Places{Folder: "/mnt/nas", Bucket: sampleBucket.URL})
-	older := console.BackupChoice{
-		Request: console.RestoreRequest{File: "/mnt/nas/older.backup.age", RecoveryFile: path},
+	older := admin.BackupChoice{
+		Request: admin.RestoreRequest{File: "/mnt/nas/older.backup.age", RecoveryFile: path},
 		Made:    time.Date(2020, 2, 3, 4, 5, 0, 0, time.Local), Entries: 7,
 	}
 	for want, cause := range map[string]error{"newest backup that yours opens": admin.ErrWrongRecoveryFile, "several databases": errors.New("name one")} {
-		f := newRestoreFixture(t, func(r fakeRestorer) console.Restorer {
-			return offeringRestorer{r, &console.ChoiceError{Err: cause, Choices: []console.BackupChoice{older}}}
+		f := newRestoreFixture(t, func(r fakeRestorer) admin.Restorer {
+			return offeringRestorer{r, &admin.ChoiceError{Err: cause, Choices: []admin.BackupChoice{older}}}
 		})
 		f.dialog.OpenRecoveryFile()
 		f.Submit(path)
@@ -54,28 +53,28 @@ func TestUseOfferedBackup(t *testing.T) {
 // datedRestorer previews the newest of its backups, unless a request names another.
 type datedRestorer struct {
 	fakeRestorer
-	choices   []console.BackupChoice
+	choices   []admin.BackupChoice
 	newestErr error
 }
 
-func (r datedRestorer) PreviewRestore(_ context.Context, request console.RestoreRequest, _ func(done, total uint64)) (console.RestorePreview, error) {
+func (r datedRestorer) PreviewRestore(_ context.Context, request admin.RestoreRequest, _ func(done, total uint64)) (admin.RestorePreview, error) {
 	if request.Bucket.URL == "" {
-		return console.RestorePreview{Choices: r.choices}, r.newestErr
+		return admin.RestorePreview{Choices: r.choices}, r.newestErr
 	}
-	return console.RestorePreview{Request: request, Choices: r.choices}, nil
+	return admin.RestorePreview{Request: request, Choices: r.choices}, nil
 }
 
 func TestChooseBackupByDate(t *testing.T) {
 	path := newRecoveryFile(t, recovery.Places{Bucket: sampleBucket.URL})
-	var choices []console.BackupChoice
+	var choices []admin.BackupChoice
 	for i := range 1000 {
 		made := time.Date(2026, 12, 27-i, 3, 0, 0, 0, time.Local)
-		request := console.RestoreRequest{RecoveryFile: path, Bucket: console.Bucket{URL: sampleBucket.URL + "/" + made.Format(time.DateOnly)}}
-		choices = append(choices, console.BackupChoice{Request: request, Made: made, Entries: 7})
+		request := admin.RestoreRequest{RecoveryFile: path, Bucket: admin.Bucket{URL: sampleBucket.URL + "/" + made.Format(time.DateOnly)}}
+		choices = append(choices, admin.BackupChoice{Request: request, Made: made, Entries: 7})
 	}
 
 	for _, newestErr := range []error{nil, errors.New("corrupt")} {
-		f := newRestoreFixture(t, func(r fakeRestorer) console.Restorer { return datedRestorer{r, choices, newestErr} })
+		f := newRestoreFixture(t, func(r fakeRestorer) admin.Restorer { return datedRestorer{r, choices, newestErr} })
 		f.dialog.OpenRecoveryFile()
 		f.Submit(path)
 		uitest.WantNoText(t, f.Dialog(), "Choose by date…")
@@ -94,7 +93,7 @@ func TestChooseBackupByDate(t *testing.T) {
 
 func TestWrongRecoveryFileOffersAnother(t *testing.T) {
 	path := newRecoveryFile(t, recovery.Places{Bucket: sampleBucket.URL})
-	f := newRestoreFixture(t, func(r fakeRestorer) console.Restorer { return datedRestorer{r, nil, admin.ErrWrongRecoveryFile} })
+	f := newRestoreFixture(t, func(r fakeRestorer) admin.Restorer { return datedRestorer{r, nil, admin.ErrWrongRecoveryFile} })
 	f.dialog.OpenRecoveryFile()
 	f.Submit(path)
 	f.enterKey("id", "secret")
@@ -114,12 +113,12 @@ func TestWrongRecoveryFileOffersAnother(t *testing.T) {
 // flawedRestorer has one good backup. Every other backup omits a stream, or fails with err.
 type flawedRestorer struct {
 	fakeRestorer
-	good console.BackupChoice
+	good admin.BackupChoice
 	err  error
 }
 
-func (r flawedRestorer) PreviewRestore(_ context.Context, request console.RestoreRequest, _ func(done, total uint64)) (console.RestorePreview, error) {
-	p := console.RestorePreview{Request: request}
+func (r flawedRestorer) PreviewRestore(_ context.Context, request admin.RestoreRequest, _ func(done, total uint64)) (admin.RestorePreview, error) {
+	p := admin.RestorePreview{Request: request}
 	if request.File == r.good.Request.File {
 		return p, nil
 	}
@@ -129,9 +128,9 @@ func (r flawedRestorer) PreviewRestore(_ context.Context, request console.Restor
 }
 
 func TestUseAlternative(t *testing.T) {
-	good := console.BackupChoice{Request: console.RestoreRequest{File: "older.backup"}, Entries: 7}
+	good := admin.BackupChoice{Request: admin.RestoreRequest{File: "older.backup"}, Entries: 7}
 	for want, err := range map[string]error{"it lacks “photos”": nil, "is corrupt": errors.New("the file is corrupt")} {
-		f := newRestoreFixture(t, func(r fakeRestorer) console.Restorer { return flawedRestorer{r, good, err} })
+		f := newRestoreFixture(t, func(r fakeRestorer) admin.Restorer { return flawedRestorer{r, good, err} })
 		f.dialog.Open("newest.backup")
 		f.Drain()
 		uitest.WantText(t, f.Dialog(), want, "best other backup", "older.backup")

@@ -11,31 +11,31 @@ import (
 	"fyne.io/fyne/v2"
 
 	"hearth/internal/data/recovery"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 )
 
 type fakeRestorer struct {
-	console.Restorer
+	admin.Restorer
 	service bool
-	preview console.RestorePreview
+	preview admin.RestorePreview
 	restore func(context.Context) error
-	request *console.RestoreRequest // if not nil, receives the restore's request
+	request *admin.RestoreRequest // if not nil, receives the restore's request
 }
 
-func (r fakeRestorer) PreviewRestore(context.Context, console.RestoreRequest, func(done, total uint64)) (console.RestorePreview, error) {
+func (r fakeRestorer) PreviewRestore(context.Context, admin.RestoreRequest, func(done, total uint64)) (admin.RestorePreview, error) {
 	return r.preview, nil
 }
 
-func (r fakeRestorer) Restore(ctx context.Context, request console.RestoreRequest, _ func(done, total uint64)) error {
+func (r fakeRestorer) Restore(ctx context.Context, request admin.RestoreRequest, _ func(done, total uint64)) error {
 	if r.request != nil {
 		*r.request = request
 	}
 	return r.restore(ctx)
 }
 
-func (r fakeRestorer) RestoreCommand(request console.RestoreRequest) (string, error) {
+func (r fakeRestorer) RestoreCommand(request admin.RestoreRequest) (string, error) {
 	if !r.service {
 		return "", nil
 	}
@@ -44,12 +44,12 @@ func (r fakeRestorer) RestoreCommand(request console.RestoreRequest) (string, er
 
 func TestPreviewText(t *testing.T) {
 	uitest.UseApp()
-	p := console.RestorePreview{
-		RestoreSummary: console.RestoreSummary{
+	p := admin.RestorePreview{
+		RestoreSummary: admin.RestoreSummary{
 			Affected: 1, LostKeys: []string{"a", "b", "c", "d", "e", "f"}, ActivatedKeys: []string{"Phone"}, Lacking: []string{"log"},
 			OmittedSettings: []string{"offsite_bucket", "share"},
 		},
-		Streams: []console.StreamChange{{StreamRef: console.StreamRef{Space: "work", Name: "notes"}, Before: 1200, After: 3, Result: "ends earlier", Affected: true}},
+		Streams: []admin.StreamChange{{StreamRef: admin.StreamRef{Space: "work", Name: "notes"}, Before: 1200, After: 3, Result: "ends earlier", Affected: true}},
 	}
 	w := uitest.NewWindow(t)
 	w.SetContent(preview{RestorePreview: p}.content(nil))
@@ -64,7 +64,7 @@ func TestPreviewText(t *testing.T) {
 
 func TestIncompleteBackupNeedsConsent(t *testing.T) {
 	h := screentest.New(t)
-	restorer := fakeRestorer{request: new(console.RestoreRequest), restore: func(context.Context) error { return nil }}
+	restorer := fakeRestorer{request: new(admin.RestoreRequest), restore: func(context.Context) error { return nil }}
 	restorer.preview.LackingBlobs = []string{"photos"}
 	restorer.preview.OtherBackup = "the bucket has a backup from 2026-12-25 03:00:00: choose “Other backup…”, then “Bucket…”"
 	h.Env.Restorer = restorer
@@ -79,15 +79,15 @@ func TestIncompleteBackupNeedsConsent(t *testing.T) {
 }
 
 type summaryRestorer struct {
-	console.Restorer
-	summary console.RestoreSummary
+	admin.Restorer
+	summary admin.RestoreSummary
 }
 
-func (r summaryRestorer) LastRestore() console.RestoreSummary { return r.summary }
+func (r summaryRestorer) LastRestore() admin.RestoreSummary { return r.summary }
 
 func TestNoteNamesSharingAndAdministrators(t *testing.T) {
 	h := screentest.New(t)
-	h.Env.Restorer = summaryRestorer{summary: console.RestoreSummary{Restored: time.Now(), DemotedKeys: []string{"laptop"}, NotShared: true}}
+	h.Env.Restorer = summaryRestorer{summary: admin.RestoreSummary{Restored: time.Now(), DemotedKeys: []string{"laptop"}, NotShared: true}}
 	note := NewRestoreNote(h.Env)
 	note.Load()()
 
@@ -98,7 +98,7 @@ func TestNoteNamesSharingAndAdministrators(t *testing.T) {
 	uitest.WantNoText(t, w.Content(), "kept")
 	uitest.WantText(t, w.Content(), "left-off directories are not in backups")
 
-	h.Env.Restorer = summaryRestorer{summary: console.RestoreSummary{Restored: time.Now(), Aside: "before-restore-1"}}
+	h.Env.Restorer = summaryRestorer{summary: admin.RestoreSummary{Restored: time.Now(), Aside: "before-restore-1"}}
 	note.Load()()
 	uitest.WantNoText(t, w.Content(), "not in backups")
 }
@@ -158,7 +158,7 @@ func TestLinkedRelayShowsCommand(t *testing.T) {
 
 func TestVerdictSaysWhatWasRead(t *testing.T) {
 	for _, unread := range []bool{false, true} {
-		got := preview{RestorePreview: console.RestorePreview{UnreadBlobs: unread}}.verdict()
+		got := preview{RestorePreview: admin.RestorePreview{UnreadBlobs: unread}}.verdict()
 		if strings.Contains(got, "intact") == unread || strings.Contains(got, "the restore verifies it") != unread {
 			t.Errorf("with unread blobs = %t: %q", unread, got)
 		}

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"hearth/internal/data/recovery"
-	"hearth/relay/console"
-	"hearth/relay/console/render"
+	"hearth/relay/admin"
+	"hearth/relay/admin/render"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
@@ -52,7 +52,7 @@ func (d *RestoreDialog) usesPlaces() bool { return d.request.File == "" && d.req
 func (d *RestoreDialog) askSource(problem error) {
 	previous := d.request
 	d.request.File = ""
-	d.request.Bucket = console.Bucket{KeyID: previous.Bucket.KeyID, Secret: previous.Bucket.Secret}
+	d.request.Bucket = admin.Bucket{KeyID: previous.Bucket.KeyID, Secret: previous.Bucket.Secret}
 	d.encrypted = false
 	d.choices = nil
 
@@ -144,9 +144,9 @@ func (d *RestoreDialog) isService() bool {
 
 // pin returns the request for the backup that a preview has shown, because a newer one may
 // appear meanwhile.
-func (d *RestoreDialog) pin(p console.RestorePreview) console.RestoreRequest {
+func (d *RestoreDialog) pin(p admin.RestorePreview) admin.RestoreRequest {
 	r := p.Request
-	if r == (console.RestoreRequest{}) { // another program's restorer names only the URL
+	if r == (admin.RestoreRequest{}) { // another program's restorer names only the URL
 		r = d.request
 		r.Bucket.URL = cmp.Or(p.URL, r.Bucket.URL)
 	}

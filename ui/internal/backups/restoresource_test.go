@@ -9,9 +9,8 @@ import (
 
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/admin"
 	"hearth/internal/data/recovery"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 	"hearth/ui/internal/widgets"
@@ -34,12 +33,12 @@ func newRecoveryFile(t testing.TB, places recovery.Places) string {
 
 // listingRestorer adds the folders of a backup to a restorer.
 type listingRestorer struct {
-	console.Restorer
+	admin.Restorer
 	admin.BackupReader
 	contents admin.BackupContents
 }
 
-func (r listingRestorer) ListBackup(context.Context, console.RestoreRequest, func(done, total uint64)) (admin.BackupContents, error) {
+func (r listingRestorer) ListBackup(context.Context, admin.RestoreRequest, func(done, total uint64)) (admin.BackupContents, error) {
 	return r.contents, nil
 }
 
@@ -49,11 +48,11 @@ func (listingRestorer) CloseBackup() {}
 type restoreFixture struct {
 	*screentest.Harness
 	dialog   *RestoreDialog
-	request  console.RestoreRequest
+	request  admin.RestoreRequest
 	restored *Restored
 }
 
-func newRestoreFixture(t *testing.T, wrap func(fakeRestorer) console.Restorer) *restoreFixture {
+func newRestoreFixture(t *testing.T, wrap func(fakeRestorer) admin.Restorer) *restoreFixture {
 	f := &restoreFixture{Harness: screentest.New(t)}
 	f.Env.Restorer = wrap(fakeRestorer{request: &f.request, restore: func(context.Context) error { return nil }})
 	f.dialog = NewRestoreDialog(f.Env, f.Frame, func() {}, func(r *Restored) { f.restored = r })
@@ -76,7 +75,7 @@ func TestRestoreFromRecoveryFile(t *testing.T) {
 		{Name: "Pictures", Covered: true, Open: true, Files: 20, Bytes: 60e6, Creator: "desk\ntop"},
 		{Name: "taxes", Stored: 2e6},
 	}
-	f := newRestoreFixture(t, func(r fakeRestorer) console.Restorer {
+	f := newRestoreFixture(t, func(r fakeRestorer) admin.Restorer {
 		return listingRestorer{Restorer: bucketRestorer{r}, contents: admin.BackupContents{Folders: folders}}
 	})
 	path := newRecoveryFile(t, recovery.Places{Folder: "/mnt/nas", Bucket: sampleBucket.URL, Endpoint: sampleBucket.Endpoint, Region: sampleBucket.Region})
@@ -96,19 +95,19 @@ func TestRestoreFromRecoveryFile(t *testing.T) {
 	}
 
 	f.TapDialog("Restore")
-	want := console.RestoreRequest{File: "/mnt/nas/newest.backup.age", RecoveryFile: path, Bucket: console.Bucket{KeyID: "id", Secret: sampleBucket.Secret}}
+	want := admin.RestoreRequest{File: "/mnt/nas/newest.backup.age", RecoveryFile: path, Bucket: admin.Bucket{KeyID: "id", Secret: sampleBucket.Secret}}
 	if f.request != want || f.restored.RecoveryFile != path || !f.restored.NewRelay || len(f.restored.Folders) != 2 {
 		t.Errorf("request = %#v, result %+v; want %#v", f.request, f.restored, want)
 	}
 }
 
 func TestRecoveryFileWithoutBucket(t *testing.T) {
-	f := newRestoreFixture(t, func(r fakeRestorer) console.Restorer { return r })
+	f := newRestoreFixture(t, func(r fakeRestorer) admin.Restorer { return r })
 	named := newRecoveryFile(t, recovery.Places{Folder: "/mnt/nas"})
 	f.dialog.OpenRecoveryFile()
 	f.Submit(named)
 	f.TapDialog("Restore")
-	if want := (console.RestoreRequest{RecoveryFile: named}); f.request != want {
+	if want := (admin.RestoreRequest{RecoveryFile: named}); f.request != want {
 		t.Errorf("request = %#v, want %#v", f.request, want)
 	}
 
@@ -130,15 +129,15 @@ type movedRestorer struct {
 	err error
 }
 
-func (r movedRestorer) PreviewRestore(_ context.Context, request console.RestoreRequest, _ func(done, total uint64)) (console.RestorePreview, error) {
+func (r movedRestorer) PreviewRestore(_ context.Context, request admin.RestoreRequest, _ func(done, total uint64)) (admin.RestorePreview, error) {
 	if request.File == "" {
-		return console.RestorePreview{}, r.err
+		return admin.RestorePreview{}, r.err
 	}
 	return r.preview, nil
 }
 
 func TestBackupFolderHasMoved(t *testing.T) {
-	f := newRestoreFixture(t, func(r fakeRestorer) console.Restorer { return movedRestorer{r, os.ErrNotExist} })
+	f := newRestoreFixture(t, func(r fakeRestorer) admin.Restorer { return movedRestorer{r, os.ErrNotExist} })
 	path := newRecoveryFile(t, recovery.Places{Folder: "/mnt/nas"})
 	f.dialog.OpenRecoveryFile()
 	f.Submit(path)
@@ -149,13 +148,13 @@ func TestBackupFolderHasMoved(t *testing.T) {
 	f.TapDialog("Backup folder…")
 	f.Submit(moved)
 	f.TapDialog("Restore")
-	if want := (console.RestoreRequest{File: moved, RecoveryFile: path}); f.request != want {
+	if want := (admin.RestoreRequest{File: moved, RecoveryFile: path}); f.request != want {
 		t.Errorf("request = %#v, want %#v", f.request, want)
 	}
 }
 
 func TestWrongRecoveryFileOffersNoFolder(t *testing.T) {
-	f := newRestoreFixture(t, func(r fakeRestorer) console.Restorer { return movedRestorer{r, admin.ErrWrongRecoveryFile} })
+	f := newRestoreFixture(t, func(r fakeRestorer) admin.Restorer { return movedRestorer{r, admin.ErrWrongRecoveryFile} })
 	f.dialog.OpenRecoveryFile()
 	f.Submit(newRecoveryFile(t, recovery.Places{Folder: "/mnt/nas"}))
 	uitest.WantText(t, f.Dialog(), "Choose recovery file…")
@@ -163,7 +162,7 @@ func TestWrongRecoveryFileOffersNoFolder(t *testing.T) {
 }
 
 func TestOtherFileThanRecoveryFile(t *testing.T) {
-	f := newRestoreFixture(t, func(r fakeRestorer) console.Restorer { return r })
+	f := newRestoreFixture(t, func(r fakeRestorer) admin.Restorer { return r })
 	dir := t.TempDir()
 	for _, name := range []string{"letter.txt", "a.backup"} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte("Dear all"), 0o600); err != nil {
@@ -179,13 +178,13 @@ func TestOtherFileThanRecoveryFile(t *testing.T) {
 	f.TapDialog("Choose recovery file…")
 	f.Submit(filepath.Join(dir, "a.backup"))
 	f.TapDialog("Restore")
-	if want := (console.RestoreRequest{File: filepath.Join(dir, "a.backup")}); f.request != want {
+	if want := (admin.RestoreRequest{File: filepath.Join(dir, "a.backup")}); f.request != want {
 		t.Errorf("request = %#v, want %#v", f.request, want)
 	}
 }
 
 func TestReplaceLostRelay(t *testing.T) {
-	f := newRestoreFixture(t, func(r fakeRestorer) console.Restorer { return r })
+	f := newRestoreFixture(t, func(r fakeRestorer) admin.Restorer { return r })
 	f.dialog.OpenLost("shelf")
 	uitest.WantText(t, f.Dialog(), "“shelf” is only switched off", RecoverLabel)
 	f.TapDialog("Restore here…")

@@ -10,10 +10,9 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/admin"
 	"hearth/internal/bucket"
 	"hearth/internal/data/recovery"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"
 )
@@ -40,8 +39,8 @@ type takeoverStep struct {
 type folderMove struct{ from, to string }
 
 // findMove detects that a new relay lacks its saved backup folder, and was restored from another.
-func findMove(saved console.Value[string], restored *Restored) folderMove {
-	if !restored.NewRelay || restored.File == "" || saved.Origin != console.OriginFile {
+func findMove(saved admin.Value[string], restored *Restored) folderMove {
+	if !restored.NewRelay || restored.File == "" || saved.Origin != admin.OriginFile {
 		return folderMove{}
 	}
 
@@ -72,7 +71,7 @@ func OfferTakeover(env *shell.Env, w fyne.Window, restored *Restored, next func(
 		}
 
 		move := findMove(settings.BackupFolder, restored)
-		skipFolder := settings.BackupFolder.Origin == console.OriginDefault || move.to != ""
+		skipFolder := settings.BackupFolder.Origin == admin.OriginDefault || move.to != ""
 		places, err := foreignPlaces(ctx, env.Console, skipFolder)
 		if move.to != "" {
 			places = append(places, move.to)
@@ -109,7 +108,7 @@ func (s *takeoverStep) ask(places []string, problem error) {
 		login := s.login.Checked
 		s.start("Taking over…", func(ctx context.Context) (func(), error) {
 			if s.move.to != "" {
-				change := console.Change{BackupChange: console.BackupChange{BackupFolder: &s.move.to}}
+				change := admin.Change{BackupChange: admin.BackupChange{BackupFolder: &s.move.to}}
 				if _, err := s.env.Console.Change(ctx, change); err != nil {
 					return nil, err
 				}
@@ -150,7 +149,7 @@ func foreignPlaces(ctx context.Context, c admin.Owner, skipFolder bool) ([]strin
 	ctx, cancel := context.WithTimeout(ctx, ownerTimeout)
 	defer cancel()
 
-	isRead := func(b console.Backups) bool {
+	isRead := func(b admin.Backups) bool {
 		return b.Failed != "" || len(b.Kept)+len(b.Others) > 0
 	}
 	for {

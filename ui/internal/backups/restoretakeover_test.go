@@ -10,8 +10,7 @@ import (
 
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 )
@@ -29,7 +28,7 @@ func (o *restoredOwner) Offsite(context.Context) (admin.Offsite, error) {
 	state := admin.Offsite{Bucket: sampleBucket}
 	o.calls++
 	if o.calls >= 3 {
-		state.Backups.Kept = []console.Backup{{Name: "a"}}
+		state.Backups.Kept = []admin.Backup{{Name: "a"}}
 	}
 	if o.calls >= 3 && o.foreign {
 		state.Foreign = append([]string{sampleBucket.URL}, o.others...)
@@ -44,7 +43,7 @@ func (o *restoredOwner) TakeOver(context.Context, admin.Takeover) ([]string, err
 
 func TestOfferTakeover(t *testing.T) {
 	h := screentest.New(t)
-	h.Values.BackupFolder.Origin = console.OriginDefault
+	h.Values.BackupFolder.Origin = admin.OriginDefault
 	relay := h.Env.Console
 	for _, c := range []struct {
 		foreign   bool
@@ -87,7 +86,7 @@ func TestTakeoverStartsAtLogin(t *testing.T) {
 		{button: "Not now"},
 	} {
 		h := screentest.New(t)
-		h.Values.BackupFolder.Origin = console.OriginDefault
+		h.Values.BackupFolder.Origin = admin.OriginDefault
 		h.Values.Login.Value = c.on
 		h.Env.Console = &restoredOwner{Owner: h.Env.Console, foreign: true}
 		OfferTakeover(h.Env, h.Frame, &Restored{}, func() {})
@@ -109,7 +108,7 @@ func TestTakeoverStartsAtLogin(t *testing.T) {
 func TestTakeoverExplainsBlobStore(t *testing.T) {
 	for place, blocked := range map[string]bool{"s3://content/blobs": true, "/mnt/nas": false} {
 		h := screentest.New(t)
-		h.Values.BackupFolder.Origin = console.OriginDefault
+		h.Values.BackupFolder.Origin = admin.OriginDefault
 		h.Env.Console = &restoredOwner{Owner: h.Env.Console, foreign: true, others: []string{place}}
 		OfferTakeover(h.Env, h.Frame, &Restored{}, func() {})
 		h.Drain()
@@ -136,13 +135,13 @@ func newBackupFolder(t *testing.T) string {
 func TestFindMove(t *testing.T) {
 	source := newBackupFolder(t)
 	file := filepath.Join(source, "a.backup")
-	saved := func(path string) console.Value[string] {
-		return console.Value[string]{Value: path, Origin: console.OriginFile}
+	saved := func(path string) admin.Value[string] {
+		return admin.Value[string]{Value: path, Origin: admin.OriginFile}
 	}
 	gone := filepath.Join(t.TempDir(), "gone")
 
 	for name, c := range map[string]struct {
-		saved    console.Value[string]
+		saved    admin.Value[string]
 		restored Restored
 		want     string
 	}{
@@ -153,7 +152,7 @@ func TestFindMove(t *testing.T) {
 		"single file":       {saved(gone), Restored{File: filepath.Join(t.TempDir(), "a.backup"), NewRelay: true}, ""},
 		"bucket":            {saved(gone), Restored{NewRelay: true}, ""},
 		"relay with data":   {saved(gone), Restored{File: file}, ""},
-		"no saved folder":   {console.Value[string]{Value: gone, Origin: console.OriginDefault}, Restored{File: file, NewRelay: true}, ""},
+		"no saved folder":   {admin.Value[string]{Value: gone, Origin: admin.OriginDefault}, Restored{File: file, NewRelay: true}, ""},
 	} {
 		if got := findMove(c.saved, &c.restored); got.to != c.want {
 			t.Errorf("%s: got %+v, want a move to %q", name, got, c.want)
@@ -165,7 +164,7 @@ func TestTakeoverSavesMovedFolder(t *testing.T) {
 	source := newBackupFolder(t)
 	for button, want := range map[string]int{"Take over": 1, "Not now": 0} {
 		h := screentest.New(t)
-		h.Values.BackupFolder = console.Value[string]{Value: "/mnt/gone", Origin: console.OriginFile}
+		h.Values.BackupFolder = admin.Value[string]{Value: "/mnt/gone", Origin: admin.OriginFile}
 		h.Values.Login.Value = true
 		owner := &restoredOwner{Owner: h.Env.Console}
 		h.Env.Console = owner

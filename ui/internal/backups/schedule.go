@@ -8,10 +8,9 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/admin"
 	"hearth/internal/base/input"
 	"hearth/internal/retention"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -38,7 +37,7 @@ type scheduleForm struct {
 	window fyne.Window
 	save   func(admin.OffsiteChange)
 
-	plan    console.Backups
+	plan    admin.Backups
 	periods bool // see supportsPeriods
 
 	every   *presetList[time.Duration]
@@ -51,7 +50,7 @@ type scheduleForm struct {
 
 // supportsPeriods reports whether the relay knows times of day, and weekly and monthly backups.
 // Earlier versions would ignore them, and prune by count.
-func supportsPeriods(v console.BackupValues) bool { return v.BackupKeepWeekly.Origin != "" }
+func supportsPeriods(v admin.BackupValues) bool { return v.BackupKeepWeekly.Origin != "" }
 
 // newScheduleForm returns a form that passes changes of the schedule and the retention to save.
 func newScheduleForm(env *shell.Env, w fyne.Window, save func(admin.OffsiteChange)) *scheduleForm {
@@ -94,7 +93,7 @@ func describePolicy(p retention.Policy) string {
 }
 
 // show displays a plan. periods is the result of supportsPeriods.
-func (f *scheduleForm) show(plan console.Backups, periods bool) {
+func (f *scheduleForm) show(plan admin.Backups, periods bool) {
 	f.plan = plan
 	f.periods = periods
 	f.reset()

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"hearth/relay/admin"
 	"hearth/relay/backup"
-	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/uitest"
 )
@@ -28,29 +28,29 @@ func TestSchedule(t *testing.T) {
 	s.Err = errors.New("the disk is full")
 	f.at.SetSelected("At 03:00")
 	s.Drain()
-	wantChanges(t, s.Harness, console.BackupChange{BackupEvery: new(format.Day)}, console.BackupChange{BackupAt: new("03:00")})
+	wantChanges(t, s.Harness, admin.BackupChange{BackupEvery: new(format.Day)}, admin.BackupChange{BackupAt: new("03:00")})
 	uitest.WantText(t, s.Dialog(), "The disk is full.")
 	uitest.WantText(t, v.content, "Every day", "At any time")
 }
 
 func TestNewPlan(t *testing.T) {
-	daily := console.BackupChange{BackupEvery: new(format.Day), BackupIncremental: new(true)}
-	recommended := console.BackupChange{BackupKeep: new(7), BackupKeepWeekly: new(4), BackupKeepMonthly: new(12)}
+	daily := admin.BackupChange{BackupEvery: new(format.Day), BackupIncremental: new(true)}
+	recommended := admin.BackupChange{BackupKeep: new(7), BackupKeepWeekly: new(4), BackupKeepMonthly: new(12)}
 
-	type changes = []console.BackupChange
+	type changes = []admin.BackupChange
 	for name, c := range map[string]struct {
-		edit func(*console.Values)
+		edit func(*admin.Values)
 		want changes
 	}{
-		"first":            {func(*console.Values) {}, changes{daily, recommended}},
-		"chosen retention": {func(v *console.Values) { v.BackupKeep.Origin = console.OriginFile }, changes{daily}},
-		"earlier relay":    {func(v *console.Values) { v.BackupKeepWeekly.Origin = "" }, changes{daily}},
-		"existing plan":    {func(v *console.Values) { v.BackupFolder.Origin = console.OriginFile }, changes{{BackupEvery: new(format.Day)}}},
+		"first":            {func(*admin.Values) {}, changes{daily, recommended}},
+		"chosen retention": {func(v *admin.Values) { v.BackupKeep.Origin = admin.OriginFile }, changes{daily}},
+		"earlier relay":    {func(v *admin.Values) { v.BackupKeepWeekly.Origin = "" }, changes{daily}},
+		"existing plan":    {func(v *admin.Values) { v.BackupFolder.Origin = admin.OriginFile }, changes{{BackupEvery: new(format.Day)}}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s, v := openSettings(t)
-			s.Values.BackupFolder.Origin = console.OriginDefault
-			s.Values.BackupIncremental.Origin = console.OriginDefault
+			s.Values.BackupFolder.Origin = admin.OriginDefault
+			s.Values.BackupIncremental.Origin = admin.OriginDefault
 			c.edit(&s.Values)
 			s.Reload()
 
@@ -74,14 +74,14 @@ func TestEarlierRelayGetsOnlyCounts(t *testing.T) {
 	}
 	keep.SetSelected("Keep the last 30")
 	s.Drain()
-	wantChanges(t, s.Harness, console.BackupChange{BackupKeep: new(30)})
+	wantChanges(t, s.Harness, admin.BackupChange{BackupKeep: new(30)})
 }
 
 // dailyBackups returns n backups, the newest from a day before now.
-func dailyBackups(now time.Time, n int) (list []console.Backup) {
+func dailyBackups(now time.Time, n int) (list []admin.Backup) {
 	for i := range n {
 		made := now.Add(-time.Duration(i+1) * format.Day)
-		list = append(list, console.Backup{Name: "hearth-" + made.UTC().Format("20060102-150405") + ".backup.age", Made: made, Bytes: 3e6, Encrypted: true})
+		list = append(list, admin.Backup{Name: "hearth-" + made.UTC().Format("20060102-150405") + ".backup.age", Made: made, Bytes: 3e6, Encrypted: true})
 	}
 	return list
 }
@@ -89,7 +89,7 @@ func dailyBackups(now time.Time, n int) (list []console.Backup) {
 func TestShorterRetentionAsksFirst(t *testing.T) {
 	s, v := openSettings(t)
 	kept := dailyBackups(s.Now, 7)
-	v.form.show(s.Values, console.Backups{Kept: kept})
+	v.form.show(s.Values, admin.Backups{Kept: kept})
 	keep := v.form.schedule.keep
 
 	keep.SetSelected("Keep the last 3")
@@ -103,13 +103,13 @@ func TestShorterRetentionAsksFirst(t *testing.T) {
 	keep.SetSelected("Keep 7 days, 4 weeks and 12 months") // deletes nothing more
 	s.Drain()
 	wantChanges(t, s.Harness,
-		console.BackupChange{BackupKeep: new(3), BackupKeepWeekly: new(0), BackupKeepMonthly: new(0)},
-		console.BackupChange{BackupKeep: new(7), BackupKeepWeekly: new(4), BackupKeepMonthly: new(12)})
+		admin.BackupChange{BackupKeep: new(3), BackupKeepWeekly: new(0), BackupKeepMonthly: new(0)},
+		admin.BackupChange{BackupKeep: new(7), BackupKeepWeekly: new(4), BackupKeepMonthly: new(12)})
 }
 
 func TestShorterRetentionAsksWithoutList(t *testing.T) {
 	s, v := openSettings(t)
-	v.form.show(s.Values, console.Backups{Failed: "The share is not mounted."})
+	v.form.show(s.Values, admin.Backups{Failed: "The share is not mounted."})
 	v.form.schedule.keep.SetSelected("Keep the last 1")
 	uitest.WantText(t, s.Dialog(), "cannot list the saved backups now")
 	wantChanges(t, s.Harness)
@@ -117,8 +117,8 @@ func TestShorterRetentionAsksWithoutList(t *testing.T) {
 
 func TestRememberedRetentionStays(t *testing.T) {
 	s, v := openSettings(t)
-	s.Values.BackupFolder.Origin = console.OriginDefault
-	s.Values.BackupIncremental.Origin = console.OriginDefault
+	s.Values.BackupFolder.Origin = admin.OriginDefault
+	s.Values.BackupIncremental.Origin = admin.OriginDefault
 	folder := t.TempDir()
 	if err := s.Relay.PlanBackups(backup.Plan{Folder: folder, Keep: 7, KeepMonthly: 36}, true); err != nil {
 		t.Fatal(err)
@@ -131,12 +131,12 @@ func TestRememberedRetentionStays(t *testing.T) {
 	if err := s.Relay.PlanBackups(backup.Plan{Folder: folder, Keep: 7, InheritWeekly: true, InheritMonthly: true}, true); err != nil {
 		t.Fatal(err)
 	}
-	v.form.show(s.Values, console.Backups{})
-	v.form.save(console.BackupChange{BackupFolder: &folder})
+	v.form.show(s.Values, admin.Backups{})
+	v.form.save(admin.BackupChange{BackupFolder: &folder})
 	s.Drain()
 	wantChanges(t, s.Harness,
-		console.BackupChange{BackupFolder: &folder, BackupIncremental: new(true)},
-		console.BackupChange{BackupKeep: new(7), BackupKeepWeekly: new(4), BackupKeepMonthly: new(36)})
+		admin.BackupChange{BackupFolder: &folder, BackupIncremental: new(true)},
+		admin.BackupChange{BackupKeep: new(7), BackupKeepWeekly: new(4), BackupKeepMonthly: new(36)})
 
 	s.Reload()
 	uitest.WantText(t, v.content, "Keep 7 days and 36 months")

@@ -13,9 +13,8 @@ import (
 	"fyne.io/fyne/v2/container"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/admin"
 	"hearth/internal/base/cause"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -52,8 +51,8 @@ type Screen struct {
 
 // screenState is the result of a reload.
 type screenState struct {
-	values     console.BackupValues
-	home       console.Backups
+	values     admin.BackupValues
+	home       admin.Backups
 	offsite    admin.Offsite
 	hasOffsite bool // the relay supports off-site backups
 }
@@ -101,7 +100,7 @@ func New(env *shell.Env, w fyne.Window) *Screen {
 
 func (v *Screen) newStatusCard() fyne.CanvasObject {
 	v.changeFolder = widgets.NewButton("Change folder…", v.form.chooseFolder)
-	v.schedule = widgets.NewButton("Back up daily", func() { v.form.save(console.BackupChange{BackupEvery: new(format.Day)}) })
+	v.schedule = widgets.NewButton("Back up daily", func() { v.form.save(admin.BackupChange{BackupEvery: new(format.Day)}) })
 	v.incremental = widgets.NewButton(incrementalLabel, v.form.confirmIncremental)
 	v.home = newStatusRow(homeName, v.changeFolder, v.schedule, v.incremental)
 	v.home.lines.Add(v.task.ProgressRow)
@@ -183,7 +182,7 @@ func (v *Screen) backUpOffsite() {
 	v.env.Uploading = true
 	v.upload = new(shell.Job)
 	v.upload.Start(v.env, func(ctx context.Context) (func(), error) {
-		b, err := v.env.Console.BackUpOffsite(ctx, console.Bucket{})
+		b, err := v.env.Console.BackUpOffsite(ctx, admin.Bucket{})
 		return func() {
 			v.offsite.setSaved(b, "Saved in the bucket.")
 			v.refresh()

@@ -10,9 +10,8 @@ import (
 	"fyne.io/fyne/v2/test"
 	"github.com/google/go-cmp/cmp"
 
-	"hearth/internal/admin"
+	"hearth/relay/admin"
 	"hearth/relay/backup"
-	"hearth/relay/console"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
@@ -22,12 +21,12 @@ func openBackups(t *testing.T) (*screentest.Fixture[*Screen], *Screen) {
 	t.Helper()
 	h := screentest.New(t)
 	h.Env.Restore = func(string) {}
-	h.Env.RestoreBucket = func(console.Bucket) {}
+	h.Env.RestoreBucket = func(admin.Bucket) {}
 	s := screentest.Open(h, New(h.Env, h.Frame))
-	s.Values.BackupFolder = console.Value[string]{Value: "/srv/backups", Origin: console.OriginFile}
-	s.Values.BackupKeep = console.Value[int]{Value: 7, Origin: console.OriginDefault}
-	s.Values.BackupKeepWeekly.Origin = console.OriginDefault
-	s.Values.BackupKeepMonthly.Origin = console.OriginDefault
+	s.Values.BackupFolder = admin.Value[string]{Value: "/srv/backups", Origin: admin.OriginFile}
+	s.Values.BackupKeep = admin.Value[int]{Value: 7, Origin: admin.OriginDefault}
+	s.Values.BackupKeepWeekly.Origin = admin.OriginDefault
+	s.Values.BackupKeepMonthly.Origin = admin.OriginDefault
 	s.Write("notes", "one", "two")
 	s.Reload()
 	return s, s.View
@@ -70,42 +69,42 @@ func TestBackUpNow(t *testing.T) {
 // fakeBackup overrides a console's BackUp method.
 type fakeBackup struct {
 	admin.Owner
-	backUp func(ctx context.Context, progress func(done, total uint64)) (console.Backup, error)
+	backUp func(ctx context.Context, progress func(done, total uint64)) (admin.Backup, error)
 }
 
-func (b fakeBackup) BackUp(ctx context.Context, _ string, progress func(done, total uint64)) (console.Backup, error) {
+func (b fakeBackup) BackUp(ctx context.Context, _ string, progress func(done, total uint64)) (admin.Backup, error) {
 	return b.backUp(ctx, progress)
 }
 
 func TestBackupCancelAndFailure(t *testing.T) {
 	s, v := openBackups(t)
 	original := v.env.Console
-	v.env.Console = fakeBackup{original, func(ctx context.Context, progress func(done, total uint64)) (console.Backup, error) {
+	v.env.Console = fakeBackup{original, func(ctx context.Context, progress func(done, total uint64)) (admin.Backup, error) {
 		progress(30_000_000, 80_000_000)
 		s.Drain()
 		uitest.WantText(t, v.content, "Writing… 30 MB of 40 MB")
 		test.Tap(uitest.FindButton(t, v.content, "Cancel"))
 		<-ctx.Done()
-		return console.Backup{}, ctx.Err()
+		return admin.Backup{}, ctx.Err()
 	}}
 	test.Tap(v.task.Button)
 	s.Drain()
 	uitest.WantText(t, v.content, "Backup cancelled. Earlier backups are unchanged.")
 
-	v.env.Console = fakeBackup{original, func(context.Context, func(done, total uint64)) (console.Backup, error) {
-		return console.Backup{}, console.ErrBackingUp
+	v.env.Console = fakeBackup{original, func(context.Context, func(done, total uint64)) (admin.Backup, error) {
+		return admin.Backup{}, admin.ErrBackingUp
 	}}
 	test.Tap(v.task.Button)
 	s.Drain()
-	uitest.WantText(t, v.content, "Backup failed: "+console.ErrBackingUp.Error())
+	uitest.WantText(t, v.content, "Backup failed: "+admin.ErrBackingUp.Error())
 }
 
 // Only a full disk makes incremental backups a remedy.
 func TestFailureNamesRemedy(t *testing.T) {
 	s, v := openBackups(t)
 	fail := func(err error) {
-		v.env.Console = fakeBackup{v.env.Console, func(context.Context, func(done, total uint64)) (console.Backup, error) {
-			return console.Backup{}, err
+		v.env.Console = fakeBackup{v.env.Console, func(context.Context, func(done, total uint64)) (admin.Backup, error) {
+			return admin.Backup{}, err
 		}}
 		test.Tap(v.task.Button)
 		s.Drain()
@@ -118,7 +117,7 @@ func TestFailureNamesRemedy(t *testing.T) {
 	fail(&backup.NoSpaceError{Folder: "/nas", Need: 2, Free: 1})
 	uitest.TapText(t, v.content, incrementalLabel)
 	s.TapDialog("Copy only new files")
-	wantChanges(t, s.Harness, console.BackupChange{BackupIncremental: new(true)})
+	wantChanges(t, s.Harness, admin.BackupChange{BackupIncremental: new(true)})
 }
 
 func TestProblemReplacesEarlierSuccess(t *testing.T) {
@@ -134,9 +133,9 @@ func TestProblemReplacesEarlierSuccess(t *testing.T) {
 	uitest.WantNoText(t, v.content, "Backed up and verified")
 }
 
-func wantChanges(t *testing.T, h *screentest.Harness, want ...console.BackupChange) {
+func wantChanges(t *testing.T, h *screentest.Harness, want ...admin.BackupChange) {
 	t.Helper()
-	var got []console.BackupChange
+	var got []admin.BackupChange
 	for _, c := range h.Applied {
 		got = append(got, c.BackupChange)
 	}
@@ -152,18 +151,18 @@ func TestTurnOffEncryption(t *testing.T) {
 	uitest.WantText(t, v.content, "On, key sample")
 	uitest.TapText(t, v.content, "Turn off…")
 	s.TapDialog("Turn off")
-	wantChanges(t, s.Harness, console.BackupChange{BackupRecipient: new("")})
+	wantChanges(t, s.Harness, admin.BackupChange{BackupRecipient: new("")})
 }
 
 func TestTurnOffEncryptionWithoutKey(t *testing.T) {
 	s, v := openSettings(t)
 	uitest.WantNoText(t, v.content, "Turn off…")
 
-	v.form.show(s.Values, console.Backups{KeyMissing: true})
+	v.form.show(s.Values, admin.Backups{KeyMissing: true})
 	uitest.WantText(t, v.content, "Key missing")
 	uitest.TapText(t, v.content, "Turn off…")
 	s.TapDialog("Turn off")
-	wantChanges(t, s.Harness, console.BackupChange{BackupRecipient: new("")})
+	wantChanges(t, s.Harness, admin.BackupChange{BackupRecipient: new("")})
 }
 
 func TestNewFolderNeedsConfirmation(t *testing.T) {
@@ -177,13 +176,13 @@ func TestNewFolderNeedsConfirmation(t *testing.T) {
 			t.Errorf("after %s: Stat returns %v", answer, err)
 		}
 	}
-	wantChanges(t, s.Harness, console.BackupChange{BackupFolder: &folder})
+	wantChanges(t, s.Harness, admin.BackupChange{BackupFolder: &folder})
 	uitest.WantText(t, s.Dialog(), "recovery file")
 }
 
 func TestBackupLabels(t *testing.T) {
 	now := time.Date(2026, 3, 4, 12, 0, 0, 0, time.Local)
-	for want, b := range map[string]console.Backups{
+	for want, b := range map[string]admin.Backups{
 		"Last backup: never. Automatic backups are off.":      {},
 		"Last backup: 2 h ago. Next: 13:30.":                  {Last: now.Add(-2 * time.Hour), Next: now.Add(90 * time.Minute)},
 		"Last backup: yesterday. Next: 2026-03-05 08:00.":     {Last: now.Add(-format.Day), Next: now.Add(20 * time.Hour)},
@@ -211,7 +210,7 @@ func TestFolderOnLinkedRelay(t *testing.T) {
 	s.Submit(folder)
 	s.Drain()
 
-	wantChanges(t, s.Harness, console.BackupChange{BackupFolder: &folder})
+	wantChanges(t, s.Harness, admin.BackupChange{BackupFolder: &folder})
 	uitest.WantText(t, s.Dialog(), "recovery file")
 	if _, err := os.Stat(folder); err == nil {
 		t.Error("the folder was created on this computer")

@@ -12,7 +12,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 
 	"hearth/internal/base/escape"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
@@ -26,7 +26,7 @@ const (
 
 // statusRow shows the times of one destination's backups, and the latest result or problem.
 type statusRow struct {
-	state   console.Backups
+	state   admin.Backups
 	foreign bool // the destination needs a takeover, which the takeover card explains
 
 	// The progress or result of a manual backup. It is shown until there is a newer backup.
@@ -49,7 +49,7 @@ func newStatusRow(name string, buttons ...fyne.CanvasObject) *statusRow {
 	return r
 }
 
-func (r *statusRow) show(state console.Backups, foreign bool) {
+func (r *statusRow) show(state admin.Backups, foreign bool) {
 	moved := state.Folder != r.state.Folder && r.state.Folder != ""
 	if moved || state.Last.After(r.resultTime) || r.foreign && !foreign {
 		r.result = ""
@@ -65,7 +65,7 @@ func (r *statusRow) setResult(text string, color fyne.ThemeColorName) {
 }
 
 // setSaved reports a new backup. place is a sentence about its location.
-func (r *statusRow) setSaved(b console.Backup, place string) {
+func (r *statusRow) setSaved(b admin.Backup, place string) {
 	switch {
 	case b.LostBlobs > 0 || len(b.Lacking) > 0:
 		r.setResult("The backup is incomplete. "+place, theme.ColorNameWarning)
@@ -131,7 +131,7 @@ func backupProgress(done, total uint64) string {
 }
 
 // backupTimes describes the last and the next backup.
-func backupTimes(b console.Backups, now time.Time) string {
+func backupTimes(b admin.Backups, now time.Time) string {
 	last := "Last backup: " + format.Ago(b.Last, now)
 	switch {
 	case b.Running:
@@ -146,7 +146,7 @@ func backupTimes(b console.Backups, now time.Time) string {
 }
 
 // Paused reports whether a schedule waits for a takeover.
-func Paused(b console.Backups) bool { return b.Every > 0 && b.Next.IsZero() && b.Failed != "" }
+func Paused(b admin.Backups) bool { return b.Every > 0 && b.Next.IsZero() && b.Failed != "" }
 
 // NextBackup describes the time of the next backup, with the date unless it is today.
 func NextBackup(t, now time.Time) string {
@@ -161,7 +161,7 @@ func NextBackup(t, now time.Time) string {
 	return "Next: " + format.DateTime(t)
 }
 
-func encryptionLabel(b console.Backup) string {
+func encryptionLabel(b admin.Backup) string {
 	if b.Encrypted {
 		return "encrypted"
 	}

@@ -6,7 +6,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -22,7 +22,7 @@ type AddDialog struct {
 	env         *shell.Env
 	window      fyne.Window
 	testNetwork func()
-	status      console.Overview
+	status      admin.Overview
 
 	dialog      *widgets.PagedDialog
 	step        step
@@ -70,7 +70,7 @@ func (d *AddDialog) Close() { d.dialog.Close() }
 func (d *AddDialog) NeedsPolling() bool { return d.step == stepCode }
 
 // Update sets the relay's status and checks whether a device has paired.
-func (d *AddDialog) Update(o console.Overview) {
+func (d *AddDialog) Update(o admin.Overview) {
 	networkChanged := !slices.Equal(o.Notices, d.status.Notices) || !slices.Equal(o.URLs, d.status.URLs)
 	d.status = o
 	if d.step == stepShare && d.onNetwork() || d.step == stepCode && !d.onNetwork() {
@@ -135,7 +135,7 @@ func (d *AddDialog) askToShare() {
 	)
 	share := widgets.PrimaryButton("Start sharing", func() {
 		// On success, the reload that follows calls Update.
-		d.env.ChangeSettings(console.Change{Share: new(true)}, func(console.Values, string) {}, func(err error) {
+		d.env.ChangeSettings(admin.Change{Share: new(true)}, func(admin.Values, string) {}, func(err error) {
 			failure.SetOrHide(format.Error(err))
 			if d.step == stepShare {
 				d.dialog.Show(page, nil)
@@ -160,7 +160,7 @@ func (d *AddDialog) showPairing() {
 		return
 	}
 	p := d.source.current()
-	if p.State != console.PairingDone {
+	if p.State != admin.PairingDone {
 		d.codePage.show(d.source, d.status, d.env.Now())
 		d.obstacles.show(d.status)
 		d.dialog.Show(d.codeFrame, nil)
@@ -169,7 +169,7 @@ func (d *AddDialog) showPairing() {
 	d.showPaired(p)
 }
 
-func (d *AddDialog) showPaired(p console.Pairing) {
+func (d *AddDialog) showPaired(p admin.Pairing) {
 	d.setStep(stepPaired)
 	rights := "It has " + format.Access(p.Access) + " access"
 	switch {

@@ -11,18 +11,18 @@ import (
 	"fyne.io/fyne/v2/test"
 
 	"hearth/internal/connect/pairing"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 	"hearth/ui/internal/widgets"
 )
 
 var (
-	shared    = console.Overview{Shared: true}
-	localOnly = console.Overview{URLs: []string{"http://127.0.0.1:2451"}}
+	shared    = admin.Overview{Shared: true}
+	localOnly = admin.Overview{URLs: []string{"http://127.0.0.1:2451"}}
 )
 
-func openDialog(t *testing.T, status console.Overview, keys ...console.Key) (*screentest.Harness, *AddDialog) {
+func openDialog(t *testing.T, status admin.Overview, keys ...admin.Key) (*screentest.Harness, *AddDialog) {
 	h := screentest.New(t)
 	h.Relay.SetShared(true)
 	h.Env.Keys = keys
@@ -49,7 +49,7 @@ func pair(t *testing.T, h *screentest.Harness, text string) (pairing.Grant, erro
 }
 
 func TestShareAndPair(t *testing.T) {
-	h, d := openDialog(t, localOnly, console.Key{Space: "family"})
+	h, d := openDialog(t, localOnly, admin.Key{Space: "family"})
 	h.Err = errors.New("the port is taken")
 	h.TapDialog("Start sharing")
 	uitest.WantText(t, h.Dialog(), "The port is taken.")
@@ -149,7 +149,7 @@ func TestExpiredCode(t *testing.T) {
 }
 
 func TestCodePage(t *testing.T) {
-	h, d := openDialog(t, console.Overview{Open: true, Name: "Shelf", URLs: []string{"http://192.0.2.20:2451", localOnly.URLs[0]}})
+	h, d := openDialog(t, admin.Overview{Open: true, Name: "Shelf", URLs: []string{"http://192.0.2.20:2451", localOnly.URLs[0]}})
 	h.Drain()
 	h.Now = d.source.pairing.Expires.Add(-4 * time.Minute)
 	d.showPairing()
@@ -178,7 +178,7 @@ func TestBothCodes(t *testing.T) {
 	h.TapDialog("Test the network")
 	wantCode(p.ShortCode)
 
-	if _, err := h.Env.Console.StartPairing(t.Context(), console.PairingRequest{}); err != nil {
+	if _, err := h.Env.Console.StartPairing(t.Context(), admin.PairingRequest{}); err != nil {
 		t.Fatal(err)
 	}
 	d.Update(shared)
@@ -186,7 +186,7 @@ func TestBothCodes(t *testing.T) {
 	wantCode(p.Code, "a newer code was created", "New code")
 	uitest.WantNoText(t, h.Dialog(), "Show digits")
 
-	d.source.pairing.ShortCodeEnd = console.ShortCodeExhausted
+	d.source.pairing.ShortCodeEnd = admin.ShortCodeExhausted
 	d.showPairing()
 	wantCode(p.Code, "too many attempts")
 
@@ -226,7 +226,7 @@ func TestKeyForApp(t *testing.T) {
 }
 
 func TestCodeWithoutNetwork(t *testing.T) {
-	status := console.Overview{Name: "Shelf", Shared: true, URLs: []string{"http://127.0.0.1:2451"}}
+	status := admin.Overview{Name: "Shelf", Shared: true, URLs: []string{"http://127.0.0.1:2451"}}
 	h, d := openDialog(t, status)
 	h.Drain()
 	uitest.WantText(t, h.Dialog(), "no LAN address")

@@ -6,7 +6,7 @@ import (
 
 	"hearth/internal/connect/locate"
 	"hearth/internal/connect/netkit"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 )
 
@@ -19,7 +19,7 @@ type AnnouncedRelay struct {
 }
 
 // AnnouncedRelays returns the other Hearth relays that respond.
-func AnnouncedRelays(found []console.FoundRelay) []AnnouncedRelay {
+func AnnouncedRelays(found []admin.FoundRelay) []AnnouncedRelay {
 	var relays []AnnouncedRelay
 	for _, r := range found {
 		if r.Self || r.Stale || len(r.URLs) == 0 {

@@ -9,9 +9,9 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/admin/problem"
 	"hearth/internal/connect/netkit"
-	"hearth/relay/console"
+	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
@@ -70,7 +70,7 @@ func newCodePage(permissions, obstacles fyne.CanvasObject, renew, redraw func())
 	return p
 }
 
-func (p *codePage) show(source *codeSource, status console.Overview, now time.Time) {
+func (p *codePage) show(source *codeSource, status admin.Overview, now time.Time) {
 	pairing := source.current()
 	p.showCode(pairing)
 	p.showSteps(status)
@@ -85,16 +85,16 @@ func (p *codePage) show(source *codeSource, status console.Overview, now time.Ti
 
 	validity := ""
 	switch pairing.State {
-	case console.PairingWaiting:
+	case admin.PairingWaiting:
 		minutes := max(1, pairing.Expires.Sub(now).Round(time.Minute).Minutes())
 		validity = fmt.Sprintf("Valid once, %.0f min left", minutes)
-	case console.PairingExpired:
+	case admin.PairingExpired:
 		validity = "The code has expired."
-	case console.PairingDone:
+	case admin.PairingDone:
 	}
 	p.validity.Set(validity)
 
-	expired := pairing.State == console.PairingExpired
+	expired := pairing.State == admin.PairingExpired
 	p.copy.Hidden = expired
 	p.renew.Hidden = !expired && pairing.ShortCodeEnd == ""
 	p.keyless.Hidden = !status.Open
@@ -102,7 +102,7 @@ func (p *codePage) show(source *codeSource, status console.Overview, now time.Ti
 }
 
 // showSteps says what to do on the other computer, which lists only an announced relay.
-func (p *codePage) showSteps(status console.Overview) {
+func (p *codePage) showSteps(status admin.Overview) {
 	problems := problem.Facts{Overview: status}.Problems()
 	if problems.Has(problem.NotAnnounced) {
 		p.steps.SetColored("The other computer cannot find this relay. Choose “Connect to my Hearth” there, and enter the code and the address. Keep this dialog open.", theme.ColorNameWarning)
@@ -112,15 +112,15 @@ func (p *codePage) showSteps(status console.Overview) {
 }
 
 // showCode shows the digits if they work and the user has not asked for the long code.
-func (p *codePage) showCode(pairing console.Pairing) {
-	if pairing.State != console.PairingWaiting {
-		pairing = console.Pairing{}
+func (p *codePage) showCode(pairing admin.Pairing) {
+	if pairing.State != admin.PairingWaiting {
+		pairing = admin.Pairing{}
 	}
 
 	code, toggle := pairing.Code, "Show digits"
 	note, color := "", theme.ColorNameWarning
 	switch {
-	case pairing.ShortCodeEnd == console.ShortCodeExhausted:
+	case pairing.ShortCodeEnd == admin.ShortCodeExhausted:
 		note = "The eight digits no longer work, after too many attempts. If the attempts were not yours, someone on this network is guessing. This long code still works."
 	case pairing.ShortCodeEnd != "":
 		note = "The eight digits no longer work, because a newer code was created. This long code still works."

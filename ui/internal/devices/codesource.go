@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/shell"
 )
 
@@ -16,8 +16,8 @@ type codeSource struct {
 
 	// want is the latest request, and have the one that pairing belongs to. They are
 	// compared by identity, so that repeating a request renews the code.
-	want, have *console.PairingRequest
-	pairing    console.Pairing
+	want, have *admin.PairingRequest
+	pairing    admin.Pairing
 	err        error
 }
 
@@ -31,22 +31,22 @@ func newCodeSource(env *shell.Env, onChange func()) *codeSource {
 }
 
 // request cancels the current code and creates a new one, unless r is nil.
-func (s *codeSource) request(r *console.PairingRequest) {
+func (s *codeSource) request(r *admin.PairingRequest) {
 	s.want, s.err = r, nil
 	s.loader.Reload()
 }
 
 // poll updates a waiting code's state or retries a failed request.
 func (s *codeSource) poll() {
-	if s.want != s.have || s.pairing.State == console.PairingWaiting {
+	if s.want != s.have || s.pairing.State == admin.PairingWaiting {
 		s.loader.Reload()
 	}
 }
 
 // current returns the pairing for the latest request. It is zero until the relay responds.
-func (s *codeSource) current() console.Pairing {
+func (s *codeSource) current() admin.Pairing {
 	if s.want != s.have {
-		return console.Pairing{}
+		return admin.Pairing{}
 	}
 	return s.pairing
 }
@@ -60,13 +60,13 @@ func (s *codeSource) prepare() func(context.Context) (func(), error) {
 			}
 		}
 		if want == nil {
-			return func() { s.have, s.pairing = nil, console.Pairing{} }, nil
+			return func() { s.have, s.pairing = nil, admin.Pairing{} }, nil
 		}
 		var err error
 		if replace {
 			p, err = s.env.Console.StartPairing(ctx, *want)
-		} else if p, err = s.env.Console.Pairing(ctx, p.ID); errors.Is(err, console.ErrNotFound) {
-			p, err = console.Pairing{State: console.PairingExpired}, nil // the relay has restarted
+		} else if p, err = s.env.Console.Pairing(ctx, p.ID); errors.Is(err, admin.ErrNotFound) {
+			p, err = admin.Pairing{State: admin.PairingExpired}, nil // the relay has restarted
 		}
 		return func() { s.have, s.pairing = want, p }, err
 	}

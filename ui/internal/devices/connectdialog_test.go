@@ -9,7 +9,7 @@ import (
 	"fyne.io/fyne/v2/test"
 
 	"hearth/internal/connect/locate"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 )
@@ -57,7 +57,7 @@ func TestCancelledConnectSwitches(t *testing.T) {
 func TestConnectToAnnouncedRelay(t *testing.T) {
 	const host = "hearth-0123abcd.local"
 	urls := []string{"https://" + host + ":2460", "https://192.0.2.20:2460"}
-	announced := AnnouncedRelays([]console.FoundRelay{
+	announced := AnnouncedRelays([]admin.FoundRelay{
 		{Name: "this one", ID: "0123abcd01", Host: host, URLs: urls, Self: true},
 		{Name: "crashed", ID: "0123abcd02", Host: host, URLs: urls, Stale: true},
 		{Name: "no address", ID: "0123abcd03", Host: host},

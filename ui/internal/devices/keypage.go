@@ -6,7 +6,7 @@ import (
 
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
@@ -43,7 +43,7 @@ func (d *AddDialog) showKeyForm() {
 
 func (d *AddDialog) createKey(name string, onError func(error)) {
 	p, onNetwork := d.permissions.request(), d.onNetwork()
-	var info console.ShareInfo
+	var info admin.ShareInfo
 	if len(d.status.URLs) > 0 {
 		info.URL = d.status.URLs[0]
 	}
@@ -53,13 +53,13 @@ func (d *AddDialog) createKey(name string, onError func(error)) {
 				return nil, err
 			}
 		}
-		key, err := d.env.Console.AddKey(ctx, console.KeyRequest{Name: name, Space: p.Space, Access: p.Access})
+		key, err := d.env.Console.AddKey(ctx, admin.KeyRequest{Name: name, Space: p.Space, Access: p.Access})
 		return func() { d.showKey(key, info) }, err
 	}, onError)
 }
 
 // showKey reopens the dialog if necessary, because the key cannot be shown later.
-func (d *AddDialog) showKey(key console.NewKey, info console.ShareInfo) {
+func (d *AddDialog) showKey(key admin.NewKey, info admin.ShareInfo) {
 	d.dialog.Open()
 	d.setStep(stepKey)
 	page := widgets.Page(

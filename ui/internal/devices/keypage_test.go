@@ -6,14 +6,14 @@ import (
 
 	"fyne.io/fyne/v2/canvas"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/uitest"
 )
 
 func TestKeyIsShownInFull(t *testing.T) {
 	h, d := openDialog(t, shared)
 	key := h.AddKey("Notes")
-	info := console.ShareInfo{URL: "https://" + strings.Repeat("shelf-", 10) + "1.local:2452"}
+	info := admin.ShareInfo{URL: "https://" + strings.Repeat("shelf-", 10) + "1.local:2452"}
 	d.showKey(key, info)
 
 	var shown strings.Builder

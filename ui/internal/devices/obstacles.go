@@ -7,8 +7,8 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/admin/problem"
-	"hearth/relay/console"
+	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
@@ -19,7 +19,7 @@ type obstacleList struct {
 	env     *shell.Env
 	redraw  func() // called when a test has finished
 	test    *shell.Job
-	checks  []console.Check
+	checks  []admin.Check
 	shown   []problem.Obstacle
 	content *fyne.Container
 }
@@ -46,7 +46,7 @@ func (l *obstacleList) reset() {
 	l.checks = nil
 }
 
-func (l *obstacleList) show(status console.Overview) {
+func (l *obstacleList) show(status admin.Overview) {
 	list := problem.Obstacles(status, l.checks)
 	l.content.Hidden = len(list) == 0
 	if slices.Equal(list, l.shown) { // keeps the user's selection

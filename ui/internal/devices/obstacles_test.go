@@ -5,17 +5,17 @@ import (
 
 	"fyne.io/fyne/v2"
 
-	"hearth/internal/admin/problem"
 	"hearth/internal/base/cause"
-	"hearth/relay/console"
+	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 	"hearth/ui/internal/uitest"
 )
 
 func TestCodePageShowsObstacles(t *testing.T) {
 	h, d := openDialog(t, shared)
 	const command = "sudo ufw allow 2451"
-	firewall := console.Check{Title: cause.FirewallCheck, Advice: "Open the ports.", Command: command}
-	h.Checks = []console.Check{{Title: "Multicast on eth0", Outcome: console.OutcomeBad}, firewall}
+	firewall := admin.Check{Title: cause.FirewallCheck, Advice: "Open the ports.", Command: command}
+	h.Checks = []admin.Check{{Title: "Multicast on eth0", Outcome: admin.OutcomeBad}, firewall}
 	h.Drain()
 	uitest.WantText(t, h.Dialog(), "Valid once", "Multicast on eth0", command)
 	h.TapDialog("Copy command")
@@ -23,7 +23,7 @@ func TestCodePageShowsObstacles(t *testing.T) {
 		t.Errorf("copied %q", got)
 	}
 
-	d.Update(console.Overview{Shared: true, Notices: []console.Warning{problem.New(problem.NotAnnounced, "", "").Warning()}})
+	d.Update(admin.Overview{Shared: true, Notices: []admin.Warning{problem.New(problem.NotAnnounced, "", "").Warning()}})
 	uitest.WantText(t, h.Dialog(), "Valid once", "not announced", "the code and the address") // before the next test has finished
 	h.Drain()
 

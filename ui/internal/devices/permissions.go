@@ -6,15 +6,15 @@ import (
 
 	"fyne.io/fyne/v2"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
 )
 
-var accessOptions = []widgets.Option[console.Access]{
-	{Value: console.AccessWrite, Name: format.Access(console.AccessWrite)},
-	{Value: console.AccessRead, Name: format.Access(console.AccessRead)},
+var accessOptions = []widgets.Option[admin.Access]{
+	{Value: admin.AccessWrite, Name: format.Access(admin.AccessWrite)},
+	{Value: admin.AccessRead, Name: format.Access(admin.AccessRead)},
 }
 
 // permissionForm selects the space and access of a new key.
@@ -26,7 +26,7 @@ type permissionForm struct {
 
 // newPermissionForm returns a form that suggests the spaces of existing keys. It offers no
 // space while there is only the default.
-func newPermissionForm(keys []console.Key, onChange func()) *permissionForm {
+func newPermissionForm(keys []admin.Key, onChange func()) *permissionForm {
 	f := &permissionForm{
 		space:  widgets.NewSuggestEntry(format.DefaultSpace),
 		access: widgets.NewDropDown(widgets.OptionNames(accessOptions), func(string) { onChange() }),
@@ -49,6 +49,6 @@ func newPermissionForm(keys []console.Key, onChange func()) *permissionForm {
 	return f
 }
 
-func (f *permissionForm) request() console.PairingRequest {
-	return console.PairingRequest{Space: strings.TrimSpace(f.space.Text), Access: widgets.SelectedValue(accessOptions, f.access)}
+func (f *permissionForm) request() admin.PairingRequest {
+	return admin.PairingRequest{Space: strings.TrimSpace(f.space.Text), Access: widgets.SelectedValue(accessOptions, f.access)}
 }

@@ -11,8 +11,7 @@ import (
 	"fyne.io/fyne/v2/test"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
@@ -245,7 +244,7 @@ func TestAddDeviceLeadsToPhone(t *testing.T) {
 		h.Relay.SetShared(shared)
 		h.ServePhones("/Photos")
 		d := NewAddDialog(h.Env, h.Frame, func() {})
-		d.Update(console.Overview{Shared: shared})
+		d.Update(admin.Overview{Shared: shared})
 		d.Open()
 		h.Drain()
 

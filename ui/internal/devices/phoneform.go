@@ -12,8 +12,8 @@ import (
 	"fyne.io/fyne/v2/widget"
 	"golang.org/x/text/unicode/norm"
 
-	"hearth/internal/admin"
-	"hearth/relay/console/render"
+	"hearth/relay/admin"
+	"hearth/relay/admin/render"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"

@@ -10,8 +10,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -40,7 +39,7 @@ var expiredColors = []fyne.ThemeColorName{style.ColorMuted, theme.ColorNameError
 
 // deviceRow shows one key with its controls.
 type deviceRow struct {
-	key               console.Key
+	key               admin.Key
 	cells             *widgets.Row
 	admin             *widget.Check
 	address, fetches  *widgets.Label
@@ -57,7 +56,7 @@ func withControls(cells *widgets.Row, controls *fyne.Container) fyne.CanvasObjec
 	return widgets.HBoxGrow(0, 0, cells, widgets.FixedWidth(controlsWidth, controls))
 }
 
-func newDeviceRow(toggleAdmin, edit, revoke func(console.Key)) *deviceRow {
+func newDeviceRow(toggleAdmin, edit, revoke func(admin.Key)) *deviceRow {
 	r := &deviceRow{cells: widgets.NewRow(&columns, style.TwoLineRowHeight)}
 	r.admin = widgets.NewCheck("Administrator", func(bool) {
 		r.showAdmin() // the switch follows the relay, which may refuse
@@ -83,7 +82,7 @@ func newDeviceRow(toggleAdmin, edit, revoke func(console.Key)) *deviceRow {
 }
 
 // set shows k, which is this computer's key if own is set.
-func (r *deviceRow) set(k console.Key, own bool, now time.Time) {
+func (r *deviceRow) set(k admin.Key, own bool, now time.Time) {
 	state := widgets.RowState{Cells: cells(k, own, now)}
 	if k == r.key && slices.Equal(r.cells.State.Cells, state.Cells) {
 		return
@@ -124,9 +123,9 @@ func (r *deviceRow) showAdmin() {
 	r.admin.Refresh()
 }
 
-func canAdminister(k console.Key) bool { return k.Linked && k.Access == console.AccessWrite }
+func canAdminister(k admin.Key) bool { return k.Linked && k.Access == admin.AccessWrite }
 
-func cells(k console.Key, own bool, now time.Time) []string {
+func cells(k admin.Key, own bool, now time.Time) []string {
 	access, expires, seen := format.Access(k.Access), "never", format.Ago(k.LastSeen, now)
 	if !k.Expires.IsZero() {
 		expires = format.Date(k.Expires)
@@ -134,7 +133,7 @@ func cells(k console.Key, own bool, now time.Time) []string {
 	switch {
 	case !k.Active(now):
 		access = "expired"
-	case k.SyncAlert == console.SyncAlertRaised:
+	case k.SyncAlert == admin.SyncAlertRaised:
 		seen = "not syncing"
 	case own:
 		seen = "this computer"

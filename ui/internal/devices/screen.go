@@ -12,8 +12,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -41,8 +40,8 @@ const (
 type Screen struct {
 	env    *shell.Env
 	window fyne.Window
-	keys   []console.Key // in display order
-	limit  int           // maximum number of rows
+	keys   []admin.Key // in display order
+	limit  int         // maximum number of rows
 
 	fetches map[string][]admin.Fetch // by key ID
 
@@ -182,8 +181,8 @@ func (v *Screen) relayout() {
 }
 
 // listed returns the active keys, followed by those that expired recently.
-func listed(keys []console.Key, now time.Time) []console.Key {
-	var active, expired []console.Key
+func listed(keys []admin.Key, now time.Time) []admin.Key {
+	var active, expired []admin.Key
 	for _, k := range keys {
 		switch {
 		case k.Active(now):
@@ -214,18 +213,18 @@ func (v *Screen) render() {
 }
 
 // isOwn reports whether this computer uses the key.
-func (v *Screen) isOwn(key console.Key) bool {
+func (v *Screen) isOwn(key admin.Key) bool {
 	return v.env.Link != nil && v.env.Link.DeviceStatus().KeyID == key.ID
 }
 
-func (v *Screen) edit(key console.Key) {
+func (v *Screen) edit(key admin.Key) {
 	d := v.editDialog
 	if !d.Open() {
 		return
 	}
 	name, failure := widgets.NewEntry(), widgets.NewMessage(theme.ColorNameError)
-	alert := widgets.NewCheck(fmt.Sprintf("Alert when it has not synced for %d days", console.SilentDays), func(bool) {})
-	alertWasOn := key.SyncAlert != console.SyncAlertOff
+	alert := widgets.NewCheck(fmt.Sprintf("Alert when it has not synced for %d days", admin.SilentDays), func(bool) {})
+	alertWasOn := key.SyncAlert != admin.SyncAlertOff
 	alert.Checked = alertWasOn
 	alert.Hidden = key.SyncAlert == ""
 	page := widgets.Page(widgets.Field("Name", name), alert, failure)
@@ -251,7 +250,7 @@ func (v *Screen) edit(key console.Key) {
 }
 
 // toggleAdmin asks before it grants the permission, or takes it from this computer.
-func (v *Screen) toggleAdmin(key console.Key) {
+func (v *Screen) toggleAdmin(key admin.Key) {
 	answer := func(yes bool) {
 		if yes {
 			v.setAdmin(key, !key.Admin)
@@ -269,7 +268,7 @@ func (v *Screen) toggleAdmin(key console.Key) {
 	}
 }
 
-func (v *Screen) setAdmin(key console.Key, on bool) {
+func (v *Screen) setAdmin(key admin.Key, on bool) {
 	v.env.RunAsync(func(ctx context.Context) (func(), error) {
 		return func() {
 			v.message.Hide()
@@ -278,7 +277,7 @@ func (v *Screen) setAdmin(key console.Key, on bool) {
 	}, func(err error) { v.showMessage(format.Error(err), theme.ColorNameError) })
 }
 
-func (v *Screen) confirmRevoke(key console.Key) {
+func (v *Screen) confirmRevoke(key admin.Key) {
 	title := "Revoke this device?"
 	text := "“" + key.Name + "” loses its access key immediately and must be added again to reconnect. The data that it wrote is kept."
 	if v.isOwn(key) {
@@ -292,7 +291,7 @@ func (v *Screen) confirmRevoke(key console.Key) {
 	})
 }
 
-func (v *Screen) revoke(key console.Key) {
+func (v *Screen) revoke(key admin.Key) {
 	v.env.RunAsync(func(ctx context.Context) (func(), error) {
 		return func() {
 			v.showMessage("The access key of “"+key.Name+"” is revoked and no longer works. "+folderKeysAdvice, theme.ColorNameForeground)

@@ -15,8 +15,7 @@ import (
 	"fyne.io/fyne/v2/test"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 	"hearth/ui/internal/widgets"
@@ -49,7 +48,7 @@ func TestRevoke(t *testing.T) {
 // relayWithoutFetches answers like a relay that lacks the route.
 type relayWithoutFetches struct{ admin.Owner }
 
-func (relayWithoutFetches) Call(context.Context, string, any, any) error { return console.ErrNotFound }
+func (relayWithoutFetches) Call(context.Context, string, any, any) error { return admin.ErrNotFound }
 
 func (r relayWithoutFetches) Fetches(ctx context.Context, stream admin.StreamName) ([]admin.Fetch, error) {
 	return admin.NewClient(r).Fetches(ctx, stream)
@@ -78,7 +77,7 @@ func TestDeviceThatIsBehind(t *testing.T) {
 
 func TestExpiredKeyIsListedForAWeek(t *testing.T) {
 	s := openScreen(t)
-	request := console.KeyRequest{Name: "Guest", Space: "guests", Expires: s.Now.Add(time.Hour)}
+	request := admin.KeyRequest{Name: "Guest", Space: "guests", Expires: s.Now.Add(time.Hour)}
 	if _, err := s.Env.Console.AddKey(t.Context(), request); err != nil {
 		t.Fatal(err)
 	}
@@ -95,7 +94,7 @@ func TestExpiredKeyIsListedForAWeek(t *testing.T) {
 func linkLaptop(t *testing.T, h *screentest.Harness, isAdmin bool) string {
 	t.Helper()
 	h.Relay.SetShared(true)
-	p, err := h.Env.Console.StartPairing(t.Context(), console.PairingRequest{Admin: isAdmin})
+	p, err := h.Env.Console.StartPairing(t.Context(), admin.PairingRequest{Admin: isAdmin})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -180,12 +179,12 @@ func TestSyncAlertSwitch(t *testing.T) {
 	uitest.WantNoText(t, s.Dialog(), "Alert when") // it never synced
 	s.TapDialog("Cancel")
 
-	s.View.rows[1].key.SyncAlert = console.SyncAlertRaised
+	s.View.rows[1].key.SyncAlert = admin.SyncAlertRaised
 	edit(1)
 	uitest.FindAll[*widget.Check](s.Dialog())[0].SetChecked(false)
 	s.TapDialog("Save")
 	s.Reload()
-	if got := s.View.keys[1].SyncAlert; got != console.SyncAlertOff {
+	if got := s.View.keys[1].SyncAlert; got != admin.SyncAlertOff {
 		t.Errorf("the alert is %q, want it off", got)
 	}
 }
@@ -193,11 +192,11 @@ func TestSyncAlertSwitch(t *testing.T) {
 func TestCells(t *testing.T) {
 	now := time.Date(2026, 3, 10, 12, 0, 0, 0, time.Local)
 	past, future := now.Add(-2*time.Hour), now.AddDate(0, 0, 1)
-	for want, key := range map[string]console.Key{
-		"read only|never|never|0 B":             {Access: console.AccessRead},
+	for want, key := range map[string]admin.Key{
+		"read only|never|never|0 B":             {Access: admin.AccessRead},
 		"read and write|never|connected|1.2 MB": {LastSeen: past, Waiting: 1, Traffic: 1_200_000},
 		"read and write|2026-03-11|2 h ago|0 B": {LastSeen: past, Expires: future},
-		"read and write|never|not syncing|0 B":  {LastSeen: now, Waiting: 1, SyncAlert: console.SyncAlertRaised},
+		"read and write|never|not syncing|0 B":  {LastSeen: now, Waiting: 1, SyncAlert: admin.SyncAlertRaised},
 		"expired|2026-03-10|never|0 B":          {Expires: past},
 	} {
 		if got := cells(key, false, now)[1:]; !slices.Equal(got, strings.Split(want, "|")) {
@@ -216,7 +215,7 @@ func TestShowMore(t *testing.T) {
 	v := openScreen(t).View
 	uitest.WantText(t, v.content, "No computers or apps yet")
 	for i := range pageSize + 1 {
-		v.keys = append(v.keys, console.Key{Space: "default", Name: "sensor " + strconv.Itoa(i)})
+		v.keys = append(v.keys, admin.Key{Space: "default", Name: "sensor " + strconv.Itoa(i)})
 	}
 	v.render()
 	uitest.WantNoText(t, v.content, "sensor 50")

@@ -14,10 +14,9 @@ import (
 	"fyne.io/fyne/v2/widget"
 	"github.com/adrg/xdg"
 
-	"hearth/internal/admin"
 	"hearth/internal/base/escape"
 	"hearth/internal/base/input"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -30,7 +29,7 @@ type addDialog struct {
 	dialog *widgets.PagedDialog
 	job    shell.Job
 
-	request console.FolderRequest
+	request admin.FolderRequest
 	listed  int64 // the bytes on the relay of the folder to join; 0 if the relay does not list it
 
 	renamed, taken string // the proposed directory with a number, and the one without; or empty
@@ -90,7 +89,7 @@ func (v *Screen) openJoinDialog(f admin.RelayFolder, dir string) {
 		return
 	}
 
-	d.request = console.FolderRequest{Stream: f.Stream, Join: true}
+	d.request = admin.FolderRequest{Stream: f.Stream, Join: true}
 	d.listed = f.Size
 	if dir == "" {
 		dir = unusedDir(f.Name)
@@ -170,7 +169,7 @@ func (d *addDialog) measure(dir string) {
 	}, func() {})
 }
 
-func (d *addDialog) showForm(p console.FolderPreview) {
+func (d *addDialog) showForm(p admin.FolderPreview) {
 	join := d.request.Join
 	color := theme.ColorNameForeground
 	if join && p.Files > 0 {
@@ -180,7 +179,7 @@ func (d *addDialog) showForm(p console.FolderPreview) {
 	warnings.SetOrHide(describeWarnings(p.Warnings))
 	place := widgets.HBoxGrow(style.SmallGap, 0, pathLabel(shortPath(d.request.Dir), theme.ColorNameForeground), widgets.NewButton("Change…", d.choose))
 	text := describeUpload(p, join)
-	moved := !join && slices.ContainsFunc(List(d.screen.env.Folders), func(f console.Folder) bool { return f.Stream == p.Stream })
+	moved := !join && slices.ContainsFunc(List(d.screen.env.Folders), func(f admin.Folder) bool { return f.Stream == p.Stream })
 	if moved {
 		text = "This computer already syncs this folder. Leave the passphrase empty to continue at this place."
 	}
@@ -235,7 +234,7 @@ func (d *addDialog) offerJoin(stream string) {
 	}
 }
 
-func describeUpload(p console.FolderPreview, join bool) string {
+func describeUpload(p admin.FolderPreview, join bool) string {
 	size := size(p.Bytes) + " in " + format.Plural(p.Files, "file", "files")
 	text := "The first sync uploads up to " + size + "."
 	switch {

@@ -12,10 +12,9 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/admin"
-	"hearth/internal/admin/problem"
 	"hearth/internal/base/escape"
-	"hearth/relay/console"
+	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/platform"
 	"hearth/ui/internal/style"
@@ -34,7 +33,7 @@ const maxNameLen = 20
 // card shows one folder.
 type card struct {
 	screen  *Screen
-	folder  console.Folder
+	folder  admin.Folder
 	details admin.FolderDetails
 	limit   int
 	day     int // of the month on which the rows say "Today"
@@ -69,7 +68,7 @@ func newCard(v *Screen) *card {
 	c.progress = widgets.VBox(6,
 		widgets.NewContainer(widgets.FixedHeight(style.ProgressBarHeight), c.bar), widgets.HBoxGrow(style.SmallGap, 0, c.bytes, c.left))
 
-	c.resume = widgets.NewButton("Resume", func() { v.resume(c.folder, console.FolderResume{}) })
+	c.resume = widgets.NewButton("Resume", func() { v.resume(c.folder, admin.FolderResume{}) })
 	c.unlock = widgets.PrimaryButton("Enter passphrase…", func() { v.askPassphrase(c.folder) })
 	c.accept = widgets.PrimaryButton("Sync with this relay…", func() { v.confirmRelay(c.folder) })
 	c.retry = widgets.NewButton("Try again", c.resume.OnTapped)
@@ -96,7 +95,7 @@ func folderCard(icon fyne.Resource, body fyne.CanvasObject) fyne.CanvasObject {
 func (c *card) menu() (items []*fyne.MenuItem) {
 	v := c.screen
 	f := c.folder
-	if f.State != console.FolderPaused {
+	if f.State != admin.FolderPaused {
 		items = append(items, widgets.NewMenuItem("Pause", func() { v.pause(f) }))
 	}
 	if v.manager != nil {
@@ -111,7 +110,7 @@ func (c *card) menu() (items []*fyne.MenuItem) {
 }
 
 // set shows f and reports whether the card's height may have changed.
-func (c *card) set(f console.Folder, now time.Time) (resized bool) {
+func (c *card) set(f admin.Folder, now time.Time) (resized bool) {
 	old := c.folder
 	c.folder = f
 	oldDetails := c.details
@@ -119,7 +118,7 @@ func (c *card) set(f console.Folder, now time.Time) (resized bool) {
 	c.setHeader(now)
 	resized = c.message.SetOrHide(explain(f)) || f.State != old.State || f.Message != old.Message
 
-	transfers := f.State == console.FolderSyncing && f.TotalBytes > 0
+	transfers := f.State == admin.FolderSyncing && f.TotalBytes > 0
 	resized = setVisible(c.progress, transfers) || resized
 	if transfers {
 		c.bar.SetValue(float64(f.DoneBytes) / float64(f.TotalBytes))
@@ -129,10 +128,10 @@ func (c *card) set(f console.Folder, now time.Time) (resized bool) {
 	}
 
 	resized = setVisible(c.recovered, f.Recovered.After(c.screen.dismissed) && now.Sub(f.Recovered) < format.Day) || resized
-	c.resume.Hidden = f.State != console.FolderPaused
-	c.unlock.Hidden = f.State != console.FolderLocked
-	c.accept.Hidden = f.State != console.FolderOtherRelay
-	c.retry.Hidden = c.unlock.Hidden && f.State != console.FolderFailed
+	c.resume.Hidden = f.State != admin.FolderPaused
+	c.unlock.Hidden = f.State != admin.FolderLocked
+	c.accept.Hidden = f.State != admin.FolderOtherRelay
+	c.retry.Hidden = c.unlock.Hidden && f.State != admin.FolderFailed
 	c.fixes.Hidden = c.resume.Hidden && c.retry.Hidden && c.accept.Hidden
 
 	sameDetails := slices.Equal(c.details.Conflicts, oldDetails.Conflicts) && slices.Equal(c.details.MassChanges, oldDetails.MassChanges) &&
@@ -213,7 +212,7 @@ func (c *card) listFiles() {
 	}
 	rows = append(rows, c.screen.conflictRows(c.folder.Dir, conflicts[:min(len(conflicts), c.limit)])...)
 
-	var failures, onlyHere, skipped []console.FileProblem
+	var failures, onlyHere, skipped []admin.FileProblem
 	for _, p := range c.folder.Problems {
 		switch {
 		case p.NoSpace:
@@ -243,7 +242,7 @@ func (c *card) listFiles() {
 	c.files.Objects, c.files.Hidden = rows, len(rows) == 0
 }
 
-func (c *card) problemRows(heading *widgets.Label, problems []console.FileProblem) []fyne.CanvasObject {
+func (c *card) problemRows(heading *widgets.Label, problems []admin.FileProblem) []fyne.CanvasObject {
 	if len(problems) == 0 {
 		return nil
 	}
@@ -254,7 +253,7 @@ func (c *card) problemRows(heading *widgets.Label, problems []console.FileProble
 	return rows
 }
 
-func problemRow(p console.FileProblem, color fyne.ThemeColorName) fyne.CanvasObject {
+func problemRow(p admin.FileProblem, color fyne.ThemeColorName) fyne.CanvasObject {
 	return widgets.VBox(0, pathLabel(p.Path, color), widgets.SmallPrint(escape.Sentence(printable(p.Message))))
 }
 

@@ -9,9 +9,8 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/admin"
 	"hearth/internal/base/input"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -59,7 +58,7 @@ type cleanupDialog struct {
 	weekly, unfinished, marked, giveUp *widget.Check
 }
 
-func (v *Screen) openCleanupDialog(f console.Folder) {
+func (v *Screen) openCleanupDialog(f admin.Folder) {
 	d := &cleanupDialog{screen: v, dir: f.Dir}
 	d.taskDialog = newTaskDialog(v, "Delete earlier versions of "+quotedName(f), "Save", d.run)
 	if !d.dialog.Open() {

@@ -9,8 +9,7 @@ import (
 
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/widgets"
@@ -80,7 +79,7 @@ func (s fixture) tick(label string) {
 }
 
 func TestFreeUpSpace(t *testing.T) {
-	s, _ := openManaged(t, console.Folder{Dir: "/photos"})
+	s, _ := openManaged(t, admin.Folder{Dir: "/photos"})
 	s.chooseMore("Delete earlier versions…")
 	uitest.WantText(t, s.Dialog(), "use 11 GB", "No version expires", "Backups keep the data for up to 12 months.")
 	s.TapDialog("Save") // disabled: nothing has changed
@@ -104,7 +103,7 @@ func TestFreeUpSpace(t *testing.T) {
 }
 
 func TestPeriodChecksAndLocksWhatItRemoves(t *testing.T) {
-	s, m := openManaged(t, console.Folder{Dir: "/photos"})
+	s, m := openManaged(t, admin.Folder{Dir: "/photos"})
 	m.deleted = m.deleted[:12]
 	m.weekly = new(90 * format.Day)
 	m.mass = true
@@ -130,7 +129,7 @@ func TestPeriodChecksAndLocksWhatItRemoves(t *testing.T) {
 }
 
 func TestSelectAllFollowsTheFilter(t *testing.T) {
-	s, _ := openManaged(t, console.Folder{Dir: "/photos"})
+	s, _ := openManaged(t, admin.Folder{Dir: "/photos"})
 	s.chooseMore("Delete earlier versions…")
 	s.tick("Select all")
 	uitest.WantText(t, s.Dialog(), "Remove 102 GB for good")
@@ -143,7 +142,7 @@ func TestSelectAllFollowsTheFilter(t *testing.T) {
 }
 
 func TestRemoveUnfinishedUploadsAndMarkedVersions(t *testing.T) {
-	s, m := openManaged(t, console.Folder{Dir: "/photos"})
+	s, m := openManaged(t, admin.Folder{Dir: "/photos"})
 	m.spared = 7e9
 	m.marked = []string{"wedding.jpg"}
 	s.chooseMore("Delete earlier versions…")
@@ -155,7 +154,7 @@ func TestRemoveUnfinishedUploadsAndMarkedVersions(t *testing.T) {
 }
 
 func TestRemoveLostBlobsWithoutGivingUp(t *testing.T) {
-	s, m := openManaged(t, console.Folder{Dir: "/photos"})
+	s, m := openManaged(t, admin.Folder{Dir: "/photos"})
 	m.lost = 1
 	s.chooseMore("Delete earlier versions…")
 	uitest.WantText(t, s.Dialog(), "so that backups succeed again")
@@ -164,7 +163,7 @@ func TestRemoveLostBlobsWithoutGivingUp(t *testing.T) {
 }
 
 func TestGiveUpLostContent(t *testing.T) {
-	s, m := openManaged(t, console.Folder{Dir: "/photos"})
+	s, m := openManaged(t, admin.Folder{Dir: "/photos"})
 	m.lost = 2
 	s.chooseMore("Delete earlier versions…")
 	uitest.WantText(t, s.Dialog(), "has lost 2 blobs", "hearth verify --repair")
@@ -181,7 +180,7 @@ func TestGiveUpLostContent(t *testing.T) {
 }
 
 func TestWeeklyPeriodIsShownAndTurnedOff(t *testing.T) {
-	s, m := openManaged(t, console.Folder{Dir: "/photos"})
+	s, m := openManaged(t, admin.Folder{Dir: "/photos"})
 	m.weekly = new(45 * format.Day)
 	s.chooseMore("Delete earlier versions…")
 	uitest.WantText(t, s.Dialog(), "45 days")
@@ -191,7 +190,7 @@ func TestWeeklyPeriodIsShownAndTurnedOff(t *testing.T) {
 }
 
 func TestCleanupIsRefused(t *testing.T) {
-	s, m := openManaged(t, console.Folder{Dir: "/photos"})
+	s, m := openManaged(t, admin.Folder{Dir: "/photos"})
 	m.planErr = errors.New("not the relay's computer")
 	s.chooseMore("Delete earlier versions…")
 	uitest.WantText(t, s.Dialog(), "Not the relay's computer.")

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"time"
 
-	"hearth/internal/admin"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 )
 

@@ -11,8 +11,7 @@ import (
 
 	"fyne.io/fyne/v2"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/uitest"
 )
 
@@ -21,8 +20,8 @@ func conflictsOf(computers ...string) (list []admin.Conflict) {
 	at := time.Date(2020, 3, 14, 9, 26, 0, 0, time.Local)
 	for _, name := range computers[1:] {
 		list = append(list, admin.Conflict{
-			Original: console.FileVersion{Path: "a.md", Computer: computers[0], Time: at, Size: 2000},
-			Copy:     console.FileVersion{Path: name + ".md", Computer: name, Time: at.Add(time.Hour), Size: 3000},
+			Original: admin.FileVersion{Path: "a.md", Computer: computers[0], Time: at, Size: 2000},
+			Copy:     admin.FileVersion{Path: name + ".md", Computer: name, Time: at.Add(time.Hour), Size: 3000},
 		})
 	}
 	return list
@@ -34,7 +33,7 @@ func TestKeepVersion(t *testing.T) {
 		"Keep laptop's":  {"resolve nas.md false", "resolve laptop.md true"},
 		"Keep nas's":     {"resolve laptop.md false", "resolve nas.md true"},
 	} {
-		s, m := openManaged(t, console.Folder{Dir: "/notes"})
+		s, m := openManaged(t, admin.Folder{Dir: "/notes"})
 		m.Detail.Conflicts = conflictsOf("desktop", "laptop", "nas")
 		s.Reload()
 		uitest.WantText(t, s.View.content, "Current · 2.0 kB · 2020-03-14 09:26, desktop Keep desktop's Open Conflict copy · 3.0 kB · 2020-03-14 10:26, laptop Keep laptop's Open")
@@ -44,7 +43,7 @@ func TestKeepVersion(t *testing.T) {
 }
 
 func TestKeepVersionStopsAtARefusal(t *testing.T) {
-	s, m := openManaged(t, console.Folder{Dir: "/notes"})
+	s, m := openManaged(t, admin.Folder{Dir: "/notes"})
 	m.Detail.Conflicts = conflictsOf("desktop", "laptop", "nas")
 	s.Reload()
 
@@ -63,7 +62,7 @@ func TestKeepLabels(t *testing.T) {
 		{[]string{long + "1" + long, long + "2" + long}, []string{plain, plain}},
 		{[]string{long + "1", long + "2"}, []string{"Keep WWWWWWWWWW…WWWWWWWWW1's", "Keep WWWWWWWWWW…WWWWWWWWW2's"}},
 	} {
-		s, m := openManaged(t, console.Folder{Dir: "/notes"})
+		s, m := openManaged(t, admin.Folder{Dir: "/notes"})
 		m.Detail.Conflicts = conflictsOf(test.computers...)
 		s.Reload()
 
@@ -78,7 +77,7 @@ func TestKeepLabels(t *testing.T) {
 }
 
 func TestConflictWithoutOriginalFile(t *testing.T) {
-	s, m := openManaged(t, console.Folder{Dir: "/notes"})
+	s, m := openManaged(t, admin.Folder{Dir: "/notes"})
 	c := conflictsOf("desktop", "laptop")[0]
 	c.Original.Deleted = true
 	m.Detail.Conflicts = []admin.Conflict{c}
@@ -105,12 +104,12 @@ func (a *urlRecorder) OpenURL(u *url.URL) error {
 }
 
 func TestOpenVersion(t *testing.T) {
-	s, _ := openManaged(t, console.Folder{Dir: "/notes"})
+	s, _ := openManaged(t, admin.Folder{Dir: "/notes"})
 	app := &urlRecorder{App: fyne.CurrentApp()}
 	fyne.SetCurrentApp(app)
 	defer fyne.SetCurrentApp(app.App)
 
-	versions := []console.FileVersion{{Path: "a.md"}, {Path: "copy.md"}, {Path: "bin/run.sh"}}
+	versions := []admin.FileVersion{{Path: "a.md"}, {Path: "copy.md"}, {Path: "bin/run.sh"}}
 	for n := range versions {
 		uitest.TapText(t, s.View.versionRow("/notes", versions, n, false), "Open")
 		s.Drain()

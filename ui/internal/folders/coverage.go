@@ -9,9 +9,8 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/admin"
 	"hearth/internal/base/escape"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/backups"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
@@ -49,7 +48,7 @@ func newCoverageNotice(v *Screen) *coverageNotice {
 }
 
 // update asks for the coverage in the background if the last answer is old.
-func (n *coverageNotice) update(folders []console.Folder) {
+func (n *coverageNotice) update(folders []admin.Folder) {
 	v := n.screen
 	if v.manager == nil || len(folders) == 0 {
 		n.show(nil)
@@ -106,7 +105,7 @@ func (n *coverageNotice) show(list []uncoveredFolder) {
 	v := n.screen
 	synced := v.env.Folders.List()
 	n.uncovered = slices.DeleteFunc(list, func(u uncoveredFolder) bool {
-		listed := slices.ContainsFunc(synced, func(f console.Folder) bool { return f.Dir == u.Dir })
+		listed := slices.ContainsFunc(synced, func(f admin.Folder) bool { return f.Dir == u.Dir })
 		return !listed || slices.Contains(v.env.State.RecoveryDeclined, u.Dir)
 	})
 
@@ -129,7 +128,7 @@ func (n *coverageNotice) show(list []uncoveredFolder) {
 func (n *coverageNotice) names() string {
 	var names []string
 	for _, f := range n.uncovered[:min(len(n.uncovered), firstRows)] {
-		names = append(names, quotedName(console.Folder{Dir: f.Dir}))
+		names = append(names, quotedName(admin.Folder{Dir: f.Dir}))
 	}
 
 	list := strings.Join(names, ", ")

@@ -11,8 +11,7 @@ import (
 	"fyne.io/fyne/v2/test"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/widgets"
 )
@@ -34,7 +33,7 @@ func (m *sealingManager) JoinSealed(_ context.Context, file string, f admin.Seal
 func (m *sealingManager) ReportRecoveryFileLost(context.Context) error { return m.record("lost") }
 
 func openSealing(t *testing.T, state admin.CoverageState) (fixture, *sealingManager) {
-	s, fake := openManaged(t, console.Folder{Dir: "/photos", Stream: "photos"})
+	s, fake := openManaged(t, admin.Folder{Dir: "/photos", Stream: "photos"})
 	m := &sealingManager{fakeManager: fake}
 	m.Covers = admin.Coverage{
 		Recipient: "age1relayskey",

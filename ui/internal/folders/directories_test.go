@@ -12,8 +12,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/widgets"
 )
@@ -25,7 +24,7 @@ type smallDisk struct {
 	room int64
 	slow bool  // LeaveOff lasts until it is canceled
 	part int64 // and has then freed these bytes
-	kept []console.FileProblem
+	kept []admin.FileProblem
 
 	lacking   []string
 	planned   bool // LeaveOff can back up
@@ -67,7 +66,7 @@ func (m *smallDisk) BringBack(_ context.Context, _, path string) error {
 	return m.record("bring back %s", path)
 }
 
-func (m *smallDisk) Join(_ context.Context, r console.FolderRequest, choose admin.Chooser) error {
+func (m *smallDisk) Join(_ context.Context, r admin.FolderRequest, choose admin.Chooser) error {
 	listing, _ := m.Directories("")
 	leaveOff, err := choose(listing)
 	if err != nil {
@@ -76,8 +75,8 @@ func (m *smallDisk) Join(_ context.Context, r console.FolderRequest, choose admi
 	return m.record("join %s without %v", r.Stream, leaveOff)
 }
 
-func (m *smallDisk) Preview(context.Context, string) (console.FolderPreview, error) {
-	return console.FolderPreview{}, nil
+func (m *smallDisk) Preview(context.Context, string) (admin.FolderPreview, error) {
+	return admin.FolderPreview{}, nil
 }
 
 func (m *smallDisk) SealedFolders(context.Context, string) (list []admin.SealedFolder, err error) {
@@ -88,12 +87,12 @@ func (m *smallDisk) SealedFolders(context.Context, string) (list []admin.SealedF
 }
 
 func (m *smallDisk) JoinSealed(ctx context.Context, _ string, f admin.SealedFolder, _ string, choose admin.Chooser) error {
-	return m.Join(ctx, console.FolderRequest{Stream: f.Stream}, choose)
+	return m.Join(ctx, admin.FolderRequest{Stream: f.Stream}, choose)
 }
 
 func openSmallDisk(t *testing.T, room int64, dirs ...admin.Directory) (fixture, *smallDisk) {
 	useHome(t)
-	s, fake := openManaged(t, console.Folder{Dir: "/photos", State: console.FolderUpToDate})
+	s, fake := openManaged(t, admin.Folder{Dir: "/photos", State: admin.FolderUpToDate})
 	m := &smallDisk{fakeManager: fake, dirs: dirs, room: room}
 	m.OnRelay = []admin.RelayFolder{{Name: "Family", Stream: "family", Size: 12e9}}
 	s.View.manager = m
@@ -130,7 +129,7 @@ func TestLeaveOffAsksAndNamesKeptFiles(t *testing.T) {
 	dirs = append(dirs, admin.Directory{Path: "Videos/**raw**\n", Bytes: 4e9, Present: true})
 	s, m := openSmallDisk(t, 1e9, dirs...)
 	for i := range maxKeptRows + 2 {
-		m.kept = append(m.kept, console.FileProblem{Path: fmt.Sprintf("Videos/4999/%d.mov", i), Message: "the relay does not have this version"})
+		m.kept = append(m.kept, admin.FileProblem{Path: fmt.Sprintf("Videos/4999/%d.mov", i), Message: "the relay does not have this version"})
 	}
 
 	s.chooseMore(freeUpSpace)
@@ -222,7 +221,7 @@ func TestQuestionsNameWhatThisComputerLacks(t *testing.T) {
 	uitest.WantText(t, s.Dialog(), "“Videos”", "2.0 GB", "only copy")
 	s.TapDialog("Cancel")
 
-	s.fake.Folders[0].State = console.FolderOtherRelay
+	s.fake.Folders[0].State = admin.FolderOtherRelay
 	s.Reload()
 	s.tap("Sync with this relay…")
 	uitest.WantText(t, s.Dialog(), "“Videos”", "not uploaded")
@@ -256,7 +255,7 @@ func TestCardLeadsToBringBack(t *testing.T) {
 
 func TestNoSpaceNotice(t *testing.T) {
 	s, m := openSmallDisk(t, 0, admin.Directory{Path: "Videos", Bytes: 9e9, Absent: 9e9})
-	s.fake.Folders[0].Problems = []console.FileProblem{{Path: ".", Message: "30 files do not fit", NoSpace: true}}
+	s.fake.Folders[0].Problems = []admin.FileProblem{{Path: ".", Message: "30 files do not fit", NoSpace: true}}
 	s.Reload()
 	uitest.WantText(t, s.View.content, "Needs attention", "Not enough space", "30 files do not fit.")
 	uitest.WantNoText(t, s.View.content, "not synced")

@@ -11,8 +11,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -35,7 +34,7 @@ type directoryDialog struct {
 }
 
 // openDirectoryDialog opens the dialog under the label of the button that leads to it.
-func (v *Screen) openDirectoryDialog(f console.Folder, label string) {
+func (v *Screen) openDirectoryDialog(f admin.Folder, label string) {
 	d := &directoryDialog{screen: v, dir: f.Dir, name: quotedName(f)}
 	d.taskDialog = newTaskDialog(v, strings.TrimSuffix(label, "…"), "", d.leaveOff)
 	if !d.dialog.Open() {

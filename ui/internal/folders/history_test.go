@@ -10,13 +10,12 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/widgets"
 )
 
-func (m *fakeManager) CopyVersion(_ context.Context, _ string, v console.FileVersion, _ func(done, total uint64)) (string, error) {
+func (m *fakeManager) CopyVersion(_ context.Context, _ string, v admin.FileVersion, _ func(done, total uint64)) (string, error) {
 	return "/copies/" + v.Path, m.record("copy %s %d", v.Path, v.Number)
 }
 
@@ -25,9 +24,9 @@ func (m *fakeManager) ResolveConflict(_, path string, keepCopy bool) error {
 }
 
 // History starts with a version under a former name.
-func (m *fakeManager) History(dir, path string) ([]console.FileVersion, error) {
+func (m *fakeManager) History(dir, path string) ([]admin.FileVersion, error) {
 	versions, err := m.FakeFolders.History(dir, path)
-	return append([]console.FileVersion{{Path: "old.md", Number: 1}}, versions...), err
+	return append([]admin.FileVersion{{Path: "old.md", Number: 1}}, versions...), err
 }
 
 // links returns the visible links with a label, from the top.
@@ -46,7 +45,7 @@ func (s fixture) tapLink(label string, i int) {
 }
 
 func TestHistoryRestoresFileAndFolder(t *testing.T) {
-	s, m := openManaged(t, console.Folder{Dir: "/photos"})
+	s, m := openManaged(t, admin.Folder{Dir: "/photos"})
 	s.Now = time.Date(2026, 6, 30, 15, 0, 0, 0, time.Local)
 	trip := admin.Edits{Dir: "Trip", Deleted: 1, Files: []admin.Edit{{Path: "Trip/a.jpg", Action: admin.Deleted, Size: 3e6, Version: 4}}}
 	m.Timeline = []admin.FolderChange{{Number: 1, Time: s.Now.AddDate(-1, 0, 0), Computer: "NAS"}, {Number: 2, Time: s.Now, Computer: "Laptop", Edits: trip}}
@@ -78,7 +77,7 @@ func TestHistoryRestoresFileAndFolder(t *testing.T) {
 	uitest.WantText(t, s.Dialog(), "Later edits stay.")
 	s.TapDialog("Restore files")
 	s.TapDialog("Done")
-	s.wantCalls("copy Trip/a.jpg 4", console.FileVersion{Path: "Trip/a.jpg", Number: 4, Size: 3e6},
+	s.wantCalls("copy Trip/a.jpg 4", admin.FileVersion{Path: "Trip/a.jpg", Number: 4, Size: 3e6},
 		admin.Rewind{Path: ".", Before: 2}, admin.Rewind{Path: ".", Undo: 2})
 
 	s.tap("Folders")
@@ -89,19 +88,19 @@ func TestHistoryRestoresFileAndFolder(t *testing.T) {
 }
 
 func TestSearchFindsFormerNames(t *testing.T) {
-	s, m := openManaged(t, console.Folder{Dir: "/notes"})
-	m.Versions = []console.FileVersion{{Path: "other", Current: true}, {Path: "New.md", Number: 2, Current: true}}
+	s, m := openManaged(t, admin.Folder{Dir: "/notes"})
+	m.Versions = []admin.FileVersion{{Path: "other", Current: true}, {Path: "New.md", Number: 2, Current: true}}
 	s.tap("History")
 	s.Submit("nEW")
 	uitest.WantText(t, s.View.Content(), "current", "as old.md")
 	uitest.WantNoText(t, s.View.Content(), "other")
 	s.tapLink("Restore", 1)
-	s.wantCalls(console.FileVersion{Path: "New.md", Number: 1})
+	s.wantCalls(admin.FileVersion{Path: "New.md", Number: 1})
 }
 
 func TestHistoryOfReleasedFolders(t *testing.T) {
-	s := open(t, console.Folder{Dir: "/notes"})
-	s.fake.Versions = []console.FileVersion{
+	s := open(t, admin.Folder{Dir: "/notes"})
+	s.fake.Versions = []admin.FileVersion{
 		{Path: "a.md", Number: 1, Current: true},
 		{Path: "b.md", Number: 1, Expired: true},
 		{Path: "b.md", Number: 2},
@@ -126,7 +125,7 @@ func TestHistoryOfReleasedFolders(t *testing.T) {
 }
 
 func TestLargeHistoryFitsSmallWindow(t *testing.T) {
-	s, m := openManaged(t, console.Folder{Dir: "/photos"})
+	s, m := openManaged(t, admin.Folder{Dir: "/photos"})
 	m.Timeline = make([]admin.FolderChange, 20_000)
 	last := &m.Timeline[len(m.Timeline)-1]
 	for i := range 100_000 {

@@ -9,8 +9,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -26,14 +25,14 @@ var historyColumns = &widgets.Columns{
 // versions of the selected row. It implements [widgets.RowModel].
 type historyPage struct {
 	screen                *Screen
-	folder                console.Folder
+	folder                admin.Folder
 	loader, versionLoader shell.Reloader
 
-	revision int                   // see admin.FolderDetails
-	history  *history              // replaced when it is outdated
-	shown    historyQuery          // of the rows
-	changes  []admin.FolderChange  // the rows without a search
-	files    []console.FileVersion // the rows of a search
+	revision int                  // see admin.FolderDetails
+	history  *history             // replaced when it is outdated
+	shown    historyQuery         // of the rows
+	changes  []admin.FolderChange // the rows without a search
+	files    []admin.FileVersion  // the rows of a search
 	selected int
 	file     string // the path of the selected row of a search
 
@@ -47,7 +46,7 @@ type historyPage struct {
 // history caches what takes seconds to read in a large folder, newest first. Only the loader uses it.
 type history struct {
 	changes []admin.FolderChange
-	files   []console.FileVersion
+	files   []admin.FileVersion
 }
 
 type historyQuery struct {
@@ -55,7 +54,7 @@ type historyQuery struct {
 	text                string // in lowercase
 }
 
-func (v *Screen) openHistory(f console.Folder) {
+func (v *Screen) openHistory(f admin.Folder) {
 	p := &historyPage{screen: v, folder: f, revision: details(v.env.Folders, f).Revision, selected: -1}
 	p.loader = shell.Reloader{RunAsync: v.env.RunAsync, Prepare: p.prepare, OnDone: p.showError}
 	p.versionLoader = shell.Reloader{RunAsync: v.env.RunAsync, Prepare: p.prepareVersions, OnDone: p.showError}
@@ -114,9 +113,9 @@ func (p *historyPage) prepare() func(context.Context) (func(), error) {
 
 		if h.files == nil {
 			h.files, err = p.screen.env.Folders.Files(p.folder.Dir)
-			slices.SortStableFunc(h.files, func(a, b console.FileVersion) int { return b.Time.Compare(a.Time) })
+			slices.SortStableFunc(h.files, func(a, b admin.FileVersion) int { return b.Time.Compare(a.Time) })
 		}
-		found := slices.DeleteFunc(slices.Clone(h.files), func(v console.FileVersion) bool {
+		found := slices.DeleteFunc(slices.Clone(h.files), func(v admin.FileVersion) bool {
 			return q.deletedOnly && !v.Deleted || !strings.Contains(strings.ToLower(v.Path), q.text)
 		})
 		return func() { p.show(q, nil, found) }, err
@@ -124,13 +123,13 @@ func (p *historyPage) prepare() func(context.Context) (func(), error) {
 }
 
 // show replaces the rows. It keeps the selection unless the query has changed.
-func (p *historyPage) show(q historyQuery, changes []admin.FolderChange, files []console.FileVersion) {
+func (p *historyPage) show(q historyQuery, changes []admin.FolderChange, files []admin.FileVersion) {
 	selected := 0
 	switch {
 	case q != p.shown || p.selected < 0:
 		p.rows.ScrollToOffset(0)
 	case q.byFile:
-		selected = slices.IndexFunc(files, func(v console.FileVersion) bool { return v.Path == p.file })
+		selected = slices.IndexFunc(files, func(v admin.FileVersion) bool { return v.Path == p.file })
 	default:
 		selected = slices.IndexFunc(changes, func(c admin.FolderChange) bool { return c.Number == p.changes[p.selected].Number })
 	}

@@ -12,9 +12,8 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/admin"
 	"hearth/internal/data/recovery"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -45,8 +44,8 @@ type joinChoice struct {
 	admin.SealedFolder
 	selected bool
 	dir      string
-	renamed  bool                  // the proposed directory has a number, because the name is taken
-	present  console.FolderPreview // what dir holds, as shown
+	renamed  bool                // the proposed directory has a number, because the name is taken
+	present  admin.FolderPreview // what dir holds, as shown
 	err      error
 }
 
@@ -97,7 +96,7 @@ func (v *Screen) UseRecoveryFile(path string) {
 
 // syncs reports whether a folder on this computer has a stream, or has moved from it.
 func (v *Screen) syncs(stream string) bool {
-	return slices.ContainsFunc(v.env.Folders.List(), func(f console.Folder) bool {
+	return slices.ContainsFunc(v.env.Folders.List(), func(f admin.Folder) bool {
 		return f.Stream == stream || slices.Contains(details(v.env.Folders, f).Former, stream)
 	})
 }
@@ -325,7 +324,7 @@ func (d *joinAllDialog) joinOne(ctx context.Context, c *joinChoice, choose admin
 	return d.screen.manager.JoinSealed(ctx, d.recoveryFile, c.SealedFolder, c.dir, choose)
 }
 
-func describeMerge(p console.FolderPreview) string {
+func describeMerge(p admin.FolderPreview) string {
 	return "This folder already holds " + size(p.Bytes) + " in " + format.Plural(p.Files, "file", "files") +
 		". Its contents are merged and appear on the other computers."
 }

@@ -10,9 +10,8 @@ import (
 
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/admin"
 	"hearth/internal/data/recovery"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
@@ -28,9 +27,9 @@ type restoredFolders struct {
 	chosen           string
 }
 
-func (r *restoredFolders) Preview(_ context.Context, dir string) (console.FolderPreview, error) {
+func (r *restoredFolders) Preview(_ context.Context, dir string) (admin.FolderPreview, error) {
 	entries, _ := os.ReadDir(dir) // it may be missing
-	return console.FolderPreview{Files: len(entries)}, nil
+	return admin.FolderPreview{Files: len(entries)}, nil
 }
 
 func (r *restoredFolders) SealedFolders(context.Context, string) ([]admin.SealedFolder, error) {
@@ -57,7 +56,7 @@ func openRestored(t *testing.T, sealed ...string) (s *screentest.Fixture[*Screen
 	t.Setenv("HOME", home)
 	t.Setenv("USERPROFILE", home)
 
-	r = &restoredFolders{FakeHistory: screentest.NewFakeHistory(console.Folder{Dir: "/here", Stream: "here"})}
+	r = &restoredFolders{FakeHistory: screentest.NewFakeHistory(admin.Folder{Dir: "/here", Stream: "here"})}
 	for _, name := range sealed {
 		r.sealed = append(r.sealed, admin.SealedFolder{RelayFolder: admin.RelayFolder{Name: name, Stream: name, Size: 3e6}, Creator: "desktop"})
 	}
@@ -68,7 +67,7 @@ func openRestored(t *testing.T, sealed ...string) (s *screentest.Fixture[*Screen
 
 func backupFolders(streams ...string) (list []admin.BackupFolder) {
 	for _, name := range streams {
-		list = append(list, admin.BackupFolder{Stream: console.StreamRef{Space: "default", Name: name}})
+		list = append(list, admin.BackupFolder{Stream: admin.StreamRef{Space: "default", Name: name}})
 	}
 	return list
 }

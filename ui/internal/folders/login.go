@@ -5,14 +5,14 @@ import (
 
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/widgets"
 )
 
 // offersLogin reports whether the next folder is the first, and nothing starts Hearth at login. An
 // entry for another data folder counts, because a new one would replace it. Call it off the UI thread.
 func (v *Screen) offersLogin(ctx context.Context) bool {
-	var values console.Values
+	var values admin.Values
 	var err error
 	switch env := v.env; {
 	case len(env.Folders.List()) > 0:
@@ -21,7 +21,7 @@ func (v *Screen) offersLogin(ctx context.Context) bool {
 	case env.Console != nil && !env.Missing.Settings:
 		values, err = env.Console.Settings(ctx)
 	}
-	return err == nil && values.Login == console.Value[bool]{Origin: console.OriginDefault}
+	return err == nil && values.Login == admin.Value[bool]{Origin: admin.OriginDefault}
 }
 
 func newLoginCheck() *widget.Check {
@@ -39,12 +39,12 @@ func (v *Screen) applyLogin(check *widget.Check) {
 	check.Hide()
 
 	v.env.RunAsync(func(ctx context.Context) (func(), error) {
-		change := console.DesktopChange{Login: new(true)}
+		change := admin.DesktopChange{Login: new(true)}
 		if v.env.Link != nil {
 			return v.env.Reload, v.env.Link.ChangeDesktop(change)
 		}
 
-		_, err := v.env.Console.Change(ctx, console.Change{DesktopChange: change})
+		_, err := v.env.Console.Change(ctx, admin.Change{DesktopChange: change})
 		return v.env.Reload, err
 	}, func(err error) {
 		widgets.ShowError(v.window, "The folder syncs, but Hearth will not start at login", err)

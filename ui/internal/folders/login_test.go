@@ -7,8 +7,7 @@ import (
 
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 	"hearth/ui/internal/widgets"
@@ -49,11 +48,11 @@ func TestJoinOffersLogin(t *testing.T) {
 		"first folder":  {prepare: func(fixture, *screentest.Linked) {}, offered: true},
 		"unticked":      {prepare: func(fixture, *screentest.Linked) {}, offered: true, untick: true},
 		"failure":       {prepare: func(_ fixture, l *screentest.Linked) { l.Err = errors.New("the disk is read-only") }, offered: true},
-		"second folder": {prepare: func(s fixture, _ *screentest.Linked) { s.fake.Folders = []console.Folder{{Dir: "/notes"}} }},
+		"second folder": {prepare: func(s fixture, _ *screentest.Linked) { s.fake.Folders = []admin.Folder{{Dir: "/notes"}} }},
 		"already on": {prepare: func(_ fixture, l *screentest.Linked) {
-			l.Settings.Login = console.Value[bool]{Value: true, Origin: console.OriginFile}
+			l.Settings.Login = admin.Value[bool]{Value: true, Origin: admin.OriginFile}
 		}},
-		"on for another data folder": {prepare: func(_ fixture, l *screentest.Linked) { l.Settings.Login.Origin = console.OriginFile }},
+		"on for another data folder": {prepare: func(_ fixture, l *screentest.Linked) { l.Settings.Login.Origin = admin.OriginFile }},
 	} {
 		t.Run(name, func(t *testing.T) {
 			useHome(t)

@@ -12,8 +12,7 @@ import (
 
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
@@ -24,7 +23,7 @@ import (
 type fakeManager struct {
 	*screentest.FakeHistory
 	weekly  *time.Duration
-	deleted []console.FileVersion
+	deleted []admin.FileVersion
 	spared  int64
 	lost    int
 	marked  []string
@@ -37,8 +36,8 @@ func (m *fakeManager) record(format string, args ...any) error {
 	return m.Err
 }
 
-func (m *fakeManager) Preview(context.Context, string) (console.FolderPreview, error) {
-	return console.FolderPreview{Stream: "notes-2", Existing: "notes", Files: 2}, nil
+func (m *fakeManager) Preview(context.Context, string) (admin.FolderPreview, error) {
+	return admin.FolderPreview{Stream: "notes-2", Existing: "notes", Files: 2}, nil
 }
 
 func (m *fakeManager) Move(_ context.Context, _, stream, passphrase string, _ func(done, total uint64)) (string, error) {
@@ -49,11 +48,11 @@ func (m *fakeManager) UploadPurged(_ string, paths []string) error {
 	return m.record("upload %v", paths)
 }
 
-func openManaged(t *testing.T, f console.Folder) (fixture, *fakeManager) {
+func openManaged(t *testing.T, f admin.Folder) (fixture, *fakeManager) {
 	h := screentest.New(t)
 	m := &fakeManager{FakeHistory: screentest.NewFakeHistory(f)}
 	for i := range maxDeletedRows + 1 {
-		m.deleted = append(m.deleted, console.FileVersion{Path: fmt.Sprintf("Videos/%d.mov", i), Size: 2e9, Time: h.Now})
+		m.deleted = append(m.deleted, admin.FileVersion{Path: fmt.Sprintf("Videos/%d.mov", i), Size: 2e9, Time: h.Now})
 	}
 	h.Env.Folders = m
 	s := fixture{screentest.Open(h, New(h.Env, h.Frame)), m.FakeFolders}
@@ -73,7 +72,7 @@ func (s fixture) chooseMore(label string) {
 }
 
 func TestMove(t *testing.T) {
-	s, m := openManaged(t, console.Folder{Dir: "/photos", Stream: "photos"})
+	s, m := openManaged(t, admin.Folder{Dir: "/photos", Stream: "photos"})
 	s.chooseMore("Move to a new passphrase…")
 	s.Submit("short")
 	uitest.WantText(t, s.Dialog(), "can be guessed", "same passphrase twice")
@@ -92,7 +91,7 @@ func TestMove(t *testing.T) {
 
 func TestJoinProposesUnusedDirectory(t *testing.T) {
 	home := useHome(t, "Notes/a", "Notes 2")
-	s, m := openManaged(t, console.Folder{Dir: filepath.Join(home, "Photos"), State: console.FolderUpToDate})
+	s, m := openManaged(t, admin.Folder{Dir: filepath.Join(home, "Photos"), State: admin.FolderUpToDate})
 	m.OnRelay = []admin.RelayFolder{{Name: "Notes", Stream: "notes--2", Size: 9e9}}
 	m.Detail.FolderSummary = admin.FolderSummary{Size: 48e6, Current: 40e6, Earlier: 5e6, Changed: s.Now.Add(-5 * time.Minute), Computer: "Laptop"}
 	s.Reload()
@@ -108,11 +107,11 @@ func TestJoinProposesUnusedDirectory(t *testing.T) {
 
 	s.tap("Join…")
 	s.Submit("secret")
-	s.wantCalls(console.FolderRequest{Dir: filepath.Join(home, "Notes 3"), Stream: "notes--2", Passphrase: "secret", Join: true})
+	s.wantCalls(admin.FolderRequest{Dir: filepath.Join(home, "Notes 3"), Stream: "notes--2", Passphrase: "secret", Join: true})
 }
 
 func TestAddPointsToJoin(t *testing.T) {
-	s, m := openManaged(t, console.Folder{Dir: "/photos"})
+	s, m := openManaged(t, admin.Folder{Dir: "/photos"})
 	m.OnRelay = []admin.RelayFolder{{Name: "Notes", Stream: "notes"}}
 	dir := t.TempDir()
 	uitest.TapText(t, s.View.MainAction(), "Add folder…")
@@ -123,11 +122,11 @@ func TestAddPointsToJoin(t *testing.T) {
 	s.TapDialog("Join…")
 	uitest.WantText(t, s.Dialog(), "are merged")
 	s.Submit("secret")
-	s.wantCalls(console.FolderRequest{Dir: dir, Stream: "notes", Passphrase: "secret", Join: true})
+	s.wantCalls(admin.FolderRequest{Dir: dir, Stream: "notes", Passphrase: "secret", Join: true})
 }
 
 func TestAddRecognizesMovedFolder(t *testing.T) {
-	s, _ := openManaged(t, console.Folder{Dir: "/notes", Stream: "notes-2"})
+	s, _ := openManaged(t, admin.Folder{Dir: "/notes", Stream: "notes-2"})
 	uitest.TapText(t, s.View.MainAction(), "Add folder…")
 	s.TapDialog("Another folder…")
 	s.Submit(t.TempDir())
@@ -138,7 +137,7 @@ func TestAddRecognizesMovedFolder(t *testing.T) {
 }
 
 func TestCleanupNeedsAdministrator(t *testing.T) {
-	s, _ := openManaged(t, console.Folder{Dir: "/photos"})
+	s, _ := openManaged(t, admin.Folder{Dir: "/photos"})
 	s.Env.Console = nil
 	s.Env.Link = struct{ admin.Link }{}
 	s.chooseMore("Delete earlier versions…")
@@ -146,9 +145,9 @@ func TestCleanupNeedsAdministrator(t *testing.T) {
 }
 
 func TestCardShowsBytesAndUploadsPurged(t *testing.T) {
-	s, m := openManaged(t, console.Folder{
-		Dir: "/photos", State: console.FolderSyncing, Done: 18, Total: 61, DoneBytes: 1e9, TotalBytes: 3e9,
-		Problems: []console.FileProblem{{Path: "link", Skipped: true}, {Path: "a.mov", Purged: true}},
+	s, m := openManaged(t, admin.Folder{
+		Dir: "/photos", State: admin.FolderSyncing, Done: 18, Total: 61, DoneBytes: 1e9, TotalBytes: 3e9,
+		Problems: []admin.FileProblem{{Path: "link", Skipped: true}, {Path: "a.mov", Purged: true}},
 	})
 	uitest.WantText(t, s.View.content, "Sending", "1.0 GB of 3.0 GB")
 	m.Detail = admin.FolderDetails{From: "Laptop", Left: 110 * time.Second}
@@ -165,7 +164,7 @@ func TestCardShowsBytesAndUploadsPurged(t *testing.T) {
 }
 
 func TestReleasedFoldersOfferNoNewOperations(t *testing.T) {
-	s := open(t, console.Folder{Dir: "/notes"})
+	s := open(t, admin.Folder{Dir: "/notes"})
 	s.tap("More")
 	uitest.WantNoText(t, s.Dialog(), "Free up space")
 	uitest.WantNoText(t, s.Dialog(), "Delete earlier")
@@ -173,7 +172,7 @@ func TestReleasedFoldersOfferNoNewOperations(t *testing.T) {
 }
 
 func TestNoticeOfCopy(t *testing.T) {
-	s, m := openManaged(t, console.Folder{Dir: "/notes", State: console.FolderUpToDate})
+	s, m := openManaged(t, admin.Folder{Dir: "/notes", State: admin.FolderUpToDate})
 	for i := range 2 {
 		m.Detail.Copy = "20 files are missing"
 		m.Detail.CopyFound = s.Now.AddDate(0, 0, i)

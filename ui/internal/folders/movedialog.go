@@ -8,19 +8,18 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/admin"
 	"hearth/internal/base/escape"
 	"hearth/internal/base/input"
 	"hearth/internal/data/foldername"
 	"hearth/internal/data/recovery"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
 )
 
 const newPassphraseNote = "Write the passphrase down: other computers need it to join."
 
-func (v *Screen) openMoveDialog(f console.Folder) {
+func (v *Screen) openMoveDialog(f admin.Folder) {
 	var d *taskDialog
 	var passphrase, repeated *widgets.Entry
 	lost := widgets.NewCheck("", func(bool) {})
@@ -88,7 +87,7 @@ func (v *Screen) openMoveDialog(f console.Folder) {
 }
 
 // coveringKey returns the public key of the recovery file that opens f or may do so, or "".
-func coveringKey(c admin.Coverage, f console.Folder) string {
+func coveringKey(c admin.Coverage, f admin.Folder) string {
 	for _, folder := range c.Folders {
 		mayOpen := folder.State == admin.Covered || folder.State == admin.CoveragePending || folder.State == admin.CoverageUnknown
 		if folder.Dir == f.Dir && mayOpen {

@@ -6,26 +6,25 @@ import (
 	"strings"
 	"time"
 
-	"hearth/internal/admin"
-	"hearth/internal/admin/problem"
-	"hearth/relay/console"
+	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 )
 
 // details returns what source knows about f beyond the released fields.
-func details(source console.BasicFolders, f console.Folder) (d admin.FolderDetails) {
+func details(source admin.BasicFolders, f admin.Folder) (d admin.FolderDetails) {
 	if manager, ok := source.(admin.Folders); ok {
 		return manager.Details(f.Dir)
 	}
 	for _, path := range f.Conflicts {
-		d.Conflicts = append(d.Conflicts, admin.Conflict{Copy: console.FileVersion{Path: path}})
+		d.Conflicts = append(d.Conflicts, admin.Conflict{Copy: admin.FileVersion{Path: path}})
 	}
 	return d
 }
 
 // MassChanges returns an issue for each mass change of the given folders, newest first.
-func MassChanges(source console.BasicFolders, folders ...console.Folder) (list []shell.Issue) {
+func MassChanges(source admin.BasicFolders, folders ...admin.Folder) (list []shell.Issue) {
 	for _, f := range folders {
 		changes := details(source, f).MassChanges
 		dismiss := "Dismiss"
@@ -54,7 +53,7 @@ func (v *Screen) Follow(l shell.Link) {
 		return
 	}
 	if l.To == shell.UndoMassChange {
-		v.confirmRewind(console.Folder{Dir: l.Folder}, admin.Rewind{Path: ".", Undo: l.Change})
+		v.confirmRewind(admin.Folder{Dir: l.Folder}, admin.Rewind{Path: ".", Undo: l.Change})
 		return
 	}
 	v.run("Cannot dismiss the notice", func(context.Context) error { return v.manager.DismissMassChanges(l.Folder) })

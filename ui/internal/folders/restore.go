@@ -10,16 +10,15 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/admin"
 	"hearth/internal/base/escape"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/platform"
 	"hearth/ui/internal/widgets"
 )
 
 // confirmRewind shows what undoing a change, or restoring a folder to before one, does, and then does it.
-func (v *Screen) confirmRewind(f console.Folder, w admin.Rewind) {
+func (v *Screen) confirmRewind(f admin.Folder, w admin.Rewind) {
 	title := "Restore " + quotedName(f)
 	result := "The folder is restored. "
 	if w.Undo > 0 {
@@ -109,7 +108,7 @@ func describePlan(w admin.Rewind, plan admin.RewindPlan) []string {
 	return append(paragraphs, escape.Sentence(printable(plan.Unread)))
 }
 
-func (v *Screen) restoreFile(f console.Folder, version console.FileVersion) {
+func (v *Screen) restoreFile(f admin.Folder, version admin.FileVersion) {
 	v.runTask("Restore a file", func(ctx context.Context, _ func(done, total uint64)) (string, error) {
 		kept, err := v.env.Folders.Restore(ctx, f.Dir, version)
 		text := fmt.Sprintf("Restored version %d of “%s”.", version.Number, path.Base(version.Path))
@@ -120,7 +119,7 @@ func (v *Screen) restoreFile(f console.Folder, version console.FileVersion) {
 	})
 }
 
-func (v *Screen) openCopy(f console.Folder, version console.FileVersion) {
+func (v *Screen) openCopy(f admin.Folder, version admin.FileVersion) {
 	v.runTask("Open a copy", func(ctx context.Context, progress func(done, total uint64)) (string, error) {
 		name, err := v.manager.CopyVersion(ctx, f.Dir, version, progress)
 		if err != nil {

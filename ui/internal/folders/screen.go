@@ -15,9 +15,8 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/admin"
 	"hearth/internal/data/foldername"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
@@ -96,7 +95,7 @@ func AwaitsList(env *shell.Env) bool {
 		return false
 	}
 	status := env.Link.State().Status
-	return status == console.LinkConnected || status == console.LinkConnecting
+	return status == admin.LinkConnected || status == admin.LinkConnecting
 }
 
 // Update shows the current state of the folders.
@@ -162,7 +161,7 @@ func (v *Screen) listJoinable(list []admin.RelayFolder) {
 }
 
 func (v *Screen) hasOtherDevice() bool {
-	return slices.ContainsFunc(v.env.Keys, func(k console.Key) bool {
+	return slices.ContainsFunc(v.env.Keys, func(k admin.Key) bool {
 		own := v.env.Link != nil && k.ID == v.env.Link.DeviceStatus().KeyID
 		return k.Active(v.env.Now()) && !own
 	})
@@ -195,15 +194,15 @@ func (v *Screen) run(title string, work func(context.Context) error) {
 		func(err error) { widgets.ShowError(v.window, title, err) })
 }
 
-func (v *Screen) resume(f console.Folder, o console.FolderResume) {
+func (v *Screen) resume(f admin.Folder, o admin.FolderResume) {
 	v.run("Cannot resume syncing", func(context.Context) error { return v.env.Folders.Resume(f.Dir, o) })
 }
 
-func (v *Screen) pause(f console.Folder) {
+func (v *Screen) pause(f admin.Folder) {
 	v.run("Cannot pause syncing", func(context.Context) error { return v.env.Folders.Pause(f.Dir) })
 }
 
-func (v *Screen) askPassphrase(f console.Folder) {
+func (v *Screen) askPassphrase(f admin.Folder) {
 	d := widgets.NewPagedDialog(v.window, "Enter the passphrase of "+quotedName(f), 440, func() {})
 	if !d.Open() {
 		return
@@ -211,7 +210,7 @@ func (v *Screen) askPassphrase(f console.Folder) {
 	var passphrase *widgets.Entry
 	submit := func() {
 		d.Close()
-		v.resume(f, console.FolderResume{Passphrase: passphrase.Text})
+		v.resume(f, admin.FolderResume{Passphrase: passphrase.Text})
 	}
 	passphrase = newEntry(true, submit)
 	d.Show(widgets.Page(
@@ -221,7 +220,7 @@ func (v *Screen) askPassphrase(f console.Folder) {
 	), passphrase)
 }
 
-func (v *Screen) confirmRelay(f console.Folder) {
+func (v *Screen) confirmRelay(f admin.Folder) {
 	v.withLacking(f, func(lacking, _ string) {
 		text := quotedName(f) + " is uploaded to this relay, encrypted, and stops syncing with the previous one. Its history stays there."
 		if lacking != "" {
@@ -229,12 +228,12 @@ func (v *Screen) confirmRelay(f console.Folder) {
 		}
 
 		shell.Confirm(v.window, "Sync with this relay?", text, "Upload folder", func() {
-			v.resume(f, console.FolderResume{AcceptRelay: true})
+			v.resume(f, admin.FolderResume{AcceptRelay: true})
 		})
 	})
 }
 
-func (v *Screen) confirmUploadPurged(f console.Folder) {
+func (v *Screen) confirmUploadPurged(f admin.Folder) {
 	paths := purgedPaths(f)
 	text := "Deleted on another computer or removed from the relay for good, but still on this computer: " + listPaths(paths) + "."
 	shell.Confirm(v.window, "Upload to all computers again?", text, "Upload again", func() {
@@ -242,7 +241,7 @@ func (v *Screen) confirmUploadPurged(f console.Folder) {
 	})
 }
 
-func (v *Screen) confirmRemove(f console.Folder) {
+func (v *Screen) confirmRemove(f admin.Folder) {
 	v.withLacking(f, func(lacking, rescue string) {
 		text := "This computer stops syncing " + quotedName(f) + ". The files on this computer and the folder on the relay are kept. " +
 			"This computer deletes its key for the folder. To join again, you need the passphrase, or a recovery file that covers it. " +
@@ -260,7 +259,7 @@ func (v *Screen) confirmRemove(f console.Folder) {
 
 // withLacking calls show with sentences about the files of f that this computer lacks, or with "".
 // If the folder cannot be read, rescue says how to get its files from the relay.
-func (v *Screen) withLacking(f console.Folder, show func(lacking, rescue string)) {
+func (v *Screen) withLacking(f admin.Folder, show func(lacking, rescue string)) {
 	if v.manager == nil {
 		show("", "")
 		return

@@ -10,7 +10,7 @@ import (
 
 	"github.com/adrg/xdg"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 	"hearth/ui/internal/widgets"
@@ -21,7 +21,7 @@ type fixture struct {
 	fake *screentest.FakeFolders
 }
 
-func open(t *testing.T, folders ...console.Folder) fixture {
+func open(t *testing.T, folders ...admin.Folder) fixture {
 	h, fake := screentest.New(t), &screentest.FakeFolders{Folders: folders}
 	h.Env.Console, h.Env.Folders = nil, fake // as in link mode
 	s := fixture{screentest.Open(h, New(h.Env, h.Frame)), fake}
@@ -76,7 +76,7 @@ func TestAdd(t *testing.T) {
 	uitest.WantNoText(t, s.Dialog(), "secret")
 	uitest.FindAll[*widgets.Entry](s.Dialog())[1].SetText("secret")
 	s.TapDialog("Add")
-	s.wantCalls(console.FolderRequest{Dir: filepath.Join(home, "Documents"), Stream: "notes", Passphrase: "secret"})
+	s.wantCalls(admin.FolderRequest{Dir: filepath.Join(home, "Documents"), Stream: "notes", Passphrase: "secret"})
 }
 
 func TestJoinByName(t *testing.T) {
@@ -93,12 +93,12 @@ func TestJoinByName(t *testing.T) {
 	s.Submit(dir)
 	s.Submit("typo")
 	uitest.WantText(t, s.Dialog(), "are merged", "Wrong passphrase.")
-	s.wantCalls(console.FolderRequest{Dir: dir, Stream: "old", Passphrase: "typo", Join: true})
+	s.wantCalls(admin.FolderRequest{Dir: dir, Stream: "old", Passphrase: "typo", Join: true})
 }
 
 func TestActionsFollowState(t *testing.T) {
-	s := open(t, console.Folder{Dir: "/notes"})
-	tapIn := func(state console.FolderState, summary, label string) {
+	s := open(t, admin.Folder{Dir: "/notes"})
+	tapIn := func(state admin.FolderState, summary, label string) {
 		t.Helper()
 		s.fake.Folders[0].State = state
 		s.Reload()
@@ -111,24 +111,24 @@ func TestActionsFollowState(t *testing.T) {
 			s.tap(label)
 		}
 	}
-	tapIn(console.FolderUpToDate, "up to date", "Pause")
-	tapIn(console.FolderPaused, "paused", "Resume")
-	tapIn(console.FolderLocked, "need attention", "Enter passphrase…")
+	tapIn(admin.FolderUpToDate, "up to date", "Pause")
+	tapIn(admin.FolderPaused, "paused", "Resume")
+	tapIn(admin.FolderLocked, "need attention", "Enter passphrase…")
 	s.Submit("secret")
 	for _, answer := range []string{"Cancel", "Upload folder"} {
-		tapIn(console.FolderOtherRelay, "need attention", "Sync with this relay…")
+		tapIn(admin.FolderOtherRelay, "need attention", "Sync with this relay…")
 		s.TapDialog(answer)
 	}
-	tapIn(console.FolderOffline, "waiting for the relay", "Remove…")
+	tapIn(admin.FolderOffline, "waiting for the relay", "Remove…")
 	s.TapDialog("Stop syncing")
-	s.wantCalls("pause /notes", console.FolderResume{}, console.FolderResume{Passphrase: "secret"}, console.FolderResume{AcceptRelay: true}, "remove /notes")
+	s.wantCalls("pause /notes", admin.FolderResume{}, admin.FolderResume{Passphrase: "secret"}, admin.FolderResume{AcceptRelay: true}, "remove /notes")
 }
 
 func TestConflictsAndProblems(t *testing.T) {
 	long := strings.Repeat("long", 60)
-	s := open(t, console.Folder{
-		Dir: "/" + long, State: console.FolderUpToDate, Conflicts: []string{"a", "b", long, "fourth"},
-		Problems: []console.FileProblem{{Path: "link", Skipped: true}, {Path: "two\nlines", Message: "permission denied"}},
+	s := open(t, admin.Folder{
+		Dir: "/" + long, State: admin.FolderUpToDate, Conflicts: []string{"a", "b", long, "fourth"},
+		Problems: []admin.FileProblem{{Path: "link", Skipped: true}, {Path: "two\nlines", Message: "permission denied"}},
 	})
 	uitest.WantNoText(t, s.View.content, "fourth")
 	s.tap("Show more")
@@ -142,8 +142,8 @@ func TestConflictsAndProblems(t *testing.T) {
 }
 
 func TestOnlyLargeSkippedFilesNeedAttention(t *testing.T) {
-	for p, want := range map[console.FileProblem]int{{Skipped: true}: 0, {Skipped: true, TooLarge: true}: 1, {}: 1} {
-		s := open(t, console.Folder{Dir: "/notes", State: console.FolderUpToDate, Problems: []console.FileProblem{p}})
+	for p, want := range map[admin.FileProblem]int{{Skipped: true}: 0, {Skipped: true, TooLarge: true}: 1, {}: 1} {
+		s := open(t, admin.Folder{Dir: "/notes", State: admin.FolderUpToDate, Problems: []admin.FileProblem{p}})
 		if n, status := len(Problems(s.fake)), Rows(s.fake)[0].Status; n != want || status != []string{"Up to date", "Needs attention"}[want] {
 			t.Errorf("%+v: got %d issues and %q", p, n, status)
 		}
@@ -151,8 +151,8 @@ func TestOnlyLargeSkippedFilesNeedAttention(t *testing.T) {
 }
 
 func TestFilesOnlyHereNeedAttention(t *testing.T) {
-	problem := console.FileProblem{Path: "Videos", Message: "only on this computer: new.mp4", Skipped: true, OnlyHere: true}
-	s := open(t, console.Folder{Dir: "/notes", State: console.FolderUpToDate, Problems: []console.FileProblem{problem}})
+	problem := admin.FileProblem{Path: "Videos", Message: "only on this computer: new.mp4", Skipped: true, OnlyHere: true}
+	s := open(t, admin.Folder{Dir: "/notes", State: admin.FolderUpToDate, Problems: []admin.FileProblem{problem}})
 	uitest.WantText(t, s.View.content, "Needs attention", "Not protected", "Videos", "Only on this computer: new.mp4.")
 	if list := Problems(s.fake); len(list) != 1 || !strings.Contains(list[0].Title, "only on this computer") {
 		t.Errorf("issues = %+v", list)
@@ -160,7 +160,7 @@ func TestFilesOnlyHereNeedAttention(t *testing.T) {
 }
 
 func TestRestoredRelayIsDismissed(t *testing.T) {
-	s := open(t, console.Folder{Dir: "/notes"})
+	s := open(t, admin.Folder{Dir: "/notes"})
 	s.fake.Folders[0].Recovered = s.Now
 	s.Reload()
 	s.tap("Dismiss")
@@ -168,24 +168,24 @@ func TestRestoredRelayIsDismissed(t *testing.T) {
 }
 
 func TestAddDeviceIsOfferedUntilThereIsOne(t *testing.T) {
-	s := open(t, console.Folder{Dir: "/notes"})
+	s := open(t, admin.Folder{Dir: "/notes"})
 	opened := false
 	s.Env.AddDevice = func() { opened = true }
-	s.Env.Keys = []console.Key{{Revoked: s.Now}}
+	s.Env.Keys = []admin.Key{{Revoked: s.Now}}
 	s.Reload()
 	s.tap("Add device…")
 	if !opened {
 		t.Error("the dialog did not open")
 	}
 
-	s.Env.Keys = []console.Key{{ID: "laptop"}}
+	s.Env.Keys = []admin.Key{{ID: "laptop"}}
 	s.Reload()
 	uitest.WantNoText(t, s.View.content, "Add device…")
 }
 
 func TestUsageOmitsAnotherRelay(t *testing.T) {
-	for state, want := range map[console.FolderState]int64{console.FolderPaused: 5, console.FolderOtherRelay: 0} {
-		fake := screentest.NewFakeHistory(console.Folder{Dir: "/notes", State: state})
+	for state, want := range map[admin.FolderState]int64{admin.FolderPaused: 5, admin.FolderOtherRelay: 0} {
+		fake := screentest.NewFakeHistory(admin.Folder{Dir: "/notes", State: state})
 		fake.Detail.Current, fake.Detail.Earlier = 5, 5
 		if current, earlier := Usage(fake); current != want || earlier != want {
 			t.Errorf("state %d: got %d and %d bytes, want %d", state, current, earlier, want)

@@ -9,12 +9,11 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/admin"
-	"hearth/internal/admin/problem"
 	"hearth/internal/base/escape"
 	"hearth/internal/base/input"
-	"hearth/relay/console"
-	"hearth/relay/console/render"
+	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
+	"hearth/relay/admin/render"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/style"
 )
@@ -23,7 +22,7 @@ import (
 const maxTextLen = 1000
 
 // List returns the folders of source, which may be nil.
-func List(source console.BasicFolders) []console.Folder {
+func List(source admin.BasicFolders) []admin.Folder {
 	if source == nil {
 		return nil
 	}
@@ -31,7 +30,7 @@ func List(source console.BasicFolders) []console.Folder {
 }
 
 // Problems returns the problems of all folders. source may be nil.
-func Problems(source console.BasicFolders) (list problem.List) {
+func Problems(source admin.BasicFolders) (list problem.List) {
 	for _, f := range List(source) {
 		list = append(list, problem.OfFolder(f, details(source, f))...)
 	}
@@ -48,7 +47,7 @@ type Row struct {
 
 // Rows returns this computer's folders, and then those that only the relay has. It does not
 // block. source may be nil.
-func Rows(source console.BasicFolders) (rows []Row) {
+func Rows(source admin.BasicFolders) (rows []Row) {
 	if source == nil {
 		return nil
 	}
@@ -66,14 +65,14 @@ func Rows(source console.BasicFolders) (rows []Row) {
 
 // Usage returns the bytes on the relay that this computer's folders use for current files and for
 // earlier versions. It does not block. source may be nil.
-func Usage(source console.BasicFolders) (current, earlier int64) {
+func Usage(source admin.BasicFolders) (current, earlier int64) {
 	if source == nil {
 		return 0, 0
 	}
 
 	counted := make(map[string]bool) // two directories can sync one stream
 	for _, f := range source.List() {
-		if d := details(source, f); !counted[f.Stream] && f.State != console.FolderOtherRelay {
+		if d := details(source, f); !counted[f.Stream] && f.State != admin.FolderOtherRelay {
 			counted[f.Stream] = true
 			current += d.Current
 			earlier += d.Earlier
@@ -84,14 +83,14 @@ func Usage(source console.BasicFolders) (current, earlier int64) {
 
 // Unjoined returns the bytes on the relay of the folders that this computer lacks. It does not
 // block. source may be nil.
-func Unjoined(source console.BasicFolders) (bytes int64) {
+func Unjoined(source admin.BasicFolders) (bytes int64) {
 	for _, f := range joinable(source) {
 		bytes += f.Size
 	}
 	return bytes
 }
 
-func joinable(source console.BasicFolders) []admin.RelayFolder {
+func joinable(source admin.BasicFolders) []admin.RelayFolder {
 	if manager, ok := source.(admin.Folders); ok {
 		return manager.Joinable()
 	}
@@ -99,7 +98,7 @@ func joinable(source console.BasicFolders) []admin.RelayFolder {
 }
 
 // Any reports whether this computer has a folder, or can join one.
-func Any(source console.BasicFolders) bool {
+func Any(source admin.BasicFolders) bool {
 	return len(source.List()) > 0 || len(joinable(source)) > 0
 }
 
@@ -111,17 +110,17 @@ func describeUnjoined(f admin.RelayFolder) string {
 }
 
 // Active reports whether any folder is not paused.
-func Active(folders []console.Folder) bool {
-	return slices.ContainsFunc(folders, func(f console.Folder) bool { return f.State != console.FolderPaused })
+func Active(folders []admin.Folder) bool {
+	return slices.ContainsFunc(folders, func(f admin.Folder) bool { return f.State != admin.FolderPaused })
 }
 
 // Summary describes all folders in a few words. It is empty if there are none.
-func Summary(source console.BasicFolders) string {
+func Summary(source admin.BasicFolders) string {
 	folders := source.List()
-	has := func(s console.FolderState) bool {
-		return slices.ContainsFunc(folders, func(f console.Folder) bool { return f.State == s })
+	has := func(s admin.FolderState) bool {
+		return slices.ContainsFunc(folders, func(f admin.Folder) bool { return f.State == s })
 	}
-	holds := func(f console.Folder) bool { return f.State == console.FolderUpToDate && details(source, f).Held != "" }
+	holds := func(f admin.Folder) bool { return f.State == admin.FolderUpToDate && details(source, f).Held != "" }
 	switch {
 	case len(folders) == 0:
 		return ""
@@ -129,25 +128,25 @@ func Summary(source console.BasicFolders) string {
 		return "Folders: many files deleted or overwritten"
 	case len(Problems(source)) > 0:
 		return "Folders: need attention"
-	case has(console.FolderOffline):
+	case has(admin.FolderOffline):
 		return "Folders: waiting for the relay"
-	case has(console.FolderStarting), has(console.FolderSyncing):
+	case has(admin.FolderStarting), has(admin.FolderSyncing):
 		return "Folders: syncing"
 	case !Active(folders):
 		return "Folders: paused"
 	case slices.ContainsFunc(folders, holds):
 		return "Folders: large files wait for the home network"
-	case has(console.FolderPaused):
+	case has(admin.FolderPaused):
 		return "Folders: some paused"
 	}
 	return "Folders: up to date"
 }
 
-func describeState(f console.Folder, d admin.FolderDetails) (string, fyne.ThemeColorName) {
+func describeState(f admin.Folder, d admin.FolderDetails) (string, fyne.ThemeColorName) {
 	switch f.State {
-	case console.FolderStarting:
+	case admin.FolderStarting:
 		return "Starting…", style.ColorMuted
-	case console.FolderSyncing:
+	case admin.FolderSyncing:
 		if d.BothWays {
 			return "Sending and receiving", theme.ColorNamePrimary
 		}
@@ -158,7 +157,7 @@ func describeState(f console.Folder, d admin.FolderDetails) (string, fyne.ThemeC
 			return "Sending", theme.ColorNamePrimary
 		}
 		return "Syncing…", theme.ColorNamePrimary
-	case console.FolderUpToDate:
+	case admin.FolderUpToDate:
 		if len(problem.OfFolder(f, d)) > 0 {
 			return "Needs attention", theme.ColorNameWarning
 		}
@@ -166,9 +165,9 @@ func describeState(f console.Folder, d admin.FolderDetails) (string, fyne.ThemeC
 			return "Large files wait", theme.ColorNameWarning
 		}
 		return "Up to date", theme.ColorNameSuccess
-	case console.FolderPaused:
+	case admin.FolderPaused:
 		return "Paused", style.ColorMuted
-	case console.FolderOffline:
+	case admin.FolderOffline:
 		if f.Message == "" { // the link is down, which the status bar explains
 			return "Waiting for the relay", style.ColorMuted
 		}
@@ -179,16 +178,16 @@ func describeState(f console.Folder, d admin.FolderDetails) (string, fyne.ThemeC
 }
 
 // describeFacts returns the text that follows the state.
-func describeFacts(f console.Folder, d admin.FolderDetails, now time.Time) (text string) {
+func describeFacts(f admin.Folder, d admin.FolderDetails, now time.Time) (text string) {
 	switch {
-	case f.State == console.FolderSyncing:
+	case f.State == admin.FolderSyncing:
 		if f.Total > 1 {
 			text = "· " + format.Number(f.Done) + " of " + format.Number(f.Total) + " files "
 		}
 		if d.From != "" && !d.BothWays {
 			text += "from " + printable(d.From)
 		}
-	case f.State == console.FolderOffline && !f.LastSync.IsZero():
+	case f.State == admin.FolderOffline && !f.LastSync.IsZero():
 		text = "· Synced " + format.Ago(f.LastSync, now)
 	case !d.Changed.IsZero():
 		text = "· " + size(d.Size) + " · Last change " + format.Ago(d.Changed, now) + " on " + printable(d.Computer)
@@ -212,16 +211,16 @@ func describeLeft(left time.Duration) string {
 }
 
 // explain says why a folder is not syncing, or returns "".
-func explain(f console.Folder) string {
+func explain(f admin.Folder) string {
 	text := escape.Sentence(printable(f.Message))
-	if f.State == console.FolderOtherRelay {
+	if f.State == admin.FolderOtherRelay {
 		text += " Nothing was uploaded. Switch back, or sync the folder with this relay."
 	}
 	return text
 }
 
 // spaceNotice describes the files that do not fit on the disk, or returns "".
-func spaceNotice(f console.Folder) string {
+func spaceNotice(f admin.Folder) string {
 	for _, p := range f.Problems {
 		if p.NoSpace {
 			return escape.Sentence(printable(p.Message))
@@ -230,7 +229,7 @@ func spaceNotice(f console.Folder) string {
 	return ""
 }
 
-func purgedPaths(f console.Folder) (paths []string) {
+func purgedPaths(f admin.Folder) (paths []string) {
 	for _, p := range f.Problems {
 		if p.Purged {
 			paths = append(paths, p.Path)
@@ -241,7 +240,7 @@ func purgedPaths(f console.Folder) (paths []string) {
 
 func printable(text string) string { return render.Line(text, maxTextLen) }
 
-func quotedName(f console.Folder) string {
+func quotedName(f admin.Folder) string {
 	return "“" + format.ShortenMiddle(printable(filepath.Base(f.Dir)), format.MaxTitleLen) + "”"
 }
 

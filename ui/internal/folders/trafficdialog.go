@@ -5,8 +5,7 @@ import (
 	"context"
 	"strings"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/widgets"
 )
@@ -31,11 +30,11 @@ func describeTraffic(t admin.Traffic, away bool) string {
 	return cmp.Or(strings.Join(parts, " · "), trafficTitle) + "…"
 }
 
-func describePlace(link console.LinkStatus, away bool) string {
+func describePlace(link admin.LinkStatus, away bool) string {
 	switch {
-	case link == console.LinkOff:
+	case link == admin.LinkOff:
 		return "The relay runs on this computer, so nothing is held back."
-	case link != console.LinkConnected:
+	case link != admin.LinkConnected:
 		return "This computer cannot reach the relay now."
 	case away:
 		return "This computer is away from home now."
@@ -61,7 +60,7 @@ func (v *Screen) openTrafficDialog() {
 	hold := widgets.NewCheck("Hold back files above 10 MB away from home", func(on bool) { t.HoldLarge = on })
 	hold.Checked = t.HoldLarge
 
-	link := console.LinkOff
+	link := admin.LinkOff
 	if v.env.Link != nil {
 		link = v.env.Link.State().Status
 	}

@@ -6,14 +6,13 @@ import (
 
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/widgets"
 )
 
 func TestTrafficDialog(t *testing.T) {
-	s, m := openManaged(t, console.Folder{Dir: "/photos", State: console.FolderUpToDate})
+	s, m := openManaged(t, admin.Folder{Dir: "/photos", State: admin.FolderUpToDate})
 	s.tap("Limit traffic…")
 	uitest.FindAll[*widgets.DropDown](s.Dialog())[0].SetSelected("500 kB/s")
 	uitest.FindAll[*widget.Check](s.Dialog())[0].SetChecked(true)
@@ -38,7 +37,7 @@ func TestTrafficDialog(t *testing.T) {
 }
 
 func TestHeldFilesAreNotUpToDate(t *testing.T) {
-	s, m := openManaged(t, console.Folder{Dir: "/photos", State: console.FolderUpToDate})
+	s, m := openManaged(t, admin.Folder{Dir: "/photos", State: admin.FolderUpToDate})
 	m.Settings.HoldLarge = true
 	m.Away = true
 	m.Detail.Held = "2 large files wait"

@@ -8,8 +8,7 @@ import (
 	"fyne.io/fyne/v2/layout"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
@@ -19,7 +18,7 @@ import (
 type versionList struct {
 	page  *historyPage
 	count int
-	row   func(i int) (label, detail string, v console.FileVersion)
+	row   func(i int) (label, detail string, v admin.FileVersion)
 
 	title   *widgets.Label
 	list    *widget.List
@@ -72,13 +71,13 @@ func (l *versionList) setRow(i int, item *fyne.Container) {
 
 // showChange lists the files of c, which has the given number of later changes.
 func (l *versionList) showChange(c admin.FolderChange, later int) {
-	l.row = func(i int) (string, string, console.FileVersion) {
+	l.row = func(i int) (string, string, admin.FileVersion) {
 		e := c.Files[i]
 		detail := size(e.Size) + " · " + string(e.Action)
 		if e.From != "" {
 			detail += " from " + e.From
 		}
-		return e.Path, detail, console.FileVersion{Path: e.Path, Number: e.Version, Size: e.Size}
+		return e.Path, detail, admin.FileVersion{Path: e.Path, Number: e.Version, Size: e.Size}
 	}
 
 	note := "You can undo the restore from History."
@@ -92,8 +91,8 @@ func (l *versionList) showChange(c admin.FolderChange, later int) {
 }
 
 // showVersions lists the versions of the file at path, including those under former names.
-func (l *versionList) showVersions(path string, versions []console.FileVersion) {
-	l.row = func(i int) (string, string, console.FileVersion) {
+func (l *versionList) showVersions(path string, versions []admin.FileVersion) {
+	l.row = func(i int) (string, string, admin.FileVersion) {
 		v := versions[i]
 		detail := size(v.Size)
 		switch {

@@ -3,12 +3,12 @@ package folders
 import (
 	"testing"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/uitest"
 )
 
 func TestWindowsNameIsNoIssue(t *testing.T) {
-	s, m := openManaged(t, console.Folder{Dir: "/photos", State: console.FolderUpToDate})
+	s, m := openManaged(t, admin.Folder{Dir: "/photos", State: admin.FolderUpToDate})
 	m.Detail.Warning = `names with ":" are synced, but never reach Windows. If you use Windows, rename "d/a:b" and any like it`
 	s.Reload()
 

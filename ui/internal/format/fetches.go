@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"hearth/internal/admin"
+	"hearth/relay/admin"
 )
 
 // Behind summarizes the readers of one stream, as in "desktop is 40 behind, last fetch 3 days

@@ -4,9 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/admin"
 	"hearth/internal/base/input"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 func TestAgo(t *testing.T) {
@@ -90,11 +89,11 @@ func TestNumbers(t *testing.T) {
 }
 
 func TestStreamNames(t *testing.T) {
-	folder := console.StreamRef{Space: "family", Name: "xn--d1acoigc6ae0f"}
+	folder := admin.StreamRef{Space: "family", Name: "xn--d1acoigc6ae0f"}
 	if got := FullName(folder); got != "family / Документы" {
 		t.Errorf("FullName = %q", got)
 	}
-	if got := StreamList(DefaultSpace, []string{folder.Name, console.RelayStream}); got != folder.Name+", System events" {
+	if got := StreamList(DefaultSpace, []string{folder.Name, admin.RelayStream}); got != folder.Name+", System events" {
 		t.Errorf("StreamList = %q", got)
 	}
 }

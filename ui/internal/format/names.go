@@ -6,7 +6,7 @@ import (
 
 	"hearth/internal/connect/locate"
 	"hearth/internal/data/foldername"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // DefaultSpace is omitted from displayed names.
@@ -24,7 +24,7 @@ func WithSpace(space, name string) string {
 }
 
 // FullName returns the displayed name of a stream, including a non-default space.
-func FullName(ref console.StreamRef) string {
+func FullName(ref admin.StreamRef) string {
 	if ref.Space == DefaultSpace {
 		return StreamName(ref)
 	}
@@ -33,8 +33,8 @@ func FullName(ref console.StreamRef) string {
 
 // StreamName returns the displayed name of a stream without its space. A folder's stream in
 // Punycode gets the folder's name.
-func StreamName(ref console.StreamRef) string {
-	if ref.Name == console.RelayStream {
+func StreamName(ref admin.StreamRef) string {
+	if ref.Name == admin.RelayStream {
 		return SystemStreamTitle
 	}
 	return foldername.Readable(ref.Name)
@@ -45,7 +45,7 @@ func StreamName(ref console.StreamRef) string {
 func StreamList(space string, streams []string) string {
 	names := slices.Clone(streams)
 	for i, name := range names {
-		if name == console.RelayStream {
+		if name == admin.RelayStream {
 			names[i] = SystemStreamTitle
 		}
 	}
@@ -53,35 +53,35 @@ func StreamList(space string, streams []string) string {
 }
 
 // SortGroup returns a sort key that puts the system stream after all others.
-func SortGroup(s *console.Stream) int {
-	if s.Name == console.RelayStream {
+func SortGroup(s *admin.Stream) int {
+	if s.Name == admin.RelayStream {
 		return 1
 	}
 	return 0
 }
 
 // RuleName returns a rule's name, with its space unless that is the default.
-func RuleName(r console.RuleRef) string { return WithSpace(r.Space, r.Name) }
+func RuleName(r admin.RuleRef) string { return WithSpace(r.Space, r.Name) }
 
 // ScheduleRef returns the space and name of a schedule.
-func ScheduleRef(s console.Schedule) console.RuleRef {
-	return console.RuleRef{Space: s.Space, Name: s.Name}
+func ScheduleRef(s admin.Schedule) admin.RuleRef {
+	return admin.RuleRef{Space: s.Space, Name: s.Name}
 }
 
 // Access describes what a key permits.
-func Access(a console.Access) string {
-	if a == console.AccessRead {
+func Access(a admin.Access) string {
+	if a == admin.AccessRead {
 		return "read only"
 	}
 	return "read and write"
 }
 
 // OriginNote explains why a setting is fixed. It is empty for other settings.
-func OriginNote(o console.Origin) string {
+func OriginNote(o admin.Origin) string {
 	switch o {
-	case console.OriginFlag:
+	case admin.OriginFlag:
 		return "Set on the command line. It cannot be changed here."
-	case console.OriginEnvironment:
+	case admin.OriginEnvironment:
 		return "Set by an environment variable. It cannot be changed here."
 	default:
 		return ""
@@ -107,7 +107,7 @@ func StartOrEnd(active bool) string {
 }
 
 // ActiveScopes names the active scopes of a rule in a sentence, or returns "".
-func ActiveScopes(r console.Rule) string {
+func ActiveScopes(r admin.Rule) string {
 	var parts []string
 	for _, s := range r.Streams {
 		switch {

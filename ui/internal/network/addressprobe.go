@@ -9,7 +9,7 @@ import (
 
 	"hearth/internal/base/escape"
 	"hearth/internal/connect/netkit"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
@@ -51,7 +51,7 @@ func (p *addressProbe) run() {
 		check, err := p.env.Console.Ask(ctx, address)
 		return func() { p.showResult(checkLine(p.env, check)) }, err
 	}, func(err error) {
-		p.showResult(checkLine(p.env, console.Check{Title: address, Outcome: console.OutcomeBad, Detail: escape.Sentence(err.Error())}))
+		p.showResult(checkLine(p.env, admin.Check{Title: address, Outcome: admin.OutcomeBad, Detail: escape.Sentence(err.Error())}))
 	})
 }
 

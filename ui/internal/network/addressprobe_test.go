@@ -7,7 +7,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/test"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/uitest"
 )
 
@@ -18,7 +18,7 @@ func TestAddressProbe(t *testing.T) {
 	if s.Probed != "" || len(s.Queue) > 0 {
 		t.Errorf("probed %q for empty input", s.Probed)
 	}
-	s.ProbeResult = console.Check{Title: "http://nas:2451", Outcome: console.OutcomeGood, Detail: "A relay answers there."}
+	s.ProbeResult = admin.Check{Title: "http://nas:2451", Outcome: admin.OutcomeGood, Detail: "A relay answers there."}
 	probe.field.SetText("nas")
 	test.Tap(probe.button)
 	test.Tap(probe.button) // ignored while the probe runs

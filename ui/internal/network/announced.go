@@ -9,7 +9,7 @@ import (
 	"fyne.io/fyne/v2/container"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
@@ -20,7 +20,7 @@ const interfaceWidth = 140
 
 // announcedList shows the mDNS status of each network interface.
 type announcedList struct {
-	last    console.Neighbourhood
+	last    admin.Neighbourhood
 	loaded  bool
 	content *fyne.Container
 }
@@ -28,7 +28,7 @@ type announcedList struct {
 func newAnnouncedList() *announcedList { return &announcedList{content: widgets.VBox(0)} }
 
 // show updates the list and reports whether it changed.
-func (l *announcedList) show(n console.Neighbourhood) bool {
+func (l *announcedList) show(n admin.Neighbourhood) bool {
 	n.Found, n.Trouble = nil, "" // displayed elsewhere
 	if l.loaded && reflect.DeepEqual(l.last, n) {
 		return false
@@ -63,7 +63,7 @@ type unusedGroup struct {
 }
 
 // groupByReason groups interfaces in order of first appearance.
-func groupByReason(unused []console.UnusedInterface) (list []unusedGroup) {
+func groupByReason(unused []admin.UnusedInterface) (list []unusedGroup) {
 	for _, u := range unused {
 		i := slices.IndexFunc(list, func(l unusedGroup) bool { return l.reason == u.Reason })
 		if i < 0 {

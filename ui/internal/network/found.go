@@ -11,7 +11,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
@@ -27,7 +27,7 @@ const (
 // foundList shows the discovered relays.
 type foundList struct {
 	now     func() time.Time
-	last    []console.FoundRelay
+	last    []admin.FoundRelay
 	loaded  bool
 	rows    []*foundRow
 	content *fyne.Container
@@ -39,7 +39,7 @@ func newFoundList(now func() time.Time) *foundList {
 
 // show updates the list and reports whether it was rebuilt. If only the times changed, rows
 // are reused to preserve focus.
-func (l *foundList) show(found []console.FoundRelay) bool {
+func (l *foundList) show(found []admin.FoundRelay) bool {
 	found = sortRelays(found)
 	same := l.loaded && slices.EqualFunc(l.last, found, sameRelay)
 	l.last, l.loaded = found, true
@@ -80,8 +80,8 @@ func (l *foundList) refreshTimes() {
 }
 
 // sortRelays puts this relay first, so that it is always listed, and stale relays last.
-func sortRelays(found []console.FoundRelay) []console.FoundRelay {
-	rank := func(r console.FoundRelay) int {
+func sortRelays(found []admin.FoundRelay) []admin.FoundRelay {
+	rank := func(r admin.FoundRelay) int {
 		switch {
 		case r.Self:
 			return 0
@@ -91,23 +91,23 @@ func sortRelays(found []console.FoundRelay) []console.FoundRelay {
 			return 1
 		}
 	}
-	return slices.SortedStableFunc(slices.Values(found), func(a, b console.FoundRelay) int { return rank(a) - rank(b) })
+	return slices.SortedStableFunc(slices.Values(found), func(a, b admin.FoundRelay) int { return rank(a) - rank(b) })
 }
 
 // sameRelay reports whether a and b are equal except for SeenAt.
-func sameRelay(a, b console.FoundRelay) bool {
+func sameRelay(a, b admin.FoundRelay) bool {
 	a.SeenAt = b.SeenAt
 	return reflect.DeepEqual(a, b)
 }
 
 // foundRow is one relay with its addresses.
 type foundRow struct {
-	relay   console.FoundRelay
+	relay   admin.FoundRelay
 	info    *widgets.Label
 	content fyne.CanvasObject
 }
 
-func newFoundRow(r console.FoundRelay) *foundRow {
+func newFoundRow(r admin.FoundRelay) *foundRow {
 	row := &foundRow{relay: r, info: widgets.Caption("")}
 	row.info.Truncate = true
 	name := widgets.Bold(format.ShortenMiddle(r.Name, format.MaxNameLen))
@@ -142,11 +142,11 @@ func warningCaption(text string) *widgets.Label {
 func (r *foundRow) refreshTimes(now time.Time) {
 	access := "key requirement unknown"
 	switch r.relay.Key {
-	case console.KeyNeeded:
+	case admin.KeyNeeded:
 		access = "key required"
-	case console.KeyNotNeeded:
+	case admin.KeyNotNeeded:
 		access = "no key required"
-	case console.KeyNotTold:
+	case admin.KeyNotTold:
 	}
 	parts := []string{format.ShortenMiddle(r.relay.Host, format.MaxNameLen), access}
 	if r.relay.ID != "" {

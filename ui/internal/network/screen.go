@@ -14,7 +14,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
@@ -23,7 +23,7 @@ import (
 // Screen shows the relay's addresses, its mDNS announcements and other relays.
 type Screen struct {
 	env       *shell.Env
-	Status    console.Neighbourhood
+	Status    admin.Neighbourhood
 	urls      []string
 	urlsKnown bool
 
@@ -117,7 +117,7 @@ func addressRow(url, note string) fyne.CanvasObject {
 	)
 }
 
-func (v *Screen) show(n console.Neighbourhood) {
+func (v *Screen) show(n admin.Neighbourhood) {
 	v.Status = n
 	toggled := v.errorText.SetOrHide(n.Trouble)
 	// Call both before the test, which would short-circuit.

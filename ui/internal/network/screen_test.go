@@ -11,7 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"hearth/internal/testutil/needtest"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 )
@@ -32,11 +32,11 @@ func newFixture(t testing.TB) *screentest.Fixture[tab] {
 func TestNetwork(t *testing.T) {
 	s := newFixture(t)
 	v := s.View
-	s.Network = console.Neighbourhood{
-		Announced: []console.Announcement{{Interface: "eth0", Addresses: []string{"192.0.2.20", "2001:db8::20"}, Instance: "shelf (2)"}},
-		Found: []console.FoundRelay{
-			{Name: "shelf", Host: "shelf.local", URLs: []string{"http://192.0.2.20:2451"}, Key: console.KeyNotNeeded, Self: true, SeenAt: s.Now},
-			{Name: "attic", ID: "06ff7d25aabbccdd", Host: "attic.local", URLs: []string{"https://192.0.2.31:2451"}, Key: console.KeyNeeded, SeenAt: s.Now.Add(-4 * time.Minute)},
+	s.Network = admin.Neighbourhood{
+		Announced: []admin.Announcement{{Interface: "eth0", Addresses: []string{"192.0.2.20", "2001:db8::20"}, Instance: "shelf (2)"}},
+		Found: []admin.FoundRelay{
+			{Name: "shelf", Host: "shelf.local", URLs: []string{"http://192.0.2.20:2451"}, Key: admin.KeyNotNeeded, Self: true, SeenAt: s.Now},
+			{Name: "attic", ID: "06ff7d25aabbccdd", Host: "attic.local", URLs: []string{"https://192.0.2.31:2451"}, Key: admin.KeyNeeded, SeenAt: s.Now.Add(-4 * time.Minute)},
 		},
 	}
 	s.Reload()
@@ -65,9 +65,9 @@ func TestAddressesSayWhatTheyAreFor(t *testing.T) {
 // Interfaces skipped for the same reason share a row.
 func TestUnusedInterfaces(t *testing.T) {
 	s := newFixture(t)
-	s.Network = console.Neighbourhood{
-		Announced: []console.Announcement{{Interface: "eth0", Addresses: []string{"192.0.2.20"}, Instance: "shelf"}},
-		Unused: []console.UnusedInterface{
+	s.Network = admin.Neighbourhood{
+		Announced: []admin.Announcement{{Interface: "eth0", Addresses: []string{"192.0.2.20"}, Instance: "shelf"}},
+		Unused: []admin.UnusedInterface{
 			{Interface: "docker0", Reason: "it belongs to containers"},
 			{Interface: "wlan0", Reason: "it is down"},
 			{Interface: "veth0", Reason: "it belongs to containers"},
@@ -94,7 +94,7 @@ func TestAddresses(t *testing.T) {
 // This relay sorts first and stale relays last.
 func TestStaleRelay(t *testing.T) {
 	s := newFixture(t)
-	s.Network.Found = []console.FoundRelay{
+	s.Network.Found = []admin.FoundRelay{
 		{Name: "gone", Host: "gone.local", SeenAt: s.Now.Add(-5 * time.Minute), Stale: true},
 		{Name: "attic", Host: "attic.local", SeenAt: s.Now},
 		{Name: "shelf", Host: "shelf.local", SeenAt: s.Now, Self: true},
@@ -113,11 +113,11 @@ func TestStaleRelay(t *testing.T) {
 // A repeated announcement must not replace a row under the pointer.
 func TestRelaySeenAgain(t *testing.T) {
 	s := newFixture(t)
-	s.Network.Found = []console.FoundRelay{{Name: "attic", Host: "attic.local", URLs: []string{"http://192.0.2.31:2451"}, SeenAt: s.Now.Add(-time.Hour)}}
+	s.Network.Found = []admin.FoundRelay{{Name: "attic", Host: "attic.local", URLs: []string{"http://192.0.2.31:2451"}, SeenAt: s.Now.Add(-time.Hour)}}
 	s.Reload()
 	row := s.View.found.rows[0]
 	uitest.WantText(t, row.content, "seen 1 h ago")
-	s.Network.Found = []console.FoundRelay{s.Network.Found[0]}
+	s.Network.Found = []admin.FoundRelay{s.Network.Found[0]}
 	s.Network.Found[0].SeenAt = s.Now
 	s.Reload()
 	if s.View.found.rows[0] != row {
@@ -128,7 +128,7 @@ func TestRelaySeenAgain(t *testing.T) {
 
 func TestNotAnnounced(t *testing.T) {
 	s := newFixture(t)
-	s.Network = console.Neighbourhood{Quiet: "It listens on this computer only.", Trouble: "Multicast is blocked here."}
+	s.Network = admin.Neighbourhood{Quiet: "It listens on this computer only.", Trouble: "Multicast is blocked here."}
 	s.Reload()
 	uitest.WantText(t, s.View.body, "It listens on this computer only.", "Multicast is blocked here.", "No relays found.")
 }
@@ -139,11 +139,11 @@ func TestLargeNetwork(t *testing.T) {
 	s := newFixture(t)
 	for i := range 1000 {
 		name := fmt.Sprintf("%04d ", i) + strings.Repeat("W", 200)
-		s.Network.Found = append(s.Network.Found, console.FoundRelay{Name: name, Host: name, Stale: true, Self: true, URLs: slices.Repeat([]string{"http://" + name}, 9)})
+		s.Network.Found = append(s.Network.Found, admin.FoundRelay{Name: name, Host: name, Stale: true, Self: true, URLs: slices.Repeat([]string{"http://" + name}, 9)})
 	}
-	s.Network.Announced = []console.Announcement{{Interface: strings.Repeat("W", 200), Instance: strings.Repeat("W", 200), Addresses: slices.Repeat([]string{"2001:db8::20"}, 50)}}
-	s.Network.Unused = []console.UnusedInterface{{Interface: strings.Repeat("W", 200), Reason: strings.Repeat("W", 200)}}
-	s.Checks = []console.Check{{Title: strings.Repeat("W", 200), Detail: strings.Repeat("W", 200), Advice: strings.Repeat("W", 200), Command: strings.Repeat("W", 200)}}
+	s.Network.Announced = []admin.Announcement{{Interface: strings.Repeat("W", 200), Instance: strings.Repeat("W", 200), Addresses: slices.Repeat([]string{"2001:db8::20"}, 50)}}
+	s.Network.Unused = []admin.UnusedInterface{{Interface: strings.Repeat("W", 200), Reason: strings.Repeat("W", 200)}}
+	s.Checks = []admin.Check{{Title: strings.Repeat("W", 200), Detail: strings.Repeat("W", 200), Advice: strings.Repeat("W", 200), Command: strings.Repeat("W", 200)}}
 	s.View.test.start()
 	s.Reload()
 	uitest.WantText(t, s.View.body, "and 936 more", "and 3 more addresses")

@@ -11,7 +11,7 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/base/escape"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -24,8 +24,8 @@ type selfTest struct {
 	onResize     func()
 	scrollToTest func()
 	job          *shell.Job
-	checks       []console.Check // results of the last test
-	finished     time.Time       // zero if no test has finished
+	checks       []admin.Check // results of the last test
+	finished     time.Time     // zero if no test has finished
 
 	button  *widgets.Button
 	message *widgets.Paragraph
@@ -99,7 +99,7 @@ func (t *selfTest) abort() {
 	t.showChecks()
 }
 
-func (t *selfTest) show(checks []console.Check) {
+func (t *selfTest) show(checks []admin.Check) {
 	t.checks, t.finished = checks, t.env.Now()
 	t.refreshTimes()
 	t.showChecks()
@@ -113,9 +113,9 @@ func (t *selfTest) refreshTimes() {
 	failed, unknown := 0, 0
 	for _, c := range t.checks {
 		switch c.Outcome {
-		case console.OutcomeBad:
+		case admin.OutcomeBad:
 			failed++
-		case console.OutcomeUnknown:
+		case admin.OutcomeUnknown:
 			unknown++
 		}
 	}
@@ -145,12 +145,12 @@ func (t *selfTest) setResults(lines ...fyne.CanvasObject) {
 }
 
 // checkLine shows a check's outcome, details and advice.
-func checkLine(env *shell.Env, c console.Check) fyne.CanvasObject {
+func checkLine(env *shell.Env, c admin.Check) fyne.CanvasObject {
 	outcome := widgets.NewLabel("OK", theme.ColorNameSuccess)
 	switch c.Outcome {
-	case console.OutcomeBad:
+	case admin.OutcomeBad:
 		outcome = widgets.NewLabel("Failed", theme.ColorNameError)
-	case console.OutcomeUnknown:
+	case admin.OutcomeUnknown:
 		outcome = widgets.NewLabel("Unknown", style.ColorMuted)
 	}
 	outcome.Style.Bold = true

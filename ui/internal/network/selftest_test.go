@@ -11,8 +11,7 @@ import (
 	"fyne.io/fyne/v2/test"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 	"hearth/ui/internal/widgets"
@@ -21,13 +20,13 @@ import (
 func TestNetworkSelfTest(t *testing.T) {
 	s := newFixture(t)
 	v := s.View.test
-	s.Checks = []console.Check{
-		{Title: "Multicast on eth0", Outcome: console.OutcomeGood, Detail: "It goes out."},
+	s.Checks = []admin.Check{
+		{Title: "Multicast on eth0", Outcome: admin.OutcomeGood, Detail: "It goes out."},
 		{
-			Title: "Firewall", Outcome: console.OutcomeUnknown, Detail: "This computer has ufw.", Advice: "Let it in.",
+			Title: "Firewall", Outcome: admin.OutcomeUnknown, Detail: "This computer has ufw.", Advice: "Let it in.",
 			Command: "sudo ufw allow 2451/tcp && sudo ufw allow 5353/udp",
 		},
-		{Title: "Still at the same addresses", Outcome: console.OutcomeBad, Detail: "It was elsewhere.", Advice: "Devices need the new address."},
+		{Title: "Still at the same addresses", Outcome: admin.OutcomeBad, Detail: "It was elsewhere.", Advice: "Devices need the new address."},
 	}
 	test.Tap(uitest.FindButton(t, v.content, "Test the network"))
 	if !v.button.Disabled() {
@@ -87,10 +86,10 @@ type blockingSelfTest struct {
 	ctxErr chan error
 }
 
-func (p blockingSelfTest) SelfTest(ctx context.Context) ([]console.Check, error) {
+func (p blockingSelfTest) SelfTest(ctx context.Context) ([]admin.Check, error) {
 	<-ctx.Done()
 	p.ctxErr <- ctx.Err()
-	return []console.Check{{Title: "Too late"}}, nil
+	return []admin.Check{{Title: "Too late"}}, nil
 }
 
 // The result of a cancelled test is dropped, even while the next test runs.
@@ -121,7 +120,7 @@ func TestNetworkSelfTestCancelled(t *testing.T) {
 	uitest.WantText(t, v.content, "Testing discovery")
 
 	v.env.Console = original
-	s.Checks = []console.Check{{Title: "In time", Outcome: console.OutcomeGood}}
+	s.Checks = []admin.Check{{Title: "In time", Outcome: admin.OutcomeGood}}
 	s.Queue = second
 	s.Drain()
 	uitest.WantText(t, v.content, "In time")
@@ -146,7 +145,7 @@ func TestSelfTestScrollsIntoView(t *testing.T) {
 	s := newFixture(t)
 	s.Frame.Resize(fyne.NewSize(800, 600))
 	for i := range 20 {
-		s.Network.Announced = append(s.Network.Announced, console.Announcement{Interface: strconv.Itoa(i), Instance: "shelf"})
+		s.Network.Announced = append(s.Network.Announced, admin.Announcement{Interface: strconv.Itoa(i), Instance: "shelf"})
 	}
 	s.Reload()
 	v := s.View.test
@@ -162,7 +161,7 @@ func TestSelfTestScrollsIntoView(t *testing.T) {
 func TestShowTest(t *testing.T) {
 	h := screentest.New(t)
 	h.Show(widgets.VBox(0), func() {})
-	h.Checks = []console.Check{{Title: "Firewall", Outcome: console.OutcomeBad}}
+	h.Checks = []admin.Check{{Title: "Firewall", Outcome: admin.OutcomeBad}}
 	widgets.ShowMessage(h.Frame, "Add device", "1234-5678")
 
 	ShowTest(h.Env, h.Frame)

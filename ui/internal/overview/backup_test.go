@@ -7,10 +7,10 @@ import (
 
 	"filippo.io/age"
 
-	"hearth/internal/admin/problem"
 	"hearth/internal/bucket/buckettest"
+	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 	"hearth/relay/backup"
-	"hearth/relay/console"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
@@ -34,14 +34,14 @@ func TestOffsiteRow(t *testing.T) {
 		buckettest.Refuse(w, http.StatusForbidden, "InvalidAccessKeyId", "revoked")
 		return true
 	})
-	if _, err := s.Env.Console.BackUpOffsite(t.Context(), console.Bucket{}); err == nil {
+	if _, err := s.Env.Console.BackUpOffsite(t.Context(), admin.Bucket{}); err == nil {
 		t.Fatal("the backup succeeded with a revoked key")
 	}
 	s.Reload()
 	uitest.WantText(t, card, "At home Never Off-site Failed")
 
 	server.Intercept(nil)
-	if _, err := s.Env.Console.BackUpOffsite(t.Context(), console.Bucket{}); err != nil {
+	if _, err := s.Env.Console.BackUpOffsite(t.Context(), admin.Bucket{}); err != nil {
 		t.Fatal(err)
 	}
 	s.Reload()
@@ -68,8 +68,8 @@ func TestOffsiteRow(t *testing.T) {
 
 func TestBucketWarningsLeadToBackups(t *testing.T) {
 	// A bucket that is out of reach may have backups, so its warning stands alone.
-	for code, hasData := range map[string]bool{console.WarningOffsiteFailed: true, console.WarningTakeover: false} {
-		list := Health{Facts: problem.Facts{Overview: console.Overview{Warnings: []console.Warning{{Code: code}}}, HasData: hasData}}.Issues()
+	for code, hasData := range map[string]bool{admin.WarningOffsiteFailed: true, admin.WarningTakeover: false} {
+		list := Health{Facts: problem.Facts{Overview: admin.Overview{Warnings: []admin.Warning{{Code: code}}}, HasData: hasData}}.Issues()
 		if len(list) != 1 || list[0].Link.To != shell.ToBackups {
 			t.Errorf("%s: issues = %+v, want one that leads to Backups", code, list)
 		}

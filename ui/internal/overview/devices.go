@@ -6,9 +6,8 @@ import (
 
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/admin"
-	"hearth/internal/admin/problem"
-	"hearth/relay/console"
+	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/settings"
 	"hearth/ui/internal/shell"
@@ -32,13 +31,13 @@ func (v *Screen) showDevices() {
 	}
 
 	now, connected := v.env.Now(), v.env.Connected()
-	others := slices.DeleteFunc(slices.Clone(v.env.Keys), func(k console.Key) bool { return k.ID == self || !k.Active(now) })
+	others := slices.DeleteFunc(slices.Clone(v.env.Keys), func(k admin.Key) bool { return k.ID == self || !k.Active(now) })
 	for i, k := range others {
 		if connected && (k.Waiting > 0 || now.Sub(k.LastSeen) < streams.OnlineWindow) {
 			others[i].LastSeen = now // keeps their order stable
 		}
 	}
-	slices.SortStableFunc(others, func(a, b console.Key) int { return b.LastSeen.Compare(a.LastSeen) })
+	slices.SortStableFunc(others, func(a, b admin.Key) int { return b.LastSeen.Compare(a.LastSeen) })
 	for _, k := range others {
 		status, color := "Last seen "+format.Ago(k.LastSeen, now), style.ColorMuted
 		switch {
@@ -73,7 +72,7 @@ func withState(l line, fetches []admin.Fetch) line {
 
 	worst := fetches[0]
 	if worst.Refusal != nil {
-		status := "Refused in " + format.StreamName(console.StreamRef(worst.StreamName))
+		status := "Refused in " + format.StreamName(admin.StreamRef(worst.StreamName))
 		return statusLine(l.cells[0], l.cells[1], status, theme.ColorNameWarning, shell.Link{To: shell.ToLastingRefusals, Key: worst.KeyID})
 	}
 	l.cells[1] = cmp.Or(l.cells[1], worst.State())
@@ -85,18 +84,18 @@ func (v *Screen) linkLines() []line {
 	s, report := v.env.Link.State(), v.env.Link.DeviceStatus()
 	own, relay, color := "Online", "Online", theme.ColorNameSuccess
 	switch s.Status {
-	case console.LinkConnected:
-	case console.LinkUnreachable:
+	case admin.LinkConnected:
+	case admin.LinkUnreachable:
 		own, relay, color = "Not connected", "Not reachable", style.ColorMuted // the status bar warns of a fault
-	case console.LinkRevoked:
+	case admin.LinkRevoked:
 		own, relay, color = "No access", "Unknown", theme.ColorNameError
-	case console.LinkOff, console.LinkConnecting:
+	case admin.LinkOff, admin.LinkConnecting:
 		own, relay, color = "Connecting…", "Unknown", style.ColorMuted
 	}
 
 	relayColor := color
 	switch {
-	case s.Status != console.LinkConnected, report.Time.IsZero(), v.stale(report):
+	case s.Status != admin.LinkConnected, report.Time.IsZero(), v.stale(report):
 	case v.health.OnTrial && slices.Equal(report.Problems, []string{problem.Summary(problem.NoBackup).Title}):
 		// The backup is still a next step.
 	case len(report.Problems) > 0:

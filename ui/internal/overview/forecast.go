@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 )
@@ -19,7 +19,7 @@ const (
 
 // SampleDisk saves the state of the relay's disk once a day, and drops the samples that
 // timeUntilFull no longer needs.
-func (v *Screen) SampleDisk(o console.Overview) {
+func (v *Screen) SampleDisk(o admin.Overview) {
 	now := sampleOf(o, v.env.Now())
 	samples := slices.DeleteFunc(v.env.State.Disk, func(s shell.DiskSample) bool { return s.Relay != now.Relay || s.Time.After(now.Time) })
 	for len(samples) > 1 && now.Time.Sub(samples[1].Time) >= forecastPeriod {
@@ -33,7 +33,7 @@ func (v *Screen) SampleDisk(o console.Overview) {
 	}
 }
 
-func sampleOf(o console.Overview, now time.Time) shell.DiskSample {
+func sampleOf(o admin.Overview, now time.Time) shell.DiskSample {
 	return shell.DiskSample{Relay: o.ID, Time: now, Used: o.DiskUsed + o.BlobBytes, Free: o.DiskFree}
 }
 

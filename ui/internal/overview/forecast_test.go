@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/uitest/screentest"
@@ -38,13 +38,13 @@ func TestDiskSamplesCoverAWeek(t *testing.T) {
 	s := openOverview(t, screentest.New(t))
 	for range 60 {
 		s.Now = s.Now.Add(format.Day / 2)
-		s.View.SampleDisk(console.Overview{ID: "first"})
+		s.View.SampleDisk(admin.Overview{ID: "first"})
 	}
 	if samples := s.Env.State.Disk; len(samples) != 8 || s.Now.Sub(samples[0].Time) < forecastPeriod {
 		t.Errorf("got %v at %v", samples, s.Now)
 	}
 
-	s.View.SampleDisk(console.Overview{ID: "second"})
+	s.View.SampleDisk(admin.Overview{ID: "second"})
 	if samples := s.Env.State.Disk; len(samples) != 1 {
 		t.Errorf("another relay has the samples %v", samples)
 	}

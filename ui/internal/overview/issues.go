@@ -6,12 +6,11 @@ import (
 	"slices"
 	"strings"
 
-	"hearth/internal/admin"
-	"hearth/internal/admin/jobs"
-	"hearth/internal/admin/problem"
 	"hearth/internal/automation/jobrule"
 	"hearth/internal/base/escape"
-	"hearth/relay/console"
+	"hearth/relay/admin"
+	"hearth/relay/admin/jobs"
+	"hearth/relay/admin/problem"
 	"hearth/ui/internal/folders"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/settings"
@@ -28,11 +27,11 @@ const (
 type Health struct {
 	problem.Facts
 	Phones   problem.List
-	Refusals []console.Refusal // newest first
+	Refusals []admin.Refusal // newest first
 	Fetches  []admin.Fetch
 	Inbox    Inbox
-	Folders  console.BasicFolders // may be nil
-	Network  console.Neighbourhood
+	Folders  admin.BasicFolders // may be nil
+	Network  admin.Neighbourhood
 
 	OnTrial bool // see [problem.TrialEnd]
 	Linked  bool // the relay is on another computer
@@ -45,7 +44,7 @@ type Health struct {
 
 // Inbox holds the alerts from rules.
 type Inbox struct {
-	Alerts        []console.Alert
+	Alerts        []admin.Alert
 	Jobs          []jobs.Job // the alerts of one job share a row
 	DesktopFailed bool       // the last desktop notification was not shown
 }
@@ -108,8 +107,8 @@ func (h Health) refusedDevices() (list issues) {
 		list.add(shell.Warning, "The relay refuses an app on a device.", "An administrator can see the device and the remedy.", "", shell.Link{})
 	}
 	for _, f := range admin.RefusedDevices(h.Fetches) {
-		title := fmt.Sprintf("%s cannot sync “%s”.", f.Reader(), format.FullName(console.StreamRef(f.StreamName)))
-		advice := "It is " + f.State() + ". " + console.Explain(f.LastRefusal()).Advice
+		title := fmt.Sprintf("%s cannot sync “%s”.", f.Reader(), format.FullName(admin.StreamRef(f.StreamName)))
+		advice := "It is " + f.State() + ". " + admin.Explain(f.LastRefusal()).Advice
 		list.add(shell.Warning, format.Plain(title), advice, "View refusal", shell.Link{To: shell.ToLastingRefusals, Key: f.KeyID})
 	}
 	return list
@@ -172,7 +171,7 @@ func toTab(title string) shell.Link { return shell.Link{To: shell.ToSettings, Ta
 // fix returns the place where the owner can act on a problem.
 func (h Health) fix(p problem.Problem) (button string, link shell.Link) {
 	switch p.Code {
-	case problem.Corrupt, console.WarningClock:
+	case problem.Corrupt, admin.WarningClock:
 		if p.Stream.Name != "" {
 			return "Details", shell.Link{To: shell.ToStream, Stream: p.Stream}
 		}
@@ -191,28 +190,28 @@ func (h Health) fix(p problem.Problem) (button string, link shell.Link) {
 		return "Set up backups", shell.Link{To: shell.ToBackups}
 	case problem.RecoveryOnRelay:
 		return "Keep a copy…", shell.Link{To: shell.CopyRecoveryFile}
-	case problem.JobFailed, problem.HookBroken, console.WarningEndWaiting:
+	case problem.JobFailed, problem.HookBroken, admin.WarningEndWaiting:
 		return "View automations", shell.Link{To: shell.ToAutomations}
 	case problem.HeldRuns:
 		return "View runs", shell.Link{To: shell.ToHeldRuns}
-	case console.WarningAlertsWaiting, problem.ChannelBroken:
+	case admin.WarningAlertsWaiting, problem.ChannelBroken:
 		return "Channels", toTab(settings.AlertsTab)
-	case console.WarningAlertsUndelivered, problem.DeadLetters:
+	case admin.WarningAlertsUndelivered, problem.DeadLetters:
 		return "View dead letters", shell.Link{To: shell.ToDeadLetters}
-	case console.WarningOffsiteFailed, console.WarningBackupOverdue, console.WarningTakeover, console.WarningOtherBackups, console.WarningDatabaseLost,
+	case admin.WarningOffsiteFailed, admin.WarningBackupOverdue, admin.WarningTakeover, admin.WarningOtherBackups, admin.WarningDatabaseLost,
 		problem.BackupFailed, problem.BackupDiskDue, problem.BackupDiskAway, problem.Unprotected, problem.Uncovered:
 		return "Open Backups", shell.Link{To: shell.ToBackups}
 	case problem.IdentityChanged:
 		return "Repair…", shell.Link{To: shell.RepairIdentity}
-	case console.WarningBlobsLost:
+	case admin.WarningBlobsLost:
 		return "Repair…", shell.Link{To: shell.RepairBlobs}
 	case problem.PhoneRefused, problem.PhoneUnserved:
 		return "View phones", shell.Link{To: shell.ToPhones}
-	case console.WarningDeviceSilent:
+	case admin.WarningDeviceSilent:
 		return "View devices", shell.Link{To: shell.ToDevices}
-	case console.WarningForwarded, problem.EveryAccount, problem.Open, problem.Exposed:
+	case admin.WarningForwarded, problem.EveryAccount, problem.Open, problem.Exposed:
 		return "Settings", toTab(settings.AdvancedTab)
-	case console.WarningDuplicateID, problem.NoLANAddress, problem.NotAnnounced:
+	case admin.WarningDuplicateID, problem.NoLANAddress, problem.NotAnnounced:
 		return "View network", shell.Link{To: shell.ToNetwork}
 	default:
 		return "View log", shell.Link{To: shell.ToLog}
@@ -220,8 +219,8 @@ func (h Health) fix(p problem.Problem) (button string, link shell.Link) {
 }
 
 // ByRule groups the alerts by rule, or by job for the rules of a job. Groups and their alerts are newest first.
-func (s Inbox) ByRule() [][]console.Alert {
-	return groupAlerts(s.Alerts, func(a, b console.Alert) bool {
+func (s Inbox) ByRule() [][]admin.Alert {
+	return groupAlerts(s.Alerts, func(a, b admin.Alert) bool {
 		sameJob := func(job jobs.Job) bool { return job.Raised(a) && job.Raised(b) }
 		return a.Space == b.Space && a.Rule == b.Rule || slices.ContainsFunc(s.Jobs, sameJob)
 	})
@@ -234,11 +233,11 @@ func (s Inbox) reportsFault(job jobs.Job) bool {
 }
 
 // groupAlerts groups the alerts for which same is true, and keeps their order.
-func groupAlerts(alerts []console.Alert, same func(a, b console.Alert) bool) (groups [][]console.Alert) {
+func groupAlerts(alerts []admin.Alert, same func(a, b admin.Alert) bool) (groups [][]admin.Alert) {
 	for _, a := range alerts {
-		i := slices.IndexFunc(groups, func(g []console.Alert) bool { return same(g[0], a) })
+		i := slices.IndexFunc(groups, func(g []admin.Alert) bool { return same(g[0], a) })
 		if i < 0 {
-			groups = append(groups, []console.Alert{a})
+			groups = append(groups, []admin.Alert{a})
 			continue
 		}
 		groups[i] = append(groups[i], a)
@@ -270,12 +269,12 @@ func (s Inbox) issues() (list issues) {
 }
 
 // ruleRow lists the newest distinct alerts of one rule. Its button dismisses only the listed alerts and their repeats.
-func (s Inbox) ruleRow(alerts []console.Alert) shell.Issue {
-	distinct := groupAlerts(alerts, func(a, b console.Alert) bool { return a.Title == b.Title && a.Text == b.Text })
+func (s Inbox) ruleRow(alerts []admin.Alert) shell.Issue {
+	distinct := groupAlerts(alerts, func(a, b admin.Alert) bool { return a.Title == b.Title && a.Text == b.Text })
 	shown := distinct[:min(len(distinct), maxAlertLines)]
 
 	newest := alerts[0]
-	rule := console.RuleRef{Space: newest.Space, Name: newest.Rule}
+	rule := admin.RuleRef{Space: newest.Space, Name: newest.Rule}
 	lines := []string{
 		alertLine(newest.Text),
 		fmt.Sprintf("Rule “%s”, %s", format.WithSpace(rule.Space, rule.Name), s.dateAndCount(shown[0])),
@@ -297,12 +296,12 @@ func (s Inbox) ruleRow(alerts []console.Alert) shell.Issue {
 }
 
 // dateAndCount says when an alert last arrived, and how often.
-func (s Inbox) dateAndCount(repeats []console.Alert) string {
+func (s Inbox) dateAndCount(repeats []admin.Alert) string {
 	date := format.DateTime(repeats[0].At)
 	switch {
 	case len(repeats) == 1:
 		return date
-	case len(s.Alerts) >= console.MaxAlerts: // a full inbox may have dropped some
+	case len(s.Alerts) >= admin.MaxAlerts: // a full inbox may have dropped some
 		return fmt.Sprintf("%s, at least %d times", date, len(repeats))
 	default:
 		return fmt.Sprintf("%s, %d times", date, len(repeats))
@@ -314,7 +313,7 @@ func alertLine(text string) string {
 	return format.Shorten(strings.Join(strings.Fields(text), " "), format.MaxNoticeLen)
 }
 
-func dismissLink(alerts []console.Alert) shell.Link {
+func dismissLink(alerts []admin.Alert) shell.Link {
 	link := shell.Link{To: shell.DismissAlerts}
 	for _, a := range alerts {
 		link.Alerts = append(link.Alerts, a.AlertRef)

@@ -8,9 +8,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"hearth/internal/admin/jobs"
-	"hearth/internal/admin/problem"
-	"hearth/relay/console"
+	"hearth/relay/admin"
+	"hearth/relay/admin/jobs"
+	"hearth/relay/admin/problem"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/settings"
 	"hearth/ui/internal/shell"
@@ -22,10 +22,10 @@ func TestIssues(t *testing.T) {
 		Severity shell.Severity
 		To       shell.Destination
 	}
-	broken := func(n int) (o console.Overview) {
+	broken := func(n int) (o admin.Overview) {
 		for i := range n {
-			o.Damaged = append(o.Damaged, console.Damage{
-				StreamRef: console.StreamRef{Space: format.DefaultSpace, Name: fmt.Sprintf("stream-%d", i)},
+			o.Damaged = append(o.Damaged, admin.Damage{
+				StreamRef: admin.StreamRef{Space: format.DefaultSpace, Name: fmt.Sprintf("stream-%d", i)},
 				Position:  7, Reason: "a link does not fit",
 			})
 		}
@@ -36,21 +36,21 @@ func TestIssues(t *testing.T) {
 		health Health
 		want   []summary
 	}{
-		{"healthy", Health{Facts: problem.Facts{Overview: console.Overview{DiskFree: 1e12}}}, nil},
-		{"a problem", Health{Facts: problem.Facts{Overview: console.Overview{Problem: "It is broken."}}}, []summary{{"It is broken.", shell.Warning, shell.ToLog}}},
+		{"healthy", Health{Facts: problem.Facts{Overview: admin.Overview{DiskFree: 1e12}}}, nil},
+		{"a problem", Health{Facts: problem.Facts{Overview: admin.Overview{Problem: "It is broken."}}}, []summary{{"It is broken.", shell.Warning, shell.ToLog}}},
 		{
 			"full disk is reported once",
-			Health{Facts: problem.Facts{Overview: console.Overview{Problem: "The disk is full.", DiskFree: 1000}}},
+			Health{Facts: problem.Facts{Overview: admin.Overview{Problem: "The disk is full.", DiskFree: 1000}}},
 			[]summary{{"Only 1.0 kB of disk space left.", shell.Critical, shell.ToFolder}},
 		},
 		{
 			"low disk space",
-			Health{Facts: problem.Facts{Overview: console.Overview{DiskFree: 1_400_000_000}}},
+			Health{Facts: problem.Facts{Overview: admin.Overview{DiskFree: 1_400_000_000}}},
 			[]summary{{"Only 1.4 GB of disk space left.", shell.Warning, shell.ToFolder}},
 		},
 		{
 			"the data folder of another computer is not opened",
-			Health{Facts: problem.Facts{Overview: console.Overview{DiskFree: 1_400_000_000}}, Linked: true},
+			Health{Facts: problem.Facts{Overview: admin.Overview{DiskFree: 1_400_000_000}}, Linked: true},
 			[]summary{{"Only 1.4 GB of disk space left.", shell.Warning, shell.ToSyncedFolders}},
 		},
 		{
@@ -71,8 +71,8 @@ func TestIssues(t *testing.T) {
 		{
 			"an alert stands between critical problems and advice",
 			Health{
-				Facts: problem.Facts{Overview: console.Overview{DiskFree: 1000, Entries: 1}, HasData: true},
-				Inbox: Inbox{Alerts: []console.Alert{{Title: "Water leak"}}},
+				Facts: problem.Facts{Overview: admin.Overview{DiskFree: 1000, Entries: 1}, HasData: true},
+				Inbox: Inbox{Alerts: []admin.Alert{{Title: "Water leak"}}},
 			},
 			[]summary{
 				{"Only 1.0 kB of disk space left.", shell.Critical, shell.ToFolder},
@@ -83,8 +83,8 @@ func TestIssues(t *testing.T) {
 		{
 			"warnings and reminders",
 			Health{
-				Facts:   problem.Facts{Overview: console.Overview{Open: true}},
-				Network: console.Neighbourhood{Trouble: "multicast is blocked"},
+				Facts:   problem.Facts{Overview: admin.Overview{Open: true}},
+				Network: admin.Neighbourhood{Trouble: "multicast is blocked"},
 			},
 			[]summary{
 				{"Anyone on this network can read and write.", shell.Reminder, shell.ToSettings},
@@ -109,13 +109,13 @@ func TestIssues(t *testing.T) {
 
 func TestNoBackupIssue(t *testing.T) {
 	for _, c := range []struct {
-		overview console.Overview
+		overview admin.Overview
 		want     []string
 	}{
-		{console.Overview{}, nil},
-		{console.Overview{Entries: 1}, []string{"Your data has no backup."}},
-		{console.Overview{Entries: 1, BackedUp: time.Now()}, nil},
-		{console.Overview{Entries: 1, BackupFailed: "no space"}, []string{"The last backup failed."}},
+		{admin.Overview{}, nil},
+		{admin.Overview{Entries: 1}, []string{"Your data has no backup."}},
+		{admin.Overview{Entries: 1, BackedUp: time.Now()}, nil},
+		{admin.Overview{Entries: 1, BackupFailed: "no space"}, []string{"The last backup failed."}},
 	} {
 		var got []string
 		for _, issue := range (Health{Facts: problem.Facts{Overview: c.overview, HasData: c.overview.Entries > 0}}).Issues() {
@@ -128,7 +128,7 @@ func TestNoBackupIssue(t *testing.T) {
 }
 
 func TestBackupFailureIssue(t *testing.T) {
-	list := Health{Facts: problem.Facts{Overview: console.Overview{BackupFailed: "Backup failed: the share is not mounted."}}}.Issues()
+	list := Health{Facts: problem.Facts{Overview: admin.Overview{BackupFailed: "Backup failed: the share is not mounted."}}}.Issues()
 	want := []shell.Issue{{Severity: shell.Warning, Title: "The last backup failed.", Advice: "The share is not mounted.", Button: "Open Backups", Link: shell.Link{To: shell.ToBackups}}}
 	if diff := cmp.Diff(want, list); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
@@ -137,18 +137,18 @@ func TestBackupFailureIssue(t *testing.T) {
 
 func TestWarningIssues(t *testing.T) {
 	for code, want := range map[string]shell.Issue{
-		console.WarningAlertsWaiting:     {Button: "Channels", Link: shell.Link{To: shell.ToSettings, Tab: settings.AlertsTab}},
-		console.WarningAlertsUndelivered: {Button: "View dead letters", Link: shell.Link{To: shell.ToDeadLetters}},
-		console.WarningClock:             {Button: "Details", Link: shell.Link{To: shell.ToStreams}},
-		console.WarningEndWaiting:        {Button: "View automations", Link: shell.Link{To: shell.ToAutomations}},
-		console.WarningForwarded:         {Button: "Settings", Link: shell.Link{To: shell.ToSettings, Tab: settings.AdvancedTab}},
-		console.WarningDuplicateID:       {Button: "View network", Link: shell.Link{To: shell.ToNetwork}},
-		"unknown":                        {Button: "View log", Link: shell.Link{To: shell.ToLog}},
+		admin.WarningAlertsWaiting:     {Button: "Channels", Link: shell.Link{To: shell.ToSettings, Tab: settings.AlertsTab}},
+		admin.WarningAlertsUndelivered: {Button: "View dead letters", Link: shell.Link{To: shell.ToDeadLetters}},
+		admin.WarningClock:             {Button: "Details", Link: shell.Link{To: shell.ToStreams}},
+		admin.WarningEndWaiting:        {Button: "View automations", Link: shell.Link{To: shell.ToAutomations}},
+		admin.WarningForwarded:         {Button: "Settings", Link: shell.Link{To: shell.ToSettings, Tab: settings.AdvancedTab}},
+		admin.WarningDuplicateID:       {Button: "View network", Link: shell.Link{To: shell.ToNetwork}},
+		"unknown":                      {Button: "View log", Link: shell.Link{To: shell.ToLog}},
 	} {
 		want.Severity = shell.Warning
 		want.Title = "Title."
 		want.Advice = "Advice."
-		h := Health{Facts: problem.Facts{Overview: console.Overview{Warnings: []console.Warning{{Code: code, Title: want.Title, Advice: want.Advice}}}}}
+		h := Health{Facts: problem.Facts{Overview: admin.Overview{Warnings: []admin.Warning{{Code: code, Title: want.Title, Advice: want.Advice}}}}}
 		if diff := cmp.Diff([]shell.Issue{want}, h.Issues()); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", code, diff)
 		}
@@ -156,8 +156,8 @@ func TestWarningIssues(t *testing.T) {
 }
 
 func TestAlertCount(t *testing.T) {
-	for n, want := range map[int]string{2: ", 2 times", console.MaxAlerts: ", at least 100 times"} {
-		list := Inbox{Alerts: make([]console.Alert, n)}.issues()
+	for n, want := range map[int]string{2: ", 2 times", admin.MaxAlerts: ", at least 100 times"} {
+		list := Inbox{Alerts: make([]admin.Alert, n)}.issues()
 		if len(list) != 1 || !strings.HasSuffix(list[0].Advice, want) {
 			t.Errorf("%d alerts: got %+v, want one issue that ends in %q", n, list, want)
 		}
@@ -165,7 +165,7 @@ func TestAlertCount(t *testing.T) {
 }
 
 func TestAlertsDifferByTitleOrText(t *testing.T) {
-	list := Inbox{Alerts: []console.Alert{
+	list := Inbox{Alerts: []admin.Alert{
 		{Title: "Open", Text: "back"}, {Title: "Open", Text: "the\ngarage"}, {Title: "Stuck", Text: "back"}, {Title: "Open"},
 	}}.issues()
 	for _, want := range []string{"back\nRule", "\nEarlier: the garage (", "\nEarlier: Stuck: back (", "\nEarlier: Open ("} {
@@ -177,7 +177,7 @@ func TestAlertsDifferByTitleOrText(t *testing.T) {
 
 func TestOwnProblemHidesOnlyItsSummary(t *testing.T) {
 	h := Health{Phones: problem.List{problem.New(problem.PhoneRefused, "Own.", "")}}
-	h.Overview.Warnings = []console.Warning{problem.Summary(problem.PhoneRefused).Warning()}
+	h.Overview.Warnings = []admin.Warning{problem.Summary(problem.PhoneRefused).Warning()}
 	if got := h.Issues(); len(got) != 1 || got[0].Title != "Own." {
 		t.Errorf("on the relay's computer: got %v", got)
 	}
@@ -206,7 +206,7 @@ func TestFailedJobIsOneIssue(t *testing.T) {
 	} {
 		h := Health{Facts: problem.Facts{Jobs: watched}, Inbox: Inbox{Jobs: watched}}
 		for _, rule := range rules {
-			h.Inbox.Alerts = append(h.Inbox.Alerts, console.Alert{AlertRef: console.AlertRef{Space: "default"}, Rule: rule})
+			h.Inbox.Alerts = append(h.Inbox.Alerts, admin.Alert{AlertRef: admin.AlertRef{Space: "default"}, Rule: rule})
 		}
 		if got := h.Issues(); len(got) != 1 || got[0].Title != want {
 			t.Errorf("got %+v, want only %q", got, want)

@@ -4,7 +4,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/admin"
+	"hearth/relay/admin"
 	"hearth/ui/internal/style"
 )
 

@@ -3,8 +3,8 @@ package overview
 import (
 	"testing"
 
-	"hearth/internal/admin"
-	"hearth/internal/admin/problem"
+	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 )
 
 func TestFailedBackupHidesOnlyWhatItCovers(t *testing.T) {

@@ -7,10 +7,9 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/admin"
-	"hearth/internal/admin/refusal"
-	"hearth/relay/console"
-	"hearth/relay/console/render"
+	"hearth/relay/admin"
+	"hearth/relay/admin/refusal"
+	"hearth/relay/admin/render"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -32,7 +31,7 @@ var refusalColumns = widgets.Columns{
 
 // showRefusals lists the latest refusals, and highlights the codes that the sidebar counts.
 func (v *Screen) showRefusals() {
-	all := slices.DeleteFunc(slices.Clone(v.health.Refusals), func(r console.Refusal) bool { return v.precededCreation(r) || v.isIssue(r) })
+	all := slices.DeleteFunc(slices.Clone(v.health.Refusals), func(r admin.Refusal) bool { return v.precededCreation(r) || v.isIssue(r) })
 	if len(all) == 0 {
 		v.refusals.hide()
 		return
@@ -50,7 +49,7 @@ func (v *Screen) showRefusals() {
 			stream = "–"
 		}
 		device := cmp.Or(v.env.DeviceName(r.Key), refusal.Device(r, v.env.Keys, v.env.RelayName))
-		headline := render.Line(console.Explain(r).Title, 2*format.MaxLineLen)
+		headline := render.Line(admin.Explain(r).Title, 2*format.MaxLineLen)
 
 		lines = append(lines, line{
 			cells:  []string{headline, r.Code, render.Line(stream, format.MaxLineLen), device, format.Ago(r.Last, v.env.Now())},
@@ -63,7 +62,7 @@ func (v *Screen) showRefusals() {
 }
 
 // isIssue reports whether r is the lasting refusal of a key, which the issues already show.
-func (v *Screen) isIssue(r console.Refusal) bool {
+func (v *Screen) isIssue(r admin.Refusal) bool {
 	id := admin.FetchID{StreamName: admin.StreamName(refusedStream(r)), KeyID: r.Key}
 	return r.Key != "" && slices.ContainsFunc(v.health.Fetches, func(f admin.Fetch) bool {
 		return f.ID() == id && f.Refusal != nil && f.Refusal.Code == r.Code
@@ -72,16 +71,16 @@ func (v *Screen) isIssue(r console.Refusal) bool {
 
 // precededCreation reports whether r is a read of a stream that has been created since. Every new
 // folder and app causes such a refusal.
-func (v *Screen) precededCreation(r console.Refusal) bool {
+func (v *Screen) precededCreation(r admin.Refusal) bool {
 	if r.Code != "stream_not_found" {
 		return false
 	}
-	_, exists := slices.BinarySearchFunc(v.streams.All, refusedStream(r), func(s console.Stream, ref console.StreamRef) int {
+	_, exists := slices.BinarySearchFunc(v.streams.All, refusedStream(r), func(s admin.Stream, ref admin.StreamRef) int {
 		return cmp.Or(cmp.Compare(s.Space, ref.Space), cmp.Compare(s.Name, ref.Name))
 	})
 	return exists
 }
 
-func refusedStream(r console.Refusal) console.StreamRef {
-	return console.StreamRef{Space: cmp.Or(r.Space, format.DefaultSpace), Name: r.Stream}
+func refusedStream(r admin.Refusal) admin.StreamRef {
+	return admin.StreamRef{Space: cmp.Or(r.Space, format.DefaultSpace), Name: r.Stream}
 }

@@ -6,7 +6,7 @@ import (
 
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/uitest"
@@ -18,7 +18,7 @@ func TestLatestRefusals(t *testing.T) {
 	card := s.View.refusals
 	s.Post("notes", []byte("no CBOR"))
 	key := s.AddKey("Laptop")
-	s.Env.Keys = []console.Key{key.Key}
+	s.Env.Keys = []admin.Key{key.Key}
 	s.Key = key.Secret
 	s.Post("tasks", []byte("no CBOR"))
 	s.Reload()
@@ -43,7 +43,7 @@ func TestLatestRefusals(t *testing.T) {
 // A refused client chooses the stream's name, and may have no space.
 func TestRefusalOfUnknownClient(t *testing.T) {
 	s := openOverview(t, screentest.New(t))
-	s.View.SetStatus(Health{Refusals: []console.Refusal{
+	s.View.SetStatus(Health{Refusals: []admin.Refusal{
 		{Code: "unauthorized", Stream: "a\nb", Client: "192.168.1.9", Last: s.Now},
 		{Code: "https_required", Client: "192.168.1.9", Last: s.Now},
 	}}, nil)
@@ -56,7 +56,7 @@ func TestRefusalOfUnknownClient(t *testing.T) {
 
 func TestHeadlineIsOneLine(t *testing.T) {
 	s := openOverview(t, screentest.New(t))
-	s.View.SetStatus(Health{Refusals: []console.Refusal{{Code: "cursor_ahead", Stream: "a\nb", Last: s.Now}}}, nil)
+	s.View.SetStatus(Health{Refusals: []admin.Refusal{{Code: "cursor_ahead", Stream: "a\nb", Last: s.Now}}}, nil)
 	if got, want := s.View.refusals.rows[0].State.Cells[0], "An app is ahead of “a b”."; got != want {
 		t.Errorf("headline = %q, want %q", got, want)
 	}
@@ -64,7 +64,7 @@ func TestHeadlineIsOneLine(t *testing.T) {
 
 func TestReadBeforeCreationIsNotListed(t *testing.T) {
 	s := openOverview(t, screentest.New(t))
-	health := Health{Refusals: []console.Refusal{{Code: "stream_not_found", Stream: "notes", Last: s.Now}}}
+	health := Health{Refusals: []admin.Refusal{{Code: "stream_not_found", Stream: "notes", Last: s.Now}}}
 	s.View.SetStatus(health, nil)
 	uitest.WantText(t, s.View.refusals.content, "stream_not_found notes")
 

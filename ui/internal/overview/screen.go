@@ -14,9 +14,8 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/admin"
 	"hearth/internal/base/escape"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/backups"
 	"hearth/ui/internal/folders"
 	"hearth/ui/internal/format"
@@ -35,7 +34,7 @@ type Screen struct {
 	streams *streams.Screen // supplies the stream list; nil without a console
 
 	health      Health
-	plan        console.Backups
+	plan        admin.Backups
 	offsite     *admin.Offsite // nil for an older relay
 	phones      []admin.Phone  // of this computer
 	listing     atomic.Pointer[listing]
@@ -265,7 +264,7 @@ func (v *Screen) showProtection() {
 
 func (v *Screen) showBackup() {
 	home := v.plan
-	var offsite console.Backups
+	var offsite admin.Backups
 	if v.offsite != nil {
 		offsite = v.offsite.Backups
 	}
@@ -288,7 +287,7 @@ func (v *Screen) showBackup() {
 			return
 		}
 		name = "Newest" // the report covers both destinations
-		home = console.Backups{Last: report.BackedUp}
+		home = admin.Backups{Last: report.BackedUp}
 		if v.stale(report) {
 			message = "The relay has not reported since " + format.DateTime(report.Time) + "."
 		}
@@ -316,7 +315,7 @@ func (v *Screen) showBackup() {
 }
 
 // neverUsed reports whether a destination has no backup, no schedule and no attempt.
-func neverUsed(b console.Backups) bool {
+func neverUsed(b admin.Backups) bool {
 	attempted := b.Running || b.Failed != ""
 	return b.Last.IsZero() && b.Next.IsZero() && !attempted
 }
@@ -328,7 +327,7 @@ func (v *Screen) explainsProtection() bool {
 }
 
 // backupLine describes one destination. An unused one is no problem if the other has a backup.
-func (v *Screen) backupLine(name string, b console.Backups) line {
+func (v *Screen) backupLine(name string, b admin.Backups) line {
 	status, color := strings.TrimSuffix(escape.Sentence(format.Ago(b.Last, v.env.Now())), "."), theme.ColorNameSuccess
 	switch {
 	case b.Failed != "" && b.Last.IsZero(): // the list may be out of reach

@@ -10,8 +10,7 @@ import (
 	"fyne.io/fyne/v2"
 	"github.com/google/go-cmp/cmp"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/streams"
 	"hearth/ui/internal/style"
@@ -73,7 +72,7 @@ func TestEmptyRelay(t *testing.T) {
 		t.Errorf("Add device opened %d times; links (-want +got):\n%s", dialogs, diff)
 	}
 
-	s.Env.Keys = []console.Key{{ID: "1", Name: "Tablet"}}
+	s.Env.Keys = []admin.Key{{ID: "1", Name: "Tablet"}}
 	s.Reload()
 	uitest.WantText(t, v.Content(), "Next steps")
 	uitest.WantNoText(t, v.Content(), "Add a device")
@@ -96,7 +95,7 @@ func wantOneLine(t *testing.T, cards ...*card) {
 
 func TestStorageShowsItsBarWithFolders(t *testing.T) {
 	h := screentest.New(t)
-	source := screentest.NewFakeHistory(console.Folder{Dir: "/photos", State: console.FolderUpToDate})
+	source := screentest.NewFakeHistory(admin.Folder{Dir: "/photos", State: admin.FolderUpToDate})
 	source.Detail.Current = 5000
 	h.Env.Folders = source
 	s := openOverview(t, h)
@@ -109,7 +108,7 @@ func TestDevices(t *testing.T) {
 	h.Post("notes", []byte("no CBOR"))
 	l := h.Link(true)
 	l.Report = admin.DeviceStatus{Time: h.Now, KeyID: "self", Device: "Desktop", BackedUp: h.Now.Add(-time.Hour)}
-	h.Env.Keys = []console.Key{
+	h.Env.Keys = []admin.Key{
 		{ID: "1", Name: "Tablet"},
 		{ID: "2", Name: "Work laptop", LastSeen: h.Now.Add(-2 * time.Hour)},
 		{ID: "3", Name: "Stolen", LastSeen: h.Now, Revoked: h.Now},
@@ -132,7 +131,7 @@ func TestDevices(t *testing.T) {
 
 	// Out of reach, the administrator keeps the last figures and claims nobody is online.
 	used := s.View.storage.note.Text
-	l.Current.Status = console.LinkUnreachable
+	l.Current.Status = admin.LinkUnreachable
 	s.Reload()
 	uitest.WantNoText(t, card, "Online")
 	uitest.WantText(t, s.View.Content(), "Not reachable", "Phone Last seen 1 h ago", used, "Newest 1 h ago", "has not reported since", "bad_request")
@@ -169,7 +168,7 @@ func TestStreamsAndRefusalsAreAboveTheFold(t *testing.T) {
 	h := screentest.New(t)
 	source := &screentest.FakeFolders{}
 	for i := range 9 {
-		source.Folders = append(source.Folders, console.Folder{Dir: fmt.Sprint("/folder ", i), State: console.FolderUpToDate})
+		source.Folders = append(source.Folders, admin.Folder{Dir: fmt.Sprint("/folder ", i), State: admin.FolderUpToDate})
 		h.Write(fmt.Sprint("notes-", i), "one")
 		h.Post(fmt.Sprint("notes-", i), []byte("no CBOR"))
 	}
@@ -178,15 +177,15 @@ func TestStreamsAndRefusalsAreAboveTheFold(t *testing.T) {
 	s.Frame.Resize(fyne.NewSize(1366, 690))
 
 	v := s.View
-	var alert console.Alert
+	var alert admin.Alert
 	alert.Space = "default"
 	alert.Rule = "job"
 	alert.Text = "No report since Thursday."
 	health := v.health
 	health.HasData = true
 	health.Overview.Open = true
-	health.DeadLetters = make([]console.DeadLetter, 1)
-	health.Inbox.Alerts = []console.Alert{alert}
+	health.DeadLetters = make([]admin.DeadLetter, 1)
+	health.Inbox.Alerts = []admin.Alert{alert}
 	list := health.Issues()
 	if len(list) < 4 {
 		t.Fatalf("issues = %+v, want four", list)
@@ -206,7 +205,7 @@ func TestUnchangedRowsAreNotRedrawn(t *testing.T) {
 	h := screentest.New(t)
 	h.Write("notes", "one")
 	h.Post("notes", []byte("no CBOR"))
-	h.Env.Keys = []console.Key{{ID: "1", Name: "Tablet"}}
+	h.Env.Keys = []admin.Key{{ID: "1", Name: "Tablet"}}
 	s := openOverview(t, h)
 	cells := func() (first []*string) {
 		for _, c := range []*card{s.View.heads, s.View.refusals, s.View.devices} {

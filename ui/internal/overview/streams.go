@@ -10,7 +10,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 
 	"hearth/internal/data/recovery"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -34,10 +34,10 @@ var streamColumns = widgets.Columns{MinFlexWidth: 90, List: []widgets.Column{
 
 // listing is the result of listing all streams. It is immutable.
 type listing struct {
-	count  int              // without Hearth's own streams
-	latest []console.Stream // see latestStreams
-	next   time.Time        // earliest time of the next listing
-	behind bool             // only latest has been read again since
+	count  int            // without Hearth's own streams
+	latest []admin.Stream // see latestStreams
+	next   time.Time      // earliest time of the next listing
+	behind bool           // only latest has been read again since
 }
 
 // LoadHeads implements shell.HeadLoader. It also loads the Streams screen, whose list it uses.
@@ -83,10 +83,10 @@ func (v *Screen) reread(ctx context.Context, l listing) (listing, error) {
 }
 
 // isOwn reports whether Hearth itself writes s.
-func isOwn(s *console.Stream) bool { return s.Name == console.RelayStream || s.Name == recovery.Stream }
+func isOwn(s *admin.Stream) bool { return s.Name == admin.RelayStream || s.Name == recovery.Stream }
 
 // countStreams counts the streams of apps and folders.
-func countStreams(all []console.Stream) int {
+func countStreams(all []admin.Stream) int {
 	n := 0
 	for i := range all {
 		if !isOwn(&all[i]) {
@@ -98,7 +98,7 @@ func countStreams(all []console.Stream) int {
 
 // latestStreams returns the streams of apps and folders that were written last. It keeps the
 // order of all, so that rows do not change places with every write.
-func latestStreams(all []console.Stream) []console.Stream {
+func latestStreams(all []admin.Stream) []admin.Stream {
 	var indexes []int
 	for i := range all {
 		if !isOwn(&all[i]) {
@@ -110,7 +110,7 @@ func latestStreams(all []console.Stream) []console.Stream {
 	indexes = indexes[:min(len(indexes), maxRows)]
 	slices.Sort(indexes)
 
-	latest := make([]console.Stream, len(indexes))
+	latest := make([]admin.Stream, len(indexes))
 	for i, index := range indexes {
 		latest[i] = all[index]
 	}

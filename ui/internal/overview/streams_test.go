@@ -8,9 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/admin"
 	"hearth/internal/data/recovery"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/uitest"
@@ -19,8 +18,8 @@ import (
 
 func TestHeads(t *testing.T) {
 	s := openOverview(t, screentest.New(t))
-	ref := console.StreamRef{Space: format.DefaultSpace, Name: "notes"}
-	var notes console.Stream
+	ref := admin.StreamRef{Space: format.DefaultSpace, Name: "notes"}
+	var notes admin.Stream
 	for _, head := range []string{"2", "4"} {
 		s.Write("notes", "one", "two")
 		s.Reload()
@@ -45,9 +44,9 @@ func TestHeads(t *testing.T) {
 }
 
 func TestLatestStreams(t *testing.T) {
-	names := []string{recovery.Stream, console.RelayStream, "a", "b", "c", "d", "e", "f", "g"}
+	names := []string{recovery.Stream, admin.RelayStream, "a", "b", "c", "d", "e", "f", "g"}
 	written := []int64{9, 9, 3, 1, 8, 4, 3, 3, 7}
-	all := make([]console.Stream, len(names))
+	all := make([]admin.Stream, len(names))
 	for i := range all {
 		all[i].Name = names[i]
 		all[i].WrittenAt = time.Unix(written[i], 0)
@@ -68,26 +67,26 @@ func TestLatestStreams(t *testing.T) {
 // manyStreams is a relay with ten pages of streams.
 type manyStreams struct {
 	admin.Owner
-	all      []console.Stream
+	all      []admin.Stream
 	listings int
 }
 
 func openManyStreams(t *testing.T) (*screentest.Fixture[*Screen], *manyStreams) {
 	t.Helper()
 	h := screentest.New(t)
-	relay := &manyStreams{Owner: h.Env.Console, all: make([]console.Stream, 10_000)}
+	relay := &manyStreams{Owner: h.Env.Console, all: make([]admin.Stream, 10_000)}
 	for i := range relay.all {
-		relay.all[i].StreamRef = console.StreamRef{Space: format.DefaultSpace, Name: fmt.Sprintf("%05d", i)}
+		relay.all[i].StreamRef = admin.StreamRef{Space: format.DefaultSpace, Name: fmt.Sprintf("%05d", i)}
 	}
 	h.Env.Console = relay
 	return openOverview(t, h), relay
 }
 
-func (m *manyStreams) index(ref console.StreamRef) int {
-	return slices.IndexFunc(m.all, func(s console.Stream) bool { return s.StreamRef == ref })
+func (m *manyStreams) index(ref admin.StreamRef) int {
+	return slices.IndexFunc(m.all, func(s admin.Stream) bool { return s.StreamRef == ref })
 }
 
-func (m *manyStreams) Streams(_ context.Context, after console.StreamRef, limit int) ([]console.Stream, error) {
+func (m *manyStreams) Streams(_ context.Context, after admin.StreamRef, limit int) ([]admin.Stream, error) {
 	if after.Name == "" {
 		m.listings++
 	}
@@ -95,10 +94,10 @@ func (m *manyStreams) Streams(_ context.Context, after console.StreamRef, limit 
 	return rest[:min(len(rest), limit)], nil
 }
 
-func (m *manyStreams) Stream(_ context.Context, ref console.StreamRef) (console.Stream, error) {
+func (m *manyStreams) Stream(_ context.Context, ref admin.StreamRef) (admin.Stream, error) {
 	i := m.index(ref)
 	if i < 0 {
-		return console.Stream{}, console.ErrNotFound
+		return admin.Stream{}, admin.ErrNotFound
 	}
 	return m.all[i], nil
 }

@@ -13,7 +13,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 
 	"hearth/internal/base/escape"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -83,22 +83,22 @@ func subscriptionLink(server, topic string) string {
 }
 
 // Request returns the form's channel, without a name. It also gets Hearth's own problems.
-func (f *Form) Request() console.ChannelRequest {
-	return console.ChannelRequest{Type: console.ChannelNtfy, URL: f.server.Text, Topic: f.topic, Problems: true}
+func (f *Form) Request() admin.ChannelRequest {
+	return admin.ChannelRequest{Type: admin.ChannelNtfy, URL: f.server.Text, Topic: f.topic, Problems: true}
 }
 
 // Save adds a channel under the first free name of "phone", "phone 2" and so on.
-func Save(ctx context.Context, settings console.ActionSettings, r console.ChannelRequest) (name string, err error) {
+func Save(ctx context.Context, settings admin.ActionSettings, r admin.ChannelRequest) (name string, err error) {
 	resources, err := settings.Resources(ctx)
 	if err != nil {
 		return "", err
 	}
 	r.Name = "phone"
-	taken := func(c console.Channel) bool { return c.Name == r.Name }
+	taken := func(c admin.Channel) bool { return c.Name == r.Name }
 	for n := 2; slices.ContainsFunc(resources.Channels, taken); n++ {
 		r.Name = "phone " + strconv.Itoa(n)
 	}
-	return r.Name, settings.ChangeResources(ctx, console.ResourceChange{PutChannel: &r})
+	return r.Name, settings.ChangeResources(ctx, admin.ResourceChange{PutChannel: &r})
 }
 
 // Add shows the form in a dialog, and calls onAdded with the name of the saved channel.
@@ -129,7 +129,7 @@ func Add(env *shell.Env, w fyne.Window, onAdded func(name string)) {
 }
 
 // TestButton returns a button that sends a test message to a channel of any type.
-func TestButton(env *shell.Env, showStatus func(string, fyne.ThemeColorName), request func() console.ChannelRequest) (button *widgets.Button) {
+func TestButton(env *shell.Env, showStatus func(string, fyne.ThemeColorName), request func() admin.ChannelRequest) (button *widgets.Button) {
 	button = widgets.NewButton("Send test", func() {
 		r := request()
 		button.Disable()

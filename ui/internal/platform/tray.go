@@ -8,8 +8,8 @@ import (
 	"fyne.io/fyne/v2/driver/desktop"
 
 	"hearth/internal/connect/netkit"
-	"hearth/relay/console"
-	"hearth/relay/console/render"
+	"hearth/relay/admin"
+	"hearth/relay/admin/render"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/widgets"
 )
@@ -102,7 +102,7 @@ func NewTray(desk desktop.App, actions TrayActions, isService bool) *Tray {
 
 // Update shows the relay's status. It does nothing if the status is unchanged, because
 // rebuilding an open menu closes it.
-func (t *Tray) Update(o console.Overview, fixed bool) {
+func (t *Tray) Update(o admin.Overview, fixed bool) {
 	s := trayState{status: statusOf(o), name: o.Name, onNetwork: o.Open || o.Shared, fixed: fixed, trayNotes: t.state.trayNotes}
 	s.url = format.LocalURL(o.URLs)
 	s.lan = netkit.LANAddress(o.URLs)
@@ -110,7 +110,7 @@ func (t *Tray) Update(o console.Overview, fixed bool) {
 }
 
 // UpdateLink shows the state of the link to another computer's relay.
-func (t *Tray) UpdateLink(s console.LinkState) {
+func (t *Tray) UpdateLink(s admin.LinkState) {
 	t.set(trayState{status: linkStatusOf(s), name: s.Relay, url: s.URL, linked: true, trayNotes: t.state.trayNotes})
 }
 

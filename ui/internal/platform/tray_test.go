@@ -8,7 +8,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/test"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // fakeTray records tray updates.
@@ -32,7 +32,7 @@ func TestTrayMenu(t *testing.T) {
 		Share:     func(on bool) { calls = append(calls, map[bool]string{true: "open", false: "close"}[on]) },
 		Quit:      func() { calls = append(calls, "quit") },
 	}, false)
-	o := console.Overview{Name: "Shelf", URLs: []string{"http://127.0.0.1:2451"}}
+	o := admin.Overview{Name: "Shelf", URLs: []string{"http://127.0.0.1:2451"}}
 	const copyLAN, copyLocal = "Copy 192.168.1.20:2451 (for other devices)", "Copy 127.0.0.1:2451 (for apps on this computer)"
 	open := func() {
 		o.Open = true

@@ -11,7 +11,7 @@ import (
 	"fyne.io/fyne/v2/driver/software"
 
 	"hearth/assets"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/style"
 )
 
@@ -30,7 +30,7 @@ const (
 	statusError // needs attention
 )
 
-func statusOf(o console.Overview) trayStatus {
+func statusOf(o admin.Overview) trayStatus {
 	switch {
 	case o.Open:
 		return statusOpen
@@ -41,16 +41,16 @@ func statusOf(o console.Overview) trayStatus {
 	}
 }
 
-func linkStatusOf(s console.LinkState) trayStatus {
+func linkStatusOf(s admin.LinkState) trayStatus {
 	switch s.Status {
-	case console.LinkConnected:
+	case admin.LinkConnected:
 		return statusConnected
-	case console.LinkUnreachable:
+	case admin.LinkUnreachable:
 		if s.Offline {
 			return statusOffline
 		}
 		return statusUnreachable
-	case console.LinkRevoked:
+	case admin.LinkRevoked:
 		return statusRevoked
 	default:
 		return statusConnecting

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"unicode/utf16"
 
-	"hearth/relay/console/render"
+	"hearth/relay/admin/render"
 )
 
 // maxTooltipLen is Windows' limit in UTF-16 units. The tray library leaves a longer text unterminated.

@@ -8,7 +8,7 @@ import (
 
 	"fyne.io/fyne/v2/test"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 func TestTooltipFollowsIcon(t *testing.T) {
@@ -22,7 +22,7 @@ func TestTooltipFollowsIcon(t *testing.T) {
 		want   string
 	}{
 		{tr.ShowUnreachable, "Hearth: needs attention"},
-		{func() { tr.Update(console.Overview{Name: "Shelf"}, false) }, "Hearth\nShelf: this computer only"},
+		{func() { tr.Update(admin.Overview{Name: "Shelf"}, false) }, "Hearth\nShelf: this computer only"},
 		{func() { tr.UpdateIssues([]string{"a"}) }, "Hearth\nShelf: needs attention"},
 		{func() { tr.UpdateFolders(TrayFolders{Summary: "Folders: paused"}) }, "Hearth\nShelf: needs attention\nFolders: paused"},
 		{tr.Reapply, "Hearth\nShelf: needs attention\nFolders: paused"},

@@ -8,7 +8,7 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/data/foldername"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
 )
@@ -32,9 +32,9 @@ func newRefusalFilter(onChange func()) *refusalFilter {
 	}
 	f.text.OnChanged = widgets.GuardArg(func(string) { update() })
 	f.selects = []*fieldSelect{
-		newFieldSelect("All codes", func(r console.Refusal) string { return r.Code }, update),
+		newFieldSelect("All codes", func(r admin.Refusal) string { return r.Code }, update),
 		newFieldSelect("All streams", streamName, update),
-		newFieldSelect("All addresses", func(r console.Refusal) string { return r.Client }, update),
+		newFieldSelect("All addresses", func(r admin.Refusal) string { return r.Client }, update),
 	}
 	return f
 }
@@ -50,7 +50,7 @@ func (f *refusalFilter) controls() []fyne.CanvasObject {
 	return append(list, f.clear)
 }
 
-func (f *refusalFilter) setOptions(all []console.Refusal) {
+func (f *refusalFilter) setOptions(all []admin.Refusal) {
 	for _, p := range f.selects {
 		p.setOptions(all)
 	}
@@ -61,7 +61,7 @@ func (f *refusalFilter) active() bool {
 	return f.query() != "" || slices.ContainsFunc(f.selects, (*fieldSelect).active)
 }
 
-func (f *refusalFilter) matches(r console.Refusal, device string) bool {
+func (f *refusalFilter) matches(r admin.Refusal, device string) bool {
 	for _, p := range f.selects {
 		if p.active() && p.field(r) != p.choice.Selected {
 			return false
@@ -80,10 +80,10 @@ func (f *refusalFilter) reset() {
 	}
 }
 
-func streamName(r console.Refusal) string { return foldername.Readable(r.Stream) }
+func streamName(r admin.Refusal) string { return foldername.Readable(r.Stream) }
 
 // searchText returns the text that the query is matched against.
-func searchText(r console.Refusal, device string) string {
+func searchText(r admin.Refusal, device string) string {
 	e := explain(r)
 	return strings.Join([]string{r.Code, r.Client, r.Method + " " + r.Path, r.Stream, streamName(r), r.Key, device, e.Title, e.What, e.Advice}, "\n")
 }
@@ -91,11 +91,11 @@ func searchText(r console.Refusal, device string) string {
 // fieldSelect is a drop-down list that filters by one field.
 type fieldSelect struct {
 	allLabel string
-	field    func(console.Refusal) string
+	field    func(admin.Refusal) string
 	choice   *widgets.DropDown
 }
 
-func newFieldSelect(allLabel string, field func(console.Refusal) string, onChange func()) *fieldSelect {
+func newFieldSelect(allLabel string, field func(admin.Refusal) string, onChange func()) *fieldSelect {
 	s := &fieldSelect{
 		allLabel: allLabel,
 		field:    field,
@@ -110,7 +110,7 @@ func (s *fieldSelect) active() bool { return s.choice.Selected != s.allLabel }
 
 // setOptions lists the field's values. The selected one is kept, so that the filter does
 // not change.
-func (s *fieldSelect) setOptions(all []console.Refusal) {
+func (s *fieldSelect) setOptions(all []admin.Refusal) {
 	var values []string
 	if s.active() {
 		values = append(values, s.choice.Selected)

@@ -9,10 +9,10 @@ import (
 	"fyne.io/fyne/v2/container"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/admin/refusal"
 	"hearth/internal/base/cause"
 	"hearth/internal/base/escape"
-	"hearth/relay/console"
+	"hearth/relay/admin"
+	"hearth/relay/admin/refusal"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -25,7 +25,7 @@ const adviceLabel = "What to do: "
 // refusalRow shows one refusal.
 type refusalRow struct {
 	navigate                   func(shell.Link)
-	refusal                    console.Refusal
+	refusal                    admin.Refusal
 	code, status, newMark      *widgets.Label
 	title, cause, advice, meta *widgets.Paragraph
 	chip                       *widgets.Panel
@@ -63,7 +63,7 @@ func newRefusalRow(env *shell.Env, navigate func(shell.Link)) *refusalRow {
 	return r
 }
 
-func (r *refusalRow) set(shown console.Refusal, isNew bool, env *shell.Env) {
+func (r *refusalRow) set(shown admin.Refusal, isNew bool, env *shell.Env) {
 	r.refusal = shown
 	e := explain(shown)
 	codeColor, chipColor, textColor := theme.ColorNamePrimary, style.ColorTint, theme.ColorNameForeground
@@ -96,15 +96,15 @@ func (r *refusalRow) set(shown console.Refusal, isNew bool, env *shell.Env) {
 func (r *refusalRow) refreshTimes(env *shell.Env) { r.meta.Set(requestSummary(r.refusal, env)) }
 
 // explain explains a refusal to the owner.
-func explain(r console.Refusal) console.Explanation {
-	e := console.Explain(r)
+func explain(r admin.Refusal) admin.Explanation {
+	e := admin.Explain(r)
 	e.What = refusal.ForOwner(e.What)
 	return e
 }
 
 // plainText returns the whole refusal for the clipboard. It escapes the control characters that a
 // client has sent, because the text may be pasted into a terminal.
-func plainText(r console.Refusal, env *shell.Env) string {
+func plainText(r admin.Refusal, env *shell.Env) string {
 	heading := r.Last.Local().Format(time.DateTime) + "  " + r.Code
 	if r.Status != 0 {
 		heading += fmt.Sprintf(" (status %d)", r.Status)
@@ -126,16 +126,16 @@ func plainText(r console.Refusal, env *shell.Env) string {
 }
 
 // requestSummary formats the time and the details of a refusal.
-func requestSummary(r console.Refusal, env *shell.Env) string {
+func requestSummary(r admin.Refusal, env *shell.Env) string {
 	return format.Ago(r.Last, env.Now()) + " · " + refusal.Details(r, env.Keys, env.RelayName, env.Now())
 }
 
 // remedy returns a label and link if the window has a place to resolve the refusal.
-func remedy(r console.Refusal) (button string, to shell.Link, ok bool) {
+func remedy(r admin.Refusal) (button string, to shell.Link, ok bool) {
 	switch r.Code {
 	case "stream_replaced", "cursor_ahead", "cursor_diverged", "epoch_behind", "wrong_kind", "out_of_place":
 		if r.Space != "" && r.Stream != "" {
-			to = shell.Link{To: shell.ToStream, Stream: console.StreamRef{Space: r.Space, Name: r.Stream}}
+			to = shell.Link{To: shell.ToStream, Stream: admin.StreamRef{Space: r.Space, Name: r.Stream}}
 			if r.Code != "stream_replaced" { // that position belongs to another stream
 				to.Position = r.Position
 			}

@@ -10,8 +10,8 @@ import (
 	"fyne.io/fyne/v2/container"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/admin/refusal"
-	"hearth/relay/console"
+	"hearth/relay/admin"
+	"hearth/relay/admin/refusal"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -24,8 +24,8 @@ const pageSize = 50
 // Screen lists refused requests with explanations.
 type Screen struct {
 	env    *shell.Env
-	All    []console.Refusal // newest first
-	shown  []console.Refusal
+	All    []admin.Refusal // newest first
+	shown  []admin.Refusal
 	limit  int // maximum number of visible rows
 	loaded bool
 
@@ -97,7 +97,7 @@ func (v *Screen) LoadRefusals(ctx context.Context) (func(), error) {
 	return func() { v.show(all) }, nil
 }
 
-func (v *Screen) show(all []console.Refusal) {
+func (v *Screen) show(all []admin.Refusal) {
 	if v.loaded && slices.Equal(v.All, all) {
 		return
 	}

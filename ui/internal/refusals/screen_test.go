@@ -20,8 +20,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"hearth/internal/connect/pairing"
+	"hearth/relay/admin"
 	"hearth/relay/client"
-	"hearth/relay/console"
 	"hearth/relay/protocol"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
@@ -39,9 +39,9 @@ func newFixture(t testing.TB) *screentest.Fixture[*Screen] {
 func TestRefusalsFilterAndMore(t *testing.T) {
 	s := newFixture(t)
 	v := s.View
-	var list []console.Refusal
+	var list []admin.Refusal
 	for i := range 2*pageSize + 1 {
-		list = append(list, console.Refusal{Code: "epoch_behind", Status: 409, Stream: fmt.Sprint("s", i), Client: "192.0.2.7", Last: s.Now})
+		list = append(list, admin.Refusal{Code: "epoch_behind", Status: 409, Stream: fmt.Sprint("s", i), Client: "192.0.2.7", Last: s.Now})
 	}
 	list[3].Code = "unauthorized"
 	list[4].Client = "192.0.2.99"
@@ -58,7 +58,7 @@ func TestRefusalsFilterAndMore(t *testing.T) {
 		filter string
 		want   int
 	}{
-		{"UNAUTH", 1}, {console.Explain(list[3]).Title, 1}, {"192.0.2.99", 1}, {console.Explain(list[0]).Title, len(list) - 1}, {"nothing like it", 0},
+		{"UNAUTH", 1}, {admin.Explain(list[3]).Title, 1}, {"192.0.2.99", 1}, {admin.Explain(list[0]).Title, len(list) - 1}, {"nothing like it", 0},
 	} {
 		v.filter.text.SetText(test.filter)
 		if len(v.shown) != test.want {
@@ -72,15 +72,15 @@ func TestRequestSummary(t *testing.T) {
 	first := time.Date(2026, 5, 1, 8, 55, 0, 0, time.Local)
 	now := first.AddDate(0, 0, 2)
 	for _, test := range []struct {
-		refusal console.Refusal
+		refusal admin.Refusal
 		want    string
 	}{
 		{
-			console.Refusal{Client: "192.0.2.7", Action: console.ActionWrite, Stream: "notes", Last: now, Times: 1},
+			admin.Refusal{Client: "192.0.2.7", Action: admin.ActionWrite, Stream: "notes", Last: now, Times: 1},
 			"just now · 192.0.2.7 · write to notes",
 		},
 		{
-			console.Refusal{Client: "192.0.2.7", Key: "a1b2c3d4", Action: console.ActionWait, Stream: "notes", Last: now.Add(-2 * time.Hour), First: first, Times: 1200},
+			admin.Refusal{Client: "192.0.2.7", Key: "a1b2c3d4", Action: admin.ActionWait, Stream: "notes", Last: now.Add(-2 * time.Hour), First: first, Times: 1200},
 			"2 h ago · key a1b2c3d4 (192.0.2.7) · wait for notes · 1,200 times since 2026-05-01 08:55",
 		},
 	} {
@@ -94,7 +94,7 @@ func TestRequestSummary(t *testing.T) {
 func TestRefusalsByField(t *testing.T) {
 	s := newFixture(t)
 	v := s.View
-	list := []console.Refusal{
+	list := []admin.Refusal{
 		{Code: "cursor_ahead", Stream: "notes", Client: "192.0.2.7", Last: s.Now},
 		{Code: "epoch_behind", Stream: "notes", Client: "192.0.2.9", Last: s.Now},
 		{Code: "epoch_behind", Stream: "calendar", Client: "192.0.2.9", Last: s.Now},
@@ -132,7 +132,7 @@ func TestRefusalsByField(t *testing.T) {
 func TestRefusalLinks(t *testing.T) {
 	s := newFixture(t)
 	v := s.View
-	v.show([]console.Refusal{
+	v.show([]admin.Refusal{
 		{Code: "cursor_ahead", Space: format.DefaultSpace, Stream: "notes", Position: 7, Last: s.Now}, {Code: "not_found", Last: s.Now}, {Code: "internal", Last: s.Now},
 	})
 	if v.rows[1].fixButton.Visible() {
@@ -140,7 +140,7 @@ func TestRefusalLinks(t *testing.T) {
 	}
 	test.Tap(v.rows[0].fixButton)
 	test.Tap(v.rows[2].fixButton)
-	want := []shell.Link{{To: shell.ToStream, Stream: console.StreamRef{Space: format.DefaultSpace, Name: "notes"}, Position: 7}, {To: shell.ToLog}}
+	want := []shell.Link{{To: shell.ToStream, Stream: admin.StreamRef{Space: format.DefaultSpace, Name: "notes"}, Position: 7}, {To: shell.ToLog}}
 	if !reflect.DeepEqual(s.Links, want) {
 		t.Errorf("links = %+v, want %+v", s.Links, want)
 	}
@@ -148,7 +148,7 @@ func TestRefusalLinks(t *testing.T) {
 
 func TestRemedyHasItsOwnLine(t *testing.T) {
 	s := newFixture(t)
-	s.View.show([]console.Refusal{{Code: "epoch_behind", Stream: "notes", Last: s.Now}})
+	s.View.show([]admin.Refusal{{Code: "epoch_behind", Stream: "notes", Last: s.Now}})
 	lines := strings.Split(uitest.VisibleText(s.View.body), "\n")
 	if !slices.Contains(lines, "What to do: Update the app on that device.") {
 		t.Errorf("got the lines %q", lines)
@@ -158,8 +158,8 @@ func TestRemedyHasItsOwnLine(t *testing.T) {
 func TestCopyRefusal(t *testing.T) {
 	s := newFixture(t)
 	last := time.Date(2026, 5, 1, 8, 55, 7, 0, time.Local)
-	s.View.show([]console.Refusal{{Code: "busy"}}) // the row is reused
-	s.View.show([]console.Refusal{{
+	s.View.show([]admin.Refusal{{Code: "busy"}}) // the row is reused
+	s.View.show([]admin.Refusal{{
 		Code: "bad_request", Status: 400, Client: "192.0.2.7", Method: "GET", Path: "/v1/limits", Message: "one\ntwo\x1b", Last: last,
 	}})
 	uitest.TapText(t, s.View.body, "Copy")
@@ -194,7 +194,7 @@ func TestRefusalShowsWhatTheAppSent(t *testing.T) {
 		}
 	}
 	s.Post("notes", protocol.Batch{Epoch: 7, Entries: protocol.NewEntries([]byte("tea"))}.Append(nil))
-	stream, err := s.Env.Console.Stream(t.Context(), console.StreamRef{Space: format.DefaultSpace, Name: "notes"})
+	stream, err := s.Env.Console.Stream(t.Context(), admin.StreamRef{Space: format.DefaultSpace, Name: "notes"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -252,8 +252,8 @@ func TestFilterBarLayout(t *testing.T) {
 
 func TestReadingMissingStreamIsNotNew(t *testing.T) {
 	s := newFixture(t)
-	for action, want := range map[console.Action]int{console.ActionRead: 0, console.ActionWrite: 1} {
-		s.View.show([]console.Refusal{{Code: "stream_not_found", Action: action, Last: s.Now}})
+	for action, want := range map[admin.Action]int{admin.ActionRead: 0, admin.ActionWrite: 1} {
+		s.View.show([]admin.Refusal{{Code: "stream_not_found", Action: action, Last: s.Now}})
 		if got := s.View.Unseen(); got != want || len(s.View.shown) != 1 {
 			t.Errorf("%s: %d new of %d, want %d of 1", action, got, len(s.View.shown), want)
 		}
@@ -262,7 +262,7 @@ func TestReadingMissingStreamIsNotNew(t *testing.T) {
 
 func TestRoutineRefusalIsNotNew(t *testing.T) {
 	s := newFixture(t)
-	list := []console.Refusal{
+	list := []admin.Refusal{
 		{Code: "cursor_ahead", Space: format.DefaultSpace, Stream: "notes", Folder: true, Last: s.Now},
 		{Code: "bad_request", Last: s.Now.Add(-time.Hour)},
 		{Code: "internal", Last: s.Now.Add(-25 * time.Hour)},
@@ -297,12 +297,12 @@ func TestCausesFromRelay(t *testing.T) {
 	want := func(title string, unseen int) {
 		t.Helper()
 		s.Reload()
-		if got := console.Explain(s.View.All[0]).Title; !strings.Contains(got, title) || s.View.Unseen() != unseen {
+		if got := admin.Explain(s.View.All[0]).Title; !strings.Contains(got, title) || s.View.Unseen() != unseen {
 			t.Errorf("got %q and %d unseen, want %q and %d", got, s.View.Unseen(), title, unseen)
 		}
 	}
 
-	o := client.Options{Relay: client.Relay{URL: url}, Stream: "notes", Passphrase: "secret", UserAgent: console.SyncUserAgent}
+	o := client.Options{Relay: client.Relay{URL: url}, Stream: "notes", Passphrase: "secret", UserAgent: admin.SyncUserAgent}
 	if _, err := client.Open(t.Context(), o); !errors.Is(err, client.ErrNotFound) {
 		t.Fatal(err)
 	}
@@ -311,7 +311,7 @@ func TestCausesFromRelay(t *testing.T) {
 	cut := httptest.NewRequestWithContext(t.Context(), http.MethodPost, url+"/v1/streams/photos/entries", iotest.ErrReader(io.ErrUnexpectedEOF))
 	cut.RemoteAddr = "127.0.0.1:1"
 	cut.Header.Set("Content-Type", "application/cbor")
-	cut.Header.Set("User-Agent", console.SyncUserAgent)
+	cut.Header.Set("User-Agent", admin.SyncUserAgent)
 	s.Relay.ServeHTTP(httptest.NewRecorder(), cut)
 	want("folder “photos” will try again", 0)
 
@@ -322,12 +322,12 @@ func TestCausesFromRelay(t *testing.T) {
 	request("/v1/limits", key.Secret)
 	want("A revoked device", 0)
 
-	request(console.HookPrefix+"mistyped", "")
+	request(admin.HookPrefix+"mistyped", "")
 	want("wrong hook URL", 1)
 	request("/v1/limits", "mistyped")
 	want("without a valid key", 2)
 
-	p, err := s.Env.Console.StartPairing(t.Context(), console.PairingRequest{})
+	p, err := s.Env.Console.StartPairing(t.Context(), admin.PairingRequest{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"hearth/internal/automation"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/phone"
 	"hearth/ui/internal/shell"
@@ -144,7 +144,7 @@ func (v *actionForm) loadChannels() {
 }
 
 // showChannels offers the given channels, and selected ones that no longer exist.
-func (v *actionForm) showChannels(all []console.Channel) {
+func (v *actionForm) showChannels(all []admin.Channel) {
 	selected, box := &v.action.notify.Channels, v.channelRow.control
 	names := slices.Clone(*selected)
 	for _, c := range all {

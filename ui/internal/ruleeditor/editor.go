@@ -14,7 +14,7 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/base/escape"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -23,14 +23,14 @@ import (
 
 // Callbacks connects an editor to the list that it was opened from.
 type Callbacks struct {
-	Exists  func(console.RuleRef) bool // reports whether a name is taken
-	OnSaved func(console.RuleRef)
+	Exists  func(admin.RuleRef) bool // reports whether a name is taken
+	OnSaved func(admin.RuleRef)
 	OnClose func() // called after saving or going back
 }
 
 // definition is a rule or schedule as typed into a form.
 type definition interface {
-	ref() console.RuleRef
+	ref() admin.RuleRef
 	marshal() string
 	validate() mistakes
 }
@@ -43,7 +43,7 @@ type editorKind[D definition] struct {
 	parse   func(space, text string) (D, bool)
 	newForm func(D) *form
 	dryRun  func(ctx context.Context, space, text string) (summary string, err error) // runs in the background
-	save    func(ref console.RuleRef, text string)                                    // ends with editor.put or editor.fail
+	save    func(ref admin.RuleRef, text string)                                      // ends with editor.put or editor.fail
 }
 
 // editor edits a definition in a form or as text, previews it and saves it. The text is
@@ -57,9 +57,9 @@ type editor[D definition] struct {
 	previewed string      // the last result of preview
 	saveCheck livePreview // the dry run before saving; leaving the definition cancels it
 
-	opened    console.RuleRef // zero for a new definition
-	ref       console.RuleRef // the space and the last known name of text
-	original  string          // text before the user's changes
+	opened    admin.RuleRef // zero for a new definition
+	ref       admin.RuleRef // the space and the last known name of text
+	original  string        // text before the user's changes
 	text      string
 	def       D
 	form      *form  // edits def; nil until the text fits a form
@@ -114,19 +114,19 @@ func (e *editor[D]) addTemplate(title string, start func()) {
 // unusedName returns name, with a numeric suffix if it is taken.
 func (e *editor[D]) unusedName(space, name string) string {
 	free := name
-	for n := 2; e.list.Exists(console.RuleRef{Space: space, Name: free}); n++ {
+	for n := 2; e.list.Exists(admin.RuleRef{Space: space, Name: free}); n++ {
 		free = name + "-" + strconv.Itoa(n)
 	}
 	return free
 }
 
 func (e *editor[D]) openNew(def D) {
-	e.opened, e.ref, e.text = console.RuleRef{}, def.ref(), def.marshal()
+	e.opened, e.ref, e.text = admin.RuleRef{}, def.ref(), def.marshal()
 	e.setForm(def)
 	e.open("New " + e.kind.noun)
 }
 
-func (e *editor[D]) openExisting(ref console.RuleRef, text string) {
+func (e *editor[D]) openExisting(ref admin.RuleRef, text string) {
 	e.opened, e.ref, e.text, e.form = ref, ref, text, nil
 	e.open("Edit " + format.RuleName(ref))
 }
@@ -135,7 +135,7 @@ func (e *editor[D]) open(title string) {
 	e.saveCheck.request(nil)
 	e.original, e.submitted = e.text, false
 	e.title.Set(title)
-	e.templates.Hidden = e.opened != console.RuleRef{}
+	e.templates.Hidden = e.opened != admin.RuleRef{}
 	e.save.Enable()
 	e.footer.show("", style.ColorMuted, nil)
 	e.switchView(false)
@@ -197,7 +197,7 @@ func (e *editor[D]) formErrors() mistakes {
 func (e *editor[D]) check() {
 	e.footer.warning.SetOrHide(e.warning())
 	// A dry run does not need the action.
-	if slices.ContainsFunc(e.formErrors(), func(m console.Mistake) bool { return !strings.HasPrefix(m.Place, "then.") }) {
+	if slices.ContainsFunc(e.formErrors(), func(m admin.Mistake) bool { return !strings.HasPrefix(m.Place, "then.") }) {
 		e.preview.request(nil)
 		e.showResult("A preview appears here when the form is complete.", nil)
 		return
@@ -214,7 +214,7 @@ func (e *editor[D]) warning() string {
 		return strings.TrimSpace(e.activeScopes + " " + editWarning(e.original, e.text, e.activeScopes != ""))
 	case e.list.Exists(e.ref):
 		return "A " + e.kind.noun + " with this name already exists. Saving replaces it."
-	case e.opened != console.RuleRef{}:
+	case e.opened != admin.RuleRef{}:
 		return "Changing the name creates a new " + e.kind.noun + ": “" + format.RuleName(e.opened) + "” is kept."
 	}
 	return ""
@@ -228,7 +228,7 @@ func (e *editor[D]) showResult(message string, err error) {
 	if err != nil && e.submitted { // before that, the user may still be typing
 		color = theme.ColorNameError
 	}
-	if textErr, ok := errors.AsType[*console.TextError](err); ok {
+	if textErr, ok := errors.AsType[*admin.TextError](err); ok {
 		list = append(list, textErr.Mistakes...)
 		message = "Correct the marked fields."
 	} else if err != nil {
@@ -256,7 +256,7 @@ func (e *editor[D]) inShownWords(preview string) string {
 
 func (e *editor[D]) submit() {
 	if invalid := e.formErrors(); len(invalid) > 0 {
-		e.fail(&console.TextError{Mistakes: invalid})
+		e.fail(&admin.TextError{Mistakes: invalid})
 		return
 	}
 	e.save.Disable()
@@ -265,7 +265,7 @@ func (e *editor[D]) submit() {
 
 // put runs save in the background. On success it closes the editor, unless the user has
 // changed text in the meantime.
-func (e *editor[D]) put(text string, save func(context.Context) (console.RuleRef, error)) {
+func (e *editor[D]) put(text string, save func(context.Context) (admin.RuleRef, error)) {
 	e.env.RunAsync(func(ctx context.Context) (func(), error) {
 		ref, err := save(ctx)
 		return func() {

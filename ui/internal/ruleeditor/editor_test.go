@@ -10,26 +10,26 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/test"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 	"hearth/ui/internal/widgets"
 )
 
-var house = console.StreamRef{Space: "default", Name: "house"}
+var house = admin.StreamRef{Space: "default", Name: "house"}
 
 // fixture operates an editor on a real relay.
 type fixture[D definition] struct {
 	*screentest.Harness
 	*editor[D]
-	saved  console.RuleRef
+	saved  admin.RuleRef
 	closed bool
 }
 
 func (s *fixture[D]) callbacks() Callbacks {
 	return Callbacks{
-		Exists:  func(ref console.RuleRef) bool { return ref == s.saved },
-		OnSaved: func(ref console.RuleRef) { s.saved = ref },
+		Exists:  func(ref admin.RuleRef) bool { return ref == s.saved },
+		OnSaved: func(ref admin.RuleRef) { s.saved = ref },
 		OnClose: func() { s.closed = true },
 	}
 }

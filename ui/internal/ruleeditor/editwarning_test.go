@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/uitest"
 )
 
@@ -17,7 +17,7 @@ func TestEditNamesActiveScopes(t *testing.T) {
 	}
 	s.Publish(`{"type":"door","door":"garage","open":true}`)
 	s.WaitFor("the active scope", func() bool {
-		rule, err := Load(t.Context(), s.Env.Console, console.RuleRef{Space: "default", Name: "lamp"})
+		rule, err := Load(t.Context(), s.Env.Console, admin.RuleRef{Space: "default", Name: "lamp"})
 		if err != nil {
 			t.Fatal(err)
 		}

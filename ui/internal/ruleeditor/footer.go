@@ -9,7 +9,7 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/base/escape"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
 )
@@ -59,7 +59,7 @@ func (f *footer) show(message string, color fyne.ThemeColorName, list mistakes) 
 	f.content.Refresh()
 }
 
-func errorLocation(m console.Mistake) string {
+func errorLocation(m admin.Mistake) string {
 	var parts []string
 	if m.Line > 0 {
 		parts = append(parts, fmt.Sprintf("Line %d", m.Line))

@@ -39,7 +39,7 @@ func newForm(onEdit func()) *form {
 // row is a label, a control and the control's error.
 type row struct {
 	form    *form
-	place   string      // path of the value in the source, as in console.Mistake
+	place   string      // path of the value in the source, as in admin.Mistake
 	applies func() bool // reports whether the row is shown
 	edited  bool        // errors are shown even before Save
 	focus   fyne.Focusable

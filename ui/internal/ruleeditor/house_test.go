@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"hearth/internal/testutil/housetest"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 )
@@ -66,7 +66,7 @@ func TestDoorTemplateOnTheHouse(t *testing.T) {
 
 func TestFrostOnOneRadioSensor(t *testing.T) {
 	s, v := newHouseFixture(t)
-	v.CreateFor(console.StreamRef{Space: house.Space, Name: housetest.Radio}, "rtl_433")
+	v.CreateFor(admin.StreamRef{Space: house.Space, Name: housetest.Radio}, "rtl_433")
 	f := v.ruleForm
 	s.set("When", "A condition holds")
 	s.choose(f.state.is.field, "data.temperature_C")
@@ -86,7 +86,7 @@ func TestFrostOnOneRadioSensor(t *testing.T) {
 func TestFormComparesGustsAsNumbers(t *testing.T) {
 	s, v := newHouseFixture(t)
 	for limit, preview := range map[string]string{`25`: "; 4 passed the filter, in 1 group; 4 firings", `"25"`: "remove the quotes"} {
-		v.Edit(console.Rule{RuleRef: console.RuleRef{Space: house.Space, Name: "gust"}, Text: `{"name":"gust","streams":["weather"],
+		v.Edit(admin.Rule{RuleRef: admin.RuleRef{Space: house.Space, Name: "gust"}, Text: `{"name":"gust","streams":["weather"],
 			"when":{"filter":{"kind":"all","of":[{"kind":"on","types":["weather"]},{"kind":"where","field":"data.windgustmph","op":"gt","value":` + limit + `}]}},
 			"then":{"action":"notify","params":{"text":"a gust"}}}`})
 		s.wantPreview(preview)

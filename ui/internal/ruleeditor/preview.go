@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"hearth/internal/base/escape"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 )
@@ -63,7 +63,7 @@ const alertLabel = "Alert"
 const warningLine = "\nWarning: "
 
 // dryRunSummary describes the result of a rule's dry run.
-func dryRunSummary(t console.Trial, now time.Time) string {
+func dryRunSummary(t admin.Trial, now time.Time) string {
 	text := firingSummary(t, now)
 	if t.Summary != "" && t.Events > 0 {
 		text += "\n" + t.Summary
@@ -72,7 +72,7 @@ func dryRunSummary(t console.Trial, now time.Time) string {
 }
 
 // alertAndWarnings returns the alert and the warnings of a dry run, each after a line feed.
-func alertAndWarnings(t console.Trial) string {
+func alertAndWarnings(t admin.Trial) string {
 	var text strings.Builder
 	label := alertLabel
 	if t.Fired == 0 {
@@ -95,7 +95,7 @@ func cutWarnings(preview string) (facts, warnings string) {
 }
 
 // firingSummary describes the firings and errors of a dry run.
-func firingSummary(t console.Trial, now time.Time) string {
+func firingSummary(t admin.Trial, now time.Time) string {
 	if t.Events == 0 {
 		return "The stream has no events to test this rule on."
 	}

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/uitest"
 )
@@ -13,7 +13,7 @@ import (
 func TestDryRunSummary(t *testing.T) {
 	now := time.Date(2026, 3, 5, 12, 0, 0, 0, time.Local) // a Thursday
 	since := now.Add(-14 * format.Day)
-	for want, trial := range map[string]console.Trial{
+	for want, trial := range map[string]admin.Trial{
 		"The stream has no events to test this rule on.": {},
 		"Would not have fired in the last 14 days.":      {Events: 9, Since: since},
 		"Would have fired 3 times in the last 14 days, last on Tuesday 18:02.": {

@@ -9,8 +9,7 @@ import (
 
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -74,14 +73,14 @@ func (v *Rule) Create(t *Template) {
 }
 
 // CreateFor starts a new rule for one type of event in a stream.
-func (v *Rule) CreateFor(stream console.StreamRef, eventType string) {
+func (v *Rule) CreateFor(stream admin.StreamRef, eventType string) {
 	r := newRule(stream.Space)
 	r.name, r.streams, r.types = v.unusedName(stream.Space, eventType), streamText(stream), eventType
 	v.openNew(r)
 }
 
 // Edit opens a rule that [Load] returned.
-func (v *Rule) Edit(r console.Rule) {
+func (v *Rule) Edit(r admin.Rule) {
 	v.activeScopes = format.ActiveScopes(r)
 	v.openExisting(r.RuleRef, r.Text)
 }
@@ -107,7 +106,7 @@ func (v *Rule) onSamples() {
 }
 
 func (v *Rule) dryRun(ctx context.Context, space, text string) (string, error) {
-	trial, err := v.env.Console.TryRule(ctx, console.StreamRef{Space: space}, text)
+	trial, err := v.env.Console.TryRule(ctx, admin.StreamRef{Space: space}, text)
 	if r, timed := parseTimedRule(space, text); timed && err == nil {
 		ticks, warning, err := previewTicks(ctx, v.env, r.schedule.ref(), r.schedule.marshal())
 		return "Next runs " + ticks + alertAndWarnings(trial) + warning, err
@@ -117,9 +116,9 @@ func (v *Rule) dryRun(ctx context.Context, space, text string) (string, error) {
 
 // saveRule saves text, after asking about warnings, about private addresses and, if it enables a
 // disabled rule, about the waiting events.
-func (v *Rule) saveRule(ref console.RuleRef, text string) {
+func (v *Rule) saveRule(ref admin.RuleRef, text string) {
 	put := func() {
-		v.put(text, func(ctx context.Context) (console.RuleRef, error) { return putRule(ctx, v.env.Console, ref, text) })
+		v.put(text, func(ctx context.Context) (admin.RuleRef, error) { return putRule(ctx, v.env.Console, ref, text) })
 	}
 	v.confirmWarnings(ref.Space, text, func() {
 		v.allowAddresses(text, v.fail, func() {
@@ -174,7 +173,7 @@ func (v *Rule) allowAddresses(rule string, onError func(error), next func()) {
 	}
 	v.env.RunAsync(func(ctx context.Context) (func(), error) {
 		blocked, err := v.env.Console.BlockedAddresses(ctx, rule)
-		if _, invalid := errors.AsType[*console.TextError](err); invalid {
+		if _, invalid := errors.AsType[*admin.TextError](err); invalid {
 			return nil, err
 		}
 		if len(blocked) == 0 { // also with an older service, which enforces its settings anyway
@@ -191,7 +190,7 @@ func (v *Rule) allowAddresses(rule string, onError func(error), next func()) {
 				return
 			}
 			v.env.RunAsync(func(ctx context.Context) (func(), error) {
-				return next, v.env.Console.ChangeResources(ctx, console.ResourceChange{Allow: blocked})
+				return next, v.env.Console.ChangeResources(ctx, admin.ResourceChange{Allow: blocked})
 			}, onError)
 		}
 		return func() {
@@ -205,7 +204,7 @@ func (v *Rule) sendTest() {
 	f := v.ruleForm.action
 	onError := func(err error) {
 		f.test.Enable()
-		if textErr, ok := errors.AsType[*console.TextError](err); ok && len(f.testRow.form.showErrors(textErr.Mistakes, true)) == 0 {
+		if textErr, ok := errors.AsType[*admin.TextError](err); ok && len(f.testRow.form.showErrors(textErr.Mistakes, true)) == 0 {
 			f.showResult("", style.ColorMuted)
 			f.testRow.form.goToError()
 			return
@@ -215,7 +214,7 @@ func (v *Rule) sendTest() {
 	var invalid mistakes
 	v.def.action.validate(&invalid)
 	if len(invalid) > 0 {
-		onError(&console.TextError{Mistakes: invalid})
+		onError(&admin.TextError{Mistakes: invalid})
 		return
 	}
 	test := v.actionTest()
@@ -234,7 +233,7 @@ func (v *Rule) sendTest() {
 
 // actionTest returns a test with the newest event of the chosen type. It omits the
 // condition, which may be incomplete.
-func (v *Rule) actionTest() console.ActionTest {
+func (v *Rule) actionTest() admin.ActionTest {
 	const placeholder = "test"
 	in := v.def.stream()
 	in.Name = cmp.Or(in.Name, placeholder)
@@ -250,5 +249,5 @@ func (v *Rule) actionTest() console.ActionTest {
 	if v.ruleForm.usesEvents() {
 		r.groupBy, event = v.def.groupBy, string(v.ruleForm.samples.newest)
 	}
-	return console.ActionTest{In: in, Rule: r.marshal(), Event: event}
+	return admin.ActionTest{In: in, Rule: r.marshal(), Event: event}
 }

@@ -10,7 +10,7 @@ import (
 
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/widgets"
 )
@@ -83,11 +83,11 @@ func TestSilentHookAlertsAChannel(t *testing.T) {
 	v.Create(nil)
 	s.set("Name", "No report")
 	uitest.WantText(t, v.Content, "Phone alerts…")
-	if _, err := s.Relay.Hooks().AddHook(t.Context(), console.HookSpec{Name: "nightly", Space: "work", Stream: "jobs"}); err != nil {
+	if _, err := s.Relay.Hooks().AddHook(t.Context(), admin.HookSpec{Name: "nightly", Space: "work", Stream: "jobs"}); err != nil {
 		t.Fatal(err)
 	}
-	phone := console.ChannelRequest{Name: "pager", Type: console.ChannelNtfy, URL: url, Topic: "alerts"}
-	if err := s.Env.Console.ChangeResources(t.Context(), console.ResourceChange{PutChannel: &phone}); err != nil {
+	phone := admin.ChannelRequest{Name: "pager", Type: admin.ChannelNtfy, URL: url, Topic: "alerts"}
+	if err := s.Env.Console.ChangeResources(t.Context(), admin.ResourceChange{PutChannel: &phone}); err != nil {
 		t.Fatal(err)
 	}
 	s.Reload()
@@ -154,7 +154,7 @@ func TestPriority(t *testing.T) {
 	for value, shown := range map[string]string{
 		`"low"`: "Low", `"default"`: "Default", `4`: "High", `"5"`: "Urgent", `"{{event.level}}"`: "{{event.level}}",
 	} {
-		v.Edit(console.Rule{Text: `{"name": "r", "streams": ["house"], "when": {"filter": {"kind": "on", "types": ["a"]}},
+		v.Edit(admin.Rule{Text: `{"name": "r", "streams": ["house"], "when": {"filter": {"kind": "on", "types": ["a"]}},
 			"then": {"action": "notify", "params": {"priority": ` + value + `}}}`})
 		if got := uitest.FindAll[*widgets.DropDown](s.row("Priority"))[0].Selected; got != shown {
 			t.Errorf("priority %s is shown as %q, want %q", value, got, shown)

@@ -11,7 +11,7 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/automation/sender"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"
 )
@@ -228,7 +228,7 @@ func (f *ruleForm) prepareSamples() func(context.Context) (func(), error) {
 }
 
 // scanTypes looks for the types of a whole stream, because a doorbell may be quiet for weeks.
-func (f *ruleForm) scanTypes(s console.Stream) {
+func (f *ruleForm) scanTypes(s admin.Stream) {
 	if f.facets.Ref != s.StreamRef {
 		f.facets.Cancel()
 		f.facets = shell.NewFacets(f.env, s, f.onTypes)

@@ -3,7 +3,7 @@ package ruleeditor
 import (
 	"context"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"
@@ -23,16 +23,16 @@ func NewSchedule(env *shell.Env, list Callbacks) *Schedule {
 		parse:     parseSchedule,
 		newForm:   v.newForm,
 		dryRun: func(ctx context.Context, space, text string) (string, error) {
-			ref := console.RuleRef{Space: space}
+			ref := admin.RuleRef{Space: space}
 			if s, ok := parseSchedule(space, text); ok {
 				ref.Name = s.ref().Name
 			}
 			ticks, warning, err := previewTicks(ctx, env, ref, text)
 			return "Next ticks " + ticks + warning, err
 		},
-		save: func(ref console.RuleRef, text string) {
-			v.put(text, func(ctx context.Context) (console.RuleRef, error) {
-				schedule, err := env.Console.PutSchedule(ctx, console.StreamRef{Space: ref.Space}, text)
+		save: func(ref admin.RuleRef, text string) {
+			v.put(text, func(ctx context.Context) (admin.RuleRef, error) {
+				schedule, err := env.Console.PutSchedule(ctx, admin.StreamRef{Space: ref.Space}, text)
 				return format.ScheduleRef(schedule), err
 			})
 		},
@@ -54,7 +54,7 @@ func (v *Schedule) createFrom(fill func(*simpleSchedule)) {
 }
 
 // Edit opens an existing schedule.
-func (v *Schedule) Edit(s console.Schedule) { v.openExisting(format.ScheduleRef(s), s.Text) }
+func (v *Schedule) Edit(s admin.Schedule) { v.openExisting(format.ScheduleRef(s), s.Text) }
 
 func (v *Schedule) newForm(s *simpleSchedule) *form {
 	f := newForm(v.onFormEdit)

@@ -9,7 +9,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"hearth/internal/automation"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // simpleRule is a rule as typed into the form. Lists are separated by commas.
@@ -247,17 +247,17 @@ func (r *simpleRule) eventTypes() []string {
 }
 
 // stream returns the rule's first stream. Its name is empty if there is none.
-func (r *simpleRule) stream() console.StreamRef {
+func (r *simpleRule) stream() admin.StreamRef {
 	text := r.streams
 	if r.trigger == triggerTime {
 		text = r.schedule.streams
 	}
 	space, streams := splitStreams(text)
-	return console.StreamRef{Space: space, Name: cmp.Or(streams...)}
+	return admin.StreamRef{Space: space, Name: cmp.Or(streams...)}
 }
 
-func (r *simpleRule) ref() console.RuleRef {
-	return console.RuleRef{Space: r.stream().Space, Name: strings.TrimSpace(r.name)}
+func (r *simpleRule) ref() admin.RuleRef {
+	return admin.RuleRef{Space: r.stream().Space, Name: strings.TrimSpace(r.name)}
 }
 
 func (r *simpleRule) marshal() string {

@@ -12,7 +12,7 @@ import (
 
 	"hearth/internal/automation"
 	"hearth/internal/base/lazyregexp"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 )
 
@@ -150,9 +150,9 @@ func cronDays(days []int) string {
 	return strings.Join(list, ",")
 }
 
-func (s *simpleSchedule) ref() console.RuleRef {
+func (s *simpleSchedule) ref() admin.RuleRef {
 	space, _ := splitStreams(s.streams)
-	return console.RuleRef{Space: space, Name: strings.TrimSpace(s.name)}
+	return admin.RuleRef{Space: space, Name: strings.TrimSpace(s.name)}
 }
 
 func (s *simpleSchedule) marshal() string {

@@ -12,7 +12,7 @@ import (
 
 	"hearth/internal/automation/sender"
 	"hearth/internal/base/lazyregexp"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 )
@@ -28,7 +28,7 @@ const (
 // source is a choice for the stream field.
 type source struct {
 	label     string
-	stream    console.StreamRef
+	stream    admin.StreamRef
 	eventType string // the latest or default type of a hook; empty for a stream
 }
 
@@ -40,10 +40,10 @@ func loadSources(env *shell.Env, onLoaded func([]source)) {
 		for _, h := range hooks {
 			list = append(list, source{label: h.Name + " (hook)", stream: h.Ref(), eventType: cmp.Or(h.LastEvent.Type, h.Type)})
 		}
-		streams, err := env.Console.Streams(ctx, console.StreamRef{}, shell.StreamPageSize)
-		slices.SortStableFunc(streams, func(a, b console.Stream) int { return format.SortGroup(&a) - format.SortGroup(&b) })
+		streams, err := env.Console.Streams(ctx, admin.StreamRef{}, shell.StreamPageSize)
+		slices.SortStableFunc(streams, func(a, b admin.Stream) int { return format.SortGroup(&a) - format.SortGroup(&b) })
 		for _, s := range streams {
-			if s.Kind == console.KindEvents {
+			if s.Kind == admin.KindEvents {
 				list = append(list, source{label: streamText(s.StreamRef), stream: s.StreamRef})
 			}
 		}
@@ -54,7 +54,7 @@ func loadSources(env *shell.Env, onLoaded func([]source)) {
 // tickStreams returns the names of the streams that accept ticks.
 func tickStreams(all []source) (names []string) {
 	for _, s := range all {
-		if s.eventType == "" && s.stream.Name != console.RelayStream {
+		if s.eventType == "" && s.stream.Name != admin.RelayStream {
 			names = append(names, s.label)
 		}
 	}
@@ -63,7 +63,7 @@ func tickStreams(all []source) (names []string) {
 
 // samples summarizes the recent events of a stream.
 type samples struct {
-	stream console.Stream              // zero unless it is an event stream
+	stream admin.Stream                // zero unless it is an event stream
 	newest jsontext.Value              // nil if no event has a requested type
 	fields map[string][]jsontext.Value // values by path, newest first
 
@@ -75,10 +75,10 @@ type samples struct {
 
 // loadSamples reads recent events of the given types. If there is none, it reads the events before
 // the position lastSeen, unless lastSeen is 0.
-func loadSamples(ctx context.Context, c console.Relay, stream console.StreamRef, types []string, lastSeen uint64) (samples, error) {
+func loadSamples(ctx context.Context, c admin.Relay, stream admin.StreamRef, types []string, lastSeen uint64) (samples, error) {
 	s := samples{fields: make(map[string][]jsontext.Value)}
 	info, err := c.Stream(ctx, stream)
-	if err != nil || info.Kind != console.KindEvents {
+	if err != nil || info.Kind != admin.KindEvents {
 		return s, err
 	}
 	s.stream = info
@@ -86,7 +86,7 @@ func loadSamples(ctx context.Context, c console.Relay, stream console.StreamRef,
 		return s, nil
 	}
 
-	q := console.EventQuery{Types: types, Limit: maxSamples, Scan: shell.FacetScanLimit}
+	q := admin.EventQuery{Types: types, Limit: maxSamples, Scan: shell.FacetScanLimit}
 	list, err := c.Events(ctx, stream, q)
 	if err == nil && len(list.Events) == 0 && lastSeen > 0 {
 		q.Before = lastSeen

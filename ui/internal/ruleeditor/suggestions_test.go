@@ -8,7 +8,7 @@ import (
 	"fyne.io/fyne/v2/test"
 
 	"hearth/internal/testutil/needtest"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/widgets"
@@ -59,7 +59,7 @@ func TestOpenListGainsTypes(t *testing.T) {
 func TestTypingInTheOpenStreamList(t *testing.T) {
 	s, v := newRuleFixture(t)
 	for _, name := range []string{"garden", "house", "greenhouse"} {
-		stream := console.StreamRef{Space: "default", Name: name}
+		stream := admin.StreamRef{Space: "default", Name: name}
 		if _, err := s.Env.Console.PublishEvent(t.Context(), stream, `{"type":"bell"}`); err != nil {
 			t.Fatal(err)
 		}

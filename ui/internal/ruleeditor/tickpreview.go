@@ -8,13 +8,13 @@ import (
 	"github.com/go-json-experiment/json"
 
 	"hearth/internal/automation"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/shell"
 )
 
 // previewTicks lists the next ticks of the schedule in text. It adds a warning if saving the text
 // drops a near tick of the saved schedule.
-func previewTicks(ctx context.Context, env *shell.Env, ref console.RuleRef, text string) (list, warning string, err error) {
+func previewTicks(ctx context.Context, env *shell.Env, ref admin.RuleRef, text string) (list, warning string, err error) {
 	ticks, err := env.Console.TrySchedule(ctx, ref.Space, text)
 	if err != nil || len(ticks) == 0 {
 		return formatTicks(ticks), "", err
@@ -24,7 +24,7 @@ func previewTicks(ctx context.Context, env *shell.Env, ref console.RuleRef, text
 		return "", "", err
 	}
 
-	i := slices.IndexFunc(saved, func(s console.Schedule) bool { return s.Space == ref.Space && s.Name == ref.Name })
+	i := slices.IndexFunc(saved, func(s admin.Schedule) bool { return s.Space == ref.Space && s.Name == ref.Name })
 	if i >= 0 {
 		warning = droppedTickWarning(saved[i], ticks[0], env.Now())
 	}
@@ -32,7 +32,7 @@ func previewTicks(ctx context.Context, env *shell.Env, ref console.RuleRef, text
 }
 
 // droppedTickWarning returns a line for the preview if moving the next tick of a schedule drops it.
-func droppedTickWarning(saved console.Schedule, next, now time.Time) string {
+func droppedTickWarning(saved admin.Schedule, next, now time.Time) string {
 	var doc scheduleJSON
 	err := json.Unmarshal([]byte(saved.Text), &doc)
 	hasTimeOfDay := err == nil && doc.Cron != "" && !saved.Next.IsZero()

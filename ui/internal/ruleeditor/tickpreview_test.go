@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 func TestWarnsOfDroppedTick(t *testing.T) {
@@ -20,7 +20,7 @@ func TestWarnsOfDroppedTick(t *testing.T) {
 		{`{"cron": "0 8 * * *", "every": null}`, eight.Add(time.Hour), false},
 		{`{"cron": null, "every": "PT1H"}`, eight.Add(23 * time.Hour), false},
 	} {
-		warning := droppedTickWarning(console.Schedule{Text: test.text, Next: eight}, test.next, now)
+		warning := droppedTickWarning(admin.Schedule{Text: test.text, Next: eight}, test.next, now)
 		if (warning != "") != test.warns {
 			t.Errorf("%+v: warning = %q", test, warning)
 		}

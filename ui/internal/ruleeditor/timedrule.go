@@ -10,7 +10,7 @@ import (
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 )
 
@@ -55,22 +55,22 @@ func parseTimedRule(space, text string) (*simpleRule, bool) {
 }
 
 // isTimed reports whether a stored rule is a timed rule, whatever its action.
-func isTimed(r console.Rule) bool {
+func isTimed(r admin.Rule) bool {
 	var doc ruleJSON
 	return json.Unmarshal([]byte(r.Text), &doc) == nil && slices.Equal(encode(doc.When.Filter), tickFilter(r.Name))
 }
 
 // scheduleText returns the source of a schedule, or "" if it does not exist.
-func scheduleText(ctx context.Context, a console.Automations, ref console.RuleRef) (string, error) {
+func scheduleText(ctx context.Context, a admin.Automations, ref admin.RuleRef) (string, error) {
 	all, err := a.Schedules(ctx)
-	if i := slices.IndexFunc(all, func(s console.Schedule) bool { return format.ScheduleRef(s) == ref }); i >= 0 {
+	if i := slices.IndexFunc(all, func(s admin.Schedule) bool { return format.ScheduleRef(s) == ref }); i >= 0 {
 		return all[i].Text, nil
 	}
 	return "", err
 }
 
 // Load returns a rule for [Rule.Edit]. The text of a timed rule includes its schedule.
-func Load(ctx context.Context, a console.Automations, ref console.RuleRef) (console.Rule, error) {
+func Load(ctx context.Context, a admin.Automations, ref admin.RuleRef) (admin.Rule, error) {
 	r, err := a.Rule(ctx, ref)
 	if err != nil || !isTimed(r) {
 		return r, err
@@ -84,7 +84,7 @@ func Load(ctx context.Context, a console.Automations, ref console.RuleRef) (cons
 
 // Archive archives a rule. It also deletes the schedule of a timed rule, unless another
 // rule uses it.
-func Archive(ctx context.Context, a console.Automations, ref console.RuleRef) error {
+func Archive(ctx context.Context, a admin.Automations, ref admin.RuleRef) error {
 	r, err := a.Rule(ctx, ref)
 	if err != nil {
 		return err
@@ -97,8 +97,8 @@ func Archive(ctx context.Context, a console.Automations, ref console.RuleRef) er
 
 // putRule saves text, which is expected to define ref. It refuses to overwrite an unrelated
 // schedule, and deletes the schedule of a rule that is no longer timed.
-func putRule(ctx context.Context, a console.Automations, ref console.RuleRef, text string) (console.RuleRef, error) {
-	var old console.Rule
+func putRule(ctx context.Context, a admin.Automations, ref admin.RuleRef, text string) (admin.RuleRef, error) {
+	var old admin.Rule
 	if ref.Name != "" {
 		old, _ = a.Rule(ctx, ref) // the rule may be new, and PutRule reports other errors
 	}
@@ -108,10 +108,10 @@ func putRule(ctx context.Context, a console.Automations, ref console.RuleRef, te
 			return ref, err
 		}
 		if schedule != "" {
-			return ref, &console.TextError{Mistakes: mistakes{{Place: "name", Reason: "A schedule with this name already exists. Choose another name."}}}
+			return ref, &admin.TextError{Mistakes: mistakes{{Place: "name", Reason: "A schedule with this name already exists. Choose another name."}}}
 		}
 	}
-	saved, err := a.PutRule(ctx, console.StreamRef{Space: ref.Space}, text)
+	saved, err := a.PutRule(ctx, admin.StreamRef{Space: ref.Space}, text)
 	if err == nil && isTimed(old) && !isTimed(saved) {
 		err = dropUnusedSchedule(ctx, a, old)
 	}
@@ -120,12 +120,12 @@ func putRule(ctx context.Context, a console.Automations, ref console.RuleRef, te
 
 // dropUnusedSchedule deletes the schedule of a former timed rule, unless a rule in one of
 // its streams may match its ticks.
-func dropUnusedSchedule(ctx context.Context, a console.Automations, former console.Rule) error {
+func dropUnusedSchedule(ctx context.Context, a admin.Automations, former admin.Rule) error {
 	used, err := ticksUsed(ctx, a, former)
 	if err == nil && !used {
 		err = a.DropSchedule(ctx, former.Space, former.Name)
 	}
-	if err != nil && !errors.Is(err, console.ErrNotFound) {
+	if err != nil && !errors.Is(err, admin.ErrNotFound) {
 		return fmt.Errorf("the rule was changed, but its schedule was not deleted: %w", err)
 	}
 	return nil
@@ -133,9 +133,9 @@ func dropUnusedSchedule(ctx context.Context, a console.Automations, former conso
 
 // ticksUsed errs toward true: it counts every rule whose condition mentions ticks or
 // schedules, except other timed rules.
-func ticksUsed(ctx context.Context, a console.Automations, former console.Rule) (bool, error) {
-	shared := func(s console.RuleInStream) bool {
-		return slices.ContainsFunc(former.Streams, func(f console.RuleInStream) bool { return f.Stream == s.Stream })
+func ticksUsed(ctx context.Context, a admin.Automations, former admin.Rule) (bool, error) {
+	shared := func(s admin.RuleInStream) bool {
+		return slices.ContainsFunc(former.Streams, func(f admin.RuleInStream) bool { return f.Stream == s.Stream })
 	}
 	all, err := a.Rules(ctx)
 	for _, r := range all {

@@ -3,7 +3,7 @@ package ruleeditor
 import (
 	"testing"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/uitest"
 )
 
@@ -63,7 +63,7 @@ func TestTimedRule(t *testing.T) {
 	s.mustSave()
 	must(nil, Archive(ctx, a, s.saved))
 	wantSchedules(1)
-	must(a.PutRule(ctx, console.StreamRef{Name: "clock"}, `{name: other, then: {action: worker}, when: {filter: `+string(tickFilter("shared"))+`}}`))
+	must(a.PutRule(ctx, admin.StreamRef{Name: "clock"}, `{name: other, then: {action: worker}, when: {filter: `+string(tickFilter("shared"))+`}}`))
 	must(nil, Archive(ctx, a, shared))
 	wantSchedules(1)
 

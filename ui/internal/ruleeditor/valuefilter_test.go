@@ -5,12 +5,12 @@ import (
 	"strings"
 	"testing"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/uitest"
 )
 
 // reopen opens the saved rule as the relay has stored it.
-func (s *fixture[D]) reopen(v *Rule) console.Rule {
+func (s *fixture[D]) reopen(v *Rule) admin.Rule {
 	s.T.Helper()
 	rule, err := Load(s.T.Context(), s.Env.Console, s.saved)
 	if err != nil {
@@ -104,7 +104,7 @@ func TestStoredStateKeepsItsFilter(t *testing.T) {
 		fmt.Sprintf(source, fmt.Sprintf(onlyIf, `"open", "closed", "tilted"`), until),
 		fmt.Sprintf(source, on, until),
 	} {
-		v.Edit(console.Rule{RuleRef: console.RuleRef{Space: house.Space, Name: "r"}, Text: text})
+		v.Edit(admin.Rule{RuleRef: admin.RuleRef{Space: house.Space, Name: "r"}, Text: text})
 		s.mustSave()
 		if rule := s.reopen(v); stored(t, rule.Text) != stored(t, text) {
 			t.Errorf("saving changed\n%s\nto\n%s", text, rule.Text)

@@ -10,7 +10,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 
 	"hearth/internal/base/input"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 )
 
@@ -94,7 +94,7 @@ func joinNames(names []string) (text string, ok bool) {
 }
 
 // streamText returns one stream in the form that splitStreams reads.
-func streamText(ref console.StreamRef) string {
+func streamText(ref admin.StreamRef) string {
 	return format.StreamList(ref.Space, []string{ref.Name})
 }
 
@@ -107,7 +107,7 @@ func splitStreams(text string) (space string, streams []string) {
 	streams = splitNames(rest)
 	for i, name := range streams {
 		if name == format.SystemStreamTitle {
-			streams[i] = console.RelayStream
+			streams[i] = admin.RelayStream
 		}
 	}
 	return strings.TrimSpace(space), streams
@@ -121,10 +121,10 @@ func joinStreams(space string, streams []string) (text string, ok bool) {
 }
 
 // mistakes collects the errors that a form finds without asking the relay.
-type mistakes []console.Mistake
+type mistakes []admin.Mistake
 
 func (m *mistakes) add(place, reason string) {
-	*m = append(*m, console.Mistake{Place: place, Reason: reason})
+	*m = append(*m, admin.Mistake{Place: place, Reason: reason})
 }
 
 // require adds an error if text is blank.

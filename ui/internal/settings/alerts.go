@@ -12,7 +12,7 @@ import (
 
 	"hearth/internal/base/escape"
 	"hearth/internal/bucket"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/phone"
 	"hearth/ui/internal/shell"
@@ -24,7 +24,7 @@ import (
 type alertsPage struct {
 	env       *shell.Env
 	window    fyne.Window
-	resources console.Resources
+	resources admin.Resources
 
 	channels, addresses, secrets *fyne.Container
 	content                      *fyne.Container
@@ -36,7 +36,7 @@ func newAlertsPage(env *shell.Env, w fyne.Window) *alertsPage {
 	t.content = widgets.VBox(style.Gap,
 		resourceSection("Channels", "Send alerts to your phone through ntfy or Gotify.", t.channels,
 			widgets.NewButton("Phone alerts…", func() { phone.Add(env, w, func(string) {}) }),
-			widgets.NewButton("Other channel…", func() { t.editChannel(console.Channel{Type: console.ChannelNtfy}) })),
+			widgets.NewButton("Other channel…", func() { t.editChannel(admin.Channel{Type: admin.ChannelNtfy}) })),
 		resourceSection("Allowed addresses", env.AboutRelay("Rules can call this computer and your home network only at these addresses."), t.addresses,
 			widgets.NewButton("Add address…", t.addAddress)),
 		resourceSection("Secrets", "Tokens and passwords that rules can send. Only encrypted backups include them.", t.secrets,
@@ -59,21 +59,21 @@ func (t *alertsPage) load(ctx context.Context) (func(), error) {
 	return func() { t.show(resources) }, err
 }
 
-func (t *alertsPage) show(r console.Resources) {
+func (t *alertsPage) show(r admin.Resources) {
 	if reflect.DeepEqual(r, t.resources) {
 		return
 	}
 	t.resources = r
 	setRows(t.channels, r.Channels, t.channelRow)
 	setRows(t.addresses, r.Addresses, func(address string) fyne.CanvasObject {
-		return resourceRow(truncated(widgets.Mono(address)), t.removeButton(address, console.ResourceChange{Disallow: address}))
+		return resourceRow(truncated(widgets.Mono(address)), t.removeButton(address, admin.ResourceChange{Disallow: address}))
 	})
 
 	// Rules cannot use the keys of buckets.
 	secrets := slices.DeleteFunc(slices.Clone(r.Secrets), bucket.IsKeyName)
 	setRows(t.secrets, secrets, func(name string) fyne.CanvasObject {
 		return resourceRow(truncated(widgets.Mono("{{secret."+name+"}}")),
-			widgets.NewButton("Replace…", func() { t.editSecret(name) }), t.removeButton(name, console.ResourceChange{DeleteSecret: name}))
+			widgets.NewButton("Replace…", func() { t.editSecret(name) }), t.removeButton(name, admin.ResourceChange{DeleteSecret: name}))
 	})
 	t.content.Refresh()
 }
@@ -91,7 +91,7 @@ func truncated(l *widgets.Label) *widgets.Label {
 	return l
 }
 
-func (t *alertsPage) channelRow(c console.Channel) fyne.CanvasObject {
+func (t *alertsPage) channelRow(c admin.Channel) fyne.CanvasObject {
 	text := widgets.VBox(3,
 		truncated(widgets.NewLabel(c.Name, theme.ColorNameForeground)),
 		truncated(widgets.Caption(widgets.OptionName(channelOptions, c.Type, c.Type)+" at "+c.URL)),
@@ -105,13 +105,13 @@ func (t *alertsPage) channelRow(c console.Channel) fyne.CanvasObject {
 	}
 	text.Add(status.text)
 	return resourceRow(text,
-		phone.TestButton(t.env, status.show, func() console.ChannelRequest { return console.ChannelRequest{Name: c.Name, Type: c.Type, URL: c.URL} }),
+		phone.TestButton(t.env, status.show, func() admin.ChannelRequest { return admin.ChannelRequest{Name: c.Name, Type: c.Type, URL: c.URL} }),
 		widgets.NewButton("Edit…", func() { t.editChannel(c) }),
-		t.removeButton(c.Name, console.ResourceChange{DeleteChannel: c.Name}),
+		t.removeButton(c.Name, admin.ResourceChange{DeleteChannel: c.Name}),
 	)
 }
 
-func (t *alertsPage) removeButton(name string, change console.ResourceChange) *widgets.Button {
+func (t *alertsPage) removeButton(name string, change admin.ResourceChange) *widgets.Button {
 	return widgets.NewButton("Remove…", func() {
 		title := "Remove “" + format.ShortenMiddle(name, format.MaxTitleLen) + "”?"
 		shell.Confirm(t.window, title, "Rules that use it will fail until you add it again.", "Remove", func() {
@@ -121,7 +121,7 @@ func (t *alertsPage) removeButton(name string, change console.ResourceChange) *w
 }
 
 // apply saves a change in the background.
-func (t *alertsPage) apply(change console.ResourceChange, onSaved func(), onError func(error)) {
+func (t *alertsPage) apply(change admin.ResourceChange, onSaved func(), onError func(error)) {
 	t.env.RunAsync(func(ctx context.Context) (func(), error) {
 		return func() {
 			onSaved()

@@ -4,15 +4,15 @@ import (
 	"slices"
 	"strings"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/phone"
 	"hearth/ui/internal/widgets"
 )
 
-var channelOptions = []widgets.Option[string]{{Name: "ntfy", Value: console.ChannelNtfy}, {Name: "Gotify", Value: console.ChannelGotify}}
+var channelOptions = []widgets.Option[string]{{Name: "ntfy", Value: admin.ChannelNtfy}, {Name: "Gotify", Value: admin.ChannelGotify}}
 
 // editChannel opens the dialog for a channel, which is new if it has no name.
-func (t *alertsPage) editChannel(c console.Channel) {
+func (t *alertsPage) editChannel(c admin.Channel) {
 	title := "Edit channel"
 	if c.Name == "" {
 		title = "Other channel"
@@ -20,7 +20,7 @@ func (t *alertsPage) editChannel(c console.Channel) {
 
 	f := t.newForm(title)
 	readName := f.addName(c.Name, "Such as phone", func(name string) bool {
-		return slices.ContainsFunc(t.resources.Channels, func(other console.Channel) bool { return other.Name == name })
+		return slices.ContainsFunc(t.resources.Channels, func(other admin.Channel) bool { return other.Name == name })
 	})
 	service := widgets.NewDropDown(widgets.OptionNames(channelOptions), func(string) {})
 	f.page.Add(widgets.Field("Service", service))
@@ -37,7 +37,7 @@ func (t *alertsPage) editChannel(c console.Channel) {
 		kind := widgets.SelectedValue(channelOptions, service)
 		server.PlaceHolder, topic.PlaceHolder, token.PlaceHolder = "Such as https://ntfy.sh", "As in the ntfy app; make it hard to guess", "Optional"
 		topicRow.Show()
-		if kind == console.ChannelGotify {
+		if kind == admin.ChannelGotify {
 			server.PlaceHolder, token.PlaceHolder = "Such as https://gotify.example.com", "From Apps in Gotify"
 			topic.SetText("")
 			topicRow.Hide()
@@ -49,15 +49,15 @@ func (t *alertsPage) editChannel(c console.Channel) {
 	})
 	service.SetSelected(widgets.OptionName(channelOptions, c.Type, ""))
 
-	request := func() console.ChannelRequest {
-		return console.ChannelRequest{
+	request := func() admin.ChannelRequest {
+		return admin.ChannelRequest{
 			Name: c.Name, Type: widgets.SelectedValue(channelOptions, service), URL: server.Text, Topic: topic.Text, Token: token.Text, Problems: problems.Checked,
 		}
 	}
-	f.change = func() (_ console.ResourceChange, err error) {
+	f.change = func() (_ admin.ResourceChange, err error) {
 		r := request()
 		r.Name, err = readName()
-		return console.ResourceChange{PutChannel: &r}, err
+		return admin.ResourceChange{PutChannel: &r}, err
 	}
 	f.open("Topics and tokens are secrets. They are not shown again.", phone.TestButton(t.env, f.status.show, request))
 }
@@ -65,8 +65,8 @@ func (t *alertsPage) editChannel(c console.Channel) {
 func (t *alertsPage) addAddress() {
 	f := t.newForm("Add address")
 	address, _ := f.addEntry("Address", "Such as 192.168.1.5:8123, or a URL")
-	f.change = func() (console.ResourceChange, error) {
-		return console.ResourceChange{Allow: []string{address.Text}}, nil
+	f.change = func() (admin.ResourceChange, error) {
+		return admin.ResourceChange{Allow: []string{address.Text}}, nil
 	}
 	f.open("Every rule will be able to send requests to this host and port.")
 }
@@ -82,9 +82,9 @@ func (t *alertsPage) editSecret(current string) {
 	readName := f.addName(current, "Such as home_assistant", func(name string) bool { return slices.Contains(t.resources.Secrets, name) })
 	value, _ := f.addEntry("Value", "")
 	value.Password = true
-	f.change = func() (console.ResourceChange, error) {
+	f.change = func() (admin.ResourceChange, error) {
 		name, err := readName()
-		return console.ResourceChange{PutSecret: &console.Secret{Name: name, Value: strings.TrimSpace(value.Text)}}, err
+		return admin.ResourceChange{PutSecret: &admin.Secret{Name: name, Value: strings.TrimSpace(value.Text)}}, err
 	}
 	f.open("The value is not shown again. Spaces around it are removed.")
 }

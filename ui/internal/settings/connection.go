@@ -7,9 +7,8 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/admin"
 	"hearth/internal/base/escape"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -68,20 +67,20 @@ func (p *connectionPage) show() {
 	switch {
 	case p.link.Remote() != nil:
 		access = escape.Sentence(format.Access(s.Access)) + " Administrator."
-	case s.Access == console.AccessRead: // such a key cannot be promoted
+	case s.Access == admin.AccessRead: // such a key cannot be promoted
 		access = "Read only. To browse streams and refusals here, pair again with a code for an administrator."
 	}
 
 	title, color := "Connecting to "+relay, style.ColorMuted
 	switch s.Status {
-	case console.LinkConnected:
+	case admin.LinkConnected:
 		title, color = "Connected to "+relay, theme.ColorNameSuccess
-	case console.LinkUnreachable:
+	case admin.LinkUnreachable:
 		title, color = "Cannot reach "+relay, theme.ColorNameWarning
-	case console.LinkRevoked:
+	case admin.LinkRevoked:
 		title, color = "No access to "+relay, theme.ColorNameError
 		access = "No access."
-	case console.LinkOff, console.LinkConnecting:
+	case admin.LinkOff, admin.LinkConnecting:
 	}
 	p.title.Set(title)
 	p.dot.SetFill(color)
@@ -98,6 +97,6 @@ func (p *connectionPage) show() {
 	p.address.Set(s.Address)
 	p.told.Set(cmp.Or(strings.Join(status.Addresses, "\n"), "None yet"))
 	if own := p.link.Addresses(); strings.Join(own, ", ") != p.own.Saved {
-		p.own.ShowList(console.Value[[]string]{Value: own})
+		p.own.ShowList(admin.Value[[]string]{Value: own})
 	}
 }

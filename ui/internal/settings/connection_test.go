@@ -6,8 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/network"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
@@ -37,12 +36,12 @@ func TestConnection(t *testing.T) {
 		"Read and write. Not an administrator.", "None yet", "The relay's settings need an administrator.")
 	uitest.WantNoText(t, v.body, AdvancedTab)
 
-	l.Current.Access = console.AccessRead
+	l.Current.Access = admin.AccessRead
 	v.RefreshTimes()
 	uitest.WantText(t, v.body, "Read only.", "pair again with a code for an administrator")
 
 	l.Report = admin.DeviceStatus{Device: "Work laptop", Addresses: []string{"192.0.2.20:2451", "198.51.100.7:2451"}}
-	l.Current.Status, l.Current.Message = console.LinkRevoked, "pair again"
+	l.Current.Status, l.Current.Message = admin.LinkRevoked, "pair again"
 	v.RefreshTimes()
 	uitest.WantText(t, v.body, "No access to “shelf”", "Pair again.", "Work laptop No access.", "198.51.100.7:2451")
 
@@ -95,7 +94,7 @@ func TestAdministratorTabs(t *testing.T) {
 	}
 
 	// The relay's theme is not this computer's.
-	s.Values.Theme.Value = console.ThemeDark
+	s.Values.Theme.Value = admin.ThemeDark
 	submit(v.extra, "203.0.113.9:443")
 	s.Drain()
 	if len(s.Applied) != 1 || *s.Applied[0].ExtraAddresses != "203.0.113.9:443" {
@@ -115,18 +114,18 @@ func TestUnreachableRelay(t *testing.T) {
 	uitest.WantText(t, v.body, "connection refused")
 	uitest.WantNoText(t, v.body, "Open access")
 
-	l.Current.Status = console.LinkUnreachable
+	l.Current.Status = admin.LinkUnreachable
 	s.Reload()
-	var applied console.Theme
-	s.Env.OnSettingsChanged = func(values console.Values) { applied = values.Theme.Value }
+	var applied admin.Theme
+	s.Env.OnSettingsChanged = func(values admin.Values) { applied = values.Theme.Value }
 	v.ShowTab(GeneralTab)
 	v.desktop.theme.SetSelected("Dark")
 	s.Drain()
-	if applied != console.ThemeDark || l.Settings.Theme.Value != console.ThemeDark || len(s.Applied) > 0 {
+	if applied != admin.ThemeDark || l.Settings.Theme.Value != admin.ThemeDark || len(s.Applied) > 0 {
 		t.Errorf("applied %q, saved %q, sent %+v", applied, l.Settings.Theme.Value, s.Applied)
 	}
 
-	s.Err, l.Current.Status = nil, console.LinkConnected
+	s.Err, l.Current.Status = nil, admin.LinkConnected
 	v.ShowTab(AdvancedTab)
 	s.Reload()
 	uitest.WantText(t, v.body, "Open access")
@@ -135,7 +134,7 @@ func TestUnreachableRelay(t *testing.T) {
 // replyingConsole answers every change with the same text.
 type replyingConsole struct{ admin.Owner }
 
-func (replyingConsole) Change(context.Context, console.Change) (string, error) {
+func (replyingConsole) Change(context.Context, admin.Change) (string, error) {
 	return "Apps on this computer no longer need a key.", nil
 }
 
@@ -143,7 +142,7 @@ func TestRelayIsNotThisComputer(t *testing.T) {
 	s, _ := openLinked(t, true)
 	s.Env.Console = replyingConsole{s.Env.Console}
 	s.View.ShowTab(AlertsTab)
-	s.View.save(console.Change{}, func(error) {})
+	s.View.save(admin.Change{}, func(error) {})
 	s.Drain()
 	uitest.WantText(t, s.View.body, "Saved. Apps on the relay's computer", "Rules can call the relay's computer")
 }

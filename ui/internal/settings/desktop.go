@@ -8,7 +8,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -29,13 +29,13 @@ type desktopSettings struct {
 	loginRow, trayRow, themeRow, levelRow fyne.CanvasObject
 
 	isService bool // the relay outlives the window
-	onChange  func(console.DesktopChange)
+	onChange  func(admin.DesktopChange)
 	updating  bool // suppresses callbacks during programmatic changes
 }
 
 var (
-	themeOptions = []widgets.Option[console.Theme]{
-		{Value: console.ThemeSystem, Name: "System"}, {Value: console.ThemeLight, Name: "Light"}, {Value: console.ThemeDark, Name: "Dark"},
+	themeOptions = []widgets.Option[admin.Theme]{
+		{Value: admin.ThemeSystem, Name: "System"}, {Value: admin.ThemeLight, Name: "Light"}, {Value: admin.ThemeDark, Name: "Dark"},
 	}
 	levelOptions = []widgets.Option[slog.Level]{
 		{Value: slog.LevelDebug, Name: "Debug"},
@@ -45,7 +45,7 @@ var (
 	}
 )
 
-func newDesktopSettings(isService bool, onChange func(console.DesktopChange)) *desktopSettings {
+func newDesktopSettings(isService bool, onChange func(admin.DesktopChange)) *desktopSettings {
 	v := &desktopSettings{
 		isService:   isService,
 		onChange:    onChange,
@@ -53,20 +53,20 @@ func newDesktopSettings(isService bool, onChange func(console.DesktopChange)) *d
 		levelFixed:  widgets.NewLabel("", theme.ColorNameForeground),
 		levelOrigin: widgets.SmallPrint(""),
 	}
-	v.login = widgets.NewCheck("Start Hearth when I log in", func(on bool) { v.change(console.DesktopChange{Login: &on}) })
+	v.login = widgets.NewCheck("Start Hearth when I log in", func(on bool) { v.change(admin.DesktopChange{Login: &on}) })
 	trayNote := "Apps sync only while Hearth runs"
 	if isService {
 		trayNote = "The relay keeps running"
 	}
-	v.tray = widgets.NewCheck("Keep running in the background", func(on bool) { v.change(console.DesktopChange{Tray: &on}) })
+	v.tray = widgets.NewCheck("Keep running in the background", func(on bool) { v.change(admin.DesktopChange{Tray: &on}) })
 	v.theme = widgets.NewDropDown(widgets.OptionNames(themeOptions), func(string) {
 		if i := v.theme.SelectedIndex(); i >= 0 {
-			v.change(console.DesktopChange{Theme: &themeOptions[i].Value})
+			v.change(admin.DesktopChange{Theme: &themeOptions[i].Value})
 		}
 	})
 	v.level = widgets.NewDropDown(widgets.OptionNames(levelOptions), func(string) {
 		if i := v.level.SelectedIndex(); i >= 0 {
-			v.change(console.DesktopChange{LogLevel: &levelOptions[i].Value})
+			v.change(admin.DesktopChange{LogLevel: &levelOptions[i].Value})
 		}
 	})
 	v.loginRow = shell.FormRow("Startup", "Starts in the background", widgets.HBoxLeft(v.login))
@@ -78,13 +78,13 @@ func newDesktopSettings(isService bool, onChange func(console.DesktopChange)) *d
 	return v
 }
 
-func (v *desktopSettings) change(c console.DesktopChange) {
+func (v *desktopSettings) change(c admin.DesktopChange) {
 	if !v.updating {
 		v.onChange(c)
 	}
 }
 
-func (v *desktopSettings) show(d console.Desktop) {
+func (v *desktopSettings) show(d admin.Desktop) {
 	v.updating = true
 	defer func() { v.updating = false }()
 	v.login.SetChecked(d.Login.Value)

@@ -7,7 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 )
@@ -21,23 +21,23 @@ func TestDesktopSettings(t *testing.T) {
 		t.Fatalf("unexpected changes: %+v", s.Applied)
 	}
 	var applied int
-	v.env.OnSettingsChanged = func(console.Values) { applied++ }
+	v.env.OnSettingsChanged = func(admin.Values) { applied++ }
 	v.desktop.login.SetChecked(true)
 	v.desktop.tray.SetChecked(true)
 	v.desktop.theme.SetSelected("Dark")
 	v.desktop.level.SetSelected("Errors only")
 	s.Reply = "Settings saved."
-	s.Values.Login = console.Value[bool]{Value: true, Origin: console.OriginFile}
-	s.Values.Tray = console.Value[bool]{Value: true, Origin: console.OriginFile}
-	s.Values.Theme = console.Value[console.Theme]{Value: console.ThemeDark, Origin: console.OriginFile}
-	s.Values.LogLevel = console.Value[slog.Level]{Value: slog.LevelError, Origin: console.OriginFile}
+	s.Values.Login = admin.Value[bool]{Value: true, Origin: admin.OriginFile}
+	s.Values.Tray = admin.Value[bool]{Value: true, Origin: admin.OriginFile}
+	s.Values.Theme = admin.Value[admin.Theme]{Value: admin.ThemeDark, Origin: admin.OriginFile}
+	s.Values.LogLevel = admin.Value[slog.Level]{Value: slog.LevelError, Origin: admin.OriginFile}
 	s.Drain()
-	on, dark, level := true, console.ThemeDark, slog.LevelError
-	if diff := cmp.Diff([]console.Change{
-		{DesktopChange: console.DesktopChange{Login: &on}},
-		{DesktopChange: console.DesktopChange{Tray: &on}},
-		{DesktopChange: console.DesktopChange{Theme: &dark}},
-		{DesktopChange: console.DesktopChange{LogLevel: &level}},
+	on, dark, level := true, admin.ThemeDark, slog.LevelError
+	if diff := cmp.Diff([]admin.Change{
+		{DesktopChange: admin.DesktopChange{Login: &on}},
+		{DesktopChange: admin.DesktopChange{Tray: &on}},
+		{DesktopChange: admin.DesktopChange{Theme: &dark}},
+		{DesktopChange: admin.DesktopChange{LogLevel: &level}},
 	}, s.Applied); diff != "" {
 		t.Errorf("changes (-want +got):\n%s", diff)
 	}
@@ -58,7 +58,7 @@ func TestDesktopSettings(t *testing.T) {
 // A log level from a flag is read-only.
 func TestFixedLevel(t *testing.T) {
 	values := screentest.DefaultSettings
-	values.LogLevel = console.Value[slog.Level]{Value: slog.LevelDebug + 1, Origin: console.OriginFlag}
+	values.LogLevel = admin.Value[slog.Level]{Value: slog.LevelDebug + 1, Origin: admin.OriginFlag}
 	_, v := openSettings(t, values)
 	v.ShowTab(AdvancedTab)
 	uitest.WantText(t, v.body, "DEBUG+1", "Set on the command line")

@@ -9,7 +9,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
@@ -17,8 +17,8 @@ import (
 
 // logPane lists the log, newest line first, and shows the selected line in full.
 type logPane struct {
-	lines    []console.LogLine // newest first
-	selected uint64            // line number; 0 for none
+	lines    []admin.LogLine // newest first
+	selected uint64          // line number; 0 for none
 	list     *widgets.RowList
 	summary  *widgets.Label
 	fullText *widget.Label
@@ -55,7 +55,7 @@ func newLogPane() *logPane {
 }
 
 // show displays lines, which are sorted oldest first.
-func (v *logPane) show(lines []console.LogLine) {
+func (v *logPane) show(lines []admin.LogLine) {
 	if len(lines) == 0 || len(v.lines) > 0 && lines[len(lines)-1].Number == v.lines[0].Number {
 		return
 	}
@@ -113,7 +113,7 @@ func (v *logPane) text() string {
 	return b.String()
 }
 
-func logText(line console.LogLine) string {
+func logText(line admin.LogLine) string {
 	name, _ := levelLabel(line.Level)
 	return line.Time.Local().Format("2006-01-02 15:04:05.000") + " " + name + " " + line.Text
 }

@@ -8,7 +8,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/widgets"
 )
@@ -43,7 +43,7 @@ type resourceForm struct {
 	page   *fyne.Container
 	status statusLine
 	focus  fyne.Focusable
-	change func() (console.ResourceChange, error) // reads the fields
+	change func() (admin.ResourceChange, error) // reads the fields
 }
 
 func (t *alertsPage) newForm(title string) *resourceForm {

@@ -6,7 +6,7 @@ import (
 
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/style"
 )
@@ -18,21 +18,21 @@ const savedTimeout = 4 * time.Second
 
 // pendingChange is a change that is being saved or waits for its turn.
 type pendingChange struct {
-	start func(onSaved func(values console.Values, reply string), onError func(error))
+	start func(onSaved func(values admin.Values, reply string), onError func(error))
 	done  func(error)
 	tab   string // where the user made the change
 }
 
 // save changes the relay's settings.
-func (v *Screen) save(change console.Change, done func(error)) {
-	v.enqueue(func(onSaved func(console.Values, string), onError func(error)) {
-		v.env.ChangeSettings(change, func(values console.Values, reply string) { onSaved(v.keepDesktop(values), reply) }, onError)
+func (v *Screen) save(change admin.Change, done func(error)) {
+	v.enqueue(func(onSaved func(admin.Values, string), onError func(error)) {
+		v.env.ChangeSettings(change, func(values admin.Values, reply string) { onSaved(v.keepDesktop(values), reply) }, onError)
 	}, done)
 }
 
 // saveLocal calls write to change a setting of a linked computer.
 func (v *Screen) saveLocal(write func() error, done func(error)) {
-	v.enqueue(func(onSaved func(console.Values, string), onError func(error)) {
+	v.enqueue(func(onSaved func(admin.Values, string), onError func(error)) {
 		values := v.values
 		v.env.RunAsync(func(context.Context) (_ func(), err error) {
 			if err := write(); err != nil {
@@ -47,9 +47,9 @@ func (v *Screen) saveLocal(write func() error, done func(error)) {
 	}, done)
 }
 
-func (v *Screen) saveDesktop(c console.DesktopChange) {
+func (v *Screen) saveDesktop(c admin.DesktopChange) {
 	if v.env.Link == nil {
-		v.save(console.Change{DesktopChange: c}, func(error) {})
+		v.save(admin.Change{DesktopChange: c}, func(error) {})
 		return
 	}
 	v.saveLocal(func() error { return v.env.Link.ChangeDesktop(c) }, func(error) {})
@@ -57,7 +57,7 @@ func (v *Screen) saveDesktop(c console.DesktopChange) {
 
 // enqueue starts a change after all earlier ones, and reports the outcome to done and in
 // the status line.
-func (v *Screen) enqueue(start func(func(console.Values, string), func(error)), done func(error)) {
+func (v *Screen) enqueue(start func(func(admin.Values, string), func(error)), done func(error)) {
 	v.pending = append(v.pending, pendingChange{start: start, done: done, tab: v.tab})
 	if len(v.pending) == 1 {
 		v.saveNext()
@@ -75,7 +75,7 @@ func (v *Screen) saveNext() {
 			v.render() // also reverts a rejected choice
 		}
 	}
-	next.start(func(values console.Values, reply string) {
+	next.start(func(values admin.Values, reply string) {
 		v.values = v.withTrayDefault(values)
 		if v.tab == next.tab {
 			v.status.SetColored("Saved. "+reply, theme.ColorNameSuccess)

@@ -12,7 +12,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/network"
 	"hearth/ui/internal/platform"
@@ -24,7 +24,7 @@ import (
 // Screen edits the settings in tabs. Every change is saved at once.
 type Screen struct {
 	env     *shell.Env
-	values  console.Values // currently in effect
+	values  admin.Values // currently in effect
 	loaded  bool
 	pending []pendingChange
 
@@ -74,7 +74,7 @@ func New(env *shell.Env, window fyne.Window, folder string, isService bool, n *n
 	v.createTextFields()
 	v.folder.Selectable = true
 	v.folder.Wrapping = fyne.TextWrapBreak
-	v.systemEvents = newSystemEventSettings(func(muted []console.SystemEventKind) { v.save(console.Change{MutedEvents: &muted}, func(error) {}) })
+	v.systemEvents = newSystemEventSettings(func(muted []admin.SystemEventKind) { v.save(admin.Change{MutedEvents: &muted}, func(error) {}) })
 	v.desktop = newDesktopSettings(isService, v.saveDesktop)
 	v.OnTextSize = func(int) {}
 	v.textSize = newTextSizeRow(func(percent int) { v.OnTextSize(percent) })
@@ -149,19 +149,19 @@ func (v *Screen) addRelayPages(networkRow, advancedRow fyne.CanvasObject) {
 }
 
 func (v *Screen) createTextFields() {
-	v.name = v.newTextField(func() (console.Change, error) { return console.Change{Name: v.name.Changed()}, nil })
-	v.interfaces = v.newTextField(func() (console.Change, error) { return console.Change{Interfaces: v.interfaces.ChangedList()}, nil })
-	v.advertise = v.newTextField(func() (console.Change, error) { return console.Change{Advertise: v.advertise.ChangedList()}, nil })
-	v.extra = v.newTextField(func() (console.Change, error) { return console.Change{ExtraAddresses: v.extra.Changed()}, nil })
-	v.port = v.newTextField(func() (c console.Change, err error) {
+	v.name = v.newTextField(func() (admin.Change, error) { return admin.Change{Name: v.name.Changed()}, nil })
+	v.interfaces = v.newTextField(func() (admin.Change, error) { return admin.Change{Interfaces: v.interfaces.ChangedList()}, nil })
+	v.advertise = v.newTextField(func() (admin.Change, error) { return admin.Change{Advertise: v.advertise.ChangedList()}, nil })
+	v.extra = v.newTextField(func() (admin.Change, error) { return admin.Change{ExtraAddresses: v.extra.Changed()}, nil })
+	v.port = v.newTextField(func() (c admin.Change, err error) {
 		c.Port, err = v.port.ChangedNumber(16, "port", "enter a number from 0 to 65535")
 		return c, err
 	})
-	v.runDays = v.newTextField(func() (c console.Change, err error) {
+	v.runDays = v.newTextField(func() (c admin.Change, err error) {
 		c.RunsKeepDays, err = v.runDays.ChangedNumber(31, "number of days", "enter a whole number, or 0 to keep runs forever")
 		return c, err
 	})
-	v.maxRuns = v.newTextField(func() (c console.Change, err error) {
+	v.maxRuns = v.newTextField(func() (c admin.Change, err error) {
 		c.RunsKeep, err = v.maxRuns.ChangedNumber(31, "number of runs", "enter a whole number, or 0 to keep all")
 		return c, err
 	})
@@ -264,7 +264,7 @@ func (v *Screen) loadRelay(ctx context.Context) (func(), error) {
 }
 
 // keepDesktop replaces the relay's desktop settings with those of a linked computer.
-func (v *Screen) keepDesktop(values console.Values) console.Values {
+func (v *Screen) keepDesktop(values admin.Values) admin.Values {
 	if v.env.Link != nil {
 		values.Desktop = v.values.Desktop
 	}
@@ -272,14 +272,14 @@ func (v *Screen) keepDesktop(values console.Values) console.Values {
 }
 
 // withTrayDefault fills in what closing the window does while the user has not chosen.
-func (v *Screen) withTrayDefault(values console.Values) console.Values {
-	if values.Tray.Origin == console.OriginDefault {
+func (v *Screen) withTrayDefault(values admin.Values) admin.Values {
+	if values.Tray.Origin == admin.OriginDefault {
 		values.Tray.Value = v.HidesByDefault()
 	}
 	return values
 }
 
-func (v *Screen) show(values console.Values) {
+func (v *Screen) show(values admin.Values) {
 	v.desktop.updateTrayHint(v.ReopenHint())
 	values = v.withTrayDefault(values)
 	if len(v.pending) > 0 || v.loaded && reflect.DeepEqual(values, v.values) {

@@ -10,7 +10,7 @@ import (
 	"fyne.io/fyne/v2/widget"
 	"github.com/google/go-cmp/cmp"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/network"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/uitest"
@@ -23,7 +23,7 @@ func newFixture(t testing.TB) *screentest.Fixture[*Screen] {
 	return screentest.Open(h, New(h.Env, h.Frame, "", false, network.New(h.Env)))
 }
 
-func openSettings(t *testing.T, values console.Values) (*screentest.Fixture[*Screen], *Screen) {
+func openSettings(t *testing.T, values admin.Values) (*screentest.Fixture[*Screen], *Screen) {
 	t.Helper()
 	s := newFixture(t)
 	s.Values = values
@@ -52,7 +52,7 @@ func TestTextIsSavedOnEnterOrLeaving(t *testing.T) {
 	}
 	s.Reply, s.Values.Port.Value = "Hearth listens on port 2452 now.", 2452
 	s.Drain()
-	if diff := cmp.Diff([]console.Change{{Name: new("attic")}, {Port: new(2452)}}, s.Applied); diff != "" {
+	if diff := cmp.Diff([]admin.Change{{Name: new("attic")}, {Port: new(2452)}}, s.Applied); diff != "" {
 		t.Errorf("changes (-want +got):\n%s", diff)
 	}
 	uitest.WantText(t, v.body, s.Reply)
@@ -81,7 +81,7 @@ func TestSaveErrors(t *testing.T) {
 
 func TestRunRetention(t *testing.T) {
 	values := screentest.DefaultSettings
-	values.RunsKeepDays, values.RunsKeep = console.Value[int]{Value: 30}, console.Value[int]{Value: 100_000}
+	values.RunsKeepDays, values.RunsKeep = admin.Value[int]{Value: 30}, admin.Value[int]{Value: 100_000}
 	s, v := openSettings(t, values)
 	v.ShowTab(AdvancedTab)
 	uitest.WantText(t, v.body, "0 keeps it forever", "30", "100000")
@@ -91,7 +91,7 @@ func TestRunRetention(t *testing.T) {
 	submit(v.runDays, "0")
 	submit(v.maxRuns, "500")
 	s.Drain()
-	want := []console.Change{{RunChange: console.RunChange{RunsKeepDays: new(0)}}, {RunChange: console.RunChange{RunsKeep: new(500)}}}
+	want := []admin.Change{{RunChange: admin.RunChange{RunsKeepDays: new(0)}}, {RunChange: admin.RunChange{RunsKeep: new(500)}}}
 	if diff := cmp.Diff(want, s.Applied); diff != "" {
 		t.Errorf("changes (-want +got):\n%s", diff)
 	}
@@ -100,9 +100,9 @@ func TestRunRetention(t *testing.T) {
 // Values from flags or the environment are read-only.
 func TestFixedSettings(t *testing.T) {
 	values := screentest.DefaultSettings
-	values.Name.Origin = console.OriginEnvironment
-	values.Port.Origin = console.OriginFlag
-	values.Open = console.Value[bool]{Value: true, Origin: console.OriginFlag}
+	values.Name.Origin = admin.OriginEnvironment
+	values.Port.Origin = admin.OriginFlag
+	values.Open = admin.Value[bool]{Value: true, Origin: admin.OriginFlag}
 	_, v := openSettings(t, values)
 	if v.name.Entry.Visible() || v.port.Entry.Visible() || !v.open.Check.Disabled() {
 		t.Error("a fixed setting can be changed")
@@ -174,8 +174,8 @@ func TestTypingIsKept(t *testing.T) {
 // Lists are separated by commas or spaces. An empty field clears the list.
 func TestListSettings(t *testing.T) {
 	values := screentest.DefaultSettings
-	values.Interfaces = console.Value[[]string]{Value: []string{"eth0", "!eth1"}, Origin: console.OriginFile}
-	values.Advertise = console.Value[[]string]{Value: []string{"192.0.2.1"}, Origin: console.OriginFlag}
+	values.Interfaces = admin.Value[[]string]{Value: []string{"eth0", "!eth1"}, Origin: admin.OriginFile}
+	values.Advertise = admin.Value[[]string]{Value: []string{"192.0.2.1"}, Origin: admin.OriginFlag}
 	s, v := openSettings(t, values)
 	v.ShowTab(AdvancedTab)
 	uitest.WantText(t, v.body, "eth0, !eth1", "192.0.2.1")
@@ -186,7 +186,7 @@ func TestListSettings(t *testing.T) {
 		s.Applied = nil
 		submit(v.interfaces, test.typed)
 		s.Drain()
-		if diff := cmp.Diff([]console.Change{{Interfaces: &test.want}}, s.Applied); diff != "" {
+		if diff := cmp.Diff([]admin.Change{{Interfaces: &test.want}}, s.Applied); diff != "" {
 			t.Errorf("input %q (-want +got):\n%s", test.typed, diff)
 		}
 	}
@@ -207,7 +207,7 @@ func TestOpenIsConfirmed(t *testing.T) {
 	}
 	v.open.Check.SetChecked(true)
 	test.Tap(button("Allow"))
-	s.Values.Open = console.Value[bool]{Value: true, Origin: console.OriginFile}
+	s.Values.Open = admin.Value[bool]{Value: true, Origin: admin.OriginFile}
 	s.Drain()
 	if v.open.Note.Style.ColorName != theme.ColorNameError {
 		t.Error("the warning is not red")

@@ -6,34 +6,34 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"
 )
 
-var systemEventOptions = []widgets.Option[console.SystemEventKind]{
-	{Value: console.SystemEventCreated, Name: "New folders and app data"},
-	{Value: console.SystemEventMoved, Name: "New entries"},
-	{Value: console.SystemEventRefusals, Name: "Refused requests"},
-	{Value: console.SystemEventBackups, Name: "Backups"},
-	{Value: console.SystemEventChecks, Name: "Verification results"},
-	{Value: console.SystemEventDisk, Name: "Disk space"},
-	{Value: console.SystemEventDevices, Name: "Devices"},
+var systemEventOptions = []widgets.Option[admin.SystemEventKind]{
+	{Value: admin.SystemEventCreated, Name: "New folders and app data"},
+	{Value: admin.SystemEventMoved, Name: "New entries"},
+	{Value: admin.SystemEventRefusals, Name: "Refused requests"},
+	{Value: admin.SystemEventBackups, Name: "Backups"},
+	{Value: admin.SystemEventChecks, Name: "Verification results"},
+	{Value: admin.SystemEventDisk, Name: "Disk space"},
+	{Value: admin.SystemEventDevices, Name: "Devices"},
 }
 
 // systemEventSettings selects the system events that the relay publishes.
 type systemEventSettings struct {
-	checks  map[console.SystemEventKind]*widget.Check
-	muted   []console.SystemEventKind // as displayed
+	checks  map[admin.SystemEventKind]*widget.Check
+	muted   []admin.SystemEventKind // as displayed
 	content fyne.CanvasObject
 
-	onChange func(muted []console.SystemEventKind)
+	onChange func(muted []admin.SystemEventKind)
 	updating bool // suppresses callbacks during programmatic changes
 }
 
-func newSystemEventSettings(onChange func(muted []console.SystemEventKind)) *systemEventSettings {
+func newSystemEventSettings(onChange func(muted []admin.SystemEventKind)) *systemEventSettings {
 	v := &systemEventSettings{
-		checks: make(map[console.SystemEventKind]*widget.Check), onChange: onChange,
+		checks: make(map[admin.SystemEventKind]*widget.Check), onChange: onChange,
 	}
 	kinds := widgets.VBox(0)
 	for _, kind := range systemEventOptions {
@@ -44,11 +44,11 @@ func newSystemEventSettings(onChange func(muted []console.SystemEventKind)) *sys
 	return v
 }
 
-func (v *systemEventSettings) onSwitch(kind console.SystemEventKind, on bool) {
+func (v *systemEventSettings) onSwitch(kind admin.SystemEventKind, on bool) {
 	if v.updating {
 		return
 	}
-	muted := slices.DeleteFunc(slices.Clone(v.muted), func(k console.SystemEventKind) bool { return k == kind })
+	muted := slices.DeleteFunc(slices.Clone(v.muted), func(k admin.SystemEventKind) bool { return k == kind })
 	if !on {
 		muted = append(muted, kind)
 	}
@@ -56,7 +56,7 @@ func (v *systemEventSettings) onSwitch(kind console.SystemEventKind, on bool) {
 	v.onChange(muted)
 }
 
-func (v *systemEventSettings) show(muted console.Value[[]console.SystemEventKind]) {
+func (v *systemEventSettings) show(muted admin.Value[[]admin.SystemEventKind]) {
 	v.updating = true
 	defer func() { v.updating = false }()
 	v.muted = muted.Value

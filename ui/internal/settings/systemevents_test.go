@@ -7,29 +7,29 @@ import (
 	"fyne.io/fyne/v2/test"
 	"github.com/google/go-cmp/cmp"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 )
 
 // Each checkbox takes effect immediately, and a rejected change is reverted.
 func TestSystemEventSettings(t *testing.T) {
-	if diff := cmp.Diff(len(console.SystemEventKinds()), len(systemEventOptions)); diff != "" {
+	if diff := cmp.Diff(len(admin.SystemEventKinds()), len(systemEventOptions)); diff != "" {
 		t.Fatalf("number of checkboxes (-want +got):\n%s", diff)
 	}
 	values := screentest.DefaultSettings
-	values.MutedEvents = console.Value[[]console.SystemEventKind]{Value: []console.SystemEventKind{console.SystemEventChecks}, Origin: console.OriginFile}
+	values.MutedEvents = admin.Value[[]admin.SystemEventKind]{Value: []admin.SystemEventKind{admin.SystemEventChecks}, Origin: admin.OriginFile}
 	s, v := openSettings(t, values)
-	onToggle, checks := v.systemEvents.checks[console.SystemEventMoved], v.systemEvents.checks[console.SystemEventChecks]
+	onToggle, checks := v.systemEvents.checks[admin.SystemEventMoved], v.systemEvents.checks[admin.SystemEventChecks]
 	if checks.Checked || !onToggle.Checked {
 		t.Fatalf("checks = %v, moved = %v; want false, true", checks.Checked, onToggle.Checked)
 	}
 	s.Reply = "Muted: checks, streams_moved."
 	test.Tap(onToggle)
-	both := []console.SystemEventKind{console.SystemEventChecks, console.SystemEventMoved}
+	both := []admin.SystemEventKind{admin.SystemEventChecks, admin.SystemEventMoved}
 	s.Values.MutedEvents.Value = both
 	s.Drain()
-	if diff := cmp.Diff([]console.Change{{MutedEvents: &both}}, s.Applied); diff != "" {
+	if diff := cmp.Diff([]admin.Change{{MutedEvents: &both}}, s.Applied); diff != "" {
 		t.Errorf("changes (-want +got):\n%s", diff)
 	}
 	uitest.WantText(t, v.body, s.Reply)

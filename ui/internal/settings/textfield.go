@@ -6,7 +6,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"
@@ -23,7 +23,7 @@ type textField struct {
 }
 
 // newTextField returns a field for a setting of the relay. change converts the edited input.
-func (v *Screen) newTextField(change func() (console.Change, error)) *textField {
+func (v *Screen) newTextField(change func() (admin.Change, error)) *textField {
 	return v.newField(func(done func(error)) {
 		c, err := change()
 		if err != nil {
@@ -73,7 +73,7 @@ func (f *textField) showFailure(err error) {
 	}
 }
 
-func (f *textField) showNumber(n console.Value[int]) {
+func (f *textField) showNumber(n admin.Value[int]) {
 	f.Show(strconv.Itoa(n.Value), n.Origin, n.Fixed())
 }
 

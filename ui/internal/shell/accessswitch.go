@@ -5,7 +5,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
@@ -28,21 +28,21 @@ type AccessSwitch struct {
 	Content *fyne.Container
 
 	env             *Env
-	read            func(console.Values) switchState
+	read            func(admin.Values) switchState
 	state           switchState
 	saving          bool
 	origin, failure *widgets.Paragraph
 }
 
 type switchState struct {
-	setting console.Value[bool]
+	setting admin.Value[bool]
 	note    string
 	color   fyne.ThemeColorName
 }
 
 // NewShareSwitch returns the switch for network access with keys and TLS.
 func NewShareSwitch(env *Env) *AccessSwitch {
-	s := &AccessSwitch{env: env, read: func(v console.Values) switchState {
+	s := &AccessSwitch{env: env, read: func(v admin.Values) switchState {
 		switch {
 		case v.Open.Value && v.RequireKeys && !v.Share.Value:
 			return switchState{v.Share, "Devices that you add can still connect, because open access is on (Settings, Advanced).", theme.ColorNameWarning}
@@ -54,14 +54,14 @@ func NewShareSwitch(env *Env) *AccessSwitch {
 			return switchState{v.Share, "Only apps on this computer can connect.", style.ColorMuted}
 		}
 	}}
-	s.build("Share on this network", func(on bool) { s.save(console.Change{Share: &on}) })
+	s.build("Share on this network", func(on bool) { s.save(admin.Change{Share: &on}) })
 	return s
 }
 
 // NewOpenSwitch returns the switch for network access without keys. Turning it on needs
 // confirmation.
 func NewOpenSwitch(env *Env, w fyne.Window) *AccessSwitch {
-	s := &AccessSwitch{env: env, read: func(v console.Values) switchState {
+	s := &AccessSwitch{env: env, read: func(v admin.Values) switchState {
 		if v.RequireKeys {
 			return switchState{v.Open, keysRequiredNote, style.ColorMuted}
 		}
@@ -72,14 +72,14 @@ func NewOpenSwitch(env *Env, w fyne.Window) *AccessSwitch {
 	}}
 	s.build("Allow network access without a key", func(on bool) {
 		if !on {
-			s.save(console.Change{Open: &on})
+			s.save(admin.Change{Open: &on})
 			return
 		}
 		warning := OpenWarning
 		if s.state.note == keysRequiredNote {
 			warning = keysRequiredNote + " Without that setting, anyone on this network could read and write."
 		}
-		s.confirmOpen(w, warning, console.Change{Open: &on})
+		s.confirmOpen(w, warning, admin.Change{Open: &on})
 	})
 	return s
 }
@@ -88,26 +88,26 @@ func NewOpenSwitch(env *Env, w fyne.Window) *AccessSwitch {
 // confirmation if that opens the relay to the network.
 func NewRequireKeysSwitch(env *Env, w fyne.Window) *AccessSwitch {
 	var open bool
-	s := &AccessSwitch{env: env, read: func(v console.Values) switchState {
+	s := &AccessSwitch{env: env, read: func(v admin.Values) switchState {
 		open = v.Open.Value
 		note := "Apps on this computer need no access key. Turn this on if a tunnel, a container or another user can reach its port."
 		if v.RequireKeys {
 			note = "Apps on this computer need an access key from Devices, too. This window, its folders and hooks keep working."
 		}
-		return switchState{console.Value[bool]{Value: v.RequireKeys}, env.AboutRelay(note), style.ColorMuted}
+		return switchState{admin.Value[bool]{Value: v.RequireKeys}, env.AboutRelay(note), style.ColorMuted}
 	}}
 	s.build(requireKeysLabel, func(on bool) {
 		if on || !open {
-			s.save(console.Change{RequireKeys: &on})
+			s.save(admin.Change{RequireKeys: &on})
 			return
 		}
-		s.confirmOpen(w, OpenWarning, console.Change{RequireKeys: &on})
+		s.confirmOpen(w, OpenWarning, admin.Change{RequireKeys: &on})
 	})
 	return s
 }
 
 // confirmOpen saves a change that admits clients without a key, if the user agrees.
-func (s *AccessSwitch) confirmOpen(w fyne.Window, warning string, change console.Change) {
+func (s *AccessSwitch) confirmOpen(w fyne.Window, warning string, change admin.Change) {
 	widgets.Confirm(w, "Allow access without a key?", warning, "Allow", func(yes bool) {
 		if yes {
 			s.save(change)
@@ -125,7 +125,7 @@ func (s *AccessSwitch) build(label string, onToggle func(bool)) {
 }
 
 // Show displays the saved setting.
-func (s *AccessSwitch) Show(values console.Values) {
+func (s *AccessSwitch) Show(values admin.Values) {
 	if state := s.read(values); state != s.state {
 		s.state = state
 		s.render()
@@ -147,7 +147,7 @@ func (s *AccessSwitch) render() {
 }
 
 // save ignores a toggle during another save, because the two could apply out of order.
-func (s *AccessSwitch) save(change console.Change) {
+func (s *AccessSwitch) save(change admin.Change) {
 	if s.saving {
 		return
 	}
@@ -157,7 +157,7 @@ func (s *AccessSwitch) save(change console.Change) {
 		s.failure.SetOrHide(format.Error(err))
 		s.render()
 	}
-	s.env.ChangeSettings(change, func(values console.Values, _ string) {
+	s.env.ChangeSettings(change, func(values admin.Values, _ string) {
 		s.state = s.read(values)
 		done(nil)
 	}, done)

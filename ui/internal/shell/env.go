@@ -10,9 +10,8 @@ import (
 
 	"fyne.io/fyne/v2"
 
-	"hearth/internal/admin"
-	"hearth/internal/admin/refusal"
-	"hearth/relay/console"
+	"hearth/relay/admin"
+	"hearth/relay/admin/refusal"
 	"hearth/ui/internal/format"
 )
 
@@ -55,7 +54,7 @@ type Env struct {
 	Now               func() time.Time
 	Reload            func()                  // requests an immediate reload
 	KeepRendering     func() (release func()) // suspends the render throttle for an animation
-	OnSettingsChanged func(console.Values)    // called after settings are saved
+	OnSettingsChanged func(admin.Values)      // called after settings are saved
 
 	// Navigate opens the destination of a link.
 	Navigate func(Link)
@@ -79,23 +78,23 @@ type Env struct {
 	// Restore opens the "Restore a backup" dialog for a file, or asks for a source if path is
 	// empty. It and Restorer are nil if the program cannot restore.
 	Restore  func(path string)
-	Restorer console.Restorer
+	Restorer admin.Restorer
 
 	// RestoreBucket is like Restore for a backup in a bucket.
-	RestoreBucket func(console.Bucket)
+	RestoreBucket func(admin.Bucket)
 
 	// Uploading reports that this window runs an off-site backup, which ends with it. UI thread only.
 	Uploading bool
 
 	// Erase opens the dialog that erases a stream. It is nil if the program cannot erase.
-	Erase func(admin.Reader, console.StreamRef)
+	Erase func(admin.Reader, admin.StreamRef)
 
 	// Repair opens the dialog that repairs the identity key or the database. It is nil if the
 	// program cannot repair.
 	Repair func(identity bool)
 
 	// Folders is nil if the program syncs no folders.
-	Folders console.BasicFolders
+	Folders admin.BasicFolders
 
 	// SampleCommand is a shell command that writes an entry to the relay. It may be empty.
 	SampleCommand string
@@ -113,7 +112,7 @@ type Env struct {
 	Open bool
 
 	// Keys holds the relay's keys as of the last reload. UI thread only.
-	Keys []console.Key
+	Keys []admin.Key
 }
 
 // ActivityPeriod names the period that hourly figures cover. They restart with the relay.
@@ -126,7 +125,7 @@ func (e *Env) ActivityPeriod() string {
 
 // Connected reports whether the relay is on this computer or its link is up.
 func (e *Env) Connected() bool {
-	return e.Link == nil || e.Link.State().Status == console.LinkConnected
+	return e.Link == nil || e.Link.State().Status == admin.LinkConnected
 }
 
 // AboutRelay adapts a text in which "this computer" runs the relay to the computer that shows it.
@@ -146,7 +145,7 @@ func (e *Env) DeviceName(id string) string { return refusal.Name(id, e.Keys) }
 
 // ChangeSettings saves a change in the background, passes the new values and the relay's
 // reply to onSaved, and reloads the window.
-func (e *Env) ChangeSettings(change console.Change, onSaved func(values console.Values, reply string), onError func(error)) {
+func (e *Env) ChangeSettings(change admin.Change, onSaved func(values admin.Values, reply string), onError func(error)) {
 	e.RunAsync(func(ctx context.Context) (func(), error) {
 		reply, err := e.Console.Change(ctx, change)
 		if err != nil {

@@ -3,7 +3,7 @@ package shell
 import (
 	"context"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 )
 
@@ -18,13 +18,13 @@ const (
 // Facets collects the event types and actors of a whole stream. Use it on the UI thread.
 // The zero value has none.
 type Facets struct {
-	Ref  console.StreamRef
+	Ref  admin.StreamRef
 	Head uint64 // the position up to which Update reads
 
 	// Types has a position for each type. An event of that type is among the FacetScanLimit
 	// events before that position.
 	Types  map[string]uint64
-	Actors map[console.Actor]uint64 // like Types
+	Actors map[admin.Actor]uint64 // like Types
 
 	env      *Env
 	onChange func()
@@ -34,12 +34,12 @@ type Facets struct {
 }
 
 // NewFacets returns the empty facets of a stream.
-func NewFacets(env *Env, s console.Stream, onChange func()) *Facets {
+func NewFacets(env *Env, s admin.Stream, onChange func()) *Facets {
 	return &Facets{
 		Ref:      s.StreamRef,
 		Head:     s.Head,
 		Types:    map[string]uint64{},
-		Actors:   map[console.Actor]uint64{},
+		Actors:   map[admin.Actor]uint64{},
 		env:      env,
 		onChange: onChange,
 	}
@@ -64,7 +64,7 @@ func (f *Facets) read(before, head uint64) {
 		return
 	}
 
-	q := console.EventQuery{Before: before, Scan: int(min(before-1-f.covered, FacetScanLimit))}
+	q := admin.EventQuery{Before: before, Scan: int(min(before-1-f.covered, FacetScanLimit))}
 	f.job = f.env.StartJob(func(ctx context.Context) (func(), error) {
 		list, err := f.env.Console.Events(ctx, f.Ref, q)
 		return func() {

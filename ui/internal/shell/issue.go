@@ -6,7 +6,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
 )
@@ -72,14 +72,14 @@ const (
 // Link points to the place where an issue can be fixed.
 type Link struct {
 	To       Destination
-	Stream   console.StreamRef  // for ToStream and ToFolderHistory; optional for ToLastingRefusals
-	Key      string             // ID, for ToLastingRefusals; empty for all
-	Position uint64             // for ToStream; 0 for the head
-	Rule     console.RuleRef    // for ToRule
-	Alerts   []console.AlertRef // for DismissAlerts
-	Tab      string             // title, for ToSettings; empty for the first
-	Folder   string             // for UndoMassChange and DismissMassChanges
-	Change   int                // for UndoMassChange
+	Stream   admin.StreamRef  // for ToStream and ToFolderHistory; optional for ToLastingRefusals
+	Key      string           // ID, for ToLastingRefusals; empty for all
+	Position uint64           // for ToStream; 0 for the head
+	Rule     admin.RuleRef    // for ToRule
+	Alerts   []admin.AlertRef // for DismissAlerts
+	Tab      string           // title, for ToSettings; empty for the first
+	Folder   string           // for UndoMassChange and DismissMassChanges
+	Change   int              // for UndoMassChange
 }
 
 // Destination is a place in the window.

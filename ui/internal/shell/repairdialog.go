@@ -10,9 +10,8 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/admin"
 	"hearth/internal/base/escape"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/widgets"
 )
@@ -45,7 +44,7 @@ func ShowRepair(env *Env, w fyne.Window) {
 	}
 	job.Start(env, func(ctx context.Context) (func(), error) {
 		r, err := env.Console.RepairBlobs(ctx, admin.RepairRequest{})
-		if errors.Is(err, console.ErrNotFound) {
+		if errors.Is(err, admin.ErrNotFound) {
 			err = errors.New("the relay needs a newer version of Hearth")
 		}
 		return func() { finish(repairSummary(r)) }, err
@@ -59,7 +58,7 @@ func repairSummary(r admin.Repair) string {
 	for _, s := range r.Streams {
 		repaired += s.Repaired
 		if s.Remaining() > 0 {
-			name := format.ShortenMiddle(format.StreamName(console.StreamRef(s.StreamName)), format.MaxTitleLen)
+			name := format.ShortenMiddle(format.StreamName(admin.StreamRef(s.StreamName)), format.MaxTitleLen)
 			lost = append(lost, fmt.Sprintf("“%s” still has %s without a sound copy.", name, format.Plural(s.Remaining(), "blob", "blobs")))
 		}
 	}

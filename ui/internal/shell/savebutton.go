@@ -13,7 +13,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/relay/console/render"
+	"hearth/relay/admin/render"
 	"hearth/relay/durable"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/widgets"

@@ -9,8 +9,8 @@ import (
 
 	"fyne.io/fyne/v2"
 
-	"hearth/relay/console"
-	"hearth/relay/console/render"
+	"hearth/relay/admin"
+	"hearth/relay/admin/render"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/widgets"
@@ -37,7 +37,7 @@ func TestWriteFile(t *testing.T) {
 		t.Errorf("saved %d bytes, %v; want the complete entry", len(got), err)
 	}
 
-	button.writeFile(path, SaveTarget{Read: func(context.Context) ([]byte, error) { return nil, console.ErrNotFound }})
+	button.writeFile(path, SaveTarget{Read: func(context.Context) ([]byte, error) { return nil, admin.ErrNotFound }})
 	uitest.WantText(t, status, "Cannot write", "notes-1.txt")
 	if got, err := os.ReadFile(path); string(got) != whole {
 		t.Errorf("a failed save left %d bytes, %v", len(got), err)

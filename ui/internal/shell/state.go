@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"hearth/internal/data/appstate"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // State is what the window remembers between starts. It has its own file, because a
@@ -35,8 +35,8 @@ type State struct {
 
 // IsUnseen reports whether a refusal needs a person, and occurred or recurred since all were
 // marked as seen.
-func (s *State) IsUnseen(r console.Refusal) bool {
-	return r.Last.After(s.RefusalsSeen) && !console.Explain(r).Routine
+func (s *State) IsUnseen(r admin.Refusal) bool {
+	return r.Last.After(s.RefusalsSeen) && !admin.Explain(r).Routine
 }
 
 // DiskSample is the state of a relay's disk at one time. Sizes are in bytes.

@@ -10,7 +10,7 @@ import (
 	"fyne.io/fyne/v2/container"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
@@ -24,7 +24,7 @@ type TextSetting struct {
 	Origin *widgets.Paragraph
 	Stack  *fyne.Container
 	Saved  string
-	source console.Origin // origin of the saved value
+	source admin.Origin // origin of the saved value
 }
 
 // NewTextSetting returns a field that calls onChange after each edit.
@@ -49,7 +49,7 @@ func FormRow(title, hint string, value fyne.CanvasObject, below ...fyne.CanvasOb
 }
 
 // Show sets the saved value and keeps unsaved input.
-func (s *TextSetting) Show(value string, origin console.Origin, fixed bool) {
+func (s *TextSetting) Show(value string, origin admin.Origin, fixed bool) {
 	typed := s.Entry.Text
 	if typed == s.Saved {
 		typed = value
@@ -95,7 +95,7 @@ func (s *TextSetting) ChangedNumber(bits int, name, hint string) (*int, error) {
 }
 
 // ShowList is like Show for a comma-separated list.
-func (s *TextSetting) ShowList(list console.Value[[]string]) {
+func (s *TextSetting) ShowList(list admin.Value[[]string]) {
 	text := strings.Join(list.Value, ", ")
 	s.Show(text, list.Origin, list.Fixed())
 	if text == "" && list.Fixed() {

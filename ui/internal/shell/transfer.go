@@ -7,7 +7,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/admin/refusal"
+	"hearth/relay/admin/refusal"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/widgets"
 )

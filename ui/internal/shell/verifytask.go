@@ -11,10 +11,9 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/admin"
 	"hearth/internal/base/cause"
 	"hearth/internal/base/escape"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
@@ -23,7 +22,7 @@ import (
 // VerifyTask verifies the hash chain of one stream or of all streams.
 type VerifyTask struct {
 	*ProgressTask
-	stream  console.StreamRef  // zero for all streams
+	stream  admin.StreamRef    // zero for all streams
 	Message *widgets.Paragraph // progress or result
 }
 
@@ -60,7 +59,7 @@ func (t *VerifyTask) showFailure(err error) {
 }
 
 // SetStream selects the stream to verify and cancels a running verification.
-func (t *VerifyTask) SetStream(ref console.StreamRef) {
+func (t *VerifyTask) SetStream(ref admin.StreamRef) {
 	t.Cancel()
 	t.stream = ref
 	t.setMessage("", style.ColorMuted)
@@ -74,8 +73,8 @@ func (t *VerifyTask) setMessage(text string, color fyne.ThemeColorName) {
 }
 
 // verifySummary describes the result of a verification.
-func verifySummary(v console.Verification, stream console.StreamRef) (text string, color fyne.ThemeColorName) {
-	one := stream != (console.StreamRef{})
+func verifySummary(v admin.Verification, stream admin.StreamRef) (text string, color fyne.ThemeColorName) {
+	one := stream != (admin.StreamRef{})
 	switch {
 	case v.Sound() && one:
 		return fmt.Sprintf("Verified %s. No errors found.", format.Plural(v.Entries, "entry", "entries")), theme.ColorNameSuccess

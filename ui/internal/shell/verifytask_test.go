@@ -5,25 +5,25 @@ import (
 
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 func TestVerifySummary(t *testing.T) {
-	notes := console.StreamRef{Space: "default", Name: "notes"}
-	corrupt := []console.Damage{{StreamRef: notes, Position: 7, Reason: "link mismatch"}}
+	notes := admin.StreamRef{Space: "default", Name: "notes"}
+	corrupt := []admin.Damage{{StreamRef: notes, Position: 7, Reason: "link mismatch"}}
 	for want, test := range map[string]struct {
-		v    console.Verification
-		only console.StreamRef
+		v    admin.Verification
+		only admin.StreamRef
 	}{
-		"The verification found corrupt data at position 7.": {console.Verification{Damaged: corrupt}, notes},
+		"The verification found corrupt data at position 7.": {admin.Verification{Damaged: corrupt}, notes},
 		"1 stream is corrupt and marked in the stream list. Nothing was changed.": {
-			v: console.Verification{Damaged: corrupt, Faults: []string{"SQLite reports corruption: Tree 7 page 460."}},
+			v: admin.Verification{Damaged: corrupt, Faults: []string{"SQLite reports corruption: Tree 7 page 460."}},
 		},
 		`Stream "a" has missing or corrupt blobs: 1. Nothing was changed. Choose Repair on Overview to take sound copies from the backups.`: {
-			v: console.Verification{Faults: []string{`Stream "a" has missing or corrupt blobs: 1.`}},
+			v: admin.Verification{Faults: []string{`Stream "a" has missing or corrupt blobs: 1.`}},
 		},
 		"The database is corrupt. Nothing was changed.": {
-			v: console.Verification{Faults: []string{"The index is wrong."}},
+			v: admin.Verification{Faults: []string{"The index is wrong."}},
 		},
 	} {
 		if text, color := verifySummary(test.v, test.only); text != want || color == theme.ColorNameSuccess {

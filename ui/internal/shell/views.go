@@ -4,8 +4,7 @@ import (
 	"context"
 	"time"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 const viewsName = "views.json"
@@ -32,7 +31,7 @@ type StreamID struct {
 }
 
 // IDOf returns the ID of a stream.
-func IDOf(s console.Stream) StreamID {
+func IDOf(s admin.Stream) StreamID {
 	return StreamID{Space: s.Space, Name: s.Name, Identity: s.Identity}
 }
 
@@ -42,7 +41,7 @@ type StreamView struct {
 
 	Search          string     `json:"search,omitempty"`
 	Types           []string   `json:"types,omitempty"`
-	Writer          string     `json:"writer,omitempty"` // a console.Actor.Participant value
+	Writer          string     `json:"writer,omitempty"` // a admin.Actor.Participant value
 	HideRelayEvents bool       `json:"hide_relay_events,omitempty"`
 	Period          ViewPeriod `json:"period,omitzero"`
 

@@ -3,7 +3,7 @@ package streamlog
 import (
 	"reflect"
 
-	"hearth/internal/admin/browse"
+	"hearth/relay/browse"
 )
 
 // parkedGroups spares the way back from a group a second pass over the whole stream.

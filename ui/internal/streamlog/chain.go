@@ -10,8 +10,8 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/relay/console"
-	"hearth/relay/console/render"
+	"hearth/relay/admin"
+	"hearth/relay/admin/render"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -20,7 +20,7 @@ import (
 
 // initialChainScan is the number of events scanned on each side of an opened event.
 // Related events are usually close together, and browsing the list must stay fast. The
-// user can extend the scan to console.MaxScan.
+// user can extend the scan to admin.MaxScan.
 const initialChainScan = 2000
 
 // maxChainTypeLen is in characters and leaves space for the summary.
@@ -29,9 +29,9 @@ const maxChainTypeLen = 24
 // chainView shows the causes and effects of an event as links.
 type chainView struct {
 	env      *shell.Env
-	goTo     func(console.Event)
+	goTo     func(admin.Event)
 	setTitle func(string) // sets the tab's title
-	ref      console.StreamRef
+	ref      admin.StreamRef
 	position uint64 // 0 for none
 
 	lines      []*chainLine
@@ -44,13 +44,13 @@ type chainView struct {
 // chainLine is a link to a related event.
 type chainLine struct {
 	*widgets.Clickable
-	event console.Event
+	event admin.Event
 	when  *widgets.Label
 }
 
-func newChainView(env *shell.Env, goTo func(console.Event), setTitle func(string)) *chainView {
+func newChainView(env *shell.Env, goTo func(admin.Event), setTitle func(string)) *chainView {
 	v := &chainView{env: env, goTo: goTo, setTitle: setTitle, rows: widgets.VBox(2)}
-	v.moreButton = widgets.NewButton("Search further", func() { v.read(console.MaxScan) })
+	v.moreButton = widgets.NewButton("Search further", func() { v.read(admin.MaxScan) })
 	v.moreButton.Importance = widget.LowImportance
 	v.scroll = container.NewVScroll(widgets.NewContainer(layout.NewCustomPaddedLayout(4, 4, 0, style.SmallGap), v.rows)) // aligned with the tabs
 	v.content = container.NewStack(v.scroll)
@@ -58,7 +58,7 @@ func newChainView(env *shell.Env, goTo func(console.Event), setTitle func(string
 }
 
 // setEvent loads the chain of an event. Position 0 clears the view.
-func (v *chainView) setEvent(ref console.StreamRef, position uint64) {
+func (v *chainView) setEvent(ref admin.StreamRef, position uint64) {
 	v.ref, v.position = ref, position
 	v.showMessage("Loading…")
 	if position > 0 {
@@ -92,7 +92,7 @@ func (v *chainView) showMessage(text string) {
 	v.rows.Refresh()
 }
 
-func (v *chainView) show(c console.Chain) {
+func (v *chainView) show(c admin.Chain) {
 	title := "Chain"
 	if n := len(c.Causes) + len(c.Effects); n > 0 {
 		title += " · " + format.Number(n)
@@ -111,7 +111,7 @@ func (v *chainView) show(c console.Chain) {
 	v.rows.Refresh()
 }
 
-func (v *chainView) addSection(title string, related []console.Related, notes []string) {
+func (v *chainView) addSection(title string, related []admin.Related, notes []string) {
 	v.rows.Add(widgets.Padded(widgets.Bold(title), style.SmallGap, 4))
 	for _, r := range related {
 		line := v.newLine(r)
@@ -123,7 +123,7 @@ func (v *chainView) addSection(title string, related []console.Related, notes []
 	}
 }
 
-func (v *chainView) newLine(r console.Related) *chainLine {
+func (v *chainView) newLine(r admin.Related) *chainLine {
 	what := widgets.NewLabel(render.Line(r.Type, maxChainTypeLen), theme.ColorNamePrimary)
 	summary := widgets.Caption(r.Summary)
 	if text := relationLabels[r.Relation]; text != "" {
@@ -141,11 +141,11 @@ func (v *chainView) newLine(r console.Related) *chainLine {
 	return l
 }
 
-var relationLabels = map[console.Relation]string{
-	console.RelationBegan:   "started the chain",
-	console.RelationMatched: "matched the rule",
-	console.RelationFired:   "rule fired",
-	console.RelationRan:     "rule ran",
+var relationLabels = map[admin.Relation]string{
+	admin.RelationBegan:   "started the chain",
+	admin.RelationMatched: "matched the rule",
+	admin.RelationFired:   "rule fired",
+	admin.RelationRan:     "rule ran",
 }
 
 func (v *chainView) refreshTimes() {
@@ -155,7 +155,7 @@ func (v *chainView) refreshTimes() {
 }
 
 // causeNotes explains missing causes.
-func causeNotes(c console.Chain) (notes []string) {
+func causeNotes(c admin.Chain) (notes []string) {
 	where := "in this stream"
 	if c.From > 1 {
 		where = "since event " + format.Number(c.From)
@@ -163,17 +163,17 @@ func causeNotes(c console.Chain) (notes []string) {
 	if c.MoreCauses {
 		notes = append(notes, "More causes are not shown.")
 	}
-	if c.Began != "" && !console.Has(c.Causes, console.RelationBegan) {
+	if c.Began != "" && !admin.Has(c.Causes, admin.RelationBegan) {
 		notes = append(notes, fmt.Sprintf(
 			"The chain's first event, %s, was not found %s.",
 			render.Line(c.Began, format.MaxLineLen),
 			where,
 		))
 	}
-	if c.Firing != "" && !console.Has(c.Causes, console.RelationFired) {
+	if c.Firing != "" && !admin.Has(c.Causes, admin.RelationFired) {
 		notes = append(notes, fmt.Sprintf("Firing %s was not found %s.", render.Line(c.Firing, format.MaxLineLen), where))
 	}
-	if c.Run != "" && !console.Has(c.Causes, console.RelationRan) {
+	if c.Run != "" && !admin.Has(c.Causes, admin.RelationRan) {
 		notes = append(notes, fmt.Sprintf("Run %s was not found %s.", render.Line(c.Run, format.MaxLineLen), where))
 	}
 	if len(c.Causes) == 0 && len(notes) == 0 {
@@ -183,7 +183,7 @@ func causeNotes(c console.Chain) (notes []string) {
 }
 
 // effectNotes explains missing effects.
-func effectNotes(c console.Chain) []string {
+func effectNotes(c admin.Chain) []string {
 	switch {
 	case c.MoreEffects:
 		return []string{"More effects are not shown."}

@@ -5,7 +5,7 @@ import (
 
 	"fyne.io/fyne/v2/test"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 )
@@ -34,26 +34,26 @@ func TestChainNavigation(t *testing.T) {
 }
 
 func TestIncompleteChain(t *testing.T) {
-	event := func(position uint64) console.Event { return console.Event{Position: position, ID: "e", Type: "t"} }
+	event := func(position uint64) admin.Event { return admin.Event{Position: position, ID: "e", Type: "t"} }
 	for _, test := range []struct {
 		name  string
-		chain console.Chain
+		chain admin.Chain
 		want  []string
 	}{
-		{"no related events", console.Chain{From: 1, To: 5, Head: 5}, []string{"None. This event started the chain.", "None so far."}},
-		{"missing first event", console.Chain{Began: "root", From: 1, To: 5, Head: 5}, []string{"The chain's first event, root, was not found in this stream."}},
-		{"missing firing and run", console.Chain{Firing: "f1", Run: "r1", From: 40, To: 50, Head: 60}, []string{
+		{"no related events", admin.Chain{From: 1, To: 5, Head: 5}, []string{"None. This event started the chain.", "None so far."}},
+		{"missing first event", admin.Chain{Began: "root", From: 1, To: 5, Head: 5}, []string{"The chain's first event, root, was not found in this stream."}},
+		{"missing firing and run", admin.Chain{Firing: "f1", Run: "r1", From: 40, To: 50, Head: 60}, []string{
 			"Firing f1 was not found since event 40.", "Run r1 was not found since event 40.",
 			"None up to event 50.", "Searched events 40 to 50.", "Search further",
 		}},
-		{"truncated", console.Chain{
+		{"truncated", admin.Chain{
 			From: 1, To: 5, Head: 5, MoreCauses: true, MoreEffects: true,
-			Causes:  []console.Related{{Event: event(1), Relation: console.RelationChain}},
-			Effects: []console.Related{{Event: event(3), Relation: console.RelationFired}},
+			Causes:  []admin.Related{{Event: event(1), Relation: admin.RelationChain}},
+			Effects: []admin.Related{{Event: event(3), Relation: admin.RelationFired}},
 		}, []string{"More causes are not shown.", "rule fired", "More effects are not shown."}},
 	} {
 		s := screentest.New(t)
-		v := newChainView(s.Env, func(console.Event) {}, func(string) {})
+		v := newChainView(s.Env, func(admin.Event) {}, func(string) {})
 		v.show(test.chain)
 		v.content.Resize(v.content.MinSize().AddWidthHeight(400, 400))
 		t.Run(test.name, func(t *testing.T) { uitest.WantText(t, v.content, test.want...) })

@@ -5,7 +5,7 @@ import (
 
 	"fyne.io/fyne/v2"
 
-	"hearth/internal/admin/browse"
+	"hearth/relay/browse"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"

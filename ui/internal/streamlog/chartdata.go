@@ -5,8 +5,8 @@ import (
 	"maps"
 	"slices"
 
-	"hearth/internal/admin/browse"
 	"hearth/internal/series"
+	"hearth/relay/browse"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/widgets"
 )
 
@@ -44,11 +44,11 @@ func newColumnMenu(s *state, onError func(error)) *columnMenu {
 }
 
 // reset closes and empties the menu for another stream.
-func (m *columnMenu) reset(s console.Stream) {
+func (m *columnMenu) reset(s admin.Stream) {
 	m.Close()
 	m.fields = nil
 	m.first = nil
-	m.events = s.Kind == console.KindEvents
+	m.events = s.Kind == admin.KindEvents
 }
 
 // columnItems lists the columns that can be hidden, the chosen fields, and then the other fields.

@@ -8,8 +8,8 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/admin/browse"
-	"hearth/relay/console"
+	"hearth/relay/admin"
+	"hearth/relay/browse"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -75,8 +75,8 @@ func newColumnSizer(env *shell.Env, state *state, known *fieldList, onSort func(
 }
 
 // reset drops the sample and the titles for another stream.
-func (s *columnSizer) reset(stream console.Stream) {
-	s.events = stream.Kind == console.KindEvents
+func (s *columnSizer) reset(stream admin.Stream) {
+	s.events = stream.Kind == admin.KindEvents
 	s.sample = rowSample{fields: map[string]fieldSample{}}
 	s.sampleJob.Cancel()
 	s.labels = labelCache{}

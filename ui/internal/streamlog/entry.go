@@ -5,9 +5,9 @@ import (
 	"encoding/hex"
 	"fmt"
 
-	"hearth/internal/admin/browse"
-	"hearth/relay/console"
-	"hearth/relay/console/render"
+	"hearth/relay/admin"
+	"hearth/relay/admin/render"
+	"hearth/relay/browse"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 )
@@ -35,7 +35,7 @@ type entryView struct {
 
 // newEntry formats a record, and marks the matches of a search. It parses the record, so call it in
 // the background.
-func newEntry(r browse.Record, kind console.Kind, search string) entry {
+func newEntry(r browse.Record, kind admin.Kind, search string) entry {
 	var views []entryView
 	add := func(title string, view render.View, shown, data []byte, stored bool) {
 		v := entryView{View: view, title: cmp.Or(title, string(view.Kind)), data: data, stored: stored}
@@ -47,7 +47,7 @@ func newEntry(r browse.Record, kind console.Kind, search string) entry {
 
 	content := r.WithJournalText().Content
 	switch {
-	case kind == console.KindEvents && r.State != browse.Unreadable:
+	case kind == admin.KindEvents && r.State != browse.Unreadable:
 		add("Event", formats(content)[0], content, r.Content, false)
 		add(envelopeTab, formats(r.Data)[0], r.Data, r.Data, true)
 		add(chainTab, render.View{Kind: render.KindJSON}, nil, r.Data, true)

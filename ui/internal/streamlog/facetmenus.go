@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"hearth/internal/admin/browse"
-	"hearth/relay/console"
+	"hearth/relay/admin"
+	"hearth/relay/browse"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/widgets"
 )
@@ -92,7 +92,7 @@ func (f *filter) writerLabels() map[string]string {
 	labels := map[string]string{"": allWriters}
 	if f.state.Writer != "" {
 		kind, id, _ := strings.Cut(f.state.Writer, ":")
-		labels[f.state.Writer] = actorLabel(f.env, console.Actor{Kind: kind, ID: id})
+		labels[f.state.Writer] = actorLabel(f.env, admin.Actor{Kind: kind, ID: id})
 	}
 	for _, actor := range f.writers() {
 		labels[actor.Participant()] = actorLabel(f.env, actor)
@@ -102,12 +102,12 @@ func (f *filter) writerLabels() map[string]string {
 
 // writers returns the actors of the events. For entries it needs no scan, because each writer has
 // an access key of the stream's space, or no key.
-func (f *filter) writers() []console.Actor {
+func (f *filter) writers() []admin.Actor {
 	if f.events {
 		return slices.Collect(maps.Keys(f.facets.Actors))
 	}
 
-	actors := []console.Actor{browse.EntryActor("")}
+	actors := []admin.Actor{browse.EntryActor("")}
 	for _, key := range f.env.Keys {
 		if key.Space == f.facets.Ref.Space {
 			actors = append(actors, browse.EntryActor(key.ID))

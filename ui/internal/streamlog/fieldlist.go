@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"hearth/internal/admin/browse"
-	"hearth/relay/console/render"
+	"hearth/relay/admin/render"
+	"hearth/relay/browse"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/widgets"
 )

@@ -3,7 +3,7 @@ package streamlog
 import (
 	"unicode/utf8"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"
 )
@@ -51,10 +51,10 @@ func (f *filter) render() {
 }
 
 // reset empties the menus for another stream.
-func (f *filter) reset(s console.Stream) {
+func (f *filter) reset(s admin.Stream) {
 	f.facets.Cancel()
 	f.facets = shell.NewFacets(f.env, s, f.showFacets)
-	f.events = s.Kind == console.KindEvents
+	f.events = s.Kind == admin.KindEvents
 	f.typeMenu.Hidden = !f.events
 	f.closeMenus()
 	f.render()

@@ -5,10 +5,9 @@ import (
 	"context"
 	"slices"
 
-	"hearth/internal/admin"
-	"hearth/internal/admin/browse"
 	"hearth/internal/data/foldername"
-	"hearth/relay/console"
+	"hearth/relay/admin"
+	"hearth/relay/browse"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 )
@@ -17,7 +16,7 @@ import (
 const folderProbe = 16
 
 // localFolders returns this computer's folders, or nil if none can be in a stream's space.
-func localFolders(env *shell.Env, s console.Stream) console.BasicFolders {
+func localFolders(env *shell.Env, s admin.Stream) admin.BasicFolders {
 	space := format.DefaultSpace
 	if env.Link != nil {
 		space = cmp.Or(env.Link.State().Space, space)
@@ -30,13 +29,13 @@ func localFolders(env *shell.Env, s console.Stream) console.BasicFolders {
 
 // isSyncedHere reports whether this window syncs a folder through a stream. Blobs are no
 // evidence of a folder, because apps store blobs too.
-func isSyncedHere(env *shell.Env, s console.Stream) bool {
+func isSyncedHere(env *shell.Env, s admin.Stream) bool {
 	folders := localFolders(env, s)
-	return folders != nil && slices.ContainsFunc(folders.List(), func(f console.Folder) bool { return f.Stream == s.Name })
+	return folders != nil && slices.ContainsFunc(folders.List(), func(f admin.Folder) bool { return f.Stream == s.Name })
 }
 
 // isSyncedByCommand reports whether "hearth sync" syncs a folder through a stream. It reads files.
-func isSyncedByCommand(folders console.BasicFolders, stream string) bool {
+func isSyncedByCommand(folders admin.BasicFolders, stream string) bool {
 	manager, ok := folders.(admin.Folders)
 	return ok && manager.CommandDirs()[stream] != ""
 }

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"hearth/internal/admin/browse"
 	"hearth/internal/base/input"
-	"hearth/relay/console"
+	"hearth/relay/admin"
+	"hearth/relay/browse"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"
@@ -22,7 +22,7 @@ type goToField struct {
 	banner *banner
 	text   *widgets.Entry
 
-	stream console.StreamRef
+	stream admin.StreamRef
 	job    *shell.Job
 	target uint64 // the position to open once the search reaches it; 0 for none
 }
@@ -62,7 +62,7 @@ func (g *goToField) find(text string) {
 }
 
 func (g *goToField) findPosition(position uint64) {
-	g.lookUp(func(_ context.Context, s console.Stream) (uint64, string, error) {
+	g.lookUp(func(_ context.Context, s admin.Stream) (uint64, string, error) {
 		if position > s.Head {
 			return s.Head, fmt.Sprintf("The stream ends at position %s, before %s.", format.Number(s.Head), format.Number(position)), nil
 		}
@@ -71,15 +71,15 @@ func (g *goToField) findPosition(position uint64) {
 }
 
 func (g *goToField) findCursor(cursor string) {
-	g.lookUp(func(ctx context.Context, s console.Stream) (uint64, string, error) {
+	g.lookUp(func(ctx context.Context, s admin.Stream) (uint64, string, error) {
 		verdict, err := g.env.Console.Check(ctx, s.StreamRef, cursor)
 		switch {
 		case err != nil:
 			return 0, "", err
 		case verdict.Identity != s.Identity:
 			return 0, "", errors.New("this cursor belongs to another stream")
-		case verdict.Answer != console.AnswerEntries:
-			return verdict.Position, console.ExplainVerdict(verdict, s).What, nil
+		case verdict.Answer != admin.AnswerEntries:
+			return verdict.Position, admin.ExplainVerdict(verdict, s).What, nil
 		default:
 			return verdict.Position, "", nil
 		}
@@ -87,7 +87,7 @@ func (g *goToField) findCursor(cursor string) {
 }
 
 func (g *goToField) findTime(t time.Time) {
-	g.lookUp(func(ctx context.Context, s console.Stream) (position uint64, note string, err error) {
+	g.lookUp(func(ctx context.Context, s admin.Stream) (position uint64, note string, err error) {
 		position, err = browse.NewReader(g.env.Console, s).PositionAt(ctx, t)
 		if position == s.Head && t.Sub(s.WrittenAt) > time.Second {
 			note = "The stream ends before " + format.DateTime(t) + "."
@@ -98,7 +98,7 @@ func (g *goToField) findTime(t time.Time) {
 
 // lookUp runs find in the background, and makes its result the target. It reads the stream
 // first, because the window's copy may lack the newest entries.
-func (g *goToField) lookUp(find func(context.Context, console.Stream) (position uint64, note string, err error)) {
+func (g *goToField) lookUp(find func(context.Context, admin.Stream) (position uint64, note string, err error)) {
 	g.cancel()
 	ref := g.stream
 	g.job = g.env.StartJob(func(ctx context.Context) (func(), error) {
@@ -146,7 +146,7 @@ func (g *goToField) clear() {
 	g.text.SetText("")
 }
 
-func (g *goToField) reset(s console.Stream) {
+func (g *goToField) reset(s admin.Stream) {
 	g.clear()
 	g.stream = s.StreamRef
 }

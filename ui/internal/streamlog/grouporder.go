@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"hearth/internal/admin/browse"
+	"hearth/relay/browse"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"
 )

@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"hearth/internal/admin/browse"
+	"hearth/relay/browse"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/widgets"
 )

@@ -5,8 +5,8 @@ import (
 	"reflect"
 	"slices"
 
-	"hearth/internal/admin/browse"
-	"hearth/relay/console"
+	"hearth/relay/admin"
+	"hearth/relay/browse"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"
@@ -41,7 +41,7 @@ func (v *View) ResetView() {
 }
 
 // DropViews forgets the views of the streams that are gone. It needs all streams of the relay.
-func (v *View) DropViews(all []console.Stream) { v.views.dropMissing(all) }
+func (v *View) DropViews(all []admin.Stream) { v.views.dropMissing(all) }
 
 // keepView records the open stream and its view. Each change calls it, so a crash loses nothing.
 func (v *View) keepView() {
@@ -120,7 +120,7 @@ func (s viewStore) dropEncrypted() {
 }
 
 // dropMissing forgets the views of the streams that all lacks.
-func (s viewStore) dropMissing(all []console.Stream) {
+func (s viewStore) dropMissing(all []admin.Stream) {
 	isGone := func(id shell.StreamID) bool {
 		for i := range all {
 			if all[i].Name == id.Name && shell.IDOf(all[i]) == id {

@@ -12,7 +12,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/test"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/uitest"
@@ -21,7 +21,7 @@ import (
 
 func (s fixture) switchTo(name string) {
 	s.T.Helper()
-	stream, err := s.Env.Console.Stream(s.T.Context(), console.StreamRef{Space: format.DefaultSpace, Name: name})
+	stream, err := s.Env.Console.Stream(s.T.Context(), admin.StreamRef{Space: format.DefaultSpace, Name: name})
 	if err != nil {
 		s.T.Fatal(err)
 	}
@@ -171,7 +171,7 @@ func TestNamedPeriodMovesOn(t *testing.T) {
 func TestViewEndsWithItsStream(t *testing.T) {
 	s, dir := openClimate(t)
 	s.search("attic")
-	s.DropViews([]console.Stream{s.latest()})
+	s.DropViews([]admin.Stream{s.latest()})
 	if saved := s.savedViews(dir); !strings.Contains(saved, "attic") {
 		t.Errorf("saved %s", saved)
 	}
@@ -180,7 +180,7 @@ func TestViewEndsWithItsStream(t *testing.T) {
 	namesake.Identity = "another"
 	s.Open(namesake)
 	s.wantSearch("")
-	s.DropViews([]console.Stream{namesake})
+	s.DropViews([]admin.Stream{namesake})
 	if saved := s.savedViews(dir); strings.Contains(saved, "attic") {
 		t.Errorf("saved %s", saved)
 	}
@@ -225,7 +225,7 @@ func TestNoWordOfAnEncryptedStreamReachesTheDisk(t *testing.T) {
 	notes := s.stream
 
 	// Each save writes the state as it is then, so the state must be clean after each step.
-	chooseIn := func(stream console.Stream) {
+	chooseIn := func(stream admin.Stream) {
 		t.Helper()
 		s.switchTo("notes")
 		s.Open(notes) // its kind arrives after the next stream has opened

@@ -7,8 +7,8 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/admin/browse"
-	"hearth/relay/console"
+	"hearth/relay/admin"
+	"hearth/relay/browse"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -30,12 +30,12 @@ func newKeyring(env *shell.Env) *keyring {
 }
 
 // reader returns a reader that decrypts s if it is unlocked.
-func (k *keyring) reader(s console.Stream) *browse.Reader {
+func (k *keyring) reader(s admin.Stream) *browse.Reader {
 	return cmp.Or(k.unlocked[shell.IDOf(s)], browse.NewReader(k.env.Console, s))
 }
 
 // isFolder reports whether s is known to hold a synced folder, which stays locked.
-func (k *keyring) isFolder(s console.Stream) bool {
+func (k *keyring) isFolder(s admin.Stream) bool {
 	return k.folders[shell.IDOf(s)] || isSyncedHere(k.env, s)
 }
 
@@ -54,7 +54,7 @@ func (k *keyring) forgetAll() {
 }
 
 // ask asks for the passphrase of s. It passes the unlocked reader to onDone, or nil for a folder.
-func (k *keyring) ask(w fyne.Window, s console.Stream, onDone func(shell.StreamID, *browse.Reader)) {
+func (k *keyring) ask(w fyne.Window, s admin.Stream, onDone func(shell.StreamID, *browse.Reader)) {
 	id := shell.IDOf(s)
 	reader := k.reader(s)
 	passphrase := widgets.NewEntry()

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"hearth/internal/admin/browse"
+	"hearth/relay/browse"
 )
 
 // lastValues holds the last value that each group has reported in the charted field. A device that

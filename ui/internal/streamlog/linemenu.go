@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"hearth/internal/admin/browse"
+	"hearth/relay/browse"
 	"hearth/ui/internal/widgets"
 )
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"sort"
 
-	"hearth/internal/admin/browse"
+	"hearth/relay/browse"
 	"hearth/ui/internal/shell"
 )
 

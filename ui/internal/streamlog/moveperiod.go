@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/shell"
 )
 
@@ -22,7 +22,7 @@ type nextListing struct {
 
 // readGoal reads the stream's head, unless it is known. After a sleep, the window's own head is
 // old, and the new period would look empty.
-func (n *nextListing) readGoal(ref console.StreamRef) {
+func (n *nextListing) readGoal(ref admin.StreamRef) {
 	if n.goal != 0 || n.goalJob.Running() {
 		return
 	}

@@ -3,7 +3,7 @@ package streamlog
 import (
 	"fyne.io/fyne/v2"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/widgets"
 )
 
@@ -50,7 +50,7 @@ func (v *View) openPoint(position uint64) {
 }
 
 // openRelated opens a cause or effect, also if the search does not list it.
-func (v *View) openRelated(e console.Event) {
+func (v *View) openRelated(e admin.Event) {
 	v.listing.include(e.Position)
 	v.openEntry(e.Position, v.list.ScrollTo)
 }

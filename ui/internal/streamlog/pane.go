@@ -11,9 +11,9 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/admin/browse"
-	"hearth/relay/console"
-	"hearth/relay/console/render"
+	"hearth/relay/admin"
+	"hearth/relay/admin/render"
+	"hearth/relay/browse"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -27,7 +27,7 @@ const maxQuickSearch = 1 << 20
 type pane struct {
 	env       *shell.Env
 	reader    *browse.Reader
-	stream    console.Stream
+	stream    admin.Stream
 	position  uint64 // of the selection; 0 for none
 	job       *shell.Job
 	entry     entry // the previous selection while job runs
@@ -51,7 +51,7 @@ type pane struct {
 }
 
 // newPane returns a closed pane. It calls goTo to open a related event.
-func newPane(env *shell.Env, goTo func(console.Event), onMenu textMenuFunc, onClose func()) *pane {
+func newPane(env *shell.Env, goTo func(admin.Event), onMenu textMenuFunc, onClose func()) *pane {
 	p := &pane{
 		env:     env,
 		name:    widgets.Bold(""),
@@ -85,7 +85,7 @@ func newPane(env *shell.Env, goTo func(console.Event), onMenu textMenuFunc, onCl
 
 // open loads and shows the entry at a position, and then calls onShown. It marks the matches of a
 // search, and scrolls to the first.
-func (p *pane) open(reader *browse.Reader, s console.Stream, position uint64, search string, onShown func()) {
+func (p *pane) open(reader *browse.Reader, s admin.Stream, position uint64, search string, onShown func()) {
 	p.job.Cancel()
 	p.reader = reader
 	p.stream = s
@@ -153,7 +153,7 @@ func (p *pane) close() {
 func (p *pane) show(e entry, failure string) {
 	p.entry = e
 	noun := "Entry "
-	if p.stream.Kind == console.KindEvents {
+	if p.stream.Kind == admin.KindEvents {
 		noun = "Event "
 	}
 	p.name.Set(noun + format.Number(e.Position))
@@ -265,7 +265,7 @@ func (p *pane) describe(l *listing) {
 	}
 
 	parts := []string{writerName(p.env, e.Record), format.Timestamp(e.Time, p.env.Now())}
-	if p.stream.Kind != console.KindEvents {
+	if p.stream.Kind != admin.KindEvents {
 		parts = append(parts, "epoch "+format.Number(e.Epoch))
 		if first, last, ok := l.batch(e.Position); ok {
 			parts = append(parts, batchLabel(first, last))
@@ -289,7 +289,7 @@ func (p *pane) saveTarget() shell.SaveTarget {
 	if i := slices.IndexFunc(p.entry.views, func(v entryView) bool { return v.stored == stored }); i >= 0 {
 		kind = p.entry.views[i].Kind
 	}
-	if p.stream.Kind == console.KindEvents {
+	if p.stream.Kind == admin.KindEvents {
 		kind = render.KindJSON
 	}
 

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"hearth/internal/admin/browse"
+	"hearth/relay/browse"
 	"hearth/ui/internal/shell"
 )
 

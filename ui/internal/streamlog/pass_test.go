@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"hearth/internal/admin"
-	"hearth/internal/admin/browse"
+	"hearth/relay/admin"
+	"hearth/relay/browse"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 	"hearth/ui/internal/widgets"

@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"hearth/internal/admin/browse"
+	"hearth/relay/browse"
 	"hearth/ui/internal/shell"
 )
 

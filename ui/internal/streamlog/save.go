@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"hearth/internal/admin/browse"
+	"hearth/relay/browse"
 	"hearth/relay/durable"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"

@@ -14,7 +14,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/uitest"
@@ -67,7 +67,7 @@ func TestEntriesAreFilteredByWriter(t *testing.T) {
 		h.Env.Keys = append(h.Env.Keys, key.Key)
 		h.Write("notes", `{"n":1}`, `{"n":2}`)
 	}
-	h.Env.Keys = append(h.Env.Keys, console.Key{ID: "k", Name: "guest", Space: "other"})
+	h.Env.Keys = append(h.Env.Keys, admin.Key{ID: "k", Name: "guest", Space: "other"})
 	s := openLog(h)
 
 	s.tap("All writers")

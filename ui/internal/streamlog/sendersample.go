@@ -1,8 +1,8 @@
 package streamlog
 
 import (
-	"hearth/internal/admin/browse"
 	"hearth/internal/automation/sender"
+	"hearth/relay/browse"
 )
 
 const (

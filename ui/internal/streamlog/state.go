@@ -9,8 +9,8 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"hearth/internal/admin/browse"
 	"hearth/internal/base/input"
+	"hearth/relay/browse"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 )

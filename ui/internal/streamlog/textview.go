@@ -9,8 +9,8 @@ import (
 	"fyne.io/fyne/v2/container"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/admin/browse"
-	"hearth/relay/console/render"
+	"hearth/relay/admin/render"
+	"hearth/relay/browse"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"

@@ -1,7 +1,7 @@
 package streamlog
 
 import (
-	"hearth/internal/admin/browse"
+	"hearth/relay/browse"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"
 )

@@ -13,8 +13,8 @@ import (
 	"fyne.io/fyne/v2/container"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/admin/browse"
-	"hearth/relay/console"
+	"hearth/relay/admin"
+	"hearth/relay/browse"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
@@ -37,7 +37,7 @@ type View struct {
 
 	env      *shell.Env
 	onChange func()
-	stream   console.Stream
+	stream   admin.Stream
 	kind     Kind       // never Folder
 	plain    bool       // the stream is known to be unencrypted
 	kindJob  *shell.Job // nil if the kind has yet to be read
@@ -111,13 +111,13 @@ func New(env *shell.Env, onChange func()) *View {
 }
 
 // Open shows a stream from its head, with the view that it had before.
-func (v *View) Open(s console.Stream) {
+func (v *View) Open(s admin.Stream) {
 	v.Close()
 	v.stream = s
 	v.reader = v.keys.reader(s)
 
 	v.kind = Entries
-	if s.Kind == console.KindEvents {
+	if s.Kind == admin.KindEvents {
 		v.kind = Events
 	}
 	v.plain = v.kind == Events
@@ -149,11 +149,11 @@ func (v *View) Close() {
 	v.kindJob = nil
 
 	v.state.set(shell.StreamView{})
-	v.resetControls(console.Stream{})
+	v.resetControls(admin.Stream{})
 }
 
 // resetControls prepares the controls for a stream. It drops all names, which can be decrypted.
-func (v *View) resetControls(s console.Stream) {
+func (v *View) resetControls(s admin.Stream) {
 	v.filter.reset(s)
 	v.goTo.reset(s)
 	v.columnMenu.reset(s)
@@ -165,7 +165,7 @@ func (v *View) resetControls(s console.Stream) {
 }
 
 // Advance passes on the latest state of the open stream. It also retries work that has failed.
-func (v *View) Advance(s console.Stream) {
+func (v *View) Advance(s admin.Stream) {
 	v.stream = s
 	v.readKind()
 

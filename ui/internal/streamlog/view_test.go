@@ -12,8 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 )
@@ -33,8 +32,8 @@ func openLog(h *screentest.Harness) fixture {
 	return s
 }
 
-func (s fixture) latest() console.Stream {
-	list, err := s.Env.Console.Streams(s.T.Context(), console.StreamRef{}, 1)
+func (s fixture) latest() admin.Stream {
+	list, err := s.Env.Console.Streams(s.T.Context(), admin.StreamRef{}, 1)
 	if err != nil {
 		s.T.Fatal(err)
 	}
@@ -258,7 +257,7 @@ func TestUnreachableRelay(t *testing.T) {
 
 func TestOlderRelay(t *testing.T) {
 	h := screentest.New(t)
-	h.Env.Console, _ = admin.Adapt(struct{ console.Console }{h.Env.Console})
+	h.Env.Console, _ = admin.Adapt(struct{ admin.Console }{h.Env.Console})
 	h.Write("notes", "milk", "bread")
 	s := openLog(h)
 	uitest.WantText(t, s.Content, "milk", "bread")

@@ -3,8 +3,8 @@ package streamlog
 import (
 	"strings"
 
-	"hearth/internal/admin/browse"
 	"hearth/internal/base/lazyregexp"
+	"hearth/relay/browse"
 )
 
 const wordEnds = `\s"'\x60,;()\[\]{}<>`

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"hearth/internal/admin/browse"
-	"hearth/relay/console"
-	"hearth/relay/console/render"
+	"hearth/relay/admin"
+	"hearth/relay/admin/render"
+	"hearth/relay/browse"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 )
@@ -40,20 +40,20 @@ func keylessWriter(env *shell.Env) string {
 }
 
 // actorName names an actor in a word or two. A device publishes under the ID of its access key.
-func actorName(env *shell.Env, a console.Actor) string {
-	if a.Kind == "source" && slices.ContainsFunc(env.Keys, func(k console.Key) bool { return k.ID == a.ID }) {
+func actorName(env *shell.Env, a admin.Actor) string {
+	if a.Kind == "source" && slices.ContainsFunc(env.Keys, func(k admin.Key) bool { return k.ID == a.ID }) {
 		return env.DeviceName(a.ID)
 	}
 	return render.Line(cmp.Or(a.Name, a.ID, a.Kind), format.MaxLineLen)
 }
 
 // actorLabel names an actor in the menu of writers. It tells apart actors that have the same name.
-func actorLabel(env *shell.Env, a console.Actor) string {
+func actorLabel(env *shell.Env, a admin.Actor) string {
 	switch a.Participant() {
 	case keylessActor:
 		return keylessWriter(env) + " (apps)"
 	case ownerActor:
-		if slices.ContainsFunc(env.Keys, func(k console.Key) bool { return k.Admin }) {
+		if slices.ContainsFunc(env.Keys, func(k admin.Key) bool { return k.Admin }) {
 			return env.RelayComputer() + " and administrators (Hearth)"
 		}
 		return env.RelayComputer() + " (Hearth)"

@@ -3,17 +3,17 @@ package streamlog
 import (
 	"testing"
 
-	"hearth/internal/admin/browse"
-	"hearth/relay/console"
+	"hearth/relay/admin"
+	"hearth/relay/browse"
 	"hearth/ui/internal/shell"
 )
 
 func TestEachComputerHasOneName(t *testing.T) {
-	env := &shell.Env{Keys: []console.Key{{ID: "k1", Name: "laptop", Admin: true}}}
-	owner := console.Actor{Kind: "user", ID: "owner"}
+	env := &shell.Env{Keys: []admin.Key{{ID: "k1", Name: "laptop", Admin: true}}}
+	owner := admin.Actor{Kind: "user", ID: "owner"}
 	for want, records := range map[string][]browse.Record{
-		"this computer": {{}, {Actor: owner}, {Actor: console.Actor{Kind: "user", ID: "local"}}},
-		"laptop":        {{Writer: "k1"}, {Writer: "k1", Actor: owner}, {Writer: "k1", Actor: console.Actor{Kind: "source", ID: "k1"}}},
+		"this computer": {{}, {Actor: owner}, {Actor: admin.Actor{Kind: "user", ID: "local"}}},
+		"laptop":        {{Writer: "k1"}, {Writer: "k1", Actor: owner}, {Writer: "k1", Actor: admin.Actor{Kind: "source", ID: "k1"}}},
 	} {
 		for _, r := range records {
 			if got := writerName(env, r); got != want {

@@ -10,9 +10,8 @@ import (
 	"strings"
 	"testing"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
-	"hearth/relay/consolehttp"
+	"hearth/relay/admin"
+	"hearth/relay/adminhttp"
 	"hearth/relay/store"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/uitest"
@@ -31,7 +30,7 @@ func inBothModes(t *testing.T, run func(t *testing.T, open func() *fixture)) {
 			h.Relay.SetAdminConsole(h.Env.Console)
 			server := httptest.NewServer(h.Relay)
 			t.Cleanup(server.Close)
-			h.Env.Console, h.Env.Missing = admin.Adapt(consolehttp.NewClient(consolehttp.At(server.URL, h.Relay.OwnerToken())))
+			h.Env.Console, h.Env.Missing = admin.Adapt(adminhttp.NewClient(adminhttp.At(server.URL, h.Relay.OwnerToken())))
 			return screentest.Open(h, New(h.Env))
 		})
 	})
@@ -116,11 +115,11 @@ type fullConsole struct{ admin.Owner }
 
 var errFull = &store.QuotaError{Space: "default", Limit: 9}
 
-func (fullConsole) PublishEvent(context.Context, console.StreamRef, string) (uint64, error) {
+func (fullConsole) PublishEvent(context.Context, admin.StreamRef, string) (uint64, error) {
 	return 0, errFull
 }
 
-func (fullConsole) Import(context.Context, io.Reader) ([]console.Imported, error) {
+func (fullConsole) Import(context.Context, io.Reader) ([]admin.Imported, error) {
 	return nil, errFull
 }
 

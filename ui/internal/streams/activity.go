@@ -10,7 +10,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -67,7 +67,7 @@ func (p *activityPage) load(ctx context.Context) (func(), error) {
 	return func() { p.show(activity, totals) }, nil
 }
 
-func (p *activityPage) show(a console.Activity, o console.Overview) {
+func (p *activityPage) show(a admin.Activity, o admin.Overview) {
 	starts, writes, reads := make([]time.Time, len(a.Minutes)), make([]int, len(a.Minutes)), make([]int, len(a.Minutes))
 	for i, m := range a.Minutes {
 		starts[i], writes[i], reads[i] = m.Start, m.Writes, m.Reads

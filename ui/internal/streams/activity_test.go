@@ -13,7 +13,7 @@ import (
 	"fyne.io/fyne/v2/test"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/uitest"
@@ -48,7 +48,7 @@ func TestActivity(t *testing.T) {
 		t.Error("the tab does not poll, so it misses reads")
 	}
 
-	s.View.Open(console.StreamRef{Space: "default", Name: "notes"}, 0)
+	s.View.Open(admin.StreamRef{Space: "default", Name: "notes"}, 0)
 	s.Reload()
 	uitest.WantText(t, s.View.Content(), "6 entries")
 	uitest.WantNoText(t, s.View.Content(), "Recent clients")
@@ -73,10 +73,10 @@ func TestManyClients(t *testing.T) {
 	uitest.UseApp()
 	now := time.Now()
 	l := newClientList(&shell.Env{Now: func() time.Time { return now }})
-	var devices []console.Device
+	var devices []admin.Device
 	for i := range 30 {
-		devices = append(devices, console.Device{
-			Client: fmt.Sprintf("192.0.2.%d", i), Seen: now.Add(-time.Duration(i) * time.Minute), Action: console.ActionWait, Writes: i,
+		devices = append(devices, admin.Device{
+			Client: fmt.Sprintf("192.0.2.%d", i), Seen: now.Add(-time.Duration(i) * time.Minute), Action: admin.ActionWait, Writes: i,
 		})
 	}
 	l.show(devices)
@@ -120,7 +120,7 @@ func TestVerifyCancelled(t *testing.T) {
 	s := openActivity(t)
 	c := s.View.activity.verify
 	ended := false
-	s.Env.Console = screentest.FakeVerify{Owner: s.Env.Console, Func: func(ctx context.Context, _ console.StreamRef, progress func(done, total uint64)) (console.Verification, error) {
+	s.Env.Console = screentest.FakeVerify{Owner: s.Env.Console, Func: func(ctx context.Context, _ admin.StreamRef, progress func(done, total uint64)) (admin.Verification, error) {
 		progress(25_000_000, 100_000_000)
 		s.Drain() // display the progress
 		uitest.WantText(t, s.View.Content(), "Verifying… 25 MB of 100 MB")
@@ -130,7 +130,7 @@ func TestVerifyCancelled(t *testing.T) {
 		test.Tap(uitest.FindButton(t, s.View.Content(), "Cancel"))
 		<-ctx.Done()
 		ended = true
-		return console.Verification{}, ctx.Err()
+		return admin.Verification{}, ctx.Err()
 	}}
 	test.Tap(c.Button)
 	s.Drain()
@@ -142,7 +142,7 @@ func TestVerifyCancelled(t *testing.T) {
 
 func TestIdleDeviceIsOnline(t *testing.T) {
 	s := openActivity(t)
-	s.Env.Keys = []console.Key{{ID: "a", Name: "laptop", Waiting: 1}, {ID: "b", Name: "desktop", LastSeen: s.Env.Now()}, {ID: "c", Name: "unused"}}
+	s.Env.Keys = []admin.Key{{ID: "a", Name: "laptop", Waiting: 1}, {ID: "b", Name: "desktop", LastSeen: s.Env.Now()}, {ID: "c", Name: "unused"}}
 	clients := s.View.activity.clients
 	clients.show(nil)
 

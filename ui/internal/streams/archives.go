@@ -12,8 +12,7 @@ import (
 	"os"
 	"strings"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/durable"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
@@ -30,7 +29,7 @@ const (
 )
 
 // exportStream asks for a file and exports a stream to it.
-func (v *Screen) exportStream(s console.Stream) {
+func (v *Screen) exportStream(s admin.Stream) {
 	const title = "Export stream"
 	widgets.FileDialog{
 		Title: title, Path: shell.StreamFileName(s.Name, archiveExtension), Extensions: []string{archiveExtension},
@@ -39,7 +38,7 @@ func (v *Screen) exportStream(s console.Stream) {
 			m.total = s.Bytes + s.BlobBytes
 			err := durable.Replace(path, func(f *os.File) error {
 				err := writeVerified(f, func(w io.Writer) error {
-					return v.env.Console.Export(ctx, io.MultiWriter(w, m), []console.StreamRef{s.StreamRef})
+					return v.env.Console.Export(ctx, io.MultiWriter(w, m), []admin.StreamRef{s.StreamRef})
 				})
 				return cmp.Or(err, ctx.Err()) // Cancel keeps the old file
 			})
@@ -118,7 +117,7 @@ func (m *meter) Write(p []byte) (int, error) {
 }
 
 // importSummary describes how an import affected each stream.
-func importSummary(streams []console.Imported) string {
+func importSummary(streams []admin.Imported) string {
 	lines := []string{"Import complete."}
 	for _, s := range streams[:min(len(streams), maxImportLines)] {
 		result := "already has every entry in the file"

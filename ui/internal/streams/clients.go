@@ -9,7 +9,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -37,7 +37,7 @@ var clientColumns = widgets.Columns{MinFlexWidth: 120, List: []widgets.Column{
 // clientList shows recently seen clients.
 type clientList struct {
 	env      *shell.Env
-	devices  []console.Device
+	devices  []admin.Device
 	expanded bool
 
 	summary   *widgets.Label
@@ -61,7 +61,7 @@ func newClientList(env *shell.Env) *clientList {
 	return l
 }
 
-func (l *clientList) show(devices []console.Device) {
+func (l *clientList) show(devices []admin.Device) {
 	l.devices = slices.Clone(devices)
 	for _, key := range l.env.Keys {
 		l.addKey(key)
@@ -71,7 +71,7 @@ func (l *clientList) show(devices []console.Device) {
 
 // addKey adds what an access key says about its device. The relay's activity lacks a device that
 // is connected, but has not used a stream.
-func (l *clientList) addKey(key console.Key) {
+func (l *clientList) addKey(key admin.Key) {
 	now := l.env.Now()
 	seen := key.LastSeen
 	if key.Waiting > 0 {
@@ -82,10 +82,10 @@ func (l *clientList) addKey(key console.Key) {
 		return
 	}
 
-	i := slices.IndexFunc(l.devices, func(d console.Device) bool { return d.Key == key.ID })
+	i := slices.IndexFunc(l.devices, func(d admin.Device) bool { return d.Key == key.ID })
 	switch {
 	case i < 0:
-		l.devices = append(l.devices, console.Device{Key: key.ID, Seen: seen})
+		l.devices = append(l.devices, admin.Device{Key: key.ID, Seen: seen})
 	case seen.After(l.devices[i].Seen):
 		l.devices[i].Seen = seen
 	}
@@ -139,7 +139,7 @@ func (l *clientList) render() {
 }
 
 // clientName returns the name of the client's key, or its address if it has none.
-func (l *clientList) clientName(d console.Device) string {
+func (l *clientList) clientName(d admin.Device) string {
 	if d.Key != "" {
 		return l.env.DeviceName(d.Key)
 	}
@@ -153,21 +153,21 @@ func (l *clientList) clientName(d console.Device) string {
 	return name
 }
 
-func lastAction(d console.Device) string {
-	stream := format.StreamName(console.StreamRef{Name: d.Stream})
+func lastAction(d admin.Device) string {
+	stream := format.StreamName(admin.StreamRef{Name: d.Stream})
 	if stream == "" {
 		stream = "a stream"
 	}
 	switch d.Action {
-	case console.ActionWrite:
+	case admin.ActionWrite:
 		return "wrote to " + stream
-	case console.ActionRead:
+	case admin.ActionRead:
 		return "read " + stream
-	case console.ActionWait:
+	case admin.ActionWait:
 		return "waited for changes"
-	case console.ActionFollow:
+	case admin.ActionFollow:
 		return "followed " + stream
-	case console.ActionRefused:
+	case admin.ActionRefused:
 		if d.Stream == "" {
 			return "request refused"
 		}

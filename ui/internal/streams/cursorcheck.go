@@ -7,7 +7,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -17,7 +17,7 @@ import (
 // cursorChecker is a dialog that checks a pasted cursor against a stream.
 type cursorChecker struct {
 	env            *shell.Env
-	stream         console.Stream
+	stream         admin.Stream
 	nameByIdentity func(identity string) string // returns "" for an unknown identity
 
 	cursor  *widgets.Entry
@@ -29,7 +29,7 @@ type cursorChecker struct {
 	result  *fyne.Container
 }
 
-func newCursorChecker(env *shell.Env, stream console.Stream, nameByIdentity func(string) string) *cursorChecker {
+func newCursorChecker(env *shell.Env, stream admin.Stream, nameByIdentity func(string) string) *cursorChecker {
 	c := &cursorChecker{
 		env:            env,
 		stream:         stream,
@@ -89,14 +89,14 @@ func (c *cursorChecker) check() {
 	})
 }
 
-func (c *cursorChecker) showVerdict(v console.Verdict) {
-	e := console.ExplainVerdict(v, c.stream)
+func (c *cursorChecker) showVerdict(v admin.Verdict) {
+	e := admin.ExplainVerdict(v, c.stream)
 	color := theme.ColorNameWarning
-	if v.Answer == console.AnswerEntries {
+	if v.Answer == admin.AnswerEntries {
 		color = theme.ColorNameSuccess
 	}
 	text := e.What + " " + e.Advice
-	if name := c.nameByIdentity(v.Identity); v.Answer == console.AnswerReplaced && name != "" {
+	if name := c.nameByIdentity(v.Identity); v.Answer == admin.AnswerReplaced && name != "" {
 		text = e.What + " This cursor belongs to the stream “" + name + "”. Check it there."
 	}
 	c.showResult(e.Title, color, text, string(v.Answer))

@@ -9,8 +9,7 @@ import (
 	"fyne.io/fyne/v2/container"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/streamlog"
@@ -22,7 +21,7 @@ import (
 // and its log.
 type detail struct {
 	env      *shell.Env
-	stream   console.Stream
+	stream   admin.Stream
 	shown    bool
 	restarts restartCheck
 	fetches  shell.Reloader
@@ -96,14 +95,14 @@ func (d *detail) actions(v *Screen) []*fyne.MenuItem {
 		items = append(items, widgets.NewMenuItem("Export…", func() { v.exportStream(s) }))
 	}
 	items = append(items, widgets.NewMenuItem(hide, func() { v.toggleHidden(s) }))
-	if d.env.Erase != nil && s.Name != console.RelayStream {
+	if d.env.Erase != nil && s.Name != admin.RelayStream {
 		items = append(items, widgets.NewMenuItem("Erase…", func() { d.env.Erase(d.env.Console, s.StreamRef) }))
 	}
 	return items
 }
 
 // show displays a stream. If it is the current stream, the log keeps its place.
-func (d *detail) show(s console.Stream) {
+func (d *detail) show(s admin.Stream) {
 	same := s.StreamRef == d.stream.StreamRef && s.Identity == d.stream.Identity && s.Head >= d.stream.Head
 	wasShown := d.shown
 	d.stream = s
@@ -132,7 +131,7 @@ func (d *detail) show(s console.Stream) {
 
 func (d *detail) clear() {
 	d.closeLog()
-	d.stream = console.Stream{}
+	d.stream = admin.Stream{}
 	widgets.Swap(d.content, d.placeholder)
 }
 
@@ -169,7 +168,7 @@ func (d *detail) render() {
 }
 
 // summarize describes a stream in a few words.
-func summarize(s console.Stream, kind streamlog.Kind) string {
+func summarize(s admin.Stream, kind streamlog.Kind) string {
 	var parts []string
 	if s.Damage != "" {
 		parts = append(parts, "corrupt")
@@ -178,7 +177,7 @@ func summarize(s console.Stream, kind streamlog.Kind) string {
 		parts = append(parts, "space "+s.Space)
 	}
 	parts = append(parts, string(kind), "head "+format.Number(s.Head))
-	if s.Kind != console.KindEvents {
+	if s.Kind != admin.KindEvents {
 		parts = append(parts, "epoch "+format.Number(s.Epoch))
 	}
 	parts = append(parts, format.ByteSize(s.Bytes+s.BlobBytes))

@@ -11,8 +11,7 @@ import (
 	"fyne.io/fyne/v2/test"
 	"github.com/google/go-cmp/cmp"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/protocol"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/uitest"
@@ -42,7 +41,7 @@ func TestNameInPunycode(t *testing.T) {
 			t.Errorf("%q finds %q", query, streamNames(got))
 		}
 	}
-	if got := lastAction(console.Device{Action: console.ActionWrite, Stream: raw}); got != "wrote to Документы" {
+	if got := lastAction(admin.Device{Action: admin.ActionWrite, Stream: raw}); got != "wrote to Документы" {
 		t.Errorf("last action: %q", got)
 	}
 }
@@ -109,17 +108,17 @@ func TestVerifyStream(t *testing.T) {
 	s.Write("notes", "one", "two")
 	s.Write("tasks", "three")
 	s.Reload()
-	s.View.Open(console.StreamRef{Space: "default", Name: "notes"}, 0)
+	s.View.Open(admin.StreamRef{Space: "default", Name: "notes"}, 0)
 	s.Reload()
 	d := s.View.detail
 	choose(s, d.content, "Verify")
 	uitest.WantText(t, d.content, "Verified 2 entries. No errors found.")
-	s.View.Open(console.StreamRef{Space: "default", Name: "tasks"}, 0)
+	s.View.Open(admin.StreamRef{Space: "default", Name: "tasks"}, 0)
 	s.Reload()
 	uitest.WantNoText(t, d.content, "Verified")
 
-	s.Env.Console = screentest.FakeVerify{Owner: s.Env.Console, Func: func(context.Context, console.StreamRef, func(done, total uint64)) (console.Verification, error) {
-		return console.Verification{}, errors.New("the disk is gone")
+	s.Env.Console = screentest.FakeVerify{Owner: s.Env.Console, Func: func(context.Context, admin.StreamRef, func(done, total uint64)) (admin.Verification, error) {
+		return admin.Verification{}, errors.New("the disk is gone")
 	}}
 	choose(s, d.content, "Verify")
 	uitest.WantText(t, d.content, "Cannot verify: the disk is gone.")
@@ -144,7 +143,7 @@ func TestEpochs(t *testing.T) {
 	if s.Canvas.Overlays().Top() != nil {
 		t.Error("Esc did not close the dialog")
 	}
-	rows := &epochRows{starts: []console.EpochStart{{Epoch: 4, Position: 7}, {Epoch: 1, Position: 1}}, head: 8}
+	rows := &epochRows{starts: []admin.EpochStart{{Epoch: 4, Position: 7}, {Epoch: 1, Position: 1}}, head: 8}
 	if diff := cmp.Diff([]string{"1", "1", "6"}, rows.Row(1).Cells); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
@@ -189,7 +188,7 @@ func TestCheckCursor(t *testing.T) {
 		s.Drain()
 		uitest.WantText(t, m.content, test.want...)
 		if verdict, err := s.Env.Console.Check(t.Context(), notes.StreamRef, strings.TrimSpace(test.pasted)); err == nil {
-			e := console.ExplainVerdict(verdict, notes)
+			e := admin.ExplainVerdict(verdict, notes)
 			uitest.WantText(t, m.content, e.Title, e.What)
 		}
 	}
@@ -255,7 +254,7 @@ func TestReaderIsBehind(t *testing.T) {
 
 func TestReadersOfAnOlderRelay(t *testing.T) {
 	s := newFixture(t)
-	s.Env.Console, _ = admin.Adapt(struct{ console.Console }{s.Env.Console})
+	s.Env.Console, _ = admin.Adapt(struct{ admin.Console }{s.Env.Console})
 	s.Write("notes", "milk")
 	d := openDetail(s)
 	test.Tap(d.details)
@@ -264,7 +263,7 @@ func TestReadersOfAnOlderRelay(t *testing.T) {
 
 func TestFolderIsNotUnlocked(t *testing.T) {
 	s := newFixture(t)
-	s.Env.Folders = &screentest.FakeFolders{Folders: []console.Folder{{Stream: "documents"}}}
+	s.Env.Folders = &screentest.FakeFolders{Folders: []admin.Folder{{Stream: "documents"}}}
 	s.WriteEncrypted("documents", "secret", "hearth-sync\x02")
 	s.WriteEncrypted("photos", "secret", "hearth-sync\x01")
 	d := openDetail(s)
@@ -287,7 +286,7 @@ func TestFolderIsNotUnlocked(t *testing.T) {
 
 func TestFolderOfTheCommandIsNotUnlocked(t *testing.T) {
 	s := newFixture(t)
-	folders := screentest.NewFakeHistory(console.Folder{Stream: "documents"})
+	folders := screentest.NewFakeHistory(admin.Folder{Stream: "documents"})
 	folders.OnRelay = []admin.RelayFolder{{Stream: "photos", Dir: "Photos"}}
 	s.Env.Folders = folders
 	s.WriteEncrypted("photos", "secret", "hearth-sync\x02")
@@ -303,7 +302,7 @@ func TestAppWithBlobsIsUnlocked(t *testing.T) {
 	d := openDetail(s)
 	stream := d.stream
 	stream.Blobs = 1
-	s.View.show([]console.Stream{stream}, false)
+	s.View.show([]admin.Stream{stream}, false)
 
 	uitest.TapText(t, d.title, "Unlock…")
 	s.Submit("secret")
@@ -320,7 +319,7 @@ func TestBlobsAreShown(t *testing.T) {
 	stream := s.View.All[0]
 	stream.Blobs = 3
 	stream.BlobBytes = 15e6
-	s.View.show([]console.Stream{stream}, false)
+	s.View.show([]admin.Stream{stream}, false)
 	uitest.WantText(t, d.content, "3 blobs, 15 MB")
 	if size := (*streamRows)(s.View).Row(0).Cells[bySize]; size != "15 MB" {
 		t.Errorf("size = %q, want 15 MB", size)

@@ -9,7 +9,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -28,7 +28,7 @@ const (
 // epochs shows a stream's current epoch, and lists all epochs in a dialog.
 type epochs struct {
 	env     *shell.Env
-	stream  console.Stream // zero for none
+	stream  admin.Stream // zero for none
 	line    *widgets.Label
 	all     *widgets.Button
 	content *fyne.Container
@@ -45,14 +45,14 @@ func newEpochs(env *shell.Env) *epochs {
 }
 
 // show loads the epochs of s if they may have changed.
-func (e *epochs) show(s console.Stream) {
+func (e *epochs) show(s admin.Stream) {
 	if e.stream.StreamRef == s.StreamRef && e.stream.Identity == s.Identity && e.stream.Epoch == s.Epoch {
 		return
 	}
 	e.stream = s
 	e.line.Set("…")
 	e.all.Hide()
-	e.read(2, func(starts []console.EpochStart) {
+	e.read(2, func(starts []admin.EpochStart) {
 		e.line.Set(epochLine(starts))
 		if len(starts) > 1 {
 			e.all.Show()
@@ -62,7 +62,7 @@ func (e *epochs) show(s console.Stream) {
 }
 
 // read loads epochs and drops the result if another stream was selected meanwhile.
-func (e *epochs) read(limit int, show func([]console.EpochStart), onError func(error)) {
+func (e *epochs) read(limit int, show func([]admin.EpochStart), onError func(error)) {
 	s := e.stream
 	current := func() bool { return e.stream.StreamRef == s.StreamRef && e.stream.Identity == s.Identity }
 	e.env.RunAsync(func(ctx context.Context) (func(), error) {
@@ -83,7 +83,7 @@ func (e *epochs) read(limit int, show func([]console.EpochStart), onError func(e
 }
 
 // epochLine describes the first of starts, which is the current epoch.
-func epochLine(starts []console.EpochStart) string {
+func epochLine(starts []admin.EpochStart) string {
 	switch len(starts) {
 	case 0:
 		return ""
@@ -101,7 +101,7 @@ var epochColumns = widgets.Columns{MinFlexWidth: 100, List: []widgets.Column{
 }}
 
 func (e *epochs) showAll() {
-	e.read(maxEpochs, func(starts []console.EpochStart) {
+	e.read(maxEpochs, func(starts []admin.EpochStart) {
 		o := e.content
 		rows := &epochRows{starts: starts, head: e.stream.Head, index: -1}
 		list := widgets.NewRowList(&epochColumns, style.DenseRowHeight, rows)
@@ -118,7 +118,7 @@ func (e *epochs) showAll() {
 
 // epochRows implements widgets.RowModel, newest epoch first.
 type epochRows struct {
-	starts []console.EpochStart
+	starts []admin.EpochStart
 	head   uint64
 	index  int
 }

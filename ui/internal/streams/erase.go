@@ -9,8 +9,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"
@@ -34,7 +33,7 @@ type EraseDialog struct {
 func text(s string) fyne.CanvasObject { return widgets.NewParagraph(s, theme.ColorNameForeground) }
 
 // Open asks for confirmation to erase a stream of relay.
-func (e EraseDialog) Open(relay admin.Reader, ref console.StreamRef) {
+func (e EraseDialog) Open(relay admin.Reader, ref admin.StreamRef) {
 	e.Env.RunAsync(func(ctx context.Context) (func(), error) {
 		command, commandErr := e.Eraser.EraseCommand(ref)
 		erasure, err := relay.PreviewErasure(ctx, admin.StreamName(ref))
@@ -42,7 +41,7 @@ func (e EraseDialog) Open(relay admin.Reader, ref console.StreamRef) {
 	}, func(err error) { widgets.ShowError(e.Window, "Cannot erase the stream", err) })
 }
 
-func (e EraseDialog) confirm(ref console.StreamRef, erasure admin.Erasure, command string) {
+func (e EraseDialog) confirm(ref admin.StreamRef, erasure admin.Erasure, command string) {
 	title := "Erase “" + format.ShortenMiddle(format.FullName(ref), format.MaxTitleLen) + "”"
 	d := widgets.NewPagedDialog(e.Window, title, dialogWidth, func() {})
 	if !d.Open() {
@@ -82,7 +81,7 @@ func (e EraseDialog) confirm(ref console.StreamRef, erasure admin.Erasure, comma
 }
 
 // erase waits for the outcome after Cancel, because the erasure may already be committed.
-func (e EraseDialog) erase(d *widgets.PagedDialog, ref console.StreamRef, erasure admin.Erasure) {
+func (e EraseDialog) erase(d *widgets.PagedDialog, ref admin.StreamRef, erasure admin.Erasure) {
 	finish := func(err error) {
 		result := "The stream is erased. Its name stays blocked until you release it. The menu above the list of streams can do that later."
 		if errors.Is(err, context.Canceled) {

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/widgets"
@@ -19,12 +19,12 @@ type recordingEraser struct {
 	steps   []string
 }
 
-func (e *recordingEraser) EraseStream(_ context.Context, stream console.StreamRef) error {
+func (e *recordingEraser) EraseStream(_ context.Context, stream admin.StreamRef) error {
 	e.steps = append(e.steps, "erase "+stream.Name)
 	return e.err
 }
 
-func (e *recordingEraser) EraseCommand(console.StreamRef) (string, error) { return e.command, nil }
+func (e *recordingEraser) EraseCommand(admin.StreamRef) (string, error) { return e.command, nil }
 
 func (e *recordingEraser) open(s *fixture, stream string) {
 	EraseDialog{
@@ -32,7 +32,7 @@ func (e *recordingEraser) open(s *fixture, stream string) {
 		OnStart:   func() { e.steps = append(e.steps, "start") },
 		OnFinish:  func() { e.steps = append(e.steps, "finish") },
 		Restarted: func() *shell.Env { return s.Env },
-	}.Open(s.Env.Console, console.StreamRef{Space: "default", Name: stream})
+	}.Open(s.Env.Console, admin.StreamRef{Space: "default", Name: stream})
 	s.Drain()
 }
 

@@ -3,23 +3,23 @@ package streams
 import (
 	"slices"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/widgets"
 )
 
-func (v *Screen) isHidden(s *console.Stream) bool { return v.env.State.HiddenStreams[s.Identity] }
+func (v *Screen) isHidden(s *admin.Stream) bool { return v.env.State.HiddenStreams[s.Identity] }
 
 // Listed returns the streams that are not hidden. A corrupt stream is always listed.
-func (v *Screen) Listed() []console.Stream {
+func (v *Screen) Listed() []admin.Stream {
 	if len(v.env.State.HiddenStreams) == 0 {
 		return v.All
 	}
-	return slices.DeleteFunc(slices.Clone(v.All), func(s console.Stream) bool { return v.isHidden(&s) && s.Damage == "" })
+	return slices.DeleteFunc(slices.Clone(v.All), func(s admin.Stream) bool { return v.isHidden(&s) && s.Damage == "" })
 }
 
 // toggleHidden hides a stream, or lists it again.
-func (v *Screen) toggleHidden(s console.Stream) {
+func (v *Screen) toggleHidden(s admin.Stream) {
 	state := v.env.State
 	if v.isHidden(&s) {
 		delete(state.HiddenStreams, s.Identity)
@@ -28,7 +28,7 @@ func (v *Screen) toggleHidden(s console.Stream) {
 			state.HiddenStreams = map[string]bool{}
 		}
 		state.HiddenStreams[s.Identity] = true
-		v.selected = console.StreamRef{}
+		v.selected = admin.StreamRef{}
 	}
 
 	v.applyFilter()
@@ -37,7 +37,7 @@ func (v *Screen) toggleHidden(s console.Stream) {
 }
 
 // applyHiding updates the "Show hidden" checkbox and returns the streams that it selects.
-func (v *Screen) applyHiding() []console.Stream {
+func (v *Screen) applyHiding() []admin.Stream {
 	listed := v.Listed()
 	n := len(v.All) - len(listed)
 	if label := "Show hidden (" + format.Number(n) + ")"; label != v.showHidden.Text {

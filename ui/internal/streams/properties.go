@@ -7,8 +7,7 @@ import (
 	"fyne.io/fyne/v2/container"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -18,7 +17,7 @@ import (
 // properties is the part of a stream's view that the Details button unfolds.
 type properties struct {
 	env    *shell.Env
-	stream console.Stream
+	stream admin.Stream
 
 	rawName              *widgets.Label // as commands need it
 	identity, head, link *widgets.Label
@@ -75,17 +74,17 @@ func newProperties(env *shell.Env) *properties {
 	return p
 }
 
-func (p *properties) show(s console.Stream) {
+func (p *properties) show(s admin.Stream) {
 	p.stream = s
 	p.rawName.Set(s.Name)
-	p.rawNameRow.Hidden = s.Name == format.StreamName(s.StreamRef) || s.Name == console.RelayStream
+	p.rawNameRow.Hidden = s.Name == format.StreamName(s.StreamRef) || s.Name == admin.RelayStream
 	p.identity.Set(s.Identity)
 	p.head.Set(format.Number(s.Head))
 	p.link.Set("chain link " + format.Shorten(s.Link, 12))
 	p.cursor.Set(admin.HeadCursor(s))
 
-	p.epochs.content.Hidden = s.Kind == console.KindEvents
-	if s.Kind != console.KindEvents {
+	p.epochs.content.Hidden = s.Kind == admin.KindEvents
+	if s.Kind != admin.KindEvents {
 		p.epochs.show(s)
 	}
 

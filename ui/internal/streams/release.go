@@ -5,8 +5,7 @@ import (
 
 	"fyne.io/fyne/v2"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"
@@ -30,7 +29,7 @@ func (v *Screen) releaseActions() (items []*fyne.MenuItem) {
 }
 
 func releaseLabel(s admin.ErasedStream) string {
-	return "Release the name “" + format.ShortenMiddle(format.FullName(console.StreamRef(s.StreamName)), format.MaxTitleLen) + "”"
+	return "Release the name “" + format.ShortenMiddle(format.FullName(admin.StreamRef(s.StreamName)), format.MaxTitleLen) + "”"
 }
 
 // confirmRelease asks before it releases the name of an erased stream.

@@ -6,9 +6,8 @@ import (
 
 	"fyne.io/fyne/v2/test"
 
-	"hearth/internal/admin"
 	"hearth/relay"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 	"hearth/ui/internal/widgets"
@@ -17,8 +16,8 @@ import (
 func TestReleaseErasedNames(t *testing.T) {
 	dir := t.TempDir()
 	for _, name := range []string{"diary", "notes"} {
-		err := relay.EditKeys(t.Context(), dir, func(keys console.Devices) error {
-			return keys.(admin.StoppedEditor).EraseStream(t.Context(), console.StreamRef{Space: "default", Name: name})
+		err := relay.EditKeys(t.Context(), dir, func(keys admin.Devices) error {
+			return keys.(admin.StoppedEditor).EraseStream(t.Context(), admin.StreamRef{Space: "default", Name: name})
 		})
 		if err != nil {
 			t.Fatal(err)

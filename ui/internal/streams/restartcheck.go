@@ -5,8 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/shell"
 )
 
@@ -16,8 +15,8 @@ const keptHeads = 64
 // restartCheck detects a restore after the relay has restarted. Comparing heads is not enough,
 // because a busy stream can pass its old head before the window reconnects.
 type restartCheck struct {
-	started time.Time        // of the relay, at the last run or reset
-	heads   []console.Stream // as the log has shown them, newest first
+	started time.Time      // of the relay, at the last run or reset
+	heads   []admin.Stream // as the log has shown them, newest first
 }
 
 // reset forgets the heads of a log that starts again. Earlier restarts cannot affect that log.
@@ -26,7 +25,7 @@ func (c *restartCheck) reset(env *shell.Env) { *c = restartCheck{started: env.St
 // isCurrent reports whether the last run or reset knew of the relay's latest start.
 func (c *restartCheck) isCurrent(env *shell.Env) bool { return c.started.Equal(env.Started) }
 
-func (c *restartCheck) add(s console.Stream) {
+func (c *restartCheck) add(s admin.Stream) {
 	if len(c.heads) == 0 || c.heads[0].Head != s.Head {
 		c.heads = slices.Insert(c.heads[:min(len(c.heads), keptHeads-1)], 0, s)
 	}
@@ -40,7 +39,7 @@ func (c *restartCheck) run(env *shell.Env, reopen func()) {
 		return
 	}
 
-	i := slices.IndexFunc(c.heads, func(s console.Stream) bool { return s.WrittenAt.Before(c.started) })
+	i := slices.IndexFunc(c.heads, func(s admin.Stream) bool { return s.WrittenAt.Before(c.started) })
 	if i < 0 {
 		reopen()
 		return
@@ -51,7 +50,7 @@ func (c *restartCheck) run(env *shell.Env, reopen func()) {
 	env.RunAsync(func(ctx context.Context) (func(), error) {
 		for _, s := range old {
 			verdict, err := env.Console.Check(ctx, s.StreamRef, admin.HeadCursor(s))
-			if verdict.Answer != console.AnswerEntries {
+			if verdict.Answer != admin.AnswerEntries {
 				return reopen, err
 			}
 		}

@@ -3,19 +3,19 @@ package streams
 import (
 	"slices"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/shell"
 )
 
 // selectFirst selects the stream that was open last, or else the first row. It does nothing if a
 // stream is selected or the instructions are shown.
 func (v *Screen) selectFirst() {
-	if v.selected != (console.StreamRef{}) || len(v.shown) == 0 || !v.hasUserStreams() {
+	if v.selected != (admin.StreamRef{}) || len(v.shown) == 0 || !v.hasUserStreams() {
 		return
 	}
 
 	last := v.env.State.Views.Stream
-	i := max(0, slices.IndexFunc(v.shown, func(s *console.Stream) bool { return shell.IDOf(*s) == last }))
+	i := max(0, slices.IndexFunc(v.shown, func(s *admin.Stream) bool { return shell.IDOf(*s) == last }))
 	(*streamRows)(v).SelectRow(i)
 	v.list.Refresh()
 	if i > 0 {

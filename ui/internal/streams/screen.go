@@ -14,8 +14,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -33,16 +32,16 @@ const (
 // Screen lists all streams and shows the selected one in detail.
 type Screen struct {
 	env           *shell.Env
-	All           []console.Stream  // sorted by space and name
-	shown         []*console.Stream // filtered and sorted
-	more          bool              // the list is truncated
+	All           []admin.Stream  // sorted by space and name
+	shown         []*admin.Stream // filtered and sorted
+	more          bool            // the list is truncated
 	loaded        bool
 	url           string
-	selected      console.StreamRef // zero for none
-	index         int               // of the selection in shown, or -1
-	scrollPending bool              // scroll to the selection once it is listed
-	suspended     bool              // the log stays closed until the next LoadHeads
-	position      uint64            // where the selection then opens; 0 for its head
+	selected      admin.StreamRef // zero for none
+	index         int             // of the selection in shown, or -1
+	scrollPending bool            // scroll to the selection once it is listed
+	suspended     bool            // the log stays closed until the next LoadHeads
+	position      uint64          // where the selection then opens; 0 for its head
 
 	lastTestEvent testEvent
 
@@ -250,7 +249,7 @@ func (v *Screen) LoadHeads(ctx context.Context) (func(), error) {
 
 // LoadList is like LoadHeads, but reads the list whichever tab is selected, and selects no stream.
 func (v *Screen) LoadList(ctx context.Context) (func(), error) {
-	var all []console.Stream
+	var all []admin.Stream
 	for s, err := range admin.AllStreams(ctx, v.env.Console) {
 		if err != nil {
 			return nil, fmt.Errorf("cannot list streams: %w", err)
@@ -263,7 +262,7 @@ func (v *Screen) LoadList(ctx context.Context) (func(), error) {
 	return func() { v.show(all, false) }, nil
 }
 
-func (v *Screen) show(all []console.Stream, more bool) {
+func (v *Screen) show(all []admin.Stream, more bool) {
 	if v.loaded && v.more == more && slices.Equal(v.All, all) {
 		if v.detail.shown {
 			v.detail.show(v.detail.stream) // retries a failed load
@@ -278,13 +277,13 @@ func (v *Screen) show(all []console.Stream, more bool) {
 }
 
 func (v *Screen) hasUserStreams() bool {
-	return slices.ContainsFunc(v.All, func(s console.Stream) bool { return s.Name != console.RelayStream })
+	return slices.ContainsFunc(v.All, func(s admin.Stream) bool { return s.Name != admin.RelayStream })
 }
 
 // updateLayout shows the list, or instructions if no client has written yet.
 func (v *Screen) updateLayout() {
 	content := v.emptyView
-	if v.hasUserStreams() || v.selected != (console.StreamRef{}) {
+	if v.hasUserStreams() || v.selected != (admin.StreamRef{}) {
 		content = v.listView
 	}
 	if hasSystem := len(v.All) > 0; v.systemButton.Visible() != hasSystem {
@@ -313,7 +312,7 @@ func (v *Screen) SetURL(url string) {
 
 // Open clears the filter, selects a stream and scrolls to it. It opens the entry at position
 // unless that is 0.
-func (v *Screen) Open(ref console.StreamRef, position uint64) {
+func (v *Screen) Open(ref admin.StreamRef, position uint64) {
 	// After a restart, the log and the listed head may be older than a restore. The log would then
 	// open a second time, and lose the position. So the jump waits for the current heads.
 	if position > 0 && !v.detail.restarts.isCurrent(v.env) {
@@ -335,14 +334,14 @@ func (v *Screen) Open(ref console.StreamRef, position uint64) {
 func (v *Screen) applyFilter() {
 	v.shown = filterAndSort(v.applyHiding(), v.filter.Text, v.header.Order)
 	v.index = slices.IndexFunc(v.shown, v.isSelected)
-	selected := slices.IndexFunc(v.All, func(s console.Stream) bool { return v.isSelected(&s) })
+	selected := slices.IndexFunc(v.All, func(s admin.Stream) bool { return v.isSelected(&s) })
 	switch {
 	case v.suspended:
 	case selected >= 0:
 		v.detail.show(v.All[selected])
 	default:
 		if !v.scrollPending { // a new stream may not be listed yet
-			v.selected = console.StreamRef{}
+			v.selected = admin.StreamRef{}
 		}
 		v.detail.clear()
 	}
@@ -370,7 +369,7 @@ func (v *Screen) nameByIdentity(identity string) string {
 	return ""
 }
 
-func (v *Screen) isSelected(s *console.Stream) bool { return s.StreamRef == v.selected }
+func (v *Screen) isSelected(s *admin.Stream) bool { return s.StreamRef == v.selected }
 
 func (v *Screen) updateSummary() {
 	switch {
@@ -406,7 +405,7 @@ func (r *streamRows) Row(i int) widgets.RowState {
 		name = "corrupt: " + name
 	}
 	color := theme.ColorNameForeground
-	if s.Name == console.RelayStream {
+	if s.Name == admin.RelayStream {
 		color = style.ColorMuted
 	}
 	if (*Screen)(r).isHidden(s) {
@@ -426,7 +425,7 @@ func (r *streamRows) SelectRow(i int) {
 	(*Screen)(r).updateLayout()
 }
 
-func chartValues(h *console.Hour) []float64 {
+func chartValues(h *admin.Hour) []float64 {
 	values := make([]float64, len(h))
 	for i, m := range h {
 		values[i] = float64(m)

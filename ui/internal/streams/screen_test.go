@@ -13,8 +13,7 @@ import (
 	"fyne.io/fyne/v2/test"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/protocol"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/uitest"
@@ -129,10 +128,10 @@ func TestSelectionFollowsTheStream(t *testing.T) {
 // restoredConsole has other content from position 2 on.
 type restoredConsole struct{ admin.Owner }
 
-func (c restoredConsole) Check(ctx context.Context, ref console.StreamRef, cursor string) (console.Verdict, error) {
+func (c restoredConsole) Check(ctx context.Context, ref admin.StreamRef, cursor string) (admin.Verdict, error) {
 	verdict, err := c.Owner.Check(ctx, ref, cursor)
 	if verdict.Position == 2 { // the cursor of any other position fits one of the two histories
-		verdict.Answer = console.AnswerDiverged
+		verdict.Answer = admin.AnswerDiverged
 	}
 	return verdict, err
 }
@@ -200,10 +199,10 @@ func TestOpenAtPositionAfterRestart(t *testing.T) {
 			s.Env.Started = restart.Add(-time.Hour)
 			s.Write("calendar", "one")
 			s.Write("notes", make([]string, 200)...)
-			s.View.Open(console.StreamRef{Space: format.DefaultSpace, Name: tt.viewed}, 0)
+			s.View.Open(admin.StreamRef{Space: format.DefaultSpace, Name: tt.viewed}, 0)
 			s.Reload()
 
-			notes := &s.View.All[slices.IndexFunc(s.View.All, func(s console.Stream) bool { return s.Name == "notes" })]
+			notes := &s.View.All[slices.IndexFunc(s.View.All, func(s admin.Stream) bool { return s.Name == "notes" })]
 			notes.Head = max(notes.Head, tt.listedHead)
 			if tt.restored {
 				s.Env.Console = divergedConsole{s.Env.Console}
@@ -221,8 +220,8 @@ func TestOpenAtPositionAfterRestart(t *testing.T) {
 // divergedConsole knows no cursor, as after a restore.
 type divergedConsole struct{ admin.Owner }
 
-func (divergedConsole) Check(context.Context, console.StreamRef, string) (console.Verdict, error) {
-	return console.Verdict{Answer: console.AnswerDiverged}, nil
+func (divergedConsole) Check(context.Context, admin.StreamRef, string) (admin.Verdict, error) {
+	return admin.Verdict{Answer: admin.AnswerDiverged}, nil
 }
 
 func TestOpenStream(t *testing.T) {
@@ -231,7 +230,7 @@ func TestOpenStream(t *testing.T) {
 		s.Write(fmt.Sprintf("stream-%02d", i), "one")
 	}
 	for _, name := range []string{"stream-55", "stream-02"} {
-		s.View.Open(console.StreamRef{Space: format.DefaultSpace, Name: name}, 0)
+		s.View.Open(admin.StreamRef{Space: format.DefaultSpace, Name: name}, 0)
 		s.Reload()
 		uitest.WantText(t, s.View.detail.content, name)
 		uitest.WantText(t, s.View.list, name)

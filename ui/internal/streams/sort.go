@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/widgets"
 )
@@ -22,12 +22,12 @@ const (
 
 // sortKeys holds the key of each column except the name, by which the input is already
 // sorted.
-var sortKeys = map[int]func(*console.Stream) uint64{
-	byHead:  func(s *console.Stream) uint64 { return s.Head },
-	byEpoch: func(s *console.Stream) uint64 { return uint64(s.Epoch) },
-	bySize:  func(s *console.Stream) uint64 { return s.Bytes + s.BlobBytes },
-	byWrite: func(s *console.Stream) uint64 { return uint64(s.WrittenAt.UnixMilli()) },
-	byHour:  func(s *console.Stream) uint64 { return uint64(batchCount(&s.Hour)) },
+var sortKeys = map[int]func(*admin.Stream) uint64{
+	byHead:  func(s *admin.Stream) uint64 { return s.Head },
+	byEpoch: func(s *admin.Stream) uint64 { return uint64(s.Epoch) },
+	bySize:  func(s *admin.Stream) uint64 { return s.Bytes + s.BlobBytes },
+	byWrite: func(s *admin.Stream) uint64 { return uint64(s.WrittenAt.UnixMilli()) },
+	byHour:  func(s *admin.Stream) uint64 { return uint64(batchCount(&s.Hour)) },
 }
 
 // columnsSortedBy returns streamColumns so that the sort column, or else the head, is never hidden.
@@ -38,7 +38,7 @@ func columnsSortedBy(column int) widgets.Columns {
 	return columns
 }
 
-func batchCount(h *console.Hour) int {
+func batchCount(h *admin.Hour) int {
 	n := 0
 	for _, m := range h {
 		n += int(m)
@@ -48,9 +48,9 @@ func batchCount(h *console.Hour) int {
 
 // filterAndSort returns the streams whose name contains query, in order o. The input
 // must be sorted by name, which breaks ties.
-func filterAndSort(all []console.Stream, query string, o widgets.SortOrder) []*console.Stream {
+func filterAndSort(all []admin.Stream, query string, o widgets.SortOrder) []*admin.Stream {
 	query = strings.ToLower(strings.TrimSpace(query))
-	shown := make([]*console.Stream, 0, len(all))
+	shown := make([]*admin.Stream, 0, len(all))
 	for i := range all {
 		if query == "" || nameContains(all[i].StreamRef, query) {
 			shown = append(shown, &all[i])
@@ -64,19 +64,19 @@ func filterAndSort(all []console.Stream, query string, o widgets.SortOrder) []*c
 		slices.Reverse(shown)
 	}
 	// The system stream comes last in both directions.
-	slices.SortStableFunc(shown, func(a, b *console.Stream) int { return cmp.Compare(format.SortGroup(a), format.SortGroup(b)) })
+	slices.SortStableFunc(shown, func(a, b *admin.Stream) int { return cmp.Compare(format.SortGroup(a), format.SortGroup(b)) })
 	return shown
 }
 
 // nameContains reports whether the displayed name, or the name that apps use, contains query.
-func nameContains(ref console.StreamRef, query string) bool {
+func nameContains(ref admin.StreamRef, query string) bool {
 	return strings.Contains(strings.ToLower(format.FullName(ref)), query) || strings.Contains(ref.Name, query)
 }
 
 // sortBy sorts list stably, computing each key once.
-func sortBy(list []*console.Stream, key func(*console.Stream) uint64, descending bool) {
+func sortBy(list []*admin.Stream, key func(*admin.Stream) uint64, descending bool) {
 	type ranked struct {
-		stream *console.Stream
+		stream *admin.Stream
 		key    uint64
 	}
 	all := make([]ranked, len(list))

@@ -10,13 +10,13 @@ import (
 	"fyne.io/fyne/v2/test"
 	"github.com/google/go-cmp/cmp"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/widgets"
 )
 
-func streamNames(list []*console.Stream) (names []string) {
+func streamNames(list []*admin.Stream) (names []string) {
 	for _, s := range list {
 		names = append(names, s.Name)
 	}
@@ -26,13 +26,13 @@ func streamNames(list []*console.Stream) (names []string) {
 // Ties stay in name order in both directions.
 func TestFilterAndSort(t *testing.T) {
 	now := time.Now()
-	stream := func(name string, head uint64, epoch uint32, bytes uint64, age time.Duration, hour uint16) console.Stream {
-		return console.Stream{
-			StreamRef: console.StreamRef{Space: format.DefaultSpace, Name: name}, Head: head, Epoch: epoch, Bytes: bytes,
-			WrittenAt: now.Add(-age), Hour: console.Hour{59: hour},
+	stream := func(name string, head uint64, epoch uint32, bytes uint64, age time.Duration, hour uint16) admin.Stream {
+		return admin.Stream{
+			StreamRef: admin.StreamRef{Space: format.DefaultSpace, Name: name}, Head: head, Epoch: epoch, Bytes: bytes,
+			WrittenAt: now.Add(-age), Hour: admin.Hour{59: hour},
 		}
 	}
-	all := []console.Stream{
+	all := []admin.Stream{
 		stream("a", 5, 1, 300, time.Hour, 0), stream("b", 9, 2, 100, time.Minute, 7), stream("c", 5, 1, 200, time.Second, 3),
 	}
 	for _, test := range []struct {
@@ -96,9 +96,9 @@ func TestSortByTitle(t *testing.T) {
 }
 
 func BenchmarkFilterAndSort(b *testing.B) {
-	all := make([]console.Stream, 10_000)
+	all := make([]admin.Stream, 10_000)
 	for i := range all {
-		all[i] = console.Stream{StreamRef: console.StreamRef{Name: fmt.Sprintf("stream-%05d", i)}, Head: uint64(i * 7919 % 10_007)}
+		all[i] = admin.Stream{StreamRef: admin.StreamRef{Name: fmt.Sprintf("stream-%05d", i)}, Head: uint64(i * 7919 % 10_007)}
 		all[i].Hour[i%60] = uint16(i % 13)
 	}
 	for _, column := range []int{byName, byHead, byHour} {
@@ -113,18 +113,18 @@ func BenchmarkFilterAndSort(b *testing.B) {
 // The system stream sorts last and does not replace the instructions for an empty relay.
 func TestSystemStream(t *testing.T) {
 	s := newFixture(t)
-	own := console.StreamRef{Space: format.DefaultSpace, Name: console.RelayStream}
+	own := admin.StreamRef{Space: format.DefaultSpace, Name: admin.RelayStream}
 	v := s.View
-	v.show([]console.Stream{{StreamRef: own, Kind: console.KindEvents, Head: 1}}, false)
+	v.show([]admin.Stream{{StreamRef: own, Kind: admin.KindEvents, Head: 1}}, false)
 	uitest.WantText(t, v.body, "No streams yet", format.SystemStreamTitle)
 	test.Tap(v.systemButton)
 	uitest.WantNoText(t, v.body, "No streams yet")
 	if v.selected != own || !v.detail.shown {
 		t.Errorf("selected %v, want the system stream", v.selected)
 	}
-	z := console.StreamRef{Space: format.DefaultSpace, Name: "zebra"}
+	z := admin.StreamRef{Space: format.DefaultSpace, Name: "zebra"}
 	for _, descending := range []bool{false, true} {
-		shown := filterAndSort([]console.Stream{{StreamRef: own}, {StreamRef: z}}, "", widgets.SortOrder{Column: byName, Descending: descending})
+		shown := filterAndSort([]admin.Stream{{StreamRef: own}, {StreamRef: z}}, "", widgets.SortOrder{Column: byName, Descending: descending})
 		if shown[1].StreamRef != own {
 			t.Errorf("the system stream is not last (descending: %v)", descending)
 		}

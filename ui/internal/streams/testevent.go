@@ -11,9 +11,9 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/admin/refusal"
 	"hearth/internal/base/input"
-	"hearth/relay/console"
+	"hearth/relay/admin"
+	"hearth/relay/admin/refusal"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
@@ -58,8 +58,8 @@ func (v *Screen) sendTestEvent() {
 	if !d.Open() {
 		return
 	}
-	target := console.StreamRef{Space: format.DefaultSpace, Name: "test"}
-	if s := v.detail.stream; s.Kind == console.KindEvents && s.Name != console.RelayStream {
+	target := admin.StreamRef{Space: format.DefaultSpace, Name: "test"}
+	if s := v.detail.stream; s.Kind == admin.KindEvents && s.Name != admin.RelayStream {
 		target = s.StreamRef
 	}
 	stream, eventType, fields := widgets.NewEntry(), widgets.NewEntry(), widgets.NewEntry()
@@ -84,7 +84,7 @@ func (v *Screen) sendTestEvent() {
 			return
 		}
 		send.Disable()
-		ref := console.StreamRef{Space: target.Space, Name: strings.TrimSpace(stream.Text)}
+		ref := admin.StreamRef{Space: target.Space, Name: strings.TrimSpace(stream.Text)}
 		v.env.RunAsync(func(ctx context.Context) (func(), error) {
 			position, err := v.env.Console.PublishEvent(ctx, ref, event)
 			return func() {

@@ -7,7 +7,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // Colors in addition to Fyne's.
@@ -28,7 +28,7 @@ var LineColors = [...]fyne.ThemeColorName{
 
 // Theme uses warm grays and one accent color, and reserves green, amber and red for status.
 // The zero value follows the system's light or dark mode.
-type Theme struct{ Variant console.Theme }
+type Theme struct{ Variant admin.Theme }
 
 // colorPair holds the light and dark variants of a color as 0xRRGGBBAA.
 type colorPair struct{ light, dark uint32 }
@@ -104,9 +104,9 @@ var sizes = map[fyne.ThemeSizeName]float32{
 // Color implements fyne.Theme.
 func (t Theme) Color(name fyne.ThemeColorName, variant fyne.ThemeVariant) color.Color {
 	switch t.Variant {
-	case console.ThemeLight:
+	case admin.ThemeLight:
 		variant = theme.VariantLight
-	case console.ThemeDark:
+	case admin.ThemeDark:
 		variant = theme.VariantDark
 	}
 	s, ok := palette[name]

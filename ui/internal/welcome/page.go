@@ -9,7 +9,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/backups"
 	"hearth/ui/internal/devices"
 	"hearth/ui/internal/format"
@@ -50,7 +50,7 @@ type Page struct {
 }
 
 // New returns the page for a relay with the given settings.
-func New(logo fyne.CanvasObject, values console.Values, actions Actions) *Page {
+func New(logo fyne.CanvasObject, values admin.Values, actions Actions) *Page {
 	p := &Page{actions: actions, login: newLoginTick(values.Login), relayRows: widgets.VBox(0)}
 	p.run = p.newRunChoice(values)
 	connect := newHeading(theme.LoginIcon(), "Connect to my Hearth", "Hearth already runs on another computer or a NAS.", func() { p.connectTo(nil) })
@@ -73,7 +73,7 @@ func New(logo fyne.CanvasObject, values console.Values, actions Actions) *Page {
 }
 
 // newRunChoice returns the choice that makes this computer a home relay.
-func (p *Page) newRunChoice(values console.Values) fyne.CanvasObject {
+func (p *Page) newRunChoice(values admin.Values) fyne.CanvasObject {
 	share := newShareTick(values)
 	login := newLoginTick(values.Login)
 	login.mirror(p.login)

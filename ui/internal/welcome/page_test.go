@@ -10,14 +10,14 @@ import (
 	"fyne.io/fyne/v2/test"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/devices"
 	"hearth/ui/internal/uitest"
 )
 
 const runLabel = "Run the relay on this computer"
 
-func open(t *testing.T, values console.Values, actions Actions) *Page {
+func open(t *testing.T, values admin.Values, actions Actions) *Page {
 	w := uitest.NewWindow(t)
 	p := New(layout.NewSpacer(), values, actions)
 	w.SetContent(p.Content)
@@ -26,8 +26,8 @@ func open(t *testing.T, values console.Values, actions Actions) *Page {
 }
 
 func TestTicks(t *testing.T) {
-	type setting = console.Value[bool]
-	unset := setting{Origin: console.OriginDefault}
+	type setting = admin.Value[bool]
+	unset := setting{Origin: admin.OriginDefault}
 	for _, c := range []struct {
 		name               string
 		share, open, login setting
@@ -36,16 +36,16 @@ func TestTicks(t *testing.T) {
 	}{
 		{name: "new", share: unset, login: unset, want: "true true", text: "visible on every network"},
 		{name: "unticked", share: unset, login: unset, tap: true, want: "nil nil"},
-		{name: "both on", share: setting{Value: true, Origin: console.OriginFile}, login: setting{Value: true, Origin: console.OriginFile}, want: "nil nil"},
-		{name: "turned off", share: setting{Value: true, Origin: console.OriginFile}, login: setting{Value: true, Origin: console.OriginFile}, tap: true, want: "false false"},
-		{name: "saved as off", share: setting{Origin: console.OriginFile}, login: unset, want: "nil true"},
-		{name: "--no-share", share: setting{Origin: console.OriginFlag}, login: unset, tap: true, want: "nil nil", text: "command line"},
-		{name: "open", share: unset, open: setting{Value: true, Origin: console.OriginFile}, login: unset, tap: true, want: "nil nil", text: "without a key"},
-		{name: "other data folder", share: unset, login: setting{Origin: console.OriginFile}, want: "true nil", text: "would replace it"},
+		{name: "both on", share: setting{Value: true, Origin: admin.OriginFile}, login: setting{Value: true, Origin: admin.OriginFile}, want: "nil nil"},
+		{name: "turned off", share: setting{Value: true, Origin: admin.OriginFile}, login: setting{Value: true, Origin: admin.OriginFile}, tap: true, want: "false false"},
+		{name: "saved as off", share: setting{Origin: admin.OriginFile}, login: unset, want: "nil true"},
+		{name: "--no-share", share: setting{Origin: admin.OriginFlag}, login: unset, tap: true, want: "nil nil", text: "command line"},
+		{name: "open", share: unset, open: setting{Value: true, Origin: admin.OriginFile}, login: unset, tap: true, want: "nil nil", text: "without a key"},
+		{name: "other data folder", share: unset, login: setting{Origin: admin.OriginFile}, want: "true nil", text: "would replace it"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			var got []string
-			values := console.Values{Share: c.share, Open: c.open, Desktop: console.Desktop{Login: c.login}}
+			values := admin.Values{Share: c.share, Open: c.open, Desktop: admin.Desktop{Login: c.login}}
 			p := open(t, values, Actions{Run: func(share, login *bool) {
 				for _, change := range []*bool{share, login} {
 					text := "nil"
@@ -72,7 +72,7 @@ func TestTicks(t *testing.T) {
 
 func TestAnnouncedRelays(t *testing.T) {
 	var chosen *devices.AnnouncedRelay
-	p := open(t, console.Values{}, Actions{Connect: func(r *devices.AnnouncedRelay, _ *bool) { chosen = r }})
+	p := open(t, admin.Values{}, Actions{Connect: func(r *devices.AnnouncedRelay, _ *bool) { chosen = r }})
 	connectIsFirst := func() bool {
 		text := uitest.VisibleText(p.Content)
 		return strings.Index(text, "Connect to my Hearth") < strings.Index(text, runLabel)

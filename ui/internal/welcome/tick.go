@@ -5,7 +5,7 @@ import (
 	"fyne.io/fyne/v2/layout"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"
@@ -31,9 +31,9 @@ type tick struct {
 }
 
 // newTick returns a tick that is on, unless the setting has been turned off. note may be empty.
-func newTick(label string, setting console.Value[bool], note string) *tick {
+func newTick(label string, setting admin.Value[bool], note string) *tick {
 	t := &tick{check: widgets.NewCheck(label, func(bool) {}), current: setting.Value}
-	t.check.Checked = setting.Value || setting.Origin == console.OriginDefault
+	t.check.Checked = setting.Value || setting.Origin == admin.OriginDefault
 	if setting.Fixed() {
 		t.check.Disable()
 	}
@@ -60,7 +60,7 @@ func (t *tick) mirror(other *tick) {
 	other.check.OnChanged = widgets.GuardArg(t.check.SetChecked)
 }
 
-func newShareTick(values console.Values) *tick {
+func newShareTick(values admin.Values) *tick {
 	if values.Open.Value && !values.RequireKeys {
 		t := newTick("Let devices find it, and connect without a key", values.Open, "Open access is on. "+shell.NameVisibleNote)
 		t.check.Disable() // Settings has the switch, with its warning
@@ -74,9 +74,9 @@ func newShareTick(values console.Values) *tick {
 	return newTick("Let the devices that I add connect", values.Share, note)
 }
 
-func newLoginTick(login console.Value[bool]) *tick {
+func newLoginTick(login admin.Value[bool]) *tick {
 	note := ""
-	if !login.Value && login.Origin == console.OriginFile {
+	if !login.Value && login.Origin == admin.OriginFile {
 		note = "Another data folder starts at login now. This one would replace it."
 	}
 	return newTick("Start Hearth when I log in", login, note)

@@ -9,7 +9,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"github.com/google/go-cmp/cmp"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/uitest"
 )
@@ -58,7 +58,7 @@ func TestBarsFollowTheTheme(t *testing.T) {
 	if want := (style.Theme{}).Color(theme.ColorNamePrimary, theme.VariantLight); corner() != want {
 		t.Errorf("light color = %v, want %v", corner(), want)
 	}
-	test.ApplyTheme(t, style.Theme{Variant: console.ThemeDark})
+	test.ApplyTheme(t, style.Theme{Variant: admin.ThemeDark})
 	if want := (style.Theme{}).Color(theme.ColorNamePrimary, theme.VariantDark); corner() != want {
 		t.Errorf("dark color = %v, want %v", corner(), want)
 	}

@@ -15,15 +15,14 @@ import (
 	"hearth/app/internal/remote"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin"
 	"hearth/internal/base/cause"
 	"hearth/internal/base/escape"
 	"hearth/internal/base/input"
 	"hearth/internal/bucket"
 	"hearth/internal/data/datafolder"
 	"hearth/relay"
-	"hearth/relay/console"
-	"hearth/relay/consolehttp"
+	"hearth/relay/admin"
+	"hearth/relay/adminhttp"
 )
 
 // Backup is the backup command.
@@ -109,7 +108,7 @@ const repairHint = `stop the relay, run "hearth verify --repair", and back up ag
 // leftover data. A backup to the plan's own folder is no rescue, because it deletes older backups.
 func (c Backup) mode(data string) server.Mode {
 	namesFolder := c.Folder != "" && !bucket.IsURL(c.Folder)
-	if !namesFolder || c.DeleteOthers || c.change() != (console.BackupChange{}) {
+	if !namesFolder || c.DeleteOthers || c.change() != (admin.BackupChange{}) {
 		return server.Configure
 	}
 
@@ -144,8 +143,8 @@ func checkRelayPath(data, path string) error {
 }
 
 // change returns the settings that the flags give.
-func (c Backup) change() console.BackupChange {
-	return console.BackupChange{
+func (c Backup) change() admin.BackupChange {
+	return admin.BackupChange{
 		BackupEvery: c.Every, BackupAt: (*string)(c.At), BackupKeep: c.Keep, BackupKeepWeekly: c.KeepWeekly, BackupKeepMonthly: c.KeepMonthly,
 		BackupRecipient: c.Recipient, BackupIncremental: c.Incremental,
 	}
@@ -159,7 +158,7 @@ func (c Backup) backUp(ctx context.Context, o admin.Owner, out io.Writer) error 
 	to := c.Folder
 	change := c.change()
 	var a *adviser
-	if change != (console.BackupChange{}) {
+	if change != (admin.BackupChange{}) {
 		var err error
 		if a, err = c.newAdviser(ctx, o, out); err != nil {
 			return err
@@ -168,7 +167,7 @@ func (c Backup) backUp(ctx context.Context, o admin.Owner, out io.Writer) error 
 		if to != "" {
 			change.BackupFolder = &to
 		}
-		if _, err := o.Change(ctx, console.Change{BackupChange: change}); err != nil {
+		if _, err := o.Change(ctx, admin.Change{BackupChange: change}); err != nil {
 			return err
 		}
 		if err := a.reportChange(ctx); err != nil {
@@ -183,7 +182,7 @@ func (c Backup) backUp(ctx context.Context, o admin.Owner, out io.Writer) error 
 		to = ""
 	}
 
-	defer a.advise(console.Bucket{}, console.Bucket{}) // also if the backup fails, because the plan is saved
+	defer a.advise(admin.Bucket{}, admin.Bucket{}) // also if the backup fails, because the plan is saved
 	if err := c.requestReread(ctx, o); err != nil {
 		return err
 	}
@@ -207,14 +206,14 @@ func (c Backup) requestReread(ctx context.Context, o admin.Owner) error {
 	}
 
 	err := o.RereadCopies(ctx, admin.Reread{Offsite: bucket.IsURL(c.Folder)})
-	if errors.Is(err, console.ErrNotFound) {
+	if errors.Is(err, admin.ErrNotFound) {
 		return errors.New("the running relay is too old for --reread: update Hearth there, and restart it")
 	}
 	return err
 }
 
 // checkComplete fails for a backup that cannot bring everything back.
-func checkComplete(b console.Backup) error {
+func checkComplete(b admin.Backup) error {
 	switch {
 	case len(b.Lacking) > 0:
 		return terminal.WithHint(errors.New("the backup is incomplete: it omits corrupt streams"), repairHint)
@@ -229,13 +228,13 @@ func checkComplete(b console.Backup) error {
 
 // backupJSON is the --json output: the new backup and the schedule.
 type backupJSON struct {
-	Made *consolehttp.Backup `json:"made,omitempty"`
-	consolehttp.Backups
+	Made *adminhttp.Backup `json:"made,omitempty"`
+	adminhttp.Backups
 }
 
 // printResult prints the new backup, if any, and the schedule. An empty folder means the
 // configured one.
-func (c Backup) printResult(ctx context.Context, out io.Writer, o admin.Owner, folder string, created *console.Backup) error {
+func (c Backup) printResult(ctx context.Context, out io.Writer, o admin.Owner, folder string, created *admin.Backup) error {
 	all, err := o.Backups(ctx)
 	if err != nil {
 		return err
@@ -251,7 +250,7 @@ func (c Backup) printResult(ctx context.Context, out io.Writer, o admin.Owner, f
 		printBackup(t, filepath.Join(folder, created.Name), *created)
 	}
 	PrintSchedule(t, all)
-	if created != nil && c.change() != (console.BackupChange{}) {
+	if created != nil && c.change() != (admin.BackupChange{}) {
 		printFullCost(ctx, t, o, *created)
 	}
 	if created != nil && !created.Guest && folder == all.Folder {
@@ -260,23 +259,23 @@ func (c Backup) printResult(ctx context.Context, out io.Writer, o admin.Owner, f
 	return t.Flush()
 }
 
-func printBackupJSON(out io.Writer, all console.Backups, created *console.Backup) error {
-	result := backupJSON{Backups: consolehttp.BackupsOf(all)}
+func printBackupJSON(out io.Writer, all admin.Backups, created *admin.Backup) error {
+	result := backupJSON{Backups: adminhttp.BackupsOf(all)}
 	if created != nil {
-		result.Made = new(consolehttp.BackupOf(*created))
+		result.Made = new(adminhttp.BackupOf(*created))
 	}
 	return terminal.PrintJSON(out, result)
 }
 
 // printOthers mentions the backups that are not pruned. argument selects their place in a command.
-func printOthers(t io.Writer, all console.Backups, argument string) {
+func printOthers(t io.Writer, all admin.Backups, argument string) {
 	if len(all.Others) > 0 {
 		fmt.Fprintf(t, "KEPT\t%s data that this relay lacks, up to %s; restore one, or run hearth backup --delete-others%s\n",
 			terminal.Plural(uint64(len(all.Others)), "backup holds", "backups hold"), terminal.Printable(all.Others[0].Name), terminal.Printable(argument))
 	}
 }
 
-func printBackup(t io.Writer, path string, b console.Backup) {
+func printBackup(t io.Writer, path string, b admin.Backup) {
 	verdict := "verified"
 	switch {
 	case b.LostBlobs > 0 || len(b.Lacking) > 0:

@@ -7,9 +7,8 @@ import (
 	"os"
 
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin"
 	"hearth/internal/data/recovery"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // adviser explains what a change of the backup settings means for the recovery file.
@@ -18,8 +17,8 @@ type adviser struct {
 	data  string
 	out   io.Writer
 
-	before, after console.Values
-	keyMissing    bool // see [console.Backups.KeyMissing]
+	before, after admin.Values
+	keyMissing    bool // see [admin.Backups.KeyMissing]
 }
 
 // newAdviser reads the settings. Call it before they change. With --json, it prints to standard error.
@@ -67,7 +66,7 @@ func (a *adviser) reportChange(ctx context.Context) (err error) {
 }
 
 // advise ends a set-up. For a backup folder, both buckets are zero. It does nothing if a is nil.
-func (a *adviser) advise(bucketBefore, bucketAfter console.Bucket) {
+func (a *adviser) advise(bucketBefore, bucketAfter admin.Bucket) {
 	if a == nil || a.keyMissing { // the backup's error has the remedy
 		return
 	}

@@ -4,8 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // A new incremental schedule without numbers of its own gets the recommended retention, as in the
@@ -15,9 +14,9 @@ import (
 // The retention follows in a second change, because the saved destination may remember higher numbers.
 
 // completeFolderPlan sets the retention if a change of the settings has started such a schedule.
-func completeFolderPlan(ctx context.Context, o admin.Owner, before, after console.Values) error {
-	origins := []console.Origin{after.BackupKeep.Origin, after.BackupKeepWeekly.Origin, after.BackupKeepMonthly.Origin}
-	hasNumbers := slices.ContainsFunc(origins, func(origin console.Origin) bool { return origin != console.OriginDefault })
+func completeFolderPlan(ctx context.Context, o admin.Owner, before, after admin.Values) error {
+	origins := []admin.Origin{after.BackupKeep.Origin, after.BackupKeepWeekly.Origin, after.BackupKeepMonthly.Origin}
+	hasNumbers := slices.ContainsFunc(origins, func(origin admin.Origin) bool { return origin != admin.OriginDefault })
 	if hasNumbers || hasIncrementalSchedule(before) || !hasIncrementalSchedule(after) {
 		return nil
 	}
@@ -28,12 +27,12 @@ func completeFolderPlan(ctx context.Context, o admin.Owner, before, after consol
 	}
 
 	p := admin.AtLeastRecommended(plan)
-	change := console.BackupChange{BackupKeep: &p.Keep, BackupKeepWeekly: &p.Weekly, BackupKeepMonthly: &p.Monthly}
-	_, err = o.Change(ctx, console.Change{BackupChange: change})
+	change := admin.BackupChange{BackupKeep: &p.Keep, BackupKeepWeekly: &p.Weekly, BackupKeepMonthly: &p.Monthly}
+	_, err = o.Change(ctx, admin.Change{BackupChange: change})
 	return err
 }
 
-func hasIncrementalSchedule(v console.Values) bool {
+func hasIncrementalSchedule(v admin.Values) bool {
 	return v.BackupEvery.Value > 0 && v.BackupIncremental.Value
 }
 

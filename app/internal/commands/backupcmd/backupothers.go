@@ -7,14 +7,13 @@ import (
 	"io"
 
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin"
 	"hearth/internal/bucket"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // checkDeleteOthers refuses flags that contradict --delete-others.
 func (c Backup) checkDeleteOthers() error {
-	settings := c.change() != (console.BackupChange{}) || c.Limit != nil
+	settings := c.change() != (admin.BackupChange{}) || c.Limit != nil
 	if c.DeleteOthers && (settings || c.Forget || c.JSON || c.Reread) {
 		return errors.New("--delete-others takes only a destination and --yes")
 	}

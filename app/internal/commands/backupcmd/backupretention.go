@@ -7,11 +7,10 @@ import (
 	"time"
 
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin"
 	"hearth/internal/bucket"
 	"hearth/internal/retention"
+	"hearth/relay/admin"
 	"hearth/relay/backup"
-	"hearth/relay/console"
 )
 
 func (c Backup) setsRetention() bool {
@@ -62,7 +61,7 @@ func (c Backup) confirmRetention(ctx context.Context, o admin.Owner, to string) 
 }
 
 // currentPlan returns the plan of the folder or the bucket, after listing its backups again.
-func currentPlan(ctx context.Context, o admin.Owner, offsite bool) (console.Backups, error) {
+func currentPlan(ctx context.Context, o admin.Owner, offsite bool) (admin.Backups, error) {
 	_, _ = o.Protection(ctx, admin.ProtectionQuery{Recheck: true}) // an earlier relay has only its last list
 	if !offsite {
 		return o.Backups(ctx)

@@ -9,15 +9,14 @@ import (
 
 	"hearth/app/internal/config"
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin"
 	"hearth/internal/retention"
-	"hearth/relay/console"
-	"hearth/relay/consolehttp"
+	"hearth/relay/admin"
+	"hearth/relay/adminhttp"
 )
 
 // explainOldRelay adds a hint if a relay has refused a setting that it does not know.
 func explainOldRelay(err error) error {
-	refusal, ok := errors.AsType[*consolehttp.Refusal](err)
+	refusal, ok := errors.AsType[*adminhttp.Refusal](err)
 	if !ok || !strings.Contains(refusal.Message, "unknown field") {
 		return err
 	}
@@ -25,7 +24,7 @@ func explainOldRelay(err error) error {
 }
 
 // PrintSchedule prints a plan, and why its backups are kept.
-func PrintSchedule(t io.Writer, all console.Backups) {
+func PrintSchedule(t io.Writer, all admin.Backups) {
 	policy := admin.RetentionOf(all)
 	if all.Every > 0 {
 		fmt.Fprintf(t, "schedule\t%s to %s, keeping %v\n", config.FormatSchedule(all.Every, all.At), terminal.Printable(all.Folder), policy)
@@ -45,7 +44,7 @@ func PrintSchedule(t io.Writer, all console.Backups) {
 }
 
 // printUncounted names the newest damaged backup and the newest unrecorded backup, and counts the others.
-func printUncounted(t io.Writer, backups []console.Backup) {
+func printUncounted(t io.Writer, backups []admin.Backup) {
 	var damaged, unrecorded []string
 	for _, b := range backups {
 		if b.Damaged {
@@ -68,7 +67,7 @@ func printUncounted(t io.Writer, backups []console.Backup) {
 }
 
 // printFullCost says what a saved plan costs, unless it is incremental. created is its first backup.
-func printFullCost(ctx context.Context, t io.Writer, o admin.Owner, created console.Backup) {
+func printFullCost(ctx context.Context, t io.Writer, o admin.Owner, created admin.Backup) {
 	settings, err := o.Settings(ctx)
 	if err != nil || settings.BackupIncremental.Value {
 		return
@@ -77,7 +76,7 @@ func printFullCost(ctx context.Context, t io.Writer, o admin.Owner, created cons
 }
 
 // countReasons returns text such as "6 daily, 3 weekly, 12 monthly".
-func countReasons(kept []console.Backup) string {
+func countReasons(kept []admin.Backup) string {
 	counts := make(map[retention.Reason]int)
 	for _, b := range kept {
 		counts[retention.Reason(b.Reason)]++

@@ -8,9 +8,9 @@ import (
 	"hearth/app/internal/remote"
 	"hearth/app/internal/restore"
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin"
 	"hearth/internal/base/escape"
 	"hearth/internal/data/datafolder"
+	"hearth/relay/admin"
 )
 
 // RefuseIfLinked is for commands that need a stopped relay. If a link runs on the folder, it

@@ -11,9 +11,8 @@ import (
 	"time"
 
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin"
 	"hearth/internal/bucket"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // progressInterval is how often a command asks for the progress of an off-site backup.
@@ -34,10 +33,10 @@ func (f bucketFlags) check(target string) error {
 }
 
 // resolve returns the bucket at url, with the key in this process's environment, if any.
-func (f bucketFlags) resolve(url string, saved console.Bucket) (console.Bucket, error) {
+func (f bucketFlags) resolve(url string, saved admin.Bucket) (admin.Bucket, error) {
 	c, err := bucket.Config{URL: url, Endpoint: f.Endpoint, Region: f.Region}.Clean()
 	if err != nil {
-		return console.Bucket{}, err
+		return admin.Bucket{}, err
 	}
 
 	withEnvironment := c.OrEnvironment()
@@ -47,11 +46,11 @@ func (f bucketFlags) resolve(url string, saved console.Bucket) (console.Bucket, 
 	case sameBucket && (c.Endpoint == "" || c.Endpoint == saved.Endpoint):
 		c.Endpoint = saved.Endpoint
 		c.Region = cmp.Or(c.Region, saved.Region)
-		return console.Bucket(c.WithKey(withEnvironment)), nil
+		return admin.Bucket(c.WithKey(withEnvironment)), nil
 	case !withEnvironment.HasKey(): // the stored key belongs to the saved server
 		withEnvironment.Endpoint = cmp.Or(withEnvironment.Endpoint, saved.Endpoint)
 	}
-	return console.Bucket(withEnvironment), nil
+	return admin.Bucket(withEnvironment), nil
 }
 
 // backUpOffsite saves any settings given as flags, and backs up to a bucket.
@@ -73,7 +72,7 @@ func (c Backup) backUpOffsite(ctx context.Context, o admin.Owner, out io.Writer)
 		if b.URL != before.Bucket.URL {
 			return fmt.Errorf("%s is not the saved bucket", terminal.Printable(b.URL))
 		}
-		if err := o.ChangeOffsite(ctx, admin.OffsiteChange{Bucket: new(console.Bucket)}); err != nil {
+		if err := o.ChangeOffsite(ctx, admin.OffsiteChange{Bucket: new(admin.Bucket)}); err != nil {
 			return err
 		}
 		return c.printOffsite(ctx, out, o, b, nil)
@@ -132,7 +131,7 @@ func (c Backup) backUpOffsite(ctx context.Context, o admin.Owner, out io.Writer)
 	return checkComplete(created)
 }
 
-func backUpWithProgress(ctx context.Context, o admin.Owner, b console.Bucket) (created console.Backup, err error) {
+func backUpWithProgress(ctx context.Context, o admin.Owner, b admin.Bucket) (created admin.Backup, err error) {
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
@@ -154,7 +153,7 @@ func backUpWithProgress(ctx context.Context, o admin.Owner, b console.Bucket) (c
 }
 
 // printOffsite prints the new backup in b, if any, and the schedule.
-func (c Backup) printOffsite(ctx context.Context, out io.Writer, o admin.Owner, b console.Bucket, created *console.Backup) error {
+func (c Backup) printOffsite(ctx context.Context, out io.Writer, o admin.Owner, b admin.Bucket, created *admin.Backup) error {
 	s, err := o.Offsite(ctx)
 	if err != nil {
 		return err

@@ -3,7 +3,7 @@ package backupcmd
 import (
 	"testing"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // The stored key stays with the saved server. No request is sent.
@@ -12,7 +12,7 @@ func TestResolveBucket(t *testing.T) {
 		t.Setenv(name, "")
 	}
 
-	saved := console.Bucket{URL: "s3://home/relay", Endpoint: "http://127.0.0.1:1", Region: "north"}
+	saved := admin.Bucket{URL: "s3://home/relay", Endpoint: "http://127.0.0.1:1", Region: "north"}
 	for _, c := range []struct{ url, flag, endpoint, region string }{
 		{url: "s3://home/relay/", endpoint: saved.Endpoint, region: "north"},
 		{url: "s3://home/other", endpoint: saved.Endpoint, region: "north"},

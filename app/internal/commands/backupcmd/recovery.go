@@ -15,10 +15,9 @@ import (
 	"hearth/app/internal/runas"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin"
 	"hearth/internal/data/recovery"
+	"hearth/relay/admin"
 	"hearth/relay/client"
-	"hearth/relay/console"
 )
 
 // Recovery is the recovery command.
@@ -91,7 +90,7 @@ func (f recoveryFlags) confirm(ctx context.Context, warning, question string) er
 
 func (f recoveryFlags) setRecipient(ctx context.Context, publicKey string) error {
 	return server.WithOwner(ctx, f.FolderFlag, server.Configure, func(o admin.Owner) error {
-		_, err := o.Change(ctx, console.Change{BackupChange: console.BackupChange{BackupRecipient: &publicKey}})
+		_, err := o.Change(ctx, admin.Change{BackupChange: admin.BackupChange{BackupRecipient: &publicKey}})
 		return err
 	})
 }

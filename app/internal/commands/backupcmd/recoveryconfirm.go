@@ -12,9 +12,8 @@ import (
 	"hearth/app/internal/remote"
 	"hearth/app/internal/runas"
 	"hearth/app/internal/server"
-	"hearth/internal/admin"
 	"hearth/internal/data/recovery"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 type recoveryConfirmCommand struct {
@@ -34,7 +33,7 @@ Examples:
 func (c recoveryConfirmCommand) Run(ctx context.Context, out io.Writer) error {
 	return server.WithOwner(ctx, c.FolderFlag, server.Configure, func(o admin.Owner) error {
 		p, err := o.Protection(ctx, admin.ProtectionQuery{})
-		if err != nil && !errors.Is(err, console.ErrNotFound) { // an earlier relay does not warn
+		if err != nil && !errors.Is(err, admin.ErrNotFound) { // an earlier relay does not warn
 			return err
 		}
 		if p.OnlyCopy == nil {
@@ -82,7 +81,7 @@ func recordCopy(ctx context.Context, f config.FolderFlag, path, publicKey string
 	}
 
 	err = server.WithOwner(ctx, f, server.Configure, func(o admin.Owner) error { return o.RecordRecoveryCopy(ctx, file) })
-	if errors.Is(err, console.ErrNotFound) { // an earlier relay does not warn
+	if errors.Is(err, admin.ErrNotFound) { // an earlier relay does not warn
 		return nil
 	}
 	return err

@@ -12,10 +12,9 @@ import (
 	"hearth/app/internal/remote"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin"
 	"hearth/internal/base/cause"
 	"hearth/internal/data/recovery"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // recoveryReport is the output of the recovery commands.
@@ -105,7 +104,7 @@ func linkIsStopped(ctx context.Context, data string) bool {
 }
 
 // relaySettings returns the settings of a running relay, or the saved ones of a stopped relay.
-func relaySettings(ctx context.Context, o admin.Owner, data string) (console.Values, error) {
+func relaySettings(ctx context.Context, o admin.Owner, data string) (admin.Values, error) {
 	values, err := o.Settings(ctx)
 	if err == nil || remote.FindLink(ctx, data) != nil {
 		return values, err
@@ -118,25 +117,25 @@ func relaySettings(ctx context.Context, o admin.Owner, data string) (console.Val
 	return saved.Values(), nil
 }
 
-func recipientOf(v console.Values) string {
+func recipientOf(v admin.Values) string {
 	key, _ := recovery.CleanPublicKey(v.BackupRecipient.Value) // it is valid or empty
 	return key
 }
 
-func listBackups(ctx context.Context, o admin.Owner) (local console.Backups, offsite admin.Offsite, err error) {
+func listBackups(ctx context.Context, o admin.Owner) (local admin.Backups, offsite admin.Offsite, err error) {
 	if local, err = o.Backups(ctx); err != nil {
 		return local, offsite, err
 	}
 
 	offsite, err = o.Offsite(ctx)
-	if errors.Is(err, console.ErrNotFound) { // an earlier relay has no buckets
+	if errors.Is(err, admin.ErrNotFound) { // an earlier relay has no buckets
 		err = nil
 	}
 	return local, offsite, err
 }
 
 // countEarlier groups the backups that need another recovery file than that of recipient.
-func countEarlier(recipient string, places ...console.Backups) (groups []earlierBackups) {
+func countEarlier(recipient string, places ...admin.Backups) (groups []earlierBackups) {
 	for _, place := range places {
 		for _, b := range recovery.NeedOtherKey(slices.Concat(place.Kept, place.Others), recipient) {
 			i := slices.IndexFunc(groups, func(g earlierBackups) bool { return g.Place == place.Folder && g.Recipient == b.Recipient })

@@ -17,17 +17,16 @@ import (
 	"hearth/app/internal/runas"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin"
 	"hearth/internal/bucket"
-	"hearth/relay/console"
-	"hearth/relay/consolehttp"
+	"hearth/relay/admin"
+	"hearth/relay/adminhttp"
 )
 
 const fromAdvice = "connect its disk, correct --from, or leave it out"
 
 // repairResult is the JSON output of a repair, whose result replaces the faults about blobs.
 type repairResult struct {
-	consolehttp.Verification
+	adminhttp.Verification
 	Repair admin.Repair `json:"repair"`
 
 	Database *admin.DatabaseRepair `json:"database_repair,omitempty"` // nil if the relay runs or its database was intact
@@ -72,12 +71,12 @@ func (c Verify) runRepair(ctx context.Context, out io.Writer) error {
 		identities, stoppedErr = c.repairStopped(ctx, out, folder, request, &result)
 		request.Identities = identities
 	}
-	if errors.Is(stoppedErr, console.ErrNotFound) {
+	if errors.Is(stoppedErr, admin.ErrNotFound) {
 		return fmt.Errorf("nothing was changed: %w", terminal.StreamNotFound(c.only()))
 	}
 
 	// Blobs are repaired even if the database is not, and the database then stays as it is.
-	var v console.Verification
+	var v admin.Verification
 	if stoppedErr != nil && config.HasDatabase(folder) {
 		err = server.WithBlobRepairer(ctx, folder, false, func(blobs admin.BlobRepairer) (err error) {
 			v, result.Repair, err = c.replaceBlobs(ctx, blobs, request, false)
@@ -95,7 +94,7 @@ func (c Verify) runRepair(ctx context.Context, out io.Writer) error {
 	}
 
 	failure := cmp.Or(stoppedErr, err)
-	result.Verification = consolehttp.VerificationOf(v)
+	result.Verification = adminhttp.VerificationOf(v)
 	result.Sound = failure == nil && v.Sound() && result.Repair.Complete()
 
 	var printErr error
@@ -141,7 +140,7 @@ func (c Verify) repairStopped(ctx context.Context, out io.Writer, folder string,
 }
 
 // repairBlobs verifies the data, and replaces or gives up the lost blobs.
-func (c Verify) repairBlobs(ctx context.Context, out io.Writer, o admin.Owner, identities []byte, rebuilt bool) (v console.Verification, repair admin.Repair, err error) {
+func (c Verify) repairBlobs(ctx context.Context, out io.Writer, o admin.Owner, identities []byte, rebuilt bool) (v admin.Verification, repair admin.Repair, err error) {
 	saved, err := o.Offsite(ctx)
 	if err != nil {
 		return v, repair, err
@@ -161,7 +160,7 @@ func (c Verify) repairBlobs(ctx context.Context, out io.Writer, o admin.Owner, i
 
 // replaceBlobs verifies the data, and replaces the lost blobs. A rebuilt database can list
 // missing blobs in any stream.
-func (c Verify) replaceBlobs(ctx context.Context, blobs admin.BlobRepairer, request admin.RepairRequest, rebuilt bool) (v console.Verification, repair admin.Repair, err error) {
+func (c Verify) replaceBlobs(ctx context.Context, blobs admin.BlobRepairer, request admin.RepairRequest, rebuilt bool) (v admin.Verification, repair admin.Repair, err error) {
 	v, err = c.verify(ctx, blobs)
 	if err != nil || !rebuilt && !slices.ContainsFunc(v.Faults, admin.IsBlobFault) {
 		return v, repair, err
@@ -200,7 +199,7 @@ func (c Verify) repairRequest(saved admin.Offsite) (r admin.RepairRequest, err e
 		r.WithRights = c.readFrom
 	}
 	if saved.Bucket.URL != "" && !saved.HasKey {
-		r.Bucket = console.Bucket(bucket.Config{}.OrEnvironment())
+		r.Bucket = admin.Bucket(bucket.Config{}.OrEnvironment())
 	}
 	return r, nil
 }
@@ -225,7 +224,7 @@ func (c Verify) checkRunning(ctx context.Context, folder string) (bool, error) {
 }
 
 func explainRepairError(err error) error {
-	if errors.Is(err, console.ErrNotFound) {
+	if errors.Is(err, admin.ErrNotFound) {
 		return terminal.WithHint(errors.New("the relay cannot repair blobs"), "upgrade it")
 	}
 	return fmt.Errorf("cannot finish the repair: %w", err)
@@ -243,7 +242,7 @@ func printRepair(t io.Writer, r admin.Repair) {
 	}
 
 	for _, s := range r.Streams {
-		name := describeStream(console.StreamRef(s.StreamName))
+		name := describeStream(admin.StreamRef(s.StreamName))
 		if s.Repaired > 0 {
 			fmt.Fprintf(t, "repaired\t%s: %s\n", name, terminal.Plural(uint64(s.Repaired), "blob", "blobs"))
 		}

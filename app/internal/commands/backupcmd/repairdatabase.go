@@ -13,14 +13,13 @@ import (
 	"hearth/app/internal/config"
 	"hearth/app/internal/restore"
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin"
 	"hearth/internal/base/cause"
 	"hearth/internal/base/input"
 	"hearth/internal/bucket"
 	"hearth/relay"
+	"hearth/relay/admin"
 	"hearth/relay/archive"
 	"hearth/relay/backup"
-	"hearth/relay/console"
 )
 
 // stoppedRepair repairs the identity key and the database, which needs a stopped relay.
@@ -69,7 +68,7 @@ func (s *stoppedRepair) run(ctx context.Context, result *repairResult) error {
 	request := admin.DatabaseRepairRequest{AcceptLoss: accept, Only: s.only(), Places: places, Progress: s.bar.ShowPercent}
 	report, err := relay.RepairDatabase(ctx, s.folder, backups, request)
 	s.bar.Clear()
-	if errors.Is(err, console.ErrNotFound) {
+	if errors.Is(err, admin.ErrNotFound) {
 		return err
 	}
 	if !report.Intact {
@@ -165,7 +164,7 @@ func searchAdvice(unread []admin.UnreadBackup) string {
 
 // restoreCommand returns the command that restores the backup at location, which may be empty.
 func (s *stoppedRepair) restoreCommand(location string) string {
-	r := console.RestoreRequest{File: location}
+	r := admin.RestoreRequest{File: location}
 	encrypted := strings.HasSuffix(location, ".age")
 	switch {
 	case location == "":

@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin"
+	"hearth/relay/admin"
 	"hearth/relay/protocol"
 )
 

@@ -17,14 +17,13 @@ import (
 	"hearth/app/internal/restore"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin"
 	"hearth/internal/base/escape"
 	"hearth/internal/bucket"
 	"hearth/internal/data/recovery"
 	"hearth/relay"
 	"hearth/relay/access"
+	"hearth/relay/admin"
 	"hearth/relay/backup"
-	"hearth/relay/console"
 )
 
 var errInterrupted = errors.New("interrupted; repeat the command to continue")
@@ -270,12 +269,12 @@ func (c Restore) joinFlags(folder string, result relay.Restored) (flags string) 
 }
 
 // request returns what the arguments select.
-func (c Restore) request(folder string) (r console.RestoreRequest, err error) {
+func (c Restore) request(folder string) (r admin.RestoreRequest, err error) {
 	r.RecoveryFile = c.RecoveryFile
 	switch {
 	case c.File == nil: // the recovery file has the address
 		key := bucket.Config{}.OrEnvironment()
-		r.Bucket = console.Bucket(bucket.Config{Endpoint: c.Endpoint, Region: c.Region}.WithKey(key))
+		r.Bucket = admin.Bucket(bucket.Config{Endpoint: c.Endpoint, Region: c.Region}.WithKey(key))
 	case bucket.IsURL(*c.File):
 		r.Bucket, err = c.resolve(*c.File, restore.SavedBucket(folder))
 	default:
@@ -285,7 +284,7 @@ func (c Restore) request(folder string) (r console.RestoreRequest, err error) {
 	return r, err
 }
 
-func describeStream(ref console.StreamRef) string {
+func describeStream(ref admin.StreamRef) string {
 	if ref.Space == access.DefaultSpace {
 		return terminal.Printable(ref.Name)
 	}

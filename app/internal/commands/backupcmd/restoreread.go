@@ -12,10 +12,9 @@ import (
 	"hearth/app/internal/restore"
 	"hearth/app/internal/runas"
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin"
 	"hearth/internal/base/escape"
 	"hearth/relay/access"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // maxListedFiles limits the lost files that a check lists for each folder.
@@ -136,7 +135,7 @@ func checkBackup(ctx context.Context, b *restore.Backup, passphrase string, bar 
 func (c Restore) extract(ctx context.Context, b *restore.Backup, passphrase string, bar *terminal.ProgressBar) (admin.Extraction, error) {
 	s := admin.BackupSelection{Passphrase: passphrase}
 	if c.Stream != nil {
-		s.Stream = console.StreamRef{Space: c.Space, Name: *c.Stream}
+		s.Stream = admin.StreamRef{Space: c.Space, Name: *c.Stream}
 	}
 	for _, path := range c.Paths {
 		s.Paths = append(s.Paths, filepath.ToSlash(path))

@@ -9,10 +9,9 @@ import (
 	"hearth/app/internal/remote"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin"
 	"hearth/internal/bucket"
 	"hearth/internal/data/datafolder"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // Takeover is the takeover command.
@@ -69,7 +68,7 @@ func (c Takeover) Run(ctx context.Context, out io.Writer) error {
 		if bucket.IsURL(c.Place) {
 			t.Bucket, err = c.resolve(c.Place, saved.Bucket)
 		} else if !saved.HasKey {
-			t.Bucket = console.Bucket(bucket.Config{}.OrEnvironment())
+			t.Bucket = admin.Bucket(bucket.Config{}.OrEnvironment())
 		}
 		if err != nil {
 			return err

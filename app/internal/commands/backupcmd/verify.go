@@ -14,11 +14,10 @@ import (
 	"hearth/app/internal/config"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin"
 	"hearth/internal/base/escape"
+	"hearth/relay/admin"
+	"hearth/relay/adminhttp"
 	"hearth/relay/backup"
-	"hearth/relay/console"
-	"hearth/relay/consolehttp"
 	"hearth/relay/protocol"
 )
 
@@ -99,7 +98,7 @@ func (c Verify) Run(ctx context.Context, out io.Writer) error {
 		}
 
 		if c.JSON {
-			err = terminal.PrintJSON(out, consolehttp.VerificationOf(v))
+			err = terminal.PrintJSON(out, adminhttp.VerificationOf(v))
 		} else {
 			err = c.printVerification(out, v, admin.Repair{}, false)
 		}
@@ -114,19 +113,19 @@ func (c Verify) namesBackup() bool {
 }
 
 // only returns the selected stream, or zero for all.
-func (c Verify) only() console.StreamRef {
+func (c Verify) only() admin.StreamRef {
 	if c.Stream == "" {
-		return console.StreamRef{}
+		return admin.StreamRef{}
 	}
-	return console.StreamRef{Space: c.Space, Name: c.Stream}
+	return admin.StreamRef{Space: c.Space, Name: c.Stream}
 }
 
-func (c Verify) verify(ctx context.Context, r admin.BlobRepairer) (console.Verification, error) {
+func (c Verify) verify(ctx context.Context, r admin.BlobRepairer) (admin.Verification, error) {
 	bar := terminal.NewProgressBar(os.Stderr)
 	defer bar.Clear()
 
 	v, err := r.Verify(ctx, c.only(), bar.Show)
-	if errors.Is(err, console.ErrNotFound) {
+	if errors.Is(err, admin.ErrNotFound) {
 		err = terminal.StreamNotFound(c.only())
 		if _, statErr := os.Stat(c.Stream); statErr == nil {
 			err = terminal.WithHint(err, "to verify a backup, run: hearth restore --dry-run "+c.Stream)
@@ -144,7 +143,7 @@ func verdict(sound bool, printErr error) error {
 }
 
 // printVerification prints the result. unfinished means that an error follows, which has the advice.
-func (c Verify) printVerification(out io.Writer, v console.Verification, repair admin.Repair, unfinished bool) error {
+func (c Verify) printVerification(out io.Writer, v admin.Verification, repair admin.Repair, unfinished bool) error {
 	t := terminal.NewTable(out)
 	fmt.Fprintf(t, "checked\t%s\n", verifyStats(v))
 	switch {
@@ -187,7 +186,7 @@ func (c Verify) printVerification(out io.Writer, v console.Verification, repair 
 }
 
 // verifyStats formats the amount of data verified and the throughput.
-func verifyStats(v console.Verification) string {
+func verifyStats(v admin.Verification) string {
 	text := terminal.Plural(uint64(v.Streams), "stream", "streams") + ", " + terminal.Plural(v.Entries, "entry", "entries")
 	if v.Blobs > 0 {
 		text += ", " + terminal.Plural(v.Blobs, "blob", "blobs")

@@ -13,10 +13,9 @@ import (
 	"github.com/fxamacker/cbor/v2"
 
 	"hearth/app/internal/remote"
-	"hearth/internal/admin"
-	"hearth/internal/admin/browse"
 	"hearth/internal/data/seal"
-	"hearth/relay/console"
+	"hearth/relay/admin"
+	"hearth/relay/browse"
 	"hearth/relay/protocol"
 	"hearth/relay/reflex/reflexhttp"
 )
@@ -81,7 +80,7 @@ func (s entryStream) start(ctx context.Context) (*streamStart, error) {
 // unlock returns the key of an existing stream. It reads through the events API, which waits out
 // an outage.
 func (s entryStream) unlock(ctx context.Context, passphrase string) (*seal.Key, error) {
-	source, err := openEventSource(ctx, s.relay, console.StreamRef{Space: s.relay.Space, Name: string(s.name)})
+	source, err := openEventSource(ctx, s.relay, admin.StreamRef{Space: s.relay.Space, Name: string(s.name)})
 	if err != nil {
 		return nil, err
 	}

@@ -4,9 +4,8 @@ import (
 	"testing"
 
 	"hearth/app/internal/remote"
-	"hearth/internal/admin"
+	"hearth/relay/admin"
 	"hearth/relay/client"
-	"hearth/relay/console"
 )
 
 func TestWriterIsNotListedAsReader(t *testing.T) {
@@ -18,7 +17,7 @@ func TestWriterIsNotListedAsReader(t *testing.T) {
 	}
 
 	r := newLossyRelay(t)
-	key, err := r.Devices().AddKey(t.Context(), console.KeyRequest{Name: "laptop"})
+	key, err := r.Devices().AddKey(t.Context(), admin.KeyRequest{Name: "laptop"})
 	check(err)
 	check(remote.RunFile{URL: r.url, Token: key.Secret}.Write(r.dir))
 	check(r.append(r.open(appendPassphrase), "one"))

@@ -7,9 +7,9 @@ import (
 	"slices"
 
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin/browse"
 	"hearth/internal/data/appstate"
 	"hearth/internal/data/seal"
+	"hearth/relay/browse"
 )
 
 const (

@@ -7,8 +7,7 @@ import (
 	"sync"
 
 	"hearth/app/internal/remote"
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/protocol"
 )
 
@@ -16,8 +15,8 @@ import (
 type ownerSource struct {
 	admin.Owner
 	relay  *remote.Client
-	stream console.Stream // as it was at the start; zero until open has returned
-	outage sync.Mutex     // lets one of the concurrent scans retry and report, while the others wait
+	stream admin.Stream // as it was at the start; zero until open has returned
+	outage sync.Mutex   // lets one of the concurrent scans retry and report, while the others wait
 }
 
 // newOwnerSource returns a source that is not yet open. It keeps no connection between requests.
@@ -28,8 +27,8 @@ func newOwnerSource(relay *remote.Client) *ownerSource {
 }
 
 // open fetches the stream. It fails if the relay has no scan.
-func (s *ownerSource) open(ctx context.Context, ref console.StreamRef) error {
-	stream, err := persist(ctx, s, func() (console.Stream, error) { return s.Stream(ctx, ref) })
+func (s *ownerSource) open(ctx context.Context, ref admin.StreamRef) error {
+	stream, err := persist(ctx, s, func() (admin.Stream, error) { return s.Stream(ctx, ref) })
 	if err != nil {
 		return err
 	}
@@ -67,9 +66,9 @@ func (s *ownerSource) checkHistory(ctx context.Context) error {
 	verdict, err := s.Check(ctx, s.stream.StreamRef, admin.HeadCursor(s.stream))
 	changed := &historyError{stream: s.stream.Name, reason: string(verdict.Answer), cursor: protocol.Cursor{Seq: s.stream.Head}}
 	switch {
-	case errors.Is(err, console.ErrNotFound):
+	case errors.Is(err, admin.ErrNotFound):
 		return changed
-	case err != nil || verdict.Answer == console.AnswerEntries:
+	case err != nil || verdict.Answer == admin.AnswerEntries:
 		return err
 	default:
 		changed.found.Seq = verdict.Head
@@ -93,11 +92,11 @@ func (s *ownerSource) Reduce(ctx context.Context, q admin.ReduceQuery) (admin.Re
 }
 
 // EntryData implements [browse.Source].
-func (s *ownerSource) EntryData(ctx context.Context, ref console.StreamRef, position uint64) ([]byte, error) {
+func (s *ownerSource) EntryData(ctx context.Context, ref admin.StreamRef, position uint64) ([]byte, error) {
 	return persist(ctx, s, func() ([]byte, error) { return s.Owner.EntryData(ctx, ref, position) })
 }
 
 // Keys implements [admin.Reader]. CSV output names the writers.
-func (s *ownerSource) Keys(ctx context.Context) ([]console.Key, error) {
-	return persist(ctx, s, func() ([]console.Key, error) { return s.Owner.Keys(ctx) })
+func (s *ownerSource) Keys(ctx context.Context) ([]admin.Key, error) {
+	return persist(ctx, s, func() ([]admin.Key, error) { return s.Owner.Keys(ctx) })
 }

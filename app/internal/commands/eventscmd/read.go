@@ -16,9 +16,9 @@ import (
 
 	"hearth/app/internal/remote"
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin/browse"
 	"hearth/internal/base/escape"
 	"hearth/internal/base/input"
+	"hearth/relay/browse"
 )
 
 // readGCPercent is twice Go's default. A read passes a whole stream through a heap of a few

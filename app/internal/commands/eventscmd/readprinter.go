@@ -13,8 +13,8 @@ import (
 	"golang.org/x/term"
 
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin/browse"
 	"hearth/internal/base/escape"
+	"hearth/relay/browse"
 )
 
 // printer writes the output and the warnings of "hearth read", and tracks its progress.

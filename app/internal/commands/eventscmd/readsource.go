@@ -14,10 +14,9 @@ import (
 
 	"hearth/app/internal/remote"
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin"
-	"hearth/internal/admin/browse"
 	"hearth/internal/base/escape"
-	"hearth/relay/console"
+	"hearth/relay/admin"
+	"hearth/relay/browse"
 	"hearth/relay/protocol"
 	"hearth/relay/reflex"
 	"hearth/relay/store"
@@ -34,9 +33,9 @@ const (
 
 // openReader returns a reader for a stream, and its head. It uses the relay's scan if the relay has
 // one and this computer has the owner's rights, and otherwise the events API. The error for
-// a missing stream wraps [console.ErrNotFound].
+// a missing stream wraps [admin.ErrNotFound].
 func openReader(ctx context.Context, relay *remote.Client, stream string) (r *browse.Reader, head uint64, err error) {
-	ref := console.StreamRef{Space: relay.Space, Name: stream}
+	ref := admin.StreamRef{Space: relay.Space, Name: stream}
 	if client, _ := remote.AttachIfOwner(ctx, relay.Folder); client != nil {
 		_ = client.Close() // cannot fail
 		source := newOwnerSource(relay)
@@ -59,7 +58,7 @@ func openReader(ctx context.Context, relay *remote.Client, stream string) (r *br
 // batch ends.
 type eventSource struct {
 	relay  *remote.Client
-	stream console.Stream
+	stream admin.Stream
 	head   *protocol.Cursor
 
 	// checked is the end of the last page that was checked. It saves the next page a request.
@@ -75,11 +74,11 @@ type eventSource struct {
 // newEventSource returns a source that is not yet open. If known is not nil, the stream's history
 // must contain that cursor.
 func newEventSource(relay *remote.Client, stream string, known *protocol.Cursor) *eventSource {
-	ref := console.StreamRef{Space: relay.Space, Name: stream}
-	return &eventSource{relay: relay, stream: console.Stream{StreamRef: ref, Kind: console.KindEvents}, head: known}
+	ref := admin.StreamRef{Space: relay.Space, Name: stream}
+	return &eventSource{relay: relay, stream: admin.Stream{StreamRef: ref, Kind: admin.KindEvents}, head: known}
 }
 
-func openEventSource(ctx context.Context, relay *remote.Client, ref console.StreamRef) (*eventSource, error) {
+func openEventSource(ctx context.Context, relay *remote.Client, ref admin.StreamRef) (*eventSource, error) {
 	s := newEventSource(relay, ref.Name, nil)
 	if err := s.open(ctx); err != nil {
 		return nil, err
@@ -99,7 +98,7 @@ func (s *eventSource) open(ctx context.Context) error {
 		return err
 	}
 	if first.ID == s.stream.Identity+".1" {
-		s.stream.Kind = console.KindEntries
+		s.stream.Kind = admin.KindEntries
 	}
 	return nil
 }
@@ -178,7 +177,7 @@ func shortenPage(query string) string {
 
 // notFound returns the error for a missing stream, with a hint that works on this computer.
 func (s *eventSource) notFound(ctx context.Context) error {
-	err := fmt.Errorf("stream %s %w in space %s", escape.Quote(s.stream.Name), console.ErrNotFound, escape.Quote(s.stream.Space))
+	err := fmt.Errorf("stream %s %w in space %s", escape.Quote(s.stream.Name), admin.ErrNotFound, escape.Quote(s.stream.Space))
 	owner, _ := remote.AttachIfOwner(ctx, s.relay.Folder)
 	if owner == nil {
 		return terminal.WithHint(err, `to list the streams, run "hearth streams" on the relay's computer`)
@@ -252,7 +251,7 @@ func (s *eventSource) envelopeAt(ctx context.Context, position uint64) (store.En
 func (s *eventSource) toRecord(envelope []byte) (store.Record, error) {
 	e, err := store.ReadEnvelope(envelope)
 	record := store.Record{Entry: protocol.Entry{Seq: e.Seq, Data: envelope}, WrittenAt: e.TS}
-	if err != nil || s.stream.Kind == console.KindEvents {
+	if err != nil || s.stream.Kind == admin.KindEvents {
 		return record, err
 	}
 
@@ -343,7 +342,7 @@ func (s *eventSource) PositionAt(ctx context.Context, q admin.TimeQuery) (uint64
 }
 
 // EntryData implements [browse.Source].
-func (s *eventSource) EntryData(ctx context.Context, _ console.StreamRef, position uint64) ([]byte, error) {
+func (s *eventSource) EntryData(ctx context.Context, _ admin.StreamRef, position uint64) ([]byte, error) {
 	page, err := s.getRecords(ctx, position-1, "limit=1")
 	if err != nil {
 		return nil, err

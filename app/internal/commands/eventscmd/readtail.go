@@ -8,9 +8,9 @@ import (
 
 	"hearth/app/internal/remote"
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin/browse"
 	"hearth/internal/base/escape"
-	"hearth/relay/console"
+	"hearth/relay/admin"
+	"hearth/relay/browse"
 	"hearth/relay/protocol"
 )
 
@@ -73,7 +73,7 @@ func (t *tail) open(ctx context.Context, w *watcher) (err error) {
 
 	t.source = newEventSource(t.relay, t.command.Stream, t.cursor)
 	err = t.source.open(ctx)
-	if t.command.Follow && errors.Is(err, console.ErrNotFound) {
+	if t.command.Follow && errors.Is(err, admin.ErrNotFound) {
 		t.command.Last = nil // every entry will be new
 		err = t.awaitStream(ctx, w)
 	}
@@ -92,7 +92,7 @@ func (t *tail) awaitStream(ctx context.Context, w *watcher) error {
 		if err := w.wait(ctx); err != nil {
 			return err
 		}
-		if err := t.source.open(ctx); !errors.Is(err, console.ErrNotFound) {
+		if err := t.source.open(ctx); !errors.Is(err, admin.ErrNotFound) {
 			return err
 		}
 	}

@@ -5,7 +5,7 @@ import (
 	"errors"
 
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin/browse"
+	"hearth/relay/browse"
 )
 
 // unlockWith unlocks r with the passphrase from --passphrase-file.

@@ -9,9 +9,9 @@ import (
 
 	"hearth/app/internal/remote"
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin"
 	"hearth/internal/automation"
 	"hearth/internal/base/clock"
+	"hearth/relay/admin"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/rules"
 )

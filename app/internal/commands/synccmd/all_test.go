@@ -19,9 +19,9 @@ import (
 	"hearth/app/internal/folders/folderrelay"
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/remote"
-	"hearth/internal/admin/problem"
 	"hearth/internal/data/appstate"
 	"hearth/internal/testutil/waittest"
+	"hearth/relay/admin/problem"
 	"hearth/relay/client"
 )
 

@@ -11,8 +11,8 @@ import (
 	"hearth/app/internal/folders/folderrelay"
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin"
 	"hearth/internal/base/input"
+	"hearth/relay/admin"
 )
 
 // maxListed limits the files that a clean-up lists.

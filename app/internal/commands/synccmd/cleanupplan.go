@@ -5,7 +5,7 @@ import (
 	"io"
 
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin"
+	"hearth/relay/admin"
 )
 
 // printPlan shows everything that a clean-up removes, so no list in it is shortened.

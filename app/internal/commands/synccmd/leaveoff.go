@@ -14,7 +14,7 @@ import (
 	"hearth/app/internal/folders/folderrelay"
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin"
+	"hearth/relay/admin"
 )
 
 const (

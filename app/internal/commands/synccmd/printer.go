@@ -14,7 +14,7 @@ import (
 	"hearth/app/internal/config"
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin"
+	"hearth/relay/admin"
 	"hearth/relay/client"
 )
 

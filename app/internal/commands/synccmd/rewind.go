@@ -15,8 +15,8 @@ import (
 
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin"
 	"hearth/internal/base/input"
+	"hearth/relay/admin"
 )
 
 // maxPlanned is the number of files that a plan lists, except in JSON.

@@ -16,8 +16,8 @@ import (
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/server"
 	"hearth/relay"
+	"hearth/relay/admin"
 	"hearth/relay/client"
-	"hearth/relay/console"
 )
 
 func TestFailedFirstPassRemembersRelay(t *testing.T) {
@@ -65,7 +65,7 @@ func startRelay(t *testing.T, settingsFile string) string {
 	data := t.TempDir()
 	check(t, os.WriteFile(filepath.Join(data, config.FileName), []byte(settingsFile), 0o600))
 	o := config.ForFolder(data)
-	o.Listen.Value, o.Listen.Origin = &config.ListenAddr{Addr: config.Loopback}, console.OriginFlag
+	o.Listen.Value, o.Listen.Origin = &config.ListenAddr{Addr: config.Loopback}, admin.OriginFlag
 	settings, err := config.Load(o)
 	check(t, err)
 	srv, err := server.Start(t.Context(), settings, server.Options{Logger: slog.New(slog.DiscardHandler)})

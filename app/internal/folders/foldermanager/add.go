@@ -13,23 +13,22 @@ import (
 	"hearth/app/internal/folders/folderkey"
 	"hearth/app/internal/folders/folderrelay"
 	"hearth/app/internal/folders/foldersync"
-	"hearth/internal/admin"
 	"hearth/internal/base/input"
 	"hearth/internal/data/foldername"
 	"hearth/internal/data/recovery"
+	"hearth/relay/admin"
 	"hearth/relay/client"
-	"hearth/relay/console"
 	"hearth/relay/durable"
 )
 
 var errTaken = errors.New(`the relay does not accept this folder's name. If the folder is already there, use "Join by name". ` +
 	"Otherwise add it again, and it gets a number")
 
-// Preview implements [console.BasicFolders].
-func (m *Manager) Preview(ctx context.Context, dir string) (console.FolderPreview, error) {
+// Preview implements [admin.BasicFolders].
+func (m *Manager) Preview(ctx context.Context, dir string) (admin.FolderPreview, error) {
 	dir, err := m.checkLocation(dir)
 	if err != nil {
-		return console.FolderPreview{}, err
+		return admin.FolderPreview{}, err
 	}
 	var size foldersync.Size
 	if _, missing := os.Stat(dir); !errors.Is(missing, fs.ErrNotExist) {
@@ -38,24 +37,24 @@ func (m *Manager) Preview(ctx context.Context, dir string) (console.FolderPrevie
 
 	streams, _ := m.listStreams(ctx) // Add reports the error
 	stream, existing := m.chooseStream(dir, streams)
-	return console.FolderPreview{
+	return admin.FolderPreview{
 		Stream: stream, Existing: existing, Files: size.Files, Skipped: size.Skipped, Bytes: size.Bytes,
 		Warnings: strings.Join(size.Warnings, "\n"),
 	}, err
 }
 
-// Add implements [console.BasicFolders].
-func (m *Manager) Add(ctx context.Context, r console.FolderRequest) error {
+// Add implements [admin.BasicFolders].
+func (m *Manager) Add(ctx context.Context, r admin.FolderRequest) error {
 	return m.add(ctx, r, nil, nil)
 }
 
 // Join implements [admin.Folders].
-func (m *Manager) Join(ctx context.Context, r console.FolderRequest, choose admin.Chooser) error {
+func (m *Manager) Join(ctx context.Context, r admin.FolderRequest, choose admin.Chooser) error {
 	return m.add(ctx, r, nil, choose)
 }
 
 // add takes the key from sealed, unless that is nil. choose may be nil.
-func (m *Manager) add(ctx context.Context, r console.FolderRequest, sealed *foldersync.SealedFolder, choose admin.Chooser) (err error) {
+func (m *Manager) add(ctx context.Context, r admin.FolderRequest, sealed *foldersync.SealedFolder, choose admin.Chooser) (err error) {
 	m.editing.Lock()
 	defer m.editing.Unlock()
 	dir, err := m.checkLocation(r.Dir)
@@ -143,7 +142,7 @@ func (m *Manager) chooseStream(dir string, streams []client.BlobStream) (stream,
 }
 
 // setUp creates or joins the stream, or continues after "hearth sync" or a move, and saves the key.
-func (f *folder) setUp(ctx context.Context, r console.FolderRequest, sealed *foldersync.SealedFolder, choose admin.Chooser) error {
+func (f *folder) setUp(ctx context.Context, r admin.FolderRequest, sealed *foldersync.SealedFolder, choose admin.Chooser) error {
 	o := f.options
 	o.Stream = f.stream()
 	o.Passphrase, o.Create = r.Passphrase, !r.Join

@@ -16,9 +16,8 @@ import (
 	"hearth/app/internal/config"
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/link"
-	"hearth/internal/admin"
 	"hearth/internal/connect/locate"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // newLinkedFixture is like newFixture on a linked computer.
@@ -28,7 +27,7 @@ func newLinkedFixture(t *testing.T, isAdmin bool) *fixture {
 	srv := startRelayOn(t, relayData)
 
 	data := t.TempDir()
-	pairing, err := srv.StartPairing(t.Context(), console.PairingRequest{Space: "family", Admin: isAdmin})
+	pairing, err := srv.StartPairing(t.Context(), admin.PairingRequest{Space: "family", Admin: isAdmin})
 	check(t, err)
 	credentials, err := link.Pair(t.Context(), data, pairing.Code, srv.State().URL, locate.OwnRelay{})
 	check(t, err)
@@ -45,7 +44,7 @@ func newLinkedFixture(t *testing.T, isAdmin bool) *fixture {
 func (f *fixture) schedule() string {
 	folder := filepath.Join(f.t.TempDir(), "backups")
 	check(f.t, os.Mkdir(folder, 0o700))
-	_, err := f.server.Change(f.t.Context(), console.Change{BackupChange: console.BackupChange{BackupFolder: &folder, BackupEvery: new(24 * time.Hour)}})
+	_, err := f.server.Change(f.t.Context(), admin.Change{BackupChange: admin.BackupChange{BackupFolder: &folder, BackupEvery: new(24 * time.Hour)}})
 	check(f.t, err)
 	f.backUp()
 	return folder
@@ -228,7 +227,7 @@ func TestMoveSealsTheKeyBeforeItsBackup(t *testing.T) {
 	identity, err := age.GenerateX25519Identity()
 	check(t, err)
 	key := identity.Recipient().String()
-	_, err = f.server.Change(t.Context(), console.Change{BackupChange: console.BackupChange{BackupRecipient: &key}})
+	_, err = f.server.Change(t.Context(), admin.Change{BackupChange: admin.BackupChange{BackupRecipient: &key}})
 	check(t, err)
 	_, err = f.UseRecoveryKey(t.Context(), key)
 	check(t, err)

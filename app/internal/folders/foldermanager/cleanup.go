@@ -7,7 +7,7 @@ import (
 
 	"hearth/app/internal/folders/folderrelay"
 	"hearth/app/internal/folders/foldersync"
-	"hearth/internal/admin"
+	"hearth/relay/admin"
 )
 
 // WeeklyPeriod implements [admin.Folders].

@@ -11,8 +11,7 @@ import (
 	"hearth/app/internal/folders/folderrelay"
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // Directories implements [admin.Folders].
@@ -49,8 +48,8 @@ func (m *Manager) LeaveOff(ctx context.Context, dir string, r admin.LeaveOffRequ
 	var backup string
 	err := m.edit(dir, func(f *folder) error {
 		report := func(p admin.LeaveOffProgress) {
-			if status := *f.status.Load(); status.State != console.FolderSyncing { // no worker would notice a change
-				f.publish(status, console.FolderSyncing, "")
+			if status := *f.status.Load(); status.State != admin.FolderSyncing { // no worker would notice a change
+				f.publish(status, admin.FolderSyncing, "")
 			}
 			progress(p)
 		}

@@ -11,8 +11,7 @@ import (
 
 	"hearth/app/internal/apptest"
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 const film = "a short film"
@@ -57,7 +56,7 @@ func TestLeaveOffAndBringBack(t *testing.T) {
 	var last admin.LeaveOffProgress
 	result, err := f.LeaveOff(t.Context(), f.dir, request, func(p admin.LeaveOffProgress) {
 		last = p
-		if p.Deleting && f.List()[0].State == console.FolderUpToDate {
+		if p.Deleting && f.List()[0].State == admin.FolderUpToDate {
 			t.Error("the folder is up to date although nothing watches it")
 		}
 	})
@@ -85,7 +84,7 @@ func TestJoinLeavesOff(t *testing.T) {
 	f := newFixture(t)
 	f.addFilm()
 	other := f.another()
-	request := console.FolderRequest{Dir: other.dir, Stream: "notes", Passphrase: passphrase, Join: true}
+	request := admin.FolderRequest{Dir: other.dir, Stream: "notes", Passphrase: passphrase, Join: true}
 	videos := filepath.Join(other.dir, "Videos")
 
 	stop := errors.New("stop")
@@ -107,7 +106,7 @@ func TestJoinLeavesOff(t *testing.T) {
 
 	check(t, os.Remove(videos))
 	check(t, other.Join(t.Context(), request, withoutVideos))
-	other.waitFor(console.FolderUpToDate)
+	other.waitFor(admin.FolderUpToDate)
 	other.waitForLeftOff("Videos")
 	if exists(videos) || !exists(filepath.Join(other.dir, "todo.md")) {
 		t.Error("the join did not download exactly the rest")

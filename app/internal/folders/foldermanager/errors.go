@@ -4,8 +4,8 @@ import (
 	"errors"
 
 	"hearth/app/internal/folders/foldersync"
-	"hearth/internal/admin"
 	"hearth/internal/base/macos"
+	"hearth/relay/admin"
 	"hearth/relay/client"
 )
 

@@ -16,12 +16,11 @@ import (
 	"hearth/app/internal/folders/folderrelay"
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/link"
-	"hearth/internal/admin"
-	"hearth/internal/admin/problem"
 	"hearth/internal/base/cause"
 	"hearth/internal/base/wake"
+	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 	"hearth/relay/client"
-	"hearth/relay/console"
 	"hearth/relay/durable"
 )
 
@@ -38,8 +37,8 @@ type folder struct {
 	pause pauseState
 	stop  func() // ends the worker and waits for it
 
-	key    atomic.Pointer[[]byte]         // nil until loaded
-	status atomic.Pointer[console.Folder] // written only by the worker while there is one
+	key    atomic.Pointer[[]byte]       // nil until loaded
+	status atomic.Pointer[admin.Folder] // written only by the worker while there is one
 
 	mu       sync.Mutex
 	details  admin.FolderDetails // guarded by mu
@@ -68,7 +67,7 @@ func (m *Manager) newFolder(s savedFolder) *folder {
 		Relay: folderrelay.LocalRelay(m.data, f.state), Computer: folderrelay.DeviceName(m.data), OnMoveRepeated: f.reportRepeatedMove,
 		OnCopy: f.reportCopy,
 	}
-	f.status.Store(&console.Folder{Dir: s.Dir, Stream: s.Stream})
+	f.status.Store(&admin.Folder{Dir: s.Dir, Stream: s.Stream})
 	for _, p := range savedProblems(f.state) {
 		if p.Code == problem.FilesDropped { // the folder may not open
 			f.details.Dropped = p.Advice
@@ -89,7 +88,7 @@ func (m *Manager) restart(f *folder, r request) {
 	f.update(func(d *admin.FolderDetails) { d.PausedByAll = f.pause == pausedByAll })
 	if f.pause != notPaused {
 		recordPause(f.state)
-		f.publish(*f.status.Load(), console.FolderPaused, "")
+		f.publish(*f.status.Load(), admin.FolderPaused, "")
 		return
 	}
 
@@ -97,7 +96,7 @@ func (m *Manager) restart(f *folder, r request) {
 		CollectEarly()
 	}
 
-	f.publish(*f.status.Load(), console.FolderStarting, "")
+	f.publish(*f.status.Load(), admin.FolderStarting, "")
 	ctx, cancel := context.WithCancel(m.ctx)
 	var worker sync.WaitGroup
 	worker.Go(func() { f.run(ctx, r) })
@@ -253,7 +252,7 @@ func (f *folder) report(s foldersync.Status) {
 	case foldersync.Idle:
 		f.track(s, time.Now())
 		next.LastSync = s.LastSync
-		f.publish(next, console.FolderUpToDate, "")
+		f.publish(next, admin.FolderUpToDate, "")
 	case foldersync.Retrying:
 		f.status.Store(&next)
 		f.fail(s.Err)
@@ -269,12 +268,12 @@ func (f *folder) reportCopy(notice string) {
 	})
 }
 
-func convertProblems(problems []foldersync.Problem) (list []console.FileProblem) {
+func convertProblems(problems []foldersync.Problem) (list []admin.FileProblem) {
 	for _, p := range problems {
 		if p.Held { // see admin.FolderDetails
 			continue
 		}
-		list = append(list, console.FileProblem{
+		list = append(list, admin.FileProblem{
 			Path: p.Path, Message: p.Message, Skipped: p.Skipped, Purged: p.Purged, TooLarge: p.TooLarge, OnlyHere: p.OnlyHere, NoSpace: p.NoSpace,
 		})
 	}
@@ -287,7 +286,7 @@ func (f *folder) loadConflicts(copies []string) {
 		slog.Warn("cannot read a folder's conflicts", "folder", f.options.Dir, "error", err)
 		conflicts = nil
 		for _, name := range copies {
-			conflicts = append(conflicts, admin.Conflict{Copy: console.FileVersion{Path: name}})
+			conflicts = append(conflicts, admin.Conflict{Copy: admin.FileVersion{Path: name}})
 		}
 	}
 	f.update(func(d *admin.FolderDetails) { d.Conflicts = conflicts })
@@ -313,22 +312,22 @@ func (f *folder) fail(err error) {
 	f.endTransfer()
 	f.update(func(d *admin.FolderDetails) { d.NeedsSpace = needsSpace(err) })
 
-	state, message := console.FolderFailed, reword(err).Error()
+	state, message := admin.FolderFailed, reword(err).Error()
 	switch moved, isMoved := errors.AsType[*foldersync.MovedError](err); {
 	case isMoved:
-		state = console.FolderLocked
+		state = admin.FolderLocked
 		f.movedTo.Store(&moved.Stream)
 	case errors.Is(err, client.ErrForbidden) && strings.Contains(err.Error(), cause.Erased):
 		message += ". If it has moved to a new passphrase, enter that under More > Move to a new passphrase, or remove it here and join it again"
 	case IsOffline(err):
-		state = console.FolderOffline
+		state = admin.FolderOffline
 		if link.IsUnreachable(err) {
 			message = "" // the link's state has it
 		}
 	case errors.Is(err, folderkey.ErrNoKey), errors.Is(err, client.ErrWrongPassphrase):
-		state = console.FolderLocked
+		state = admin.FolderLocked
 	case errors.Is(err, folderrelay.ErrOtherRelay):
-		state = console.FolderOtherRelay
+		state = admin.FolderOtherRelay
 	case errors.Is(err, foldersync.ErrMissing):
 		message += ". Syncing continues when it is back. If you moved it, choose its new place in Add folder and leave the passphrase empty. " +
 			"The other computers then get back the files that they lost during the move"
@@ -341,7 +340,7 @@ func (f *folder) fail(err error) {
 	f.publish(*f.status.Load(), state, message)
 }
 
-func (f *folder) publish(next console.Folder, state console.FolderState, message string) {
+func (f *folder) publish(next admin.Folder, state admin.FolderState, message string) {
 	next.State, next.Message = state, message
 	f.status.Store(&next)
 	wake.Signal(f.changed)

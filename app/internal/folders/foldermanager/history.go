@@ -11,9 +11,8 @@ import (
 	"time"
 
 	"hearth/app/internal/folders/foldersync"
-	"hearth/internal/admin"
-	"hearth/internal/admin/problem"
-	"hearth/relay/console"
+	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 )
 
 // copiesDir, in the data folder, holds the files of [Manager.CopyVersion].
@@ -22,13 +21,13 @@ const copiesDir = "opened-copies"
 // recheckTimeout limits how long a list of versions waits for the relay.
 const recheckTimeout = 5 * time.Second
 
-// Files implements [console.BasicFolders].
-func (m *Manager) Files(dir string) ([]console.FileVersion, error) {
+// Files implements [admin.BasicFolders].
+func (m *Manager) Files(dir string) ([]admin.FileVersion, error) {
 	return convertVersions(foldersync.Files(m.data, dir))
 }
 
-// History implements [console.BasicFolders].
-func (m *Manager) History(dir, path string) ([]console.FileVersion, error) {
+// History implements [admin.BasicFolders].
+func (m *Manager) History(dir, path string) ([]admin.FileVersion, error) {
 	versions, err := foldersync.History(m.data, dir, path)
 	hasExpired := slices.ContainsFunc(versions, func(v foldersync.Version) bool { return v.Expired })
 	if hasExpired && m.recheck(dir, path, versions) != nil {
@@ -51,8 +50,8 @@ func (m *Manager) recheck(dir, path string, versions []foldersync.Version) error
 	return foldersync.Recheck(ctx, o, path, versions)
 }
 
-// Restore implements [console.BasicFolders].
-func (m *Manager) Restore(ctx context.Context, dir string, v console.FileVersion) (kept string, err error) {
+// Restore implements [admin.BasicFolders].
+func (m *Manager) Restore(ctx context.Context, dir string, v admin.FileVersion) (kept string, err error) {
 	_, o, err := m.unlock(ctx, dir)
 	if err != nil {
 		return "", err
@@ -111,7 +110,7 @@ func (m *Manager) Rewind(ctx context.Context, dir string, w admin.Rewind, progre
 }
 
 // CopyVersion implements [admin.Folders].
-func (m *Manager) CopyVersion(ctx context.Context, dir string, v console.FileVersion, progress func(done, total uint64)) (string, error) {
+func (m *Manager) CopyVersion(ctx context.Context, dir string, v admin.FileVersion, progress func(done, total uint64)) (string, error) {
 	_, o, err := m.unlock(ctx, dir)
 	if err != nil {
 		return "", err
@@ -178,10 +177,10 @@ func unsigned(progress func(done, total uint64)) func(done, total int64) {
 	return func(done, total int64) { progress(uint64(done), uint64(total)) }
 }
 
-func convertVersions(versions []foldersync.Version, err error) ([]console.FileVersion, error) {
-	list := make([]console.FileVersion, len(versions))
+func convertVersions(versions []foldersync.Version, err error) ([]admin.FileVersion, error) {
+	list := make([]admin.FileVersion, len(versions))
 	for i, v := range versions {
-		list[i] = console.FileVersion(v)
+		list[i] = admin.FileVersion(v)
 	}
 	return list, err
 }

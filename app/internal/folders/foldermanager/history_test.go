@@ -7,8 +7,7 @@ import (
 	"testing"
 
 	"hearth/app/internal/apptest"
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // editFiles changes the files while the folder is paused, and syncs them.
@@ -17,8 +16,8 @@ func (f *fixture) editFiles(change func(name string) error) {
 	for i := range 6 {
 		check(f.t, change(filepath.Join(f.dir, strconv.Itoa(i))))
 	}
-	check(f.t, f.Resume(f.dir, console.FolderResume{}))
-	f.waitFor(console.FolderUpToDate)
+	check(f.t, f.Resume(f.dir, admin.FolderResume{}))
+	f.waitFor(admin.FolderUpToDate)
 }
 
 func TestUndoAndDismissWhilePaused(t *testing.T) {
@@ -51,7 +50,7 @@ func TestUndoAndDismissWhilePaused(t *testing.T) {
 func TestCopyIsReadOnlyAndTemporary(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	name, err := f.CopyVersion(t.Context(), f.dir, console.FileVersion{Path: "todo.md", Number: 1}, noProgress)
+	name, err := f.CopyVersion(t.Context(), f.dir, admin.FileVersion{Path: "todo.md", Number: 1}, noProgress)
 	check(t, err)
 	text, err := os.ReadFile(name)
 	check(t, err)
@@ -87,7 +86,7 @@ func TestHistoryAfterMove(t *testing.T) {
 	f.editFiles(func(name string) error { return os.WriteFile(name, []byte(name), 0o600) })
 	f.editFiles(os.Remove)
 	f.moveTo("", "battery staple")
-	f.waitFor(console.FolderUpToDate)
+	f.waitFor(admin.FolderUpToDate)
 
 	if versions, err := f.History(f.dir, "0"); err != nil || len(versions) != 2 || versions[0].Expired {
 		t.Errorf("History = %+v, %v", versions, err)

@@ -15,12 +15,11 @@ import (
 	"hearth/app/internal/folders/folderrelay"
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin"
 	"hearth/internal/base/wake"
 	"hearth/internal/connect/throttle"
 	"hearth/internal/data/appstate"
+	"hearth/relay/admin"
 	"hearth/relay/client"
-	"hearth/relay/console"
 )
 
 // listFile, in the data folder, holds the saved folders.
@@ -134,8 +133,8 @@ func (m *Manager) Close() {
 	}
 }
 
-// List implements [console.BasicFolders].
-func (m *Manager) List() (list []console.Folder) {
+// List implements [admin.BasicFolders].
+func (m *Manager) List() (list []admin.Folder) {
 	for _, f := range m.all() {
 		status := *f.status.Load()
 		f.mu.Lock()
@@ -149,16 +148,16 @@ func (m *Manager) List() (list []console.Folder) {
 	return list
 }
 
-// Changed implements [console.BasicFolders].
+// Changed implements [admin.BasicFolders].
 func (m *Manager) Changed() <-chan struct{} { return m.changed }
 
-// Pause implements [console.BasicFolders].
+// Pause implements [admin.BasicFolders].
 func (m *Manager) Pause(dir string) error {
 	return m.edit(dir, func(f *folder) error { return m.setPause(pausedSingly, request{}, f) })
 }
 
-// Resume implements [console.BasicFolders].
-func (m *Manager) Resume(dir string, o console.FolderResume) error {
+// Resume implements [admin.BasicFolders].
+func (m *Manager) Resume(dir string, o admin.FolderResume) error {
 	return m.edit(dir, func(f *folder) error {
 		if stream := f.movedTo.Load(); stream != nil && o.Passphrase != "" {
 			return m.move(m.ctx, f, *stream, o.Passphrase, func(uint64, uint64) {}, func(*foldersync.Folder) {})
@@ -177,7 +176,7 @@ func (m *Manager) UploadPurged(dir string, paths []string) error {
 	return m.edit(dir, func(f *folder) error { return m.setPause(notPaused, request{uploadPurged: paths}, f) })
 }
 
-// Remove implements [console.BasicFolders].
+// Remove implements [admin.BasicFolders].
 func (m *Manager) Remove(ctx context.Context, dir string) error {
 	return m.edit(dir, func(f *folder) error {
 		f.stop()

@@ -6,13 +6,13 @@ import (
 	"testing"
 
 	"hearth/app/internal/folders/foldersync"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 func (f *fixture) addFolder() string {
 	f.t.Helper()
 	dir := foldersync.Resolve(f.t.TempDir())
-	check(f.t, f.Add(f.t.Context(), console.FolderRequest{Dir: dir, Passphrase: passphrase}))
+	check(f.t, f.Add(f.t.Context(), admin.FolderRequest{Dir: dir, Passphrase: passphrase}))
 	return dir
 }
 
@@ -21,7 +21,7 @@ func (f *fixture) wantPauses(want string) {
 	f.t.Helper()
 	var got string
 	for _, folder := range f.List() {
-		paused := folder.State == console.FolderPaused
+		paused := folder.State == admin.FolderPaused
 		byAll := f.Details(folder.Dir).PausedByAll
 		switch {
 		case paused && byAll:
@@ -52,7 +52,7 @@ func TestResumeAllKeepsSinglePauses(t *testing.T) {
 	}
 
 	check(t, f.ResumeAll())
-	f.waitFor(console.FolderUpToDate)
+	f.waitFor(admin.FolderUpToDate)
 	f.restart()
 	f.wantPauses("-S")
 
@@ -71,11 +71,11 @@ func TestChangesDuringPauseAll(t *testing.T) {
 	moved := f.dir + "-moved"
 	check(t, os.Rename(f.dir, moved))
 	f.dir = moved
-	check(t, f.Add(t.Context(), console.FolderRequest{Dir: moved, Join: true}))
+	check(t, f.Add(t.Context(), admin.FolderRequest{Dir: moved, Join: true}))
 	f.moveTo("", "battery staple")
 	f.wantPauses("AA")
 
-	check(t, f.Resume(second, console.FolderResume{}))
+	check(t, f.Resume(second, admin.FolderResume{}))
 	third := f.addFolder()
 	f.wantPauses("A--")
 

@@ -10,9 +10,9 @@ import (
 	"hearth/app/internal/folders/folderrelay"
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/folders/phones"
-	"hearth/internal/admin"
-	"hearth/internal/admin/problem"
 	"hearth/internal/data/appstate"
+	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 )
 
 // firstReportDelay lets the folders open. It doubles up to [admin.ProblemsInterval].

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"hearth/app/internal/folders/foldersync"
-	"hearth/internal/admin/problem"
 	"hearth/internal/testutil/mounttest"
+	"hearth/relay/admin/problem"
 )
 
 // No sync can save these failures, so the check finds them by itself.

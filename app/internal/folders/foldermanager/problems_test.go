@@ -13,11 +13,10 @@ import (
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/remote"
 	"hearth/app/internal/server"
-	"hearth/internal/admin"
-	"hearth/internal/admin/problem"
 	"hearth/internal/data/appstate"
+	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 	"hearth/relay/client"
-	"hearth/relay/console"
 )
 
 func TestStoppedFolderKeepsItsLosses(t *testing.T) {
@@ -102,7 +101,7 @@ func TestExpiredMassChangeIsNotRevived(t *testing.T) {
 		status.MassChanges = append(status.MassChanges, admin.MassChange{Number: 2})
 		RecordStatus(state, "Photos", status)
 
-		want := problem.List{problem.OfMassChange(console.Folder{Dir: "Photos"}, status.MassChanges[1])}
+		want := problem.List{problem.OfMassChange(admin.Folder{Dir: "Photos"}, status.MassChanges[1])}
 		if got := savedProblems(state); !slices.Equal(got, want) {
 			t.Errorf("got %v, want %v", got, want)
 		}
@@ -127,7 +126,7 @@ func TestPausingOrQuittingWindowIsNoProblem(t *testing.T) {
 	want(stopped, stopped)
 
 	f.restart()
-	f.waitFor(console.FolderUpToDate)
+	f.waitFor(admin.FolderUpToDate)
 	f.Close()
 	want(nil, nil)
 

@@ -10,10 +10,9 @@ import (
 
 	"hearth/app/internal/folders/folderrelay"
 	"hearth/app/internal/folders/foldersync"
-	"hearth/internal/admin"
 	"hearth/internal/data/recovery"
+	"hearth/relay/admin"
 	"hearth/relay/client"
-	"hearth/relay/console"
 )
 
 var errNoRelay = fmt.Errorf("%w: it is not running", client.ErrUnavailable)
@@ -27,7 +26,7 @@ func (m *Manager) Coverage(ctx context.Context) (admin.Coverage, error) {
 			continue
 		}
 
-		if f.status.Load().State == console.FolderLocked {
+		if f.status.Load().State == admin.FolderLocked {
 			c.Folders[i].State = admin.CoverageLocked
 			c.Folders[i].Reason = "enter the folder's passphrase"
 		}
@@ -59,7 +58,7 @@ func (m *Manager) SealedFolders(ctx context.Context, recoveryFile string) (list 
 	sealed, err := foldersync.SealedFolders(ctx, relay, identities)
 	here := m.List()
 	for _, s := range sealed {
-		syncs := func(f console.Folder) bool { return f.Stream == s.Stream && f.State != console.FolderOtherRelay }
+		syncs := func(f admin.Folder) bool { return f.Stream == s.Stream && f.State != admin.FolderOtherRelay }
 		if i := slices.IndexFunc(here, syncs); i >= 0 {
 			s.Dir = here[i].Dir
 		}
@@ -89,7 +88,7 @@ func (m *Manager) JoinSealed(ctx context.Context, recoveryFile string, shown adm
 	case s.Stream != shown.Stream || s.Creator != shown.Creator || !s.Created.Equal(shown.Created):
 		return errors.New("the folder on the relay has changed since it was shown. Choose it again")
 	}
-	return m.add(ctx, console.FolderRequest{Dir: dir, Stream: s.Stream, Join: true}, &s, choose)
+	return m.add(ctx, admin.FolderRequest{Dir: dir, Stream: s.Stream, Join: true}, &s, choose)
 }
 
 func (m *Manager) openRecoveryFile(name string) (client.Relay, []age.Identity, error) {

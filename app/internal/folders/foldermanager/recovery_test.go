@@ -8,10 +8,9 @@ import (
 	"testing"
 
 	"hearth/app/internal/apptest"
-	"hearth/internal/admin"
 	"hearth/internal/data/recovery"
+	"hearth/relay/admin"
 	"hearth/relay/client"
-	"hearth/relay/console"
 )
 
 // protect creates a recovery file, makes it the recipient and chooses it. It returns the path.
@@ -21,7 +20,7 @@ func (f *fixture) protect() string {
 	path := filepath.Join(f.t.TempDir(), "recovery.txt")
 	check(f.t, file.Create(path))
 
-	_, err = f.server.Change(f.t.Context(), console.Change{BackupChange: console.BackupChange{BackupRecipient: &file.PublicKeys[0]}})
+	_, err = f.server.Change(f.t.Context(), admin.Change{BackupChange: admin.BackupChange{BackupRecipient: &file.PublicKeys[0]}})
 	check(f.t, err)
 
 	c, err := f.UseRecoveryKey(f.t.Context(), file.PublicKeys[0])
@@ -39,11 +38,11 @@ func TestJoinWithRecoveryFile(t *testing.T) {
 
 	// A later folder is sealed by its sync, and cannot take the reserved name.
 	later := filepath.Join(t.TempDir(), recovery.Stream)
-	check(t, f.Add(t.Context(), console.FolderRequest{Dir: later, Passphrase: passphrase}))
-	apptest.Eventually(t, "the later folder is synced", func() bool { return f.List()[1].State == console.FolderUpToDate })
+	check(t, f.Add(t.Context(), admin.FolderRequest{Dir: later, Passphrase: passphrase}))
+	apptest.Eventually(t, "the later folder is synced", func() bool { return f.List()[1].State == admin.FolderUpToDate })
 
 	other := f.another()
-	err := other.Add(t.Context(), console.FolderRequest{Dir: other.dir, Stream: "notes", Passphrase: "forgotten", Join: true})
+	err := other.Add(t.Context(), admin.FolderRequest{Dir: other.dir, Stream: "notes", Passphrase: "forgotten", Join: true})
 	if !errors.Is(err, admin.ErrWrongPassphrase) || !strings.Contains(err.Error(), "recovery file") {
 		t.Errorf("a wrong passphrase: %v", err)
 	}
@@ -61,7 +60,7 @@ func TestJoinWithRecoveryFile(t *testing.T) {
 
 	check(t, other.JoinSealed(t.Context(), path, list[0], other.dir, nil))
 	other.restart()
-	other.waitFor(console.FolderUpToDate)
+	other.waitFor(admin.FolderUpToDate)
 	if text, err := os.ReadFile(filepath.Join(other.dir, "todo.md")); string(text) != "one" {
 		t.Errorf("got %q, %v", text, err)
 	}
@@ -76,7 +75,7 @@ func TestMoveAfterLosingTheRecoveryFile(t *testing.T) {
 	path := f.protect()
 	check(t, f.ReportRecoveryFileLost(t.Context()))
 	f.moveTo("", "new horse")
-	f.waitFor(console.FolderUpToDate)
+	f.waitFor(admin.FolderUpToDate)
 
 	if c, err := f.Coverage(t.Context()); err != nil || c.Folders[0].State != admin.CoverageLost {
 		t.Errorf("coverage = %+v, %v", c, err)

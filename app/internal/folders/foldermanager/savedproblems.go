@@ -10,10 +10,9 @@ import (
 	"time"
 
 	"hearth/app/internal/folders/foldersync"
-	"hearth/internal/admin"
-	"hearth/internal/admin/problem"
 	"hearth/internal/data/appstate"
-	"hearth/relay/console"
+	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 )
 
 // problemsFile, in a folder's state directory, holds its problems as of the last sync.
@@ -43,7 +42,7 @@ func RecordStatus(state, dir string, s foldersync.Status) {
 	case s.Phase == foldersync.Retrying:
 		RecordFailure(state, dir, s)
 	default:
-		f := console.Folder{Dir: dir, Problems: convertProblems(s.Problems), Conflicts: s.Conflicts}
+		f := admin.Folder{Dir: dir, Problems: convertProblems(s.Problems), Conflicts: s.Conflicts}
 		saveProblems(state, problem.OfFolder(f, admin.FolderDetails{MassChanges: s.MassChanges, Dropped: s.Dropped}))
 		clearOutage(state)
 	}
@@ -81,7 +80,7 @@ func recordPause(state string) {
 
 // RecordFailure saves that s.Err has stopped the folder at dir, until a sync succeeds.
 func RecordFailure(state, dir string, s foldersync.Status) {
-	f := console.Folder{Dir: dir, State: console.FolderFailed, Message: s.Err.Error()}
+	f := admin.Folder{Dir: dir, State: admin.FolderFailed, Message: s.Err.Error()}
 	list := problem.OfFolder(f, admin.FolderDetails{MassChanges: s.MassChanges, Dropped: s.Dropped, NeedsSpace: needsSpace(s.Err)})
 
 	// A failure says nothing about the files that were lost before.

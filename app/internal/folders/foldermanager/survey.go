@@ -10,13 +10,12 @@ import (
 	"hearth/app/internal/folders/folderrelay"
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/remote"
-	"hearth/internal/admin"
 	"hearth/internal/base/wake"
 	"hearth/internal/data/appstate"
 	"hearth/internal/data/foldername"
 	"hearth/internal/data/recovery"
+	"hearth/relay/admin"
 	"hearth/relay/client"
-	"hearth/relay/console"
 )
 
 const (
@@ -48,7 +47,7 @@ func (m *Manager) joinable(streams []client.BlobStream) (list []admin.RelayFolde
 	here := make(map[string]bool)
 	var former []string
 	for _, f := range m.List() {
-		if f.State != console.FolderOtherRelay {
+		if f.State != admin.FolderOtherRelay {
 			here[foldername.Base(f.Stream)] = true
 			former = append(former, m.Details(f.Dir).Former...)
 		}

@@ -15,12 +15,11 @@ import (
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/remote"
 	"hearth/app/internal/server"
-	"hearth/internal/admin"
 	"hearth/internal/connect/pairing"
 	"hearth/internal/data/appstate"
 	"hearth/internal/data/foldername"
+	"hearth/relay/admin"
 	"hearth/relay/client"
-	"hearth/relay/console"
 	"hearth/relay/protocol"
 )
 
@@ -65,7 +64,7 @@ func TestJoinFromTheList(t *testing.T) {
 		t.Errorf("preview = %+v, %v", p, err)
 	}
 
-	check(t, other.Add(t.Context(), console.FolderRequest{Dir: other.dir, Stream: listed.Stream, Passphrase: passphrase, Join: true}))
+	check(t, other.Add(t.Context(), admin.FolderRequest{Dir: other.dir, Stream: listed.Stream, Passphrase: passphrase, Join: true}))
 	other.wantJoinable()
 	other.waitUntil(func() bool { return other.Details(other.dir).Size == 3 })
 	if d := other.Details(other.dir); d.Current != listed.Size || d.Earlier != 0 || d.Changed.IsZero() || d.Unlisted {
@@ -86,7 +85,7 @@ func TestUnlistedNameIsNotReused(t *testing.T) {
 	check(t, err)
 	check(t, app.Close())
 
-	r := console.FolderRequest{Dir: filepath.Join(t.TempDir(), "Recipes"), Passphrase: passphrase}
+	r := admin.FolderRequest{Dir: filepath.Join(t.TempDir(), "Recipes"), Passphrase: passphrase}
 	if err := f.Add(t.Context(), r); !errors.Is(err, errTaken) {
 		t.Fatalf("got %v, want errTaken", err)
 	}
@@ -128,7 +127,7 @@ func TestSummaryIsOutdatedAtSamePositionOfNewStream(t *testing.T) {
 func TestVersionsFollowTheRelaysName(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	_, err := f.server.Change(t.Context(), console.Change{Name: new("Küche")})
+	_, err := f.server.Change(t.Context(), admin.Change{Name: new("Küche")})
 	check(t, err)
 	check(t, os.WriteFile(f.file, []byte("four"), 0o600))
 	f.waitUntil(func() bool { return f.Details(f.dir).Size == 4 })
@@ -178,9 +177,9 @@ func TestTransferIsSteady(t *testing.T) {
 	f := &folder{changed: make(chan struct{}, 1)}
 	start := time.Now()
 	at := func(seconds float64) time.Time { return start.Add(time.Duration(seconds * float64(time.Second))) }
-	want := func(seconds float64, state console.FolderState, done, total int64) {
+	want := func(seconds float64, state admin.FolderState, done, total int64) {
 		t.Helper()
-		got := console.Folder{State: console.FolderUpToDate}
+		got := admin.Folder{State: admin.FolderUpToDate}
 		f.transfer.overlay(&got, at(seconds))
 		if got.State != state || got.DoneBytes != done || got.TotalBytes != total {
 			t.Errorf("at %v s: got %+v", seconds, got)
@@ -194,13 +193,13 @@ func TestTransferIsSteady(t *testing.T) {
 	}
 
 	pass(0, 1)
-	want(1.5, console.FolderUpToDate, 0, 0)
+	want(1.5, admin.FolderUpToDate, 0, 0)
 	pass(2, 1)
-	want(3, console.FolderSyncing, 200, 200)
+	want(3, admin.FolderSyncing, 200, 200)
 	pass(4, 1)
 	pass(8, 0) // a problem is retried
-	want(9, console.FolderSyncing, 300, 300)
-	want(9.2, console.FolderUpToDate, 0, 0)
+	want(9, admin.FolderSyncing, 300, 300)
+	want(9.2, admin.FolderUpToDate, 0, 0)
 
 	// The speed drops from 100 to 10 bytes per second.
 	s := foldersync.Status{EarlierBytes: sent, TotalBytes: 7200}
@@ -258,7 +257,7 @@ func TestMoveSkipsAnErasedName(t *testing.T) {
 	stopped, err := client.Open(t.Context(), client.Options{Relay: f.relay(), Stream: "notes--2", Passphrase: passphrase, Create: true, KDF: f.kdf})
 	check(t, err)
 	check(t, errors.Join(stopped.Close(), f.server.Close()))
-	check(t, server.Erase(t.Context(), f.data, console.StreamRef{Space: "default", Name: "notes--2"}))
+	check(t, server.Erase(t.Context(), f.data, admin.StreamRef{Space: "default", Name: "notes--2"}))
 	startRelayOn(t, f.data)
 
 	f.moveTo("", "second passphrase")
@@ -269,14 +268,14 @@ func TestReadOnlyDeviceIsToldWhyAddFails(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
 	other := f.another()
-	key, err := f.server.AddKey(t.Context(), console.KeyRequest{Name: "Reader", Access: console.AccessRead})
+	key, err := f.server.AddKey(t.Context(), admin.KeyRequest{Name: "Reader", Access: admin.AccessRead})
 	check(t, err)
 	run, err := remote.ReadRunFile(f.data)
 	check(t, err)
 	run.Token = key.Secret
 	check(t, run.Write(other.data))
 
-	err = other.Add(t.Context(), console.FolderRequest{Dir: other.dir, Passphrase: passphrase})
+	err = other.Add(t.Context(), admin.FolderRequest{Dir: other.dir, Passphrase: passphrase})
 	if err == nil || !strings.Contains(err.Error(), "may only read") {
 		t.Errorf("got %v", err)
 	}
@@ -294,7 +293,7 @@ func TestJoinRefusesAnAppStream(t *testing.T) {
 
 	dir := filepath.Join(t.TempDir(), "List")
 	for _, entered := range []string{passphrase, "another"} {
-		err := f.Add(t.Context(), console.FolderRequest{Dir: dir, Stream: "list", Passphrase: entered, Join: true})
+		err := f.Add(t.Context(), admin.FolderRequest{Dir: dir, Stream: "list", Passphrase: entered, Join: true})
 		if err == nil || !strings.Contains(err.Error(), "an app's data") {
 			t.Errorf("with %q: got %v, want an error that names the app", entered, err)
 		}

@@ -7,10 +7,10 @@ import (
 
 	"hearth/app/internal/folders/folderrelay"
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin"
 	"hearth/internal/base/wake"
 	"hearth/internal/connect/throttle"
 	"hearth/internal/data/appstate"
+	"hearth/relay/admin"
 )
 
 // trafficFile, in the data folder, holds an [admin.Traffic].

@@ -10,8 +10,7 @@ import (
 
 	"hearth/app/internal/apptest"
 	"hearth/app/internal/remote"
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 func writeRandom(t *testing.T, path string, size int) {
@@ -27,7 +26,7 @@ func TestLimitSlowsBothDirections(t *testing.T) {
 	f := newFixture(t)
 	check(t, f.SetTraffic(admin.Traffic{Limit: limit}))
 	f.restart()
-	f.waitFor(console.FolderUpToDate)
+	f.waitFor(admin.FolderUpToDate)
 
 	start := time.Now()
 	writeRandom(t, filepath.Join(f.dir, "photo"), 1.5*limit)
@@ -40,8 +39,8 @@ func TestLimitSlowsBothDirections(t *testing.T) {
 	}
 
 	other := f.another()
-	check(t, other.Add(t.Context(), console.FolderRequest{Dir: other.dir, Stream: "notes", Passphrase: passphrase, Join: true}))
-	other.waitFor(console.FolderUpToDate)
+	check(t, other.Add(t.Context(), admin.FolderRequest{Dir: other.dir, Stream: "notes", Passphrase: passphrase, Join: true}))
+	other.waitFor(admin.FolderUpToDate)
 	check(t, other.SetTraffic(admin.Traffic{Limit: limit}))
 	versions, err := other.History(other.dir, "photo")
 	check(t, err)

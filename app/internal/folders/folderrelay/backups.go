@@ -10,9 +10,8 @@ import (
 
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/remote"
-	"hearth/internal/admin"
+	"hearth/relay/admin"
 	"hearth/relay/client"
-	"hearth/relay/console"
 	"hearth/relay/protocol"
 )
 
@@ -121,7 +120,7 @@ func (b *backups) destinations() (list []destination) {
 	return list
 }
 
-func (d destination) status(ctx context.Context) (console.Backups, error) {
+func (d destination) status(ctx context.Context) (admin.Backups, error) {
 	if !d.offsite {
 		return d.owner.Backups(ctx)
 	}
@@ -143,7 +142,7 @@ func (b *backups) backUp(ctx context.Context, e foldersync.Extent, progress func
 }
 
 func (b *backups) backUpTo(ctx context.Context, d destination, e foldersync.Extent, progress func(done, total uint64)) error {
-	isIdle := func(s console.Backups) bool { return !s.Running }
+	isIdle := func(s admin.Backups) bool { return !s.Running }
 	if err := d.poll(ctx, progress, isIdle); err != nil {
 		return err
 	}
@@ -173,20 +172,20 @@ func (b *backups) backUpTo(ctx context.Context, d destination, e foldersync.Exte
 }
 
 // run makes a backup. It does not call progress after it has returned.
-func (d destination) run(ctx context.Context, progress func(done, total uint64)) (console.Backup, error) {
+func (d destination) run(ctx context.Context, progress func(done, total uint64)) (admin.Backup, error) {
 	var polling sync.WaitGroup
 	defer polling.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 
 	polling.Go(func() {
-		_ = d.poll(ctx, progress, func(console.Backups) bool { return false }) // the backup reports a failure
+		_ = d.poll(ctx, progress, func(admin.Backups) bool { return false }) // the backup reports a failure
 	})
 	return d.owner.BackUpInterim(ctx, admin.InterimBackup{Offsite: d.offsite})
 }
 
 // poll reports the progress of running backups until the status satisfies done.
-func (d destination) poll(ctx context.Context, progress func(done, total uint64), done func(console.Backups) bool) error {
+func (d destination) poll(ctx context.Context, progress func(done, total uint64), done func(admin.Backups) bool) error {
 	for {
 		s, err := d.status(ctx)
 		if err != nil || done(s) {

@@ -10,9 +10,9 @@ import (
 
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/remote"
-	"hearth/internal/admin"
+	"hearth/relay/admin"
+	"hearth/relay/adminhttp"
 	"hearth/relay/client"
-	"hearth/relay/consolehttp"
 )
 
 // WithCleanup calls do with a clean-up that has the owner's rights of the relay or link that
@@ -30,7 +30,7 @@ func WithCleanup(ctx context.Context, o foldersync.Options, relayData string, do
 
 	owner, _ := admin.Adapt(relay)
 	space, err := findSpace(ctx, owner, o)
-	if refusal, ok := errors.AsType[*consolehttp.Refusal](err); ok && refusal.Status == http.StatusForbidden {
+	if refusal, ok := errors.AsType[*adminhttp.Refusal](err); ok && refusal.Status == http.StatusForbidden {
 		return fmt.Errorf("%w; %w", foldersync.ErrNotOwner, err)
 	}
 	if err != nil {
@@ -101,7 +101,7 @@ func (l localOwner) LostBlobs(ctx context.Context, stream string) ([]client.Blob
 
 func (l localOwner) ProtectedBlobs(ctx context.Context, stream string) ([]client.BlobID, error) {
 	ids, err := l.owner.ProtectedBlobs(ctx, admin.StreamName{Space: l.space, Name: stream})
-	if refusal, ok := errors.AsType[*consolehttp.Refusal](err); ok && refusal.Status == http.StatusNotFound {
+	if refusal, ok := errors.AsType[*adminhttp.Refusal](err); ok && refusal.Status == http.StatusNotFound {
 		return nil, nil // an earlier release does not tell
 	}
 	return ids, err

@@ -11,10 +11,10 @@ import (
 
 	"hearth/app/internal/config"
 	"hearth/app/internal/folders/foldersync"
-	"hearth/internal/admin"
-	"hearth/internal/admin/problem"
 	"hearth/internal/connect/locate"
 	"hearth/internal/data/appstate"
+	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 	"hearth/relay/client"
 )
 

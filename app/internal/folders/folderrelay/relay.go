@@ -11,9 +11,9 @@ import (
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/link"
 	"hearth/app/internal/remote"
-	"hearth/internal/admin"
 	"hearth/internal/connect/netkit"
 	"hearth/internal/data/appstate"
+	"hearth/relay/admin"
 	"hearth/relay/client"
 )
 

@@ -6,8 +6,8 @@ import (
 	"path/filepath"
 	"testing"
 
-	"hearth/internal/admin"
 	"hearth/relay"
+	"hearth/relay/admin"
 )
 
 func TestCleanupLeavesDataFromBeforeRestore(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 	"io/fs"
 	"time"
 
-	"hearth/internal/admin"
+	"hearth/relay/admin"
 )
 
 const (

@@ -12,8 +12,8 @@ import (
 
 	"github.com/gofrs/flock"
 
-	"hearth/internal/admin"
 	"hearth/internal/base/escape"
+	"hearth/relay/admin"
 	"hearth/relay/client"
 )
 

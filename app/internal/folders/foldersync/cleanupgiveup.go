@@ -9,9 +9,8 @@ import (
 
 	"github.com/fxamacker/cbor/v2"
 
-	"hearth/internal/admin"
+	"hearth/relay/admin"
 	"hearth/relay/client"
-	"hearth/relay/console"
 )
 
 var errGiveUpIncomplete = errors.New(`some lost blobs remain, because a file has come to need them or they are protected after a restore; ` +
@@ -72,7 +71,7 @@ func (c *Cleanup) chooseLost(ctx context.Context, d *decision) error {
 func (c *Cleanup) damagedStreams(ctx context.Context) (names []string, err error) {
 	for _, name := range c.log.index.start.From {
 		lost, err := c.owner.LostBlobs(ctx, name)
-		if err != nil && !errors.Is(err, console.ErrNotFound) {
+		if err != nil && !errors.Is(err, admin.ErrNotFound) {
 			return nil, err
 		}
 		if len(lost) > 0 {

@@ -7,8 +7,8 @@ import (
 
 	"github.com/fxamacker/cbor/v2"
 
-	"hearth/internal/admin"
 	"hearth/internal/testutil/needtest"
+	"hearth/relay/admin"
 )
 
 // corruptPiece flips a bit in the stored piece of a small file's content, and lets the relay

@@ -1,6 +1,6 @@
 package foldersync
 
-import "hearth/internal/admin"
+import "hearth/relay/admin"
 
 // findMassChanges notes the mass changes that are still announced, and what the plan takes from
 // their undo.

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"hearth/internal/admin"
+	"hearth/relay/admin"
 )
 
 // Policy selects the versions that a clean-up removes. Only GiveUp affects a current one.

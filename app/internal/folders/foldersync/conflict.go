@@ -11,10 +11,9 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
-	"hearth/internal/admin"
 	"hearth/internal/base/escape"
 	"hearth/internal/base/lazyregexp"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 const (
@@ -40,7 +39,7 @@ func Conflicts(data, dir string, copies []string) (list []admin.Conflict, err er
 		for _, name := range copies {
 			c, err := describeConflict(x, t, name)
 			if err != nil { // only the user can resolve it
-				c = admin.Conflict{Copy: console.FileVersion{Path: name}}
+				c = admin.Conflict{Copy: admin.FileVersion{Path: name}}
 			}
 			if !c.Copy.Deleted {
 				list = append(list, c)
@@ -66,14 +65,14 @@ func describeConflict(x *index, t *tree, name string) (c admin.Conflict, err err
 	return c, err
 }
 
-func describeFile(x *index, t *tree, name string) (v console.FileVersion, isDir bool, err error) {
+func describeFile(x *index, t *tree, name string) (v admin.FileVersion, isDir bool, err error) {
 	l, err := t.stat(name)
 	if err != nil {
 		return v, false, err
 	}
 
 	f, err := x.file(name)
-	v = console.FileVersion{Path: name, Computer: f.base.Computer, Deleted: l.Kind == kindNone}
+	v = admin.FileVersion{Path: name, Computer: f.base.Computer, Deleted: l.Kind == kindNone}
 	if l.Kind == kindFile {
 		v.Time = time.Unix(0, t.widen(l).Modified)
 		v.Size = l.info.Size()

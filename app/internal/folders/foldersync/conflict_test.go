@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/admin"
+	"hearth/relay/admin"
 )
 
 // conflicted makes both computers edit name, and returns the conflict as b sees it.

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"hearth/internal/admin"
+	"hearth/relay/admin"
 	"hearth/relay/client"
 )
 

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"os"
 
-	"hearth/internal/admin"
+	"hearth/relay/admin"
 	"hearth/relay/durable"
 )
 

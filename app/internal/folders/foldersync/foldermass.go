@@ -8,8 +8,8 @@ import (
 	"slices"
 	"time"
 
-	"hearth/internal/admin"
 	"hearth/internal/data/appstate"
+	"hearth/relay/admin"
 )
 
 // massWatch remembers the last search for mass changes.

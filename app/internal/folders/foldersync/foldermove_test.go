@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"hearth/internal/admin"
 	"hearth/internal/testutil/needtest"
+	"hearth/relay/admin"
 	"hearth/relay/client"
 )
 

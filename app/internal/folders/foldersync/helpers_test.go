@@ -20,12 +20,11 @@ import (
 
 	gocmp "github.com/google/go-cmp/cmp"
 
-	"hearth/internal/admin"
 	"hearth/internal/testutil/fasttest"
 	"hearth/internal/testutil/needtest"
 	"hearth/relay"
+	"hearth/relay/admin"
 	"hearth/relay/client"
-	"hearth/relay/console"
 )
 
 func init() {
@@ -157,7 +156,7 @@ func (w *world) blobBytes() int64 {
 
 // verify makes the relay notice missing and corrupt blobs, as it does in its daily share.
 func (w *world) verify() {
-	_, err := w.owner().Verify(w.t.Context(), console.StreamRef{}, func(_, _ uint64) {})
+	_, err := w.owner().Verify(w.t.Context(), admin.StreamRef{}, func(_, _ uint64) {})
 	check(w.t, err)
 }
 

@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/admin"
 	"hearth/internal/testutil/needtest"
+	"hearth/relay/admin"
 )
 
 var logPaths = []string{"a", "b", "c", "d/a", "d/b", "e/a", "f", "g", "h", "ü \"i\""}

@@ -5,7 +5,7 @@ import (
 
 	"zombiezen.com/go/sqlite"
 
-	"hearth/internal/admin"
+	"hearth/relay/admin"
 )
 
 // Summarize describes a folder as of the last sync. It reads the current versions only, needs no

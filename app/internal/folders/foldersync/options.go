@@ -11,8 +11,8 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"hearth/internal/base/escape"
+	"hearth/relay/admin"
 	"hearth/relay/client"
-	"hearth/relay/console"
 )
 
 const (
@@ -106,7 +106,7 @@ func normalizePassphrase(text string) string { return norm.NFC.String(strings.Tr
 // created, or nil for format 1.
 func (o Options) clientOptions(relay client.Relay, stream string, s *start) client.Options {
 	c := client.Options{Relay: relay, Stream: stream, Passphrase: o.Passphrase, Key: o.Key, KDF: o.KDF, FixedPassphrase: true, SkipForeign: true}
-	c.UserAgent = console.SyncUserAgent
+	c.UserAgent = admin.SyncUserAgent
 	if s != nil {
 		c.Initial = [][]byte{encodeEntry(entry{format: format2, Start: s})}
 	}

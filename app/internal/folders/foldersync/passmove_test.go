@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"hearth/internal/admin"
 	"hearth/internal/testutil/needtest"
+	"hearth/relay/admin"
 )
 
 // follow checks that a sync stops at a move, and follows that move.

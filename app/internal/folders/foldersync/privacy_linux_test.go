@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/admin"
+	"hearth/relay/admin"
 )
 
 type modes map[string]fs.FileMode

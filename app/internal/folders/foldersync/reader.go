@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"hearth/internal/admin"
+	"hearth/relay/admin"
 	"hearth/relay/client"
 )
 

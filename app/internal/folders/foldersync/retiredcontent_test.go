@@ -10,8 +10,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"hearth/internal/admin"
 	"hearth/internal/testutil/needtest"
+	"hearth/relay/admin"
 	"hearth/relay/client"
 )
 

@@ -7,7 +7,7 @@ import (
 	"maps"
 	"slices"
 
-	"hearth/internal/admin"
+	"hearth/relay/admin"
 )
 
 // rewind is an earlier state of a part of a folder.

@@ -12,7 +12,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"hearth/internal/admin"
+	"hearth/relay/admin"
 )
 
 var longAgo = time.Date(2019, 5, 6, 7, 8, 10, 0, time.UTC)

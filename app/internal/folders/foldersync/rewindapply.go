@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"hearth/internal/admin"
+	"hearth/relay/admin"
 	"hearth/relay/client"
 )
 

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"hearth/internal/admin"
+	"hearth/relay/admin"
 )
 
 // CopyEarlier writes the state that w selects into the directory to, which it creates if

@@ -7,7 +7,7 @@ import (
 	"path"
 	"slices"
 
-	"hearth/internal/admin"
+	"hearth/relay/admin"
 )
 
 // RestoreResult describes the restore of one file.

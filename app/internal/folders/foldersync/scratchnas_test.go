@@ -4,8 +4,8 @@ import (
 	"errors"
 	"testing"
 
-	"hearth/internal/admin"
 	"hearth/internal/testutil/needtest"
+	"hearth/relay/admin"
 )
 
 const (

@@ -14,9 +14,9 @@ import (
 
 	"filippo.io/age"
 
-	"hearth/internal/admin"
 	"hearth/internal/base/escape"
 	"hearth/internal/data/recovery"
+	"hearth/relay/admin"
 	"hearth/relay/client"
 	"hearth/relay/protocol"
 )

@@ -13,12 +13,11 @@ import (
 
 	"filippo.io/age"
 
-	"hearth/internal/admin"
 	"hearth/internal/data/recovery"
 	"hearth/internal/testutil/needtest"
 	"hearth/relay"
+	"hearth/relay/admin"
 	"hearth/relay/client"
-	"hearth/relay/console"
 	"hearth/relay/protocol"
 )
 
@@ -211,7 +210,7 @@ func TestForgedFolderGetsNoFile(t *testing.T) {
 
 	// The stranger's computer calls itself "a", takes the folder's name, and claims to continue it.
 	stranger := &computer{t: t, o: a.o}
-	stranger.useKey(w, "guest", console.AccessWrite)
+	stranger.useKey(w, "guest", admin.AccessWrite)
 	stranger.o.Dir, stranger.o.Data = t.TempDir(), t.TempDir()
 	stranger.o.Stream, stranger.o.Key, stranger.o.Passphrase, stranger.o.Create = "notes--2", nil, "mine", true
 	stranger.reopen()
@@ -256,7 +255,7 @@ func TestUnusableRecoveryStreamNeverStopsSyncing(t *testing.T) {
 		reason string
 	}{
 		"read key": {func(w *world, c *computer) {
-			c.useKey(w, "reader", console.AccessRead)
+			c.useKey(w, "reader", admin.AccessRead)
 			c.reopen()
 		}, "may only read"},
 		"event stream": {func(_ *world, c *computer) {
@@ -279,8 +278,8 @@ func TestUnusableRecoveryStreamNeverStopsSyncing(t *testing.T) {
 		"erased": {func(w *world, c *computer) {
 			check(c.t, c.recoveryStream().Append(c.t.Context(), []byte("x")))
 			w.stop()
-			check(c.t, relay.EditKeys(c.t.Context(), w.dir, func(keys console.Devices) error {
-				return keys.(admin.StoppedEditor).EraseStream(c.t.Context(), console.StreamRef{Space: "default", Name: recovery.Stream})
+			check(c.t, relay.EditKeys(c.t.Context(), w.dir, func(keys admin.Devices) error {
+				return keys.(admin.StoppedEditor).EraseStream(c.t.Context(), admin.StreamRef{Space: "default", Name: recovery.Stream})
 			}))
 			w.start(w.dir)
 		}, "--release"},

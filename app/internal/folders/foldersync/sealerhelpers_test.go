@@ -11,10 +11,9 @@ import (
 
 	"filippo.io/age"
 
-	"hearth/internal/admin"
 	"hearth/internal/data/recovery"
+	"hearth/relay/admin"
 	"hearth/relay/client"
-	"hearth/relay/console"
 )
 
 // recoveryFile is a key pair.
@@ -161,8 +160,8 @@ func (c *computer) post(path, mediaType string, body []byte) {
 }
 
 // useKey makes the computer send a new access key.
-func (c *computer) useKey(w *world, name string, access console.Access) {
-	key, err := w.relay.Load().Devices().AddKey(c.t.Context(), console.KeyRequest{Name: name, Access: access})
+func (c *computer) useKey(w *world, name string, access admin.Access) {
+	key, err := w.relay.Load().Devices().AddKey(c.t.Context(), admin.KeyRequest{Name: name, Access: access})
 	check(c.t, err)
 
 	address := client.Relay{URL: c.address().URL, AccessKey: key.Secret}

@@ -13,8 +13,8 @@ import (
 
 	"hearth/app/internal/apptest"
 	"hearth/app/internal/folders/folderwatch"
-	"hearth/internal/admin"
 	"hearth/internal/testutil/needtest"
+	"hearth/relay/admin"
 )
 
 func TestServedKeepsWhatTheHistoryLacks(t *testing.T) {

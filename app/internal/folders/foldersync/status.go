@@ -4,7 +4,7 @@ import (
 	"errors"
 	"time"
 
-	"hearth/internal/admin"
+	"hearth/relay/admin"
 )
 
 // Phase is a folder's current activity.

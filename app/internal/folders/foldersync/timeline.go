@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"hearth/internal/admin"
+	"hearth/relay/admin"
 )
 
 // changePause is the time in seconds between two rounds of a sync that ends a change.

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"hearth/internal/admin"
+	"hearth/relay/admin"
 )
 
 // bursts returns the bursts after a position.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"hearth/internal/admin"
+	"hearth/relay/admin"
 )
 
 // selectState returns the state that w selects in the folder that x indexes.

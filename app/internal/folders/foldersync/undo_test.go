@@ -6,8 +6,8 @@ import (
 	"slices"
 	"testing"
 
-	"hearth/internal/admin"
 	"hearth/internal/testutil/needtest"
+	"hearth/relay/admin"
 )
 
 func wantNames(t *testing.T, what string, got []string, want ...string) {

@@ -11,7 +11,7 @@ import (
 	"sync"
 	"testing"
 
-	"hearth/internal/admin"
+	"hearth/relay/admin"
 )
 
 type policy int

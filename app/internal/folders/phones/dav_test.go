@@ -21,8 +21,8 @@ import (
 
 	"hearth/app/internal/folders/folderrelay"
 	"hearth/app/internal/folders/foldersync"
-	"hearth/internal/admin"
 	"hearth/internal/testutil/waittest"
+	"hearth/relay/admin"
 )
 
 // davResource is one response of a multistatus.

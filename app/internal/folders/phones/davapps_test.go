@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"hearth/internal/admin"
+	"hearth/relay/admin"
 )
 
 // These tests send the requests of phone apps, as their source code or their users' logs show them.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"hearth/internal/admin"
+	"hearth/relay/admin"
 )
 
 // In each case an app downloads d/f, and another app of the same phone saves "theirs" there. Once the

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"hearth/app/internal/folders/foldersync"
-	"hearth/internal/admin"
+	"hearth/relay/admin"
 )
 
 // addTitled syncs a folder with a title and a stream of its own, and returns its path.

@@ -18,11 +18,10 @@ import (
 	"hearth/app/internal/folders/folderrelay"
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/server"
-	"hearth/internal/admin"
 	"hearth/internal/testutil/fasttest"
 	"hearth/internal/testutil/waittest"
+	"hearth/relay/admin"
 	"hearth/relay/client"
-	"hearth/relay/console"
 )
 
 func init() {
@@ -62,7 +61,7 @@ func newHome(t testing.TB) *home {
 
 	o := config.ForFolder(h.data)
 	o.Listen.Value = &config.ListenAddr{Addr: config.Loopback}
-	o.Listen.Origin = console.OriginFlag
+	o.Listen.Origin = admin.OriginFlag
 	settings, err := config.Load(o)
 	check(t, err)
 	relay, err := server.Start(t.Context(), settings, server.Options{Logger: apptest.DiscardLogger()})

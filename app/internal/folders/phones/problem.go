@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin"
 	"hearth/internal/base/escape"
 	"hearth/internal/connect/netkit"
+	"hearth/relay/admin"
 )
 
 const (

@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/admin"
 	"hearth/internal/base/wake"
 	"hearth/internal/testutil/waittest"
+	"hearth/relay/admin"
 )
 
 // awaitRow waits until another process would see a matching row for Anna.

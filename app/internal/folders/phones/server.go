@@ -18,10 +18,10 @@ import (
 	"github.com/gofrs/flock"
 
 	"hearth/app/internal/folders/foldersync"
-	"hearth/internal/admin"
 	"hearth/internal/base/wake"
 	"hearth/internal/data/appstate"
 	"hearth/relay"
+	"hearth/relay/admin"
 )
 
 const (

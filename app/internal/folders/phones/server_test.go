@@ -18,9 +18,9 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/admin"
 	"hearth/internal/testutil/porttest"
 	"hearth/internal/testutil/waittest"
+	"hearth/relay/admin"
 )
 
 func listens(url string) bool {

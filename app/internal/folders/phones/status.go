@@ -10,9 +10,9 @@ import (
 
 	"github.com/gofrs/flock"
 
-	"hearth/internal/admin"
 	"hearth/internal/data/appstate"
 	"hearth/relay"
+	"hearth/relay/admin"
 )
 
 // status is what the server tells other processes, in its file.

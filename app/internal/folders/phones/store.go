@@ -17,10 +17,10 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"hearth/app/internal/terminal"
-	"hearth/internal/admin"
 	"hearth/internal/base/escape"
 	"hearth/internal/base/wake"
 	"hearth/relay"
+	"hearth/relay/admin"
 )
 
 const (

@@ -9,9 +9,9 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/admin"
 	"hearth/internal/testutil/mounttest"
 	"hearth/internal/testutil/waittest"
+	"hearth/relay/admin"
 )
 
 func TestRevokePhoneOnFullDisk(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"hearth/app/internal/folders/foldersync"
-	"hearth/internal/admin"
+	"hearth/relay/admin"
 )
 
 func (p *testPhone) wantGet(path string, status int) {

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"hearth/app/internal/folders/foldersync"
-	"hearth/internal/admin"
 	"hearth/internal/testutil/waittest"
+	"hearth/relay/admin"
 )
 
 // browse creates a photo, and returns the name of its cached thumbnail.

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"hearth/app/internal/folders/foldersync"
-	"hearth/internal/admin"
+	"hearth/relay/admin"
 )
 
 // slicePath returns the address for a slice of the six bytes of image.jpg.

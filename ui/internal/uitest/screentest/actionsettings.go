@@ -4,23 +4,23 @@ import (
 	"context"
 
 	"hearth/relay"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/reflex/actions"
 )
 
-// ActionSettings implements [console.ActionSettings] for a relay without a settings file.
+// ActionSettings implements [admin.ActionSettings] for a relay without a settings file.
 type ActionSettings struct {
 	relay *relay.Relay
 	Saved actions.Settings
 }
 
-// Resources implements [console.ActionSettings].
-func (s *ActionSettings) Resources(context.Context) (console.Resources, error) {
+// Resources implements [admin.ActionSettings].
+func (s *ActionSettings) Resources(context.Context) (admin.Resources, error) {
 	return s.Saved.Resources(), nil
 }
 
-// ChangeResources implements [console.ActionSettings].
-func (s *ActionSettings) ChangeResources(_ context.Context, change console.ResourceChange) error {
+// ChangeResources implements [admin.ActionSettings].
+func (s *ActionSettings) ChangeResources(_ context.Context, change admin.ResourceChange) error {
 	after, err := s.Saved.With(change)
 	if err == nil {
 		s.Saved = after

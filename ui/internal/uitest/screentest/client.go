@@ -8,14 +8,14 @@ import (
 	"strings"
 
 	"hearth/internal/data/seal"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/relay/protocol"
 )
 
 // AddKey creates a key with write access to the default space.
-func (h *Harness) AddKey(name string) console.NewKey {
+func (h *Harness) AddKey(name string) admin.NewKey {
 	h.T.Helper()
-	key, err := h.Relay.Devices().AddKey(h.T.Context(), console.KeyRequest{Name: name})
+	key, err := h.Relay.Devices().AddKey(h.T.Context(), admin.KeyRequest{Name: name})
 	if err != nil {
 		h.T.Fatal(err)
 	}

@@ -4,13 +4,13 @@ import (
 	"context"
 	"slices"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
-// FakeFolders is a [console.BasicFolders] that records the changes requested of it.
+// FakeFolders is a [admin.BasicFolders] that records the changes requested of it.
 type FakeFolders struct {
-	Folders  []console.Folder
-	Versions []console.FileVersion
+	Folders  []admin.Folder
+	Versions []admin.FileVersion
 	Calls    []any // the main argument of each change
 	Err      error // returned by each change
 }
@@ -21,39 +21,39 @@ func (f *FakeFolders) record(call any) error {
 }
 
 // List returns Folders.
-func (f *FakeFolders) List() []console.Folder { return f.Folders }
+func (f *FakeFolders) List() []admin.Folder { return f.Folders }
 
 // Changed never signals.
 func (f *FakeFolders) Changed() <-chan struct{} { return nil }
 
 // Preview returns a fixed result.
-func (f *FakeFolders) Preview(context.Context, string) (console.FolderPreview, error) {
-	return console.FolderPreview{Stream: "notes", Files: 2, Bytes: 3000, Warnings: "line 1 matches nothing\nb\nc\nd"}, nil
+func (f *FakeFolders) Preview(context.Context, string) (admin.FolderPreview, error) {
+	return admin.FolderPreview{Stream: "notes", Files: 2, Bytes: 3000, Warnings: "line 1 matches nothing\nb\nc\nd"}, nil
 }
 
 // Add records r.
-func (f *FakeFolders) Add(_ context.Context, r console.FolderRequest) error { return f.record(r) }
+func (f *FakeFolders) Add(_ context.Context, r admin.FolderRequest) error { return f.record(r) }
 
 // Pause records "pause DIR".
 func (f *FakeFolders) Pause(dir string) error { return f.record("pause " + dir) }
 
 // Resume records o.
-func (f *FakeFolders) Resume(_ string, o console.FolderResume) error { return f.record(o) }
+func (f *FakeFolders) Resume(_ string, o admin.FolderResume) error { return f.record(o) }
 
 // Remove records "remove DIR".
 func (f *FakeFolders) Remove(_ context.Context, dir string) error { return f.record("remove " + dir) }
 
 // Files returns the current Versions.
-func (f *FakeFolders) Files(string) ([]console.FileVersion, error) {
-	return slices.DeleteFunc(slices.Clone(f.Versions), func(v console.FileVersion) bool { return !v.Current }), nil
+func (f *FakeFolders) Files(string) ([]admin.FileVersion, error) {
+	return slices.DeleteFunc(slices.Clone(f.Versions), func(v admin.FileVersion) bool { return !v.Current }), nil
 }
 
 // History returns the Versions of path.
-func (f *FakeFolders) History(_, path string) ([]console.FileVersion, error) {
-	return slices.DeleteFunc(slices.Clone(f.Versions), func(v console.FileVersion) bool { return v.Path != path }), nil
+func (f *FakeFolders) History(_, path string) ([]admin.FileVersion, error) {
+	return slices.DeleteFunc(slices.Clone(f.Versions), func(v admin.FileVersion) bool { return v.Path != path }), nil
 }
 
 // Restore records v.
-func (f *FakeFolders) Restore(_ context.Context, _ string, v console.FileVersion) (string, error) {
+func (f *FakeFolders) Restore(_ context.Context, _ string, v admin.FileVersion) (string, error) {
 	return "", f.record(v)
 }

@@ -4,8 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // FakeHistory adds the history and the notices of [admin.Folders] to [FakeFolders].
@@ -28,8 +27,8 @@ type FakeHistory struct {
 type unimplemented struct{ admin.Folders }
 
 // NewFakeHistory returns a fake with one folder.
-func NewFakeHistory(f console.Folder) *FakeHistory {
-	return &FakeHistory{FakeFolders: &FakeFolders{Folders: []console.Folder{f}}}
+func NewFakeHistory(f admin.Folder) *FakeHistory {
+	return &FakeHistory{FakeFolders: &FakeFolders{Folders: []admin.Folder{f}}}
 }
 
 // Details returns Detail.
@@ -54,7 +53,7 @@ func (f *FakeHistory) CommandDirs() map[string]string {
 }
 
 // Join calls Add.
-func (f *FakeHistory) Join(ctx context.Context, r console.FolderRequest, _ admin.Chooser) error {
+func (f *FakeHistory) Join(ctx context.Context, r admin.FolderRequest, _ admin.Chooser) error {
 	return f.Add(ctx, r)
 }
 

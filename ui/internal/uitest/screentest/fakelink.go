@@ -4,25 +4,25 @@ import (
 	"context"
 	"strconv"
 
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
-// FakeLink implements console.BasicLink with preset values.
+// FakeLink implements admin.BasicLink with preset values.
 type FakeLink struct {
-	Local   console.Console
-	Current console.LinkState
+	Local   admin.Console
+	Current admin.LinkState
 	Calls   []string
 	Err     error
 }
 
 // Console returns Local.
-func (l *FakeLink) Console() console.Console { return l.Local }
+func (l *FakeLink) Console() admin.Console { return l.Local }
 
 // State returns Current.
-func (l *FakeLink) State() console.LinkState { return l.Current }
+func (l *FakeLink) State() admin.LinkState { return l.Current }
 
 // Desktop returns the default settings.
-func (l *FakeLink) Desktop() (console.Desktop, error) { return DefaultSettings.Desktop, nil }
+func (l *FakeLink) Desktop() (admin.Desktop, error) { return DefaultSettings.Desktop, nil }
 
 // Connect records the call and returns Err.
 func (l *FakeLink) Connect(_ context.Context, code, addr string) error {

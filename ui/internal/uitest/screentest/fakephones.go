@@ -4,8 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"hearth/internal/admin"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 )
 
 // FakePhones adds [admin.Phones] to [FakeFolders], in memory.
@@ -19,7 +18,7 @@ type FakePhones struct {
 func (h *Harness) ServePhones(dirs ...string) *FakePhones {
 	f := &FakePhones{Code: admin.PhoneCode{URL: "https://192.0.2.20:2452/.hearth/pair#code", Expires: h.Now.Add(10 * time.Minute)}}
 	for _, dir := range dirs {
-		f.Folders = append(f.Folders, console.Folder{Dir: dir})
+		f.Folders = append(f.Folders, admin.Folder{Dir: dir})
 	}
 
 	h.Env.Folders = f

@@ -14,10 +14,9 @@ import (
 	"fyne.io/fyne/v2/test"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/admin"
 	"hearth/internal/base/testhook"
 	"hearth/relay"
-	"hearth/relay/console"
+	"hearth/relay/admin"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/uitest"
@@ -80,7 +79,7 @@ func NewIn(t testing.TB, dir string) *Harness {
 		Now:               func() time.Time { return h.Now },
 		Reload:            func() { h.Reloads++ },
 		KeepRendering:     func() func() { return func() {} },
-		OnSettingsChanged: func(console.Values) {},
+		OnSettingsChanged: func(admin.Values) {},
 		Navigate:          h.Navigate,
 	}
 	widgets.SetErrorWindow(h.Frame)

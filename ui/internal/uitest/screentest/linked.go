@@ -1,24 +1,21 @@
 package screentest
 
-import (
-	"hearth/internal/admin"
-	"hearth/relay/console"
-)
+import "hearth/relay/admin"
 
 // Linked implements admin.Link in memory.
 type Linked struct {
 	FakeLink
 	Report   admin.DeviceStatus
 	Own      []string
-	Settings console.Desktop
-	remote   console.Console
+	Settings admin.Desktop
+	remote   admin.Console
 }
 
 // Link makes the harness a connected computer. Call it before creating a screen.
 func (h *Harness) Link(administrator bool) *Linked {
 	l := &Linked{Settings: DefaultSettings.Desktop}
-	l.Current = console.LinkState{
-		Status: console.LinkConnected, Relay: "shelf", Address: "192.0.2.20:2451", URL: "http://127.0.0.1:2451", Device: "Laptop",
+	l.Current = admin.LinkState{
+		Status: admin.LinkConnected, Relay: "shelf", Address: "192.0.2.20:2451", URL: "http://127.0.0.1:2451", Device: "Laptop",
 	}
 	h.Env.Link = l
 	if administrator {
@@ -33,7 +30,7 @@ func (h *Harness) Link(administrator bool) *Linked {
 func (l *Linked) DeviceStatus() admin.DeviceStatus { return l.Report }
 
 // Remote returns the harness's console for an administrator.
-func (l *Linked) Remote() console.Console { return l.remote }
+func (l *Linked) Remote() admin.Console { return l.remote }
 
 // Addresses returns Own.
 func (l *Linked) Addresses() []string { return l.Own }
@@ -47,10 +44,10 @@ func (l *Linked) SetAddresses(addresses []string) error {
 }
 
 // Desktop returns Settings.
-func (l *Linked) Desktop() (console.Desktop, error) { return l.Settings, nil }
+func (l *Linked) Desktop() (admin.Desktop, error) { return l.Settings, nil }
 
 // ChangeDesktop applies a change of the theme unless Err is set, and records one of start at login.
-func (l *Linked) ChangeDesktop(c console.DesktopChange) error {
+func (l *Linked) ChangeDesktop(c admin.DesktopChange) error {
 	if c.Login != nil {
 		return l.SetLogin(*c.Login)
 	}

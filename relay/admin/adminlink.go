@@ -1,0 +1,67 @@
+package admin
+
+import "time"
+
+// Link extends the released [admin.BasicLink].
+type Link interface {
+	BasicLink
+
+	// DeviceStatus returns what the relay last told this computer. It does not block.
+	DeviceStatus() DeviceStatus
+
+	// Remote returns the linked relay if this computer is an administrator, and otherwise nil.
+	// The result is the same value until either fact changes.
+	Remote() Console
+
+	// Addresses returns the HOST:PORT addresses that the user entered for the relay.
+	Addresses() []string
+
+	// SetAddresses checks, saves and applies them.
+	SetAddresses(addresses []string) error
+
+	// ChangeDesktop saves this computer's desktop settings.
+	ChangeDesktop(change DesktopChange) error
+}
+
+// DevicePath is the route at which a device gets its [DeviceStatus] with GET, and revokes its own
+// key with DELETE.
+const DevicePath = "/device"
+
+// RefusedUserParam is a parameter of a GET of [DevicePath]. It names an account that the device's link
+// has refused since its last request. The relay lists that among its refusals.
+const RefusedUserParam = "refused_user"
+
+// DeviceHeader is set in the response to /v1/limits by a relay that serves [DevicePath]. An older
+// relay would record a request for that route as a refusal.
+const DeviceHeader = "Hearth-Device"
+
+// ProblemsPath is the route to which a program on the relay's computer posts the problems of its
+// folders and phones. The query is a problem.ComputerReport. With DELETE, the owner dismisses the
+// syncs that have stopped.
+const ProblemsPath = "/problems"
+
+// ProblemsHeader is set in the response to /v1/limits if the client may use [ProblemsPath].
+const ProblemsHeader = "Hearth-Problems"
+
+// ProblemsInterval is how often a program repeats its post to [ProblemsPath].
+const ProblemsInterval = 20 * time.Second
+
+// DeviceStatus is what a relay tells each paired device. It reveals nothing of other spaces or devices.
+type DeviceStatus struct {
+	Time time.Time `json:"time,omitzero"` // of the report; zero if there is none, as from an older relay
+
+	KeyID  string `json:"key_id"`
+	Device string `json:"device"` // the key's current name
+	Admin  bool   `json:"admin"`
+
+	Relay     string    `json:"relay"`              // the relay's current name
+	Addresses []string  `json:"addresses"`          // HOST:PORT, home network first
+	Problems  []string  `json:"problems"`           // one sentence each; empty if the relay is healthy
+	BackedUp  time.Time `json:"backed_up,omitzero"` // zero for never
+
+	// Only windows use these, so that they agree with the relay's window.
+	OnTrial       bool `json:"on_trial,omitempty"`       // a missing backup is still a next step
+	RefusesDevice bool `json:"refuses_device,omitempty"` // some valid key has a lasting refusal
+
+	ServesPages bool `json:"serves_pages,omitempty"` // the relay confines a foreign origin to its key
+}

@@ -1,0 +1,59 @@
+package admin
+
+import (
+	"context"
+	"errors"
+)
+
+// Backlogs is the operations on the events that wait for a disabled rule.
+type Backlogs interface {
+	// RuleBacklog counts the waiting events. An enabled, unknown or invalid rule has none. A relay
+	// before 0.7 yields ErrUnsupported.
+	RuleBacklog(ctx context.Context, q BacklogQuery) (Backlog, error)
+
+	// SkipBacklog makes a rule pass its waiting events without firing. It does not enable the rule.
+	SkipBacklog(ctx context.Context, rule RuleName) error
+}
+
+// RuleName is [admin.RuleRef] with JSON tags.
+type RuleName struct {
+	Space string `json:"space"`
+	Name  string `json:"name"`
+}
+
+// BacklogQuery selects a rule that is about to be enabled.
+type BacklogQuery struct {
+	RuleName
+
+	// Text, if set, is a version that is about to be saved, and supplies the name. It has no
+	// backlog if it leaves the rule disabled.
+	Text string `json:"text,omitempty"`
+}
+
+// Backlog is the number of waiting events that pass a rule's filter.
+type Backlog struct {
+	RuleName
+	Events  uint64 `json:"events"`
+	Partial bool   `json:"partial"` // not all events could be read, so there may be more
+
+	// CatchUp is set if the rule should fire for these events, unless the user chooses otherwise.
+	CatchUp bool `json:"catch_up,omitzero"`
+}
+
+var ruleBacklog = declare(Route{Pattern: "POST /rules/backlog", ReadOnly: true, MaxBody: maxText}, Owner.RuleBacklog)
+
+// RuleBacklog implements [Owner].
+func (c Client) RuleBacklog(ctx context.Context, q BacklogQuery) (Backlog, error) {
+	backlog, err := ruleBacklog.call(ctx, c, q)
+	if errors.Is(err, ErrNotFound) { // an older relay lacks the route
+		return Backlog{}, ErrUnsupported
+	}
+	return backlog, err
+}
+
+var skipBacklog = declareCommand(Route{Pattern: "POST /rules/backlog/skip"}, Owner.SkipBacklog)
+
+// SkipBacklog implements [Owner].
+func (c Client) SkipBacklog(ctx context.Context, rule RuleName) error {
+	return skipBacklog.do(ctx, c, rule)
+}

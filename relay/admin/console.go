@@ -1,0 +1,200 @@
+// Package admin defines the administrative interface of a relay, as used by the window
+// and the command line. It does no I/O, so the same window can show a relay in its own
+// process or in another.
+package admin
+
+import (
+	"context"
+	"time"
+)
+
+// Console combines the interfaces that the window needs.
+type Console interface {
+	Relay
+	Network
+	Settings
+}
+
+// Relay inspects a relay. Its methods read from short snapshots and are safe for
+// concurrent use.
+type Relay interface {
+	// Overview returns the relay's status and totals.
+	Overview(ctx context.Context) (Overview, error)
+
+	// Streams lists at most limit streams after the given one, sorted by space and name.
+	Streams(ctx context.Context, after StreamRef, limit int) ([]Stream, error)
+
+	// Stream returns one stream, or ErrNotFound.
+	Stream(ctx context.Context, ref StreamRef) (Stream, error)
+
+	// Entries lists a stream's entries below the position before, newest first, without
+	// their data. If before is 0, it starts at the head.
+	Entries(ctx context.Context, ref StreamRef, before uint64, limit int) ([]Entry, error)
+
+	// EntryData returns the data of one entry, or ErrNotFound.
+	EntryData(ctx context.Context, ref StreamRef, position uint64) ([]byte, error)
+
+	EventLog
+
+	// Epochs lists the first positions of at most limit epochs, newest first.
+	Epochs(ctx context.Context, ref StreamRef, limit int) ([]EpochStart, error)
+
+	// Check checks a cursor against a stream. It returns ErrCursor if the cursor is
+	// malformed.
+	Check(ctx context.Context, ref StreamRef, cursor string) (Verdict, error)
+
+	// Verify recomputes every hash chain, or only that of the given stream if it is not
+	// zero. It reads all data, including blobs, and calls progress, if not nil, with byte counts. It
+	// changes no data, but a stream found to be corrupt is no longer served. It returns
+	// ErrNotFound if the stream does not exist.
+	Verify(ctx context.Context, only StreamRef, progress func(done, total uint64)) (Verification, error)
+
+	// Backups returns the backup status.
+	Backups(ctx context.Context) (Backups, error)
+
+	// BackUp writes a backup to folder, which becomes a backup folder, then reads it back
+	// and verifies it. An empty folder means the configured one. It is throttled so that
+	// writers are barely affected, and takes several times as long as reading all data.
+	// It calls progress, if not nil, with byte counts. It returns ErrBackingUp if another
+	// backup is running.
+	BackUp(ctx context.Context, folder string, progress func(done, total uint64)) (Backup, error)
+
+	// Activity returns recent client activity.
+	Activity(ctx context.Context) (Activity, error)
+
+	// Refusals lists recent refusals, newest first, with repeats aggregated.
+	Refusals(ctx context.Context) ([]Refusal, error)
+
+	// Changes returns a channel that is signaled soon after any of the above may have
+	// changed. Signals are coalesced. Call stop to release the channel.
+	Changes() (changed <-chan struct{}, stop func())
+}
+
+// Settings reads and changes the relay's settings.
+type Settings interface {
+	// Settings returns every setting with its origin.
+	Settings(ctx context.Context) (Values, error)
+
+	// Change validates, saves and applies new values. It returns a user-facing message
+	// that says what changed or needs a restart. On error, which is also user-facing,
+	// nothing changes.
+	Change(ctx context.Context, change Change) (string, error)
+
+	// Log returns the most recent log lines, oldest first.
+	Log(ctx context.Context) ([]LogLine, error)
+}
+
+// Overview holds a relay's status and totals.
+type Overview struct {
+	// Problem explains what is wrong and what to do. It is empty if the relay is healthy.
+	Problem string
+
+	// Warnings lists other conditions that need the owner's attention.
+	Warnings []Warning
+
+	// Notices lists conditions that the owner may have chosen. They are separate from Warnings,
+	// because an earlier release takes each unknown code there for a warning.
+	Notices []Warning
+
+	Name    string // name announced on the network
+	ID      string // relay ID in lowercase hexadecimal
+	Version string // program version
+	Started time.Time
+
+	// URLs lists the relay's addresses, most useful first.
+	URLs []string
+
+	// Open reports whether the relay accepts network clients without keys.
+	Open bool
+
+	// Shared reports whether the relay accepts network clients with a key over TLS.
+	Shared bool
+
+	Waiting  int    // active long polls
+	Streams  int    // streams in all spaces
+	Entries  uint64 // entries in all streams
+	Bytes    uint64 // total size of entry data
+	DiskUsed uint64 // database size in bytes
+	DiskFree uint64 // free bytes on the database's disk; 0 if unknown, and 1 if the disk is full
+
+	Blobs     uint64 // intact blobs in all streams
+	BlobBytes uint64 // their total size
+
+	// AdoptedBytes is the size of the blobs that are kept from before the latest restore.
+	AdoptedBytes uint64
+
+	// Refused counts refusals since the relay started.
+	Refused uint64
+
+	// Damaged lists the streams known to be corrupt.
+	Damaged []Damage
+
+	// Checked is the time of the last full verification; zero if none ran since the relay
+	// started.
+	Checked time.Time
+
+	// BackedUp is the time of the newest backup. BackupFailed explains why a due backup
+	// is missing. See Backups.
+	BackedUp     time.Time
+	BackupFailed string
+}
+
+// Damage describes corruption in a stream.
+type Damage struct {
+	StreamRef
+	Position uint64 // first position known to be corrupt
+	Reason   string // a clause, suitable after a colon
+}
+
+// StreamRef names a stream.
+type StreamRef struct {
+	Space string
+	Name  string
+}
+
+// Kind is what a stream holds, decided by its first write.
+type Kind string
+
+// Stream kinds.
+const (
+	KindEntries Kind = "entries" // opaque entries, written through v1
+	KindEvents  Kind = "events"  // events, written through reflexr.v1
+)
+
+// Stream describes a stream.
+type Stream struct {
+	StreamRef
+	Kind      Kind
+	Identity  string // lowercase hexadecimal
+	Head      uint64 // last position, which is also the number of entries
+	Epoch     uint32
+	Link      string // the head's link, lowercase hexadecimal
+	Bytes     uint64 // total size of entry data
+	CreatedAt time.Time
+	WrittenAt time.Time
+
+	Blobs     uint64 // intact blobs
+	BlobBytes uint64 // their total size
+
+	Hour Hour // batches per minute; zero if unknown
+
+	// Damage describes the corruption. It is empty if the stream is intact.
+	Damage string
+}
+
+// Entry describes an entry, without its data.
+type Entry struct {
+	Position  uint64
+	Epoch     uint32
+	Size      int
+	Link      string // lowercase hexadecimal
+	EndsBatch bool   // last entry of its batch
+	WrittenAt time.Time
+	Writer    string // ID of the writer's key, if any
+}
+
+// EpochStart is the first position of an epoch in a stream.
+type EpochStart struct {
+	Epoch    uint32
+	Position uint64
+}

@@ -1,0 +1,361 @@
+package admin
+
+import (
+	"strings"
+
+	"hearth/internal/base/cause"
+)
+
+// Hints shared by several explanations.
+const (
+	hintReplaced = "If you recreated the stream on purpose, reset the app's sync. Otherwise find the relay or backup that has the original stream."
+	hintAhead    = "Restore a newer backup if you have one. Otherwise the app decides what to resend."
+	hintDiverged = "Make the app read the stream again from the start. If the app has entries that the relay lacks, it must send them again."
+	hintCopy     = "Stop any app that writes to the stream, then start the copy again. It resumes where it stopped."
+	hintMissing  = "No action needed if it was removed on purpose. Otherwise check the app's settings."
+	hintUnknown  = "Update Hearth for an explanation."
+	hintNone     = "No action needed."
+)
+
+// hookHints replaces the explanations that would mention keys or apps, by refusal code.
+var hookHints = map[string]string{
+	"https_required":     "Give the sender an https:// URL, or replace the hook with one that allows plain HTTP.",
+	"method_not_allowed": "Set the sender to POST, PUT or GET.",
+	"not_found":          "Check the URL in the sender's settings.",
+	"rate_limited":       "Slow the sender down, or replace the hook with one that has a higher limit.",
+	"too_large":          "Turn off attachments in the sender's settings.",
+	"validation_failed":  "Check the body and content type in the sender's settings.",
+}
+
+const causeRestored = "The relay was restored or replaced, so the computer sends it the files that it lacks."
+
+// folderCauses explains the refusals that Hearth's sync resolves by itself, by refusal code.
+var folderCauses = map[string]string{
+	"blob_not_found":   "It asked for content that a clean-up has deleted or moved. Lost content has its own warning.",
+	"cursor_ahead":     causeRestored,
+	"cursor_diverged":  causeRestored,
+	"epoch_behind":     "Another writer raised the epoch, so the computer sends its change again.",
+	"out_of_place":     "Two computers wrote at the same time, so this one sends its change again.",
+	"stream_not_found": "The relay did not have the folder, as when it is added or after a restore.",
+	"stream_replaced":  causeRestored,
+}
+
+// saying matches the refusals whose message contains a constant of package cause.
+func saying(text string) func(Refusal) bool {
+	return func(r Refusal) bool { return strings.Contains(r.Message, text) }
+}
+
+// requestTemplates explains the codes of both protocols.
+var requestTemplates = []template{
+	{
+		when:    isDropout,
+		title:   "An upload was interrupted.",
+		cause:   "The connection dropped during the request, as when a device leaves the network. Nothing of that request was stored.",
+		hint:    "No action needed if the client tries again, as folders and most apps do. If this happens often, check the device's network.",
+		routine: true,
+	},
+	{
+		code:  "bad_request",
+		title: "An app sent a malformed request.",
+		cause: "The request did not follow the protocol. Nothing was stored.{reason}",
+		hint:  "Update the app. If it is up to date, report this to its developer.",
+	},
+	{
+		code:  "stream_not_found",
+		when:  knowsStream,
+		title: "An app knows {stream}, but the relay does not have it.",
+		cause: "The app has used this stream before, here or on another relay. Creating it again would hide that its data is missing.",
+		hint:  "If the data was moved or restored, bring back the correct copy. If you removed it on purpose, reset the app's sync.",
+	},
+	{
+		code:    "stream_not_found",
+		title:   "An app asked for {stream}, which does not exist.",
+		cause:   "A stream is created by its first write, and nothing has been written to this one.",
+		hint:    "No action needed if a device is about to create it. Otherwise check the stream name in the app.",
+		routine: true,
+	},
+	{
+		code:    "blob_not_found",
+		title:   "An app asked for stored content that {stream} does not have.",
+		cause:   "A clean-up has deleted or moved it, or it is missing from the relay's disk.",
+		hint:    "No action needed after a clean-up. Otherwise verify the relay's data.",
+		routine: true,
+	},
+	{
+		code:  "bad_range",
+		title: "An app asked for an invalid part of the stored content of {stream}.",
+		cause: "The app's request is wrong, or the content was cut short on the relay's disk.{reason}",
+		hint:  "Verify the relay's data. If it is intact, report this to the app's developer.",
+	},
+	{
+		code:  "not_found",
+		when:  saying(cause.UnknownHook),
+		title: "A sender used a wrong hook URL.",
+		cause: "The URL is mistyped, or its hook was deleted. Nothing was published.",
+		hint:  "Correct the URL in the sender's settings, or create a new hook in Automations or with “hearth hooks add”.",
+	},
+	{
+		code:  "not_found",
+		when:  func(r Refusal) bool { return isUnknownPath(r) && strings.HasPrefix(r.Path, "/v1/") },
+		title: "A client requested an unknown URL.",
+		cause: "Hearth does not serve that path, because /v1 has only the routes for entries, such as /v1/streams/NAME/entries. Nothing was stored.",
+		hint:  "Correct the URL in the app or script. For events, rules and schedules, replace /v1 with /reflex/v1.",
+	},
+	{
+		// Hearth's own clients never probe a path that a relay of this version lacks: the
+		// headers of /v1/limits announce the optional routes. So no unknown path is routine.
+		code:  "not_found",
+		when:  isUnknownPath,
+		title: "A client requested an unknown URL.",
+		cause: "Hearth does not serve that path. Nothing was stored.",
+		hint:  "Correct the URL in the app or script. The paths of entries start with /v1/, of events with /reflex/v1/, and of hooks with " + HookPrefix + ".",
+	},
+	{
+		code:  "not_found",
+		when:  func(r Refusal) bool { return r.Stream != "" },
+		title: "An app asked for something that is not in {stream}.",
+		cause: "The requested item does not exist.{reason}",
+		hint:  hintMissing,
+	},
+	{
+		code:  "not_found",
+		title: "An app asked for something that the relay does not have.",
+		cause: "The requested item does not exist.{reason}",
+		hint:  hintMissing,
+	},
+	{
+		code:  "validation_failed",
+		title: "An app sent invalid data.",
+		cause: "Nothing was stored.{reason}",
+		hint:  "Update the app. If you wrote it, correct the request; the error response has the details.",
+	},
+	{
+		code:  "invalid_state",
+		title: "A request conflicts with the relay's current state.",
+		cause: "The request is valid, but cannot be applied now.{reason}",
+		hint:  "Check the app's settings, and whether it uses another app's stream.",
+	},
+	{
+		code:  "depth_exceeded",
+		title: "Automations triggered each other in a loop.",
+		cause: "Each published an event that triggered the next, so the relay stopped the chain.",
+		hint:  "Find the rules that match their own events and narrow their filters.",
+	},
+	{
+		code:  "unsupported_protocol",
+		when:  func(r Refusal) bool { return r.Action == ActionFollow },
+		title: "A WebSocket client sent no valid hello.",
+		cause: "The relay closed the connection, and sent no events.{reason}",
+		hint:  `Make the client send {"type":"hello","protocol":"reflexr.v1"} each time it connects. If it cannot, send it the events with a rule's webhook.`,
+	},
+	{
+		code:  "unsupported_protocol",
+		title: "An app uses an unsupported protocol.",
+		cause: "This relay does not support the requested protocol or version.{reason}",
+		hint:  "Update the app or Hearth.",
+	},
+	{
+		code:  "method_not_allowed",
+		title: "An app used the wrong HTTP method.",
+		cause: "The URL exists, but does not support that method.{reason}",
+		hint:  "Update the app. If you wrote it, send an allowed method.",
+	},
+	{
+		code:  "stream_replaced",
+		title: "An app asked for {stream}, which was replaced.",
+		cause: "The stream was recreated under the same name since the app last synced. The refusal keeps the app from mixing the two.{reason}",
+		hint:  hintReplaced,
+	},
+	{
+		code:  "cursor_ahead",
+		title: "An app is ahead of {stream}.",
+		cause: "The app has read up to position {position}, but the stream ends at {head}. This happens after the relay is restored from an older backup. Nothing was silently skipped.",
+		hint:  hintAhead,
+	},
+	{
+		code:  "cursor_diverged",
+		title: "An app's copy of {stream} has diverged.",
+		cause: "The app and the relay have different entries at position {position}. This happens when new entries are written after a restore.",
+		hint:  hintDiverged,
+	},
+	{
+		code:  "epoch_behind",
+		title: "An app is out of date.",
+		cause: "Newer apps have moved {stream} to epoch {epoch}, a newer version of their data format. They could misread what this app writes, so nothing was stored.{reason}",
+		hint:  "Update the app on that device.",
+	},
+	{
+		code:  "too_large",
+		title: "A request was too large.",
+		cause: "It exceeded the size limit{limit}. Nothing was stored.{reason}",
+		hint:  "Most apps retry with smaller requests. If this one keeps failing, update it.",
+	},
+	{
+		code:  "unsupported_media_type",
+		title: "A client sent an unsupported format.",
+		cause: "The relay does not accept the request's content type.{reason}",
+		hint:  "Update the app. If you wrote it, correct its Content-Type header.",
+	},
+	{
+		code:  "internal",
+		title: "The relay had an internal error.",
+		cause: "The app is not at fault. Previously acknowledged data is safe.{reason}",
+		hint:  "Check the relay's log. The usual cause is a full or failing disk.",
+	},
+	{
+		code:  "host_refused",
+		title: "A request used an unknown host name.",
+		cause: "The relay accepts only known host names, so that websites cannot reach it through your browser.{latest}",
+		hint:  "If the name is yours, add it to “hosts” in settings.json in the data folder and restart Hearth. Otherwise no action is needed.",
+	},
+	{
+		code:    "origin_refused",
+		title:   "A website tried to use this relay through a browser.",
+		cause:   "The page received no data. All websites share this row.{latest}",
+		hint:    "If the page is yours, give it its own access key, on the Devices screen or with “hearth keys add”. For events, add its origin to “allowed_origins” in settings.json instead. Otherwise no action is needed.",
+		routine: true,
+	},
+	{
+		code:  "forbidden",
+		when:  saying(cause.Erased),
+		title: "A client tried to write to {stream}, which was erased.",
+		cause: "The name is blocked, so that apps do not upload their data again.",
+		hint:  "Remove the folder or stream from that app, or release the name in Streams or with “{release}”.",
+	},
+	{
+		code:    "forbidden",
+		when:    saying(cause.NotAdmin),
+		title:   "A computer that is no administrator tried to manage the relay.",
+		cause:   "It ran a command that needs the permission, or its window had not learned that the permission has ended.",
+		hint:    "No action needed. To allow it, turn on Administrator on the Devices screen, or run “hearth keys admin”.",
+		routine: true,
+	},
+	{
+		code:  "forbidden",
+		when:  saying(cause.ReadOnly),
+		title: "A device may only read.",
+		cause: "Its key does not allow it to {action}.",
+		hint:  "To allow this, give the device a key with write access. Otherwise no action is needed.",
+	},
+	{
+		code:  "forbidden",
+		title: "A client was denied access.",
+		cause: "It tried to {action}.{reason}",
+		hint:  "If the client is yours, fix the cause given in the reason. Otherwise no action is needed.",
+	},
+	{
+		code:  "https_required",
+		when:  saying(cause.PairingName),
+		title: "An app tried to pair through the wrong connection.",
+		cause: "It got no key.{reason}",
+		hint:  "Pair with “hearth link”, or make the app send that server name to the relay's own port.",
+	},
+	{
+		code:  "https_required",
+		title: "A request used an unencrypted connection.",
+		cause: "Nothing was read or stored.{reason}",
+		hint:  "Use the relay's https address in the app.",
+	},
+	{
+		code:    "unauthorized",
+		when:    saying(cause.WrongCode),
+		title:   "A computer entered a wrong pairing code.",
+		cause:   "The code was mistyped, expired or already used. The computer got no access.",
+		hint:    "If the computer is yours, enter a new code from Add device or “hearth pair”. Otherwise no action is needed.",
+		routine: true,
+	},
+	{
+		code:    "unauthorized",
+		when:    saying(cause.Revoked),
+		title:   "A revoked device tried to connect.",
+		cause:   "It tried to {action}, and was told that its access has ended.",
+		hint:    "No action needed. If the device should have access, add it again.",
+		routine: true,
+	},
+	{
+		code:  "unauthorized",
+		when:  saying(cause.OtherUser),
+		title: "Another account of this computer was refused.",
+		cause: "It tried to {action}.{reason}",
+		hint:  "Give its app a key from “hearth keys add”. Or, to let the account read and write every space, add it to local_users in settings.json and restart Hearth.",
+	},
+	{
+		code:  "unauthorized",
+		when:  saying(cause.LinkedUser),
+		title: "A linked computer refused another of its accounts.",
+		cause: "The account's app sent no key.{reason}",
+		hint:  "Give its app a key from “hearth keys add”. Or, to let the account use that computer's key, add it to local_users in settings.json there, and restart Hearth there.",
+	},
+	{
+		code:    "unauthorized",
+		when:    saying(cause.NoSocket),
+		title:   "Hearth could not tell a local app's account.",
+		cause:   "The app tried to {action} without a key. It has disconnected at once, or runs in a virtual machine.",
+		hint:    "If the app does not work, make it wait for the response, or give it a key from “hearth keys add”.",
+		routine: true,
+	},
+	{
+		code:  "unauthorized",
+		when:  saying(cause.UnknownUser),
+		title: "An unknown account of this computer was refused.",
+		cause: "It tried to {action}.{reason}",
+		hint:  "Give its app a key from “hearth keys add”. Or, to let all accounts read and write every space, add \"*\" to local_users in settings.json and restart Hearth.",
+	},
+	{
+		code:  "unauthorized",
+		when:  func(r Refusal) bool { return r.Key != "" },
+		title: "A device's key was refused.",
+		cause: "It tried to {action}.{reason}",
+		hint:  "If the device should have access, give it a new key on the Devices screen, or with “hearth pair” or “hearth keys add”. Otherwise no action is needed.",
+	},
+	{
+		code:  "unauthorized",
+		title: "A client without a valid key was refused.",
+		cause: "It tried to {action}.{reason}",
+		hint:  "If the device is yours, check that it sends its key as “Authorization: Bearer KEY”. If it has no valid key, use the Devices screen, “hearth pair” or “hearth keys add”. Otherwise no action is needed.",
+	},
+	{
+		code:  "wrong_kind",
+		title: "An app tried to write the wrong kind of data to {stream}.",
+		cause: "A stream holds either opaque entries or events. Its first write decides which.",
+		hint:  "Give the app a different stream name.",
+	},
+	{
+		code:  "out_of_place",
+		when:  func(r Refusal) bool { return r.Head > 0 },
+		title: "A copy of {stream} arrived out of order.",
+		cause: "The stream ends at position {head}, and the batch does not start right after it.",
+		hint:  hintCopy,
+	},
+	{
+		code:  "out_of_place",
+		title: "A copy of {stream} arrived out of order.",
+		cause: "The batch does not start at the end of the stream.",
+		hint:  hintCopy,
+	},
+	{
+		code:  "rate_limited",
+		title: "A device is sending too many requests.",
+		cause: "It was asked to retry later. Other devices are not affected.",
+		hint:  "No action needed after a short burst. If it continues, slow its apps down, or give it a new key with a higher rate.",
+	},
+	{
+		code:    "busy",
+		title:   "The relay was busy.",
+		cause:   "It refused this request for now. Nothing was lost.{reason}",
+		hint:    "Apps retry automatically. If this happens often, sync fewer devices at a time.",
+		routine: true,
+	},
+	{
+		code:  "storage_full",
+		title: "The disk is full.",
+		cause: "A write was refused, and none of it was stored. Existing data can still be read.",
+		hint:  "Free up space on the disk that holds the data folder. Writing resumes automatically.",
+	},
+	{
+		code:  "quota_exceeded",
+		title: "A storage quota is used up.",
+		cause: "A write was refused because it would exceed the quota{quota} of the space “{space}”. Existing data can still be read.",
+		hint:  "Raise or remove the space's quota under “quotas” in settings.json, then restart Hearth.",
+	},
+}

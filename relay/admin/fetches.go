@@ -1,0 +1,45 @@
+package admin
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"time"
+)
+
+// FetchLister reports how far the devices have fetched the streams of a running or stopped relay.
+type FetchLister interface {
+	// Fetches lists the readers of a stream, or of all streams for the zero name: the refused, and
+	// then the furthest behind first. It omits revoked and expired keys. A relay before 0.6 yields ErrUnsupported.
+	Fetches(ctx context.Context, stream StreamName) ([]Fetch, error)
+}
+
+// A Fetch says how far a device has fetched a stream. The relay cannot know what the device's
+// apps have applied.
+type Fetch struct {
+	StreamName
+	KeyID    string    `json:"key_id,omitempty"` // empty for the clients without a key
+	Device   string    `json:"device,omitempty"` // the key's name
+	Position uint64    `json:"position"`         // the furthest that the relay has served or was shown
+	Head     uint64    `json:"head"`
+	Time     time.Time `json:"time"` // of the last fetch; zero if the device was only refused
+
+	Refusal *LastingRefusal `json:"refusal,omitempty"` // nil unless the device is refused
+}
+
+// Behind returns the number of entries after the fetched position.
+func (f Fetch) Behind() uint64 { return f.Head - min(f.Position, f.Head) }
+
+// Reader returns the device's name for a sentence.
+func (f Fetch) Reader() string { return cmp.Or(f.Device, f.KeyID, "a client without a key") }
+
+var listFetches = declare(Route{Pattern: "GET /fetches", Params: "space name"}, Owner.Fetches)
+
+// Fetches implements [Owner].
+func (c Client) Fetches(ctx context.Context, stream StreamName) ([]Fetch, error) {
+	list, err := listFetches.call(ctx, c, stream)
+	if errors.Is(err, ErrNotFound) { // an older relay lacks the route
+		return nil, ErrUnsupported
+	}
+	return list, err
+}

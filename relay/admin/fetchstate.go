@@ -1,0 +1,138 @@
+package admin
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"math/big"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/dustin/go-humanize"
+	"github.com/dustin/go-humanize/english"
+
+	"hearth/internal/data/foldername"
+)
+
+// KeylessReaders explains the [Fetch] that has no key.
+const KeylessReaders = "All clients without a key count as one reader; give each app its own access key to tell them apart."
+
+// A FetchID names a device and a stream.
+type FetchID struct {
+	StreamName
+	KeyID string `json:"key_id,omitempty"` // empty for the clients without a key
+}
+
+// A LastingRefusal keeps a device from using a stream until a person acts. The relay stores it.
+// The fields are those of [admin.Refusal].
+type LastingRefusal struct {
+	Code     string    `json:"code"`
+	Status   int       `json:"status"`
+	Message  string    `json:"message"`
+	Action   Action    `json:"action"`
+	Client   string    `json:"client"`
+	Method   string    `json:"method"`
+	Path     string    `json:"path"`
+	Position uint64    `json:"position,omitempty"`
+	Head     uint64    `json:"head,omitempty"`
+	Epoch    uint32    `json:"epoch,omitempty"`
+	First    time.Time `json:"first"`
+	Last     time.Time `json:"last"`
+	Times    int       `json:"times"`
+}
+
+// NewLastingRefusal returns the part of r that a [Fetch] lacks.
+func NewLastingRefusal(r Refusal) LastingRefusal {
+	return LastingRefusal{
+		Code: r.Code, Status: r.Status, Message: r.Message, Action: r.Action,
+		Client: r.Client, Method: r.Method, Path: r.Path,
+		Position: r.Position, Head: r.Head, Epoch: r.Epoch,
+		First: r.First, Last: r.Last, Times: r.Times,
+	}
+}
+
+// LastRefusal returns f.Refusal, which must not be nil, in the form that [admin.Explain] takes.
+func (f Fetch) LastRefusal() Refusal {
+	r := f.Refusal
+	return Refusal{
+		Space: f.Space, Stream: f.Name, Key: f.KeyID, HasCursor: r.Action == ActionRead,
+		Code: r.Code, Status: r.Status, Message: r.Message, Action: r.Action,
+		Client: r.Client, Method: r.Method, Path: r.Path,
+		Position: r.Position, Head: r.Head, Epoch: r.Epoch,
+		First: r.First, Last: r.Last, Times: r.Times,
+	}
+}
+
+// ID returns the device and the stream of f.
+func (f Fetch) ID() FetchID { return FetchID{StreamName: f.StreamName, KeyID: f.KeyID} }
+
+// UpToDate reports whether the device has fetched everything and is not refused.
+func (f Fetch) UpToDate() bool { return f.Refusal == nil && f.Behind() == 0 }
+
+// State returns "up to date", "40 behind" or "refused at position 12 (cursor_ahead)". Every screen
+// and command shows this text. A refused append has no cursor, so its position is the fetched one, if any.
+func (f Fetch) State() string {
+	if f.UpToDate() {
+		return "up to date"
+	}
+	if f.Refusal == nil {
+		return formatCount(f.Behind()) + " behind"
+	}
+
+	position := cmp.Or(f.Refusal.Position, f.Position)
+	if position == 0 {
+		return fmt.Sprintf("refused (%s)", f.Refusal.Code)
+	}
+	return fmt.Sprintf("refused at position %s (%s)", formatCount(position), f.Refusal.Code)
+}
+
+// formatCount adds thousands separators. A client's position may not fit in an int64.
+func formatCount(n uint64) string { return humanize.BigComma(new(big.Int).SetUint64(n)) }
+
+// DeviceState summarizes the states of one device, which must not be empty, as in "40 behind in notes".
+func DeviceState(fetches []Fetch) string {
+	const maxNamed = 2 // streams that fit a line
+
+	pending := slices.DeleteFunc(slices.Clone(fetches), Fetch.UpToDate)
+	if len(pending) == 0 {
+		return fetches[0].State() + " in " + english.Plural(len(fetches), "stream", "streams")
+	}
+
+	var parts []string
+	for _, f := range pending[:min(len(pending), maxNamed)] {
+		parts = append(parts, f.State()+" in "+foldername.Readable(f.Name))
+	}
+	if more := len(pending) - maxNamed; more > 0 {
+		parts = append(parts, "not up to date in "+english.Plural(more, "more stream", "more streams"))
+	}
+	return strings.Join(parts, ", ")
+}
+
+// FetchesByKey groups a list by key ID, and keeps its order.
+func FetchesByKey(list []Fetch) map[string][]Fetch {
+	byKey := make(map[string][]Fetch)
+	for _, f := range list {
+		byKey[f.KeyID] = append(byKey[f.KeyID], f)
+	}
+	return byKey
+}
+
+// RefusedDevices returns the first refused entry of each key in list. It omits the clients without
+// a key, who need no attention because any program can be one.
+func RefusedDevices(list []Fetch) (refused []Fetch) {
+	for _, f := range list {
+		sameKey := func(other Fetch) bool { return other.KeyID == f.KeyID }
+		if f.Refusal != nil && f.KeyID != "" && !slices.ContainsFunc(refused, sameKey) {
+			refused = append(refused, f)
+		}
+	}
+	return refused
+}
+
+var dismissRefusals = declareCommand(Route{Pattern: "POST /fetches/dismiss", MaxBody: maxText}, Owner.DismissRefusals)
+
+// DismissRefusals implements [Owner].
+func (c Client) DismissRefusals(ctx context.Context, list []FetchID) error {
+	return dismissRefusals.do(ctx, c, list)
+}

@@ -1,0 +1,59 @@
+package admin
+
+import "context"
+
+// BasicLink switches the program between running its own relay and serving another computer's
+// relay on localhost. Errors are user-facing.
+type BasicLink interface {
+	// Console returns the local relay, or nil while the program is linked. The result
+	// changes only during Connect and Disconnect, even if they fail.
+	Console() Console
+
+	// State returns the current state. It does not block.
+	State() LinkState
+
+	// Connect pairs with the relay that issued code. It then stops the local relay, whose
+	// data is kept, or replaces the current link. If pairing fails, nothing changes. addr
+	// is the relay's HOST:PORT, or "" to search the network.
+	Connect(ctx context.Context, code, addr string) error
+
+	// Disconnect starts the local relay and deletes this device's key.
+	Disconnect(ctx context.Context) error
+
+	// Desktop returns the desktop settings while the program is linked.
+	Desktop() (Desktop, error)
+
+	// SetLogin enables or disables start at login.
+	SetLogin(enabled bool) error
+}
+
+// LinkState describes the connection to another computer's relay.
+type LinkState struct {
+	Status  LinkStatus `json:"status"`
+	Message string     `json:"message,omitempty"` // what is wrong and what to do
+
+	// WrongRelay means that another relay answers at Address, as after a reinstallation.
+	WrongRelay bool `json:"wrong_relay,omitempty"`
+
+	// Offline means that the relay is unreachable without a sign of a fault, as for a laptop away from home.
+	Offline bool `json:"offline,omitempty"`
+
+	Relay   string `json:"relay"`   // the relay's name
+	Address string `json:"address"` // the relay's last known HOST:PORT
+	URL     string `json:"url"`     // address for apps on this computer
+	Device  string `json:"device"`  // this computer's name on the relay
+	Space   string `json:"space"`
+	Access  Access `json:"access"`
+}
+
+// LinkStatus is the status in a [LinkState].
+type LinkStatus string
+
+// BasicLink statuses.
+const (
+	LinkOff         LinkStatus = "" // the program runs its own relay
+	LinkConnecting  LinkStatus = "connecting"
+	LinkConnected   LinkStatus = "connected"
+	LinkUnreachable LinkStatus = "unreachable" // retried automatically
+	LinkRevoked     LinkStatus = "revoked"     // the relay refuses the key; pair again
+)

@@ -1,0 +1,135 @@
+package problem
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/dustin/go-humanize/english"
+
+	"hearth/relay/admin"
+	"hearth/relay/admin/jobs"
+)
+
+// readJobs returns the watched jobs. Most relays have none, so it does not read their rules.
+func readJobs(ctx context.Context, r jobs.Relay, hooks []admin.Hook) []jobs.Job {
+	if !slices.ContainsFunc(hooks, jobs.Is) {
+		return nil
+	}
+
+	list, _ := jobs.List(ctx, r)
+	return list
+}
+
+func (l *List) addAutomations(f Facts) {
+	for i, p := range *l {
+		switch p.Code {
+		case admin.WarningAlertsWaiting:
+			(*l)[i].Hint = "Correct the channel with hearth channels add, or try it again with hearth channels test NAME."
+		case admin.WarningEndWaiting:
+			(*l)[i].Hint = "If you have switched it off yourself, use hearth runs cancel --all --rule NAME."
+		}
+	}
+
+	l.addDeadLetters(f.DeadLetters)
+	l.addJobs(f.Jobs)
+	l.addHooks(f.brokenHooks)
+	l.addHeldRuns(f)
+	for _, c := range f.Channels {
+		if c.Warning != "" {
+			l.add(ChannelBroken, "Channel "+quote(c.Name)+" cannot send alerts.", sentence(c.Warning))
+		}
+	}
+}
+
+func (l *List) addHeldRuns(f Facts) {
+	if f.HeldRuns == 0 {
+		return
+	}
+
+	var rules []string
+	otherSpace := ""
+	for _, run := range f.held {
+		rules = append(rules, run.Rule)
+		if run.Space != "default" {
+			otherSpace = " Add --space for the runs in " + quote(run.Space) + "."
+		}
+	}
+
+	p := l.add(HeldRuns, DescribeHeld(f.HeldRuns), "Check the devices of "+ruleNames(rules)+".")
+	p.Hint = "Use hearth runs retry --held or hearth runs skip --held." + otherSpace
+}
+
+func (l *List) addJobs(list []jobs.Job) {
+	states := map[string]string{"failed": " has failed.", "late": " is late."}
+	for _, job := range list {
+		if state, ok := states[job.Status]; ok {
+			p := l.add(JobFailed, "The job "+quote(job.Name)+state, "")
+			p.Hint = "If the job no longer runs, use hearth jobs delete NAME."
+		}
+	}
+}
+
+// addDeadLetters adds one problem for failed runs and one for failed events, whose cures differ.
+// They name the rules, but not the errors, which can quote events.
+func (l *List) addDeadLetters(letters []admin.DeadLetter) {
+	var runs, events []string // the rule of each
+	for _, d := range letters {
+		if d.Run == "" {
+			events = append(events, d.Rule)
+		} else {
+			runs = append(runs, d.Rule)
+		}
+	}
+	atLeast := ""
+	if len(letters) == maxCounted {
+		atLeast = "At least "
+	}
+
+	// An undelivered alert is a dead letter too.
+	if n := len(runs); n > 1 || n == 1 && !l.Has(admin.WarningAlertsUndelivered) {
+		p := l.add(DeadLetters, atLeast+english.Plural(n, "action", "actions")+" of "+ruleNames(runs)+" failed.", "")
+		p.Hint = "See hearth rules dead-letters, then use hearth runs retry --all or skip --all."
+	}
+	if n := len(events); n > 0 {
+		title := atLeast + english.Plural(n, "event", "events") + " could not be evaluated by " + ruleNames(events) + "."
+		p := l.add(DeadLetters, title, "Correct the rule or the sender. Such events are kept as dead letters until you acknowledge them.")
+		p.Hint = "See hearth rules dead-letters, then use hearth rules acknowledge --all."
+	}
+}
+
+// OfOverdueEnds returns the problem of the rules whose ends keep failing. It does not name the
+// errors, which can quote parameters.
+func OfOverdueEnds(rules []string) Problem {
+	return New(admin.WarningEndWaiting, "The action of "+ruleNames(rules)+" keeps failing at the end of a state, so a device may still be on.", "")
+}
+
+// ruleNames quotes the first distinct names.
+func ruleNames(all []string) string {
+	var rules []string
+	for _, rule := range all {
+		if name := quote(rule); !slices.Contains(rules, name) {
+			rules = append(rules, name)
+		}
+	}
+
+	names := strings.Join(rules[:min(len(rules), maxNamed)], ", ")
+	if len(rules) > maxNamed {
+		names += " and other rules"
+	}
+	return names
+}
+
+// HeldQuery returns a query for at most limit held runs. The statuses let it use an index.
+func HeldQuery(limit int) admin.RunQuery {
+	return admin.RunQuery{Status: []admin.RunStatus{admin.RunPending, admin.RunRunning, admin.RunRetrying}, Held: true, Limit: limit}
+}
+
+// DescribeHeld describes a number of [Facts.HeldRuns] in a sentence.
+func DescribeHeld(n int) string {
+	text := english.Plural(n, "restored run is held because it", "restored runs are held because they") + " may already have run."
+	if n == maxHeld {
+		return "At least " + text
+	}
+	return text
+}

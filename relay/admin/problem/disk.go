@@ -1,0 +1,67 @@
+package problem
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/dustin/go-humanize"
+
+	"hearth/internal/base/cause"
+	"hearth/internal/data/diskspace"
+	"hearth/relay/admin"
+)
+
+// minNamedStream returns the size in bytes from which a warning about the disk names a stream.
+// Erasing a smaller stream would destroy its events and hardly change the free space.
+func minNamedStream(free uint64) uint64 { return max(10_000_000, free/4) }
+
+// largestEventStream returns the zero value if there is none that the owner can erase.
+func largestEventStream(ctx context.Context, owner admin.Owner) (largest admin.Stream) {
+	for s, err := range admin.AllStreams(ctx, owner) {
+		erasable := err == nil && s.Kind == admin.KindEvents && s.Name != admin.RelayStream
+		if erasable && s.Bytes > largest.Bytes {
+			largest = s
+		}
+	}
+	return largest
+}
+
+func (l *List) addDisk(o admin.Overview, largest admin.Stream) {
+	code := diskCode(o.DiskFree)
+	if code == "" || l.Has(DiskFull) {
+		return
+	}
+
+	p := l.add(code, "", "")
+	if admin.DiskFree(o) > 0 {
+		p.Title = "Only " + humanize.Bytes(o.DiskFree) + " of disk space left."
+	}
+	if largest.Bytes < minNamedStream(o.DiskFree) {
+		return
+	}
+
+	p.Stream = largest.StreamRef
+	p.Advice += " The largest stream of events is " + quote(largest.Name) + ", with " + humanize.Bytes(largest.Bytes) +
+		". You can export it to another disk, and then erase it."
+	p.Hint = fmt.Sprintf(`Stop the relay, and run "hearth export %[1]s FILE" and "hearth erase %[1]s".`, cause.StreamArgs(largest.Space, largest.Name))
+}
+
+// diskCode returns the code for a value like [admin.Overview.DiskFree], or "" if there is no problem.
+func diskCode(free uint64) string {
+	switch {
+	case free == 0, free >= diskspace.Low:
+		return ""
+	case free < diskspace.Reserve:
+		return DiskFull
+	}
+	return DiskLow
+}
+
+// OfBlobDisk returns the problem of the disk that holds the blobs in dir, unless the database's
+// disk has the same problem. Usually they are one disk.
+func OfBlobDisk(dir string, free, databaseFree uint64) (l List) {
+	if code := diskCode(free); code != "" && code != diskCode(databaseFree) {
+		l.add(code, "Only "+humanize.Bytes(free)+" of disk space left for the stored files in "+dir+".", "")
+	}
+	return l
+}

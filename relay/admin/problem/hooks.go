@@ -1,0 +1,55 @@
+package problem
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"hearth/internal/base/cause"
+	"hearth/relay/admin"
+)
+
+// brokenHook is a hook whose stream takes no events.
+type brokenHook struct {
+	admin.HookSpec
+	erased bool // the stream's name is blocked; otherwise the stream holds entries
+}
+
+// readBrokenHooks returns up to maxNamed hooks that cannot publish.
+func readBrokenHooks(ctx context.Context, owner admin.Owner, hooks []admin.Hook) (broken []brokenHook) {
+	if len(hooks) == 0 {
+		return nil
+	}
+
+	blocked, _ := owner.ErasedStreams(ctx)
+	kinds := make(map[admin.StreamRef]admin.Kind)
+	for _, h := range hooks {
+		ref := h.Ref()
+		if _, known := kinds[ref]; !known {
+			stream, _ := owner.Stream(ctx, ref) // the first event creates a missing stream
+			kinds[ref] = stream.Kind
+		}
+
+		erased := slices.ContainsFunc(blocked, func(e admin.ErasedStream) bool { return e.StreamName == admin.StreamName(ref) })
+		if erased || kinds[ref] == admin.KindEntries {
+			broken = append(broken, brokenHook{h.HookSpec, erased})
+		}
+	}
+	return broken[:min(len(broken), maxNamed)]
+}
+
+func (l *List) addHooks(broken []brokenHook) {
+	for _, h := range broken {
+		reason := " holds entries instead of events."
+		advice := "" // the catalog's
+		hint := "Use hearth hooks delete NAME and hearth hooks add."
+		if h.erased {
+			reason = " was erased."
+			advice = "Release the stream's name in Streams, or delete the hook."
+			hint = fmt.Sprintf("Use %q or hearth hooks delete NAME.", cause.ReleaseCommand(h.Ref().Space, h.Stream))
+		}
+
+		p := l.add(HookBroken, "The hook "+quote(h.Name)+" cannot publish, because its stream "+quote(h.Stream)+reason, advice)
+		p.Hint = hint
+	}
+}

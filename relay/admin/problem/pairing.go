@@ -1,0 +1,40 @@
+package problem
+
+import (
+	"strings"
+
+	"hearth/internal/base/cause"
+	"hearth/relay/admin"
+)
+
+// Obstacle is a reason why a new device may not find or reach the relay. Its texts are untrusted.
+type Obstacle struct {
+	Text    string
+	Command string // for a terminal on the relay's computer; may be empty, or have several lines
+	Certain bool   // false for a firewall, whose rules Hearth cannot read
+}
+
+// Obstacles returns what is shown beside a pairing code: the relay's notice or else the failed checks
+// of the network test, and then the firewall's rule. checks is nil while the test runs.
+func Obstacles(o admin.Overview, checks []admin.Check) (list []Obstacle) {
+	for _, n := range o.Notices {
+		if n.Code == NotAnnounced || n.Code == NoLANAddress {
+			list = append(list, Obstacle{Text: n.Title + " " + n.Advice, Certain: true})
+		}
+	}
+	hasNotice := len(list) > 0
+
+	// Pairing involves two computers, and an administrator reads this on a third.
+	aboutRelay := strings.NewReplacer("this computer", "the relay's computer", "This computer", "The relay's computer")
+	for _, c := range checks {
+		text := aboutRelay.Replace(c.Detail + " " + c.Advice)
+		explained := hasNotice || c.Title == cause.AnnouncedCheck && len(list) > 0
+		switch {
+		case c.Outcome == admin.OutcomeBad && !explained:
+			list = append(list, Obstacle{Text: "The check “" + c.Title + "” failed. " + text, Command: c.Command, Certain: true})
+		case c.Title == cause.FirewallCheck && c.Advice != "" && !strings.HasPrefix(c.Detail, cause.NoFirewall):
+			list = append(list, Obstacle{Text: text, Command: c.Command})
+		}
+	}
+	return list
+}

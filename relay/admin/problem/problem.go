@@ -1,0 +1,140 @@
+// Package problem decides what the owner is told. [Catalog] declares each kind of problem,
+// [Facts.Problems] finds those of a relay, and [OfFolder] and [OfPhones] those of a computer.
+// The window, the commands, the log, the metrics and the channels only render the result.
+package problem
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"hearth/internal/base/escape"
+	"hearth/relay/admin"
+)
+
+// Problem is a condition that the owner should know of. Its texts are untrusted.
+type Problem struct {
+	Code     string   `json:"code"`
+	Severity Severity `json:"severity"`
+	Title    string   `json:"title"`          // one sentence
+	Advice   string   `json:"advice"`         // the cause and the cure
+	Hint     string   `json:"hint,omitempty"` // names the commands for which the window has a button
+
+	Stream admin.StreamRef `json:"-"` // set if it concerns one stream
+
+	// MassChangeID tells mass changes apart. It stays the same while a mass change grows.
+	MassChangeID string `json:"-"`
+}
+
+// New returns a problem. The title and the advice default to the summary and the advice of its kind.
+func New(code, title, advice string) Problem {
+	k := KindOf(code)
+	return Problem{Code: code, Severity: k.Severity, Title: cmp.Or(title, k.Summary), Advice: cmp.Or(advice, k.Advice)}
+}
+
+// Summary returns a problem of the relay's computer without its details.
+func Summary(code string) Problem {
+	advice := "For details, open Hearth or run hearth status on the relay's computer, as the user who syncs the folders."
+	if code == FolderStopped {
+		advice += " If that shows no problem, a sync has stopped reporting. Restart it, or run hearth status --dismiss-stopped with the relay's --data."
+	}
+	return New(code, "", advice)
+}
+
+// On reports whether p appears on any of the surfaces.
+func (p Problem) On(s Surfaces) bool { return KindOf(p.Code).Surfaces&s != 0 }
+
+// String returns all texts of p.
+func (p Problem) String() string { return strings.TrimSpace(p.Title + " " + p.Advice + " " + p.Hint) }
+
+// Warning returns p for [admin.Overview], through which a relay reports what only it can observe.
+func (p Problem) Warning() admin.Warning {
+	return admin.Warning{Code: p.Code, Title: p.Title, Advice: p.Advice}
+}
+
+// List is a list of problems.
+type List []Problem
+
+// add appends a [New] problem. The result is valid until the next call.
+func (l *List) add(code, title, advice string) *Problem {
+	*l = append(*l, New(code, title, advice))
+	return &(*l)[len(*l)-1]
+}
+
+// Has reports whether l has a problem with any of the codes.
+func (l List) Has(codes ...string) bool {
+	return slices.ContainsFunc(l, func(p Problem) bool { return slices.Contains(codes, p.Code) })
+}
+
+// With returns the problems of both lists in display order.
+func (l List) With(more List) List {
+	l = slices.Concat(l, more)
+	slices.SortStableFunc(l, func(a, b Problem) int { return rank(a.Code) - rank(b.Code) })
+	return l
+}
+
+// WithDetails is like With on the relay's computer, whose own problems replace their summaries in l.
+func (l List) WithDetails(own List) List {
+	l = slices.DeleteFunc(slices.Clone(l), func(p Problem) bool { return own.Has(p.Code) })
+	return l.With(own)
+}
+
+// Summaries returns one problem for each code in l. They name nothing.
+func (l List) Summaries() (summaries List) {
+	for _, p := range l {
+		if !summaries.Has(p.Code) {
+			summaries = append(summaries, Summary(p.Code))
+		}
+	}
+	return summaries
+}
+
+// Report returns the sentences that any device may read. It is never nil.
+func (l List) Report() []string {
+	sentences := []string{}
+	for _, p := range l.Summaries() {
+		if p.On(Devices) {
+			sentences = append(sentences, p.Title)
+		}
+	}
+	return sentences
+}
+
+// OfReport converts the [List.Report] of a relay of any version.
+func OfReport(sentences []string, connected bool) (l List) {
+	advice := "Ask an administrator to check the relay."
+	if !connected {
+		advice = "The relay reported this before it went out of reach."
+	}
+	for _, s := range sentences {
+		code := other
+		if i := slices.IndexFunc(Catalog, func(k Kind) bool { return k.Summary == s }); i >= 0 {
+			code = Catalog[i].Code
+		}
+		l.add(code, s, advice)
+	}
+	return l
+}
+
+// Print writes one row of a table for each problem.
+func (l List) Print(table io.Writer) {
+	for _, p := range l {
+		fmt.Fprintf(table, "%s\t%s\n", p.Severity, escape.TerminalLine(p.String()))
+	}
+}
+
+// Check returns an error that lists the codes of the problems that need the owner, if any.
+func (l List) Check() error {
+	var codes []string
+	for _, p := range l.Summaries() {
+		if p.Severity != Notice {
+			codes = append(codes, p.Code)
+		}
+	}
+	if len(codes) == 0 {
+		return nil
+	}
+	return fmt.Errorf("needs attention: %s", strings.Join(codes, ", "))
+}

@@ -1,0 +1,122 @@
+package problem
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"hearth/internal/base/cause"
+	"hearth/internal/data/diskspace"
+	"hearth/relay/admin"
+	"hearth/relay/admin/jobs"
+)
+
+func codes(l List) string {
+	var all []string
+	for _, p := range l {
+		all = append(all, p.Code)
+	}
+	return strings.Join(all, " ")
+}
+
+func TestRelayProblems(t *testing.T) {
+	run := admin.DeadLetter{Run: "fir_1"}
+	undelivered := admin.Overview{Warnings: []admin.Warning{{Code: admin.WarningAlertsUndelivered}}}
+	for _, c := range []struct {
+		facts Facts
+		want  string
+	}{
+		{Facts{Overview: admin.Overview{DiskFree: diskspace.Low}, HasData: true, Protection: &admin.Protection{Protected: true}}, ""},
+		{Facts{Overview: admin.Overview{DiskFree: 419e6}}, "disk_low"},
+		{Facts{Overview: admin.Overview{DiskFree: 1, Problem: "It is full."}}, "disk_full"},
+		{Facts{Overview: admin.Overview{DiskFree: 1, Problem: "It is full. " + cause.PublicClient}}, "disk_full exposed"},
+		{Facts{Overview: admin.Overview{BackupFailed: "x", Damaged: make([]admin.Damage, 1), Open: true}}, "corrupt backup_failed open"},
+		{Facts{Overview: admin.Overview{Shared: true, URLs: []string{"http://127.0.0.1:1"}}}, "no_lan_address"},
+		{Facts{Overview: admin.Overview{Warnings: []admin.Warning{{Code: "later"}}}}, "later"},
+		{Facts{Protection: &admin.Protection{State: admin.ProtectionNoBackup}}, "no_backup"},
+		{Facts{Protection: &admin.Protection{State: admin.ProtectionInsideData}}, "backup_unscheduled"},
+		{Facts{Protection: &admin.Protection{State: admin.ProtectionKeyOnRelay, OnlyCopy: &admin.RecoveryCopy{}}}, "recovery_on_relay"},
+		{Facts{Protection: &admin.Protection{Protected: true, Gap: "x", Uncovered: make([]admin.UncoveredFolder, 1)}}, "unprotected uncovered"},
+		{Facts{Overview: undelivered, DeadLetters: []admin.DeadLetter{run}}, "alerts_undelivered"},
+		{Facts{Overview: undelivered, DeadLetters: []admin.DeadLetter{{}, run}}, "alerts_undelivered dead_letters"},
+		{Facts{DeadLetters: []admin.DeadLetter{{}, run}}, "dead_letters dead_letters"},
+		{Facts{Jobs: []jobs.Job{{Status: "ok"}, {Status: "waiting"}, {Status: "unwatched"}}}, ""},
+		{Facts{Overview: undelivered, DeadLetters: []admin.DeadLetter{run, run}}, "alerts_undelivered dead_letters"},
+		{Facts{HeldRuns: 1, Channels: []admin.Channel{{Warning: "x"}, {}}}, "channel_broken held_runs"},
+	} {
+		list := c.facts.Problems()
+		if codes(list) != c.want || strings.Contains(fmt.Sprint(list), "1 B") {
+			t.Errorf("got %q (%v), want %q", codes(list), list, c.want)
+		}
+	}
+}
+
+func TestErasureIsAdvisedOnlyIfItMatters(t *testing.T) {
+	for _, c := range []struct {
+		free, stream uint64
+		want         bool
+	}{
+		{1.4e9, 2.3e6, false},
+		{1.4e9, 349e6, false},
+		{1.4e9, 350e6, true},
+		{67e6, 17e6, true},
+		{1, 2.3e6, false},
+		{1, 10e6, true},
+	} {
+		facts := Facts{Overview: admin.Overview{DiskFree: c.free}, largest: admin.Stream{Bytes: c.stream}}
+		p := facts.Problems()[0]
+		if strings.Contains(p.Advice+p.Hint, "erase") != c.want {
+			t.Errorf("%+v: got %q and %q", c, p.Advice, p.Hint)
+		}
+	}
+}
+
+func TestBlobDisk(t *testing.T) {
+	for _, c := range []struct {
+		blobs, database uint64
+		want            string
+	}{
+		{0, 1e9, ""},
+		{diskspace.Low, 1e9, ""},
+		{1e9, 1e9, ""},
+		{1e9, diskspace.Low, DiskLow},
+		{1e6, 1e9, DiskFull},
+	} {
+		if got := codes(OfBlobDisk("blobs", c.blobs, c.database)); got != c.want {
+			t.Errorf("%+v: got %q", c, got)
+		}
+	}
+}
+
+type fakePhones []admin.Phone
+
+func (f fakePhones) Phones() ([]admin.Phone, error) { return f, nil }
+
+func TestComputerProblems(t *testing.T) {
+	f := admin.Folder{Dir: "secret", Conflicts: []string{"secret"}, Problems: []admin.FileProblem{
+		{}, {NoSpace: true}, {Skipped: true}, {Skipped: true, OnlyHere: true},
+	}}
+	list := OfFolder(f, admin.FolderDetails{Dropped: "secret", MassChanges: make([]admin.MassChange, 1)})
+	f.State = admin.FolderLocked
+	list = list.With(OfFolder(f, admin.FolderDetails{}))
+
+	phones := fakePhones{
+		{Note: "A stranger was refused."},
+		{Problem: "secret", ProblemKind: admin.PhoneNoSpace},
+		{Problem: "secret", ProblemKind: admin.PhoneOtherNetwork},
+	}
+	list = list.With(OfPhones(phones, false))
+
+	want := strings.Join(ComputerCodes, " ")
+	summaries := list.Summaries()
+	if codes(list) != want || codes(summaries) != want || strings.Contains(fmt.Sprint(summaries), "secret") {
+		t.Errorf("got %q with the summaries %v", codes(list), summaries)
+	}
+	if got := summaries.WithDetails(list); !slices.Equal(got, list) {
+		t.Errorf("the details do not replace the summaries: %v", got)
+	}
+	if got := codes(OfPhones(phones, true)); got != PhoneRefused {
+		t.Errorf("away from home: got %q", got)
+	}
+}

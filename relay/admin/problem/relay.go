@@ -1,0 +1,128 @@
+package problem
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/dustin/go-humanize/english"
+
+	"hearth/internal/base/cause"
+	"hearth/internal/data/foldername"
+	"hearth/relay/admin"
+	"hearth/relay/admin/jobs"
+)
+
+const (
+	maxNamed   = 3    // corrupt streams, failed rules or broken hooks that are named
+	maxCounted = 100  // dead letters that are read; the advice is the same for any number
+	maxHeld    = 1000 // held runs that are read
+)
+
+// Facts is what the problems of a relay follow from.
+type Facts struct {
+	Overview    admin.Overview
+	Protection  *admin.Protection  // nil for an older relay
+	HasData     bool               // the relay holds more than system events
+	DeadLetters []admin.DeadLetter // the newest
+	HeldRuns    int
+	held        []admin.Run
+	Channels    []admin.Channel
+	Jobs        []jobs.Job
+	brokenHooks []brokenHook
+	largest     admin.Stream // of events; read only if the disk is low
+
+	// ReadErr is set if the relay runs, but cannot read its totals or its runs.
+	ReadErr error
+}
+
+// Read completes the overview o of a running or stopped relay. It uses only released operations,
+// so the relay can have any version. It leaves out what it cannot read: o reports a failing database.
+func Read(ctx context.Context, owner admin.Owner, o admin.Overview, q admin.ProtectionQuery) Facts {
+	f := Facts{Overview: o, HasData: hasData(ctx, owner, o.Streams)}
+	switch p, err := owner.Protection(ctx, q); {
+	case err == nil:
+		f.Protection = &p
+	case !errors.Is(err, admin.ErrUnsupported) && !errors.Is(err, admin.ErrNotFound):
+		f.Protection = &admin.Protection{State: admin.ProtectionUnavailable, Summary: unknownProtection(err)}
+	}
+
+	f.DeadLetters, _ = owner.DeadLetters(ctx, 0, maxCounted)
+	held, err := owner.RuleRuns(ctx, HeldQuery(maxHeld))
+	f.HeldRuns = len(held.Runs)
+	f.held = held.Runs
+	if slices.ContainsFunc(o.Warnings, func(w admin.Warning) bool { return w.Title == cause.Unreadable }) {
+		f.ReadErr = errors.New("the relay cannot read its database: check the disk and the log, then run hearth verify --repair")
+	} else if !o.Started.IsZero() {
+		f.ReadErr = err
+	}
+
+	if diskCode(o.DiskFree) != "" {
+		f.largest = largestEventStream(ctx, owner)
+	}
+
+	resources, _ := owner.Resources(ctx)
+	f.Channels = resources.Channels
+
+	hooks, _ := owner.ListHooks(ctx)
+	f.Jobs = readJobs(ctx, owner, hooks)
+	f.brokenHooks = readBrokenHooks(ctx, owner, hooks)
+	return f
+}
+
+// unknownProtection describes a failure to read the protection, with the error's advice if it has any.
+func unknownProtection(err error) string {
+	var advice interface{ Hint() string }
+	if errors.As(err, &advice) {
+		return fmt.Sprintf("Not known: %v; %s.", err, advice.Hint())
+	}
+	return fmt.Sprintf("Not known: %v.", err)
+}
+
+// hasData reports whether any of the relay's n streams is not a system stream. If in doubt, it reports true.
+func hasData(ctx context.Context, owner admin.Owner, n int) bool {
+	const maxSystemStreams = 16 // each space has one
+	if n == 0 || n > maxSystemStreams {
+		return n > 0
+	}
+	list, err := owner.Streams(ctx, admin.StreamRef{}, n)
+	return err != nil || slices.ContainsFunc(list, func(s admin.Stream) bool { return s.Name != admin.RelayStream })
+}
+
+// RepairDatabaseHint says how to start a repair of the database.
+const RepairDatabaseHint = "Choose Repair on the relay's Overview, or stop the relay and run hearth verify --repair."
+
+// repairHints holds the hints of the problems that have a Repair button in the window.
+var repairHints = map[string]string{
+	Corrupt:                RepairDatabaseHint,
+	DatabaseFailing:        RepairDatabaseHint,
+	admin.WarningBlobsLost: "Before you give anything up, run hearth verify --repair.",
+	IdentityChanged:        "To repair, stop the relay and run hearth verify --repair --restore-identity. To accept, run hearth status --accept-identity.",
+}
+
+// Problems returns the relay's problems in display order.
+func (f Facts) Problems() (l List) {
+	for _, w := range f.Overview.Warnings {
+		l.add(w.Code, w.Title, w.Advice)
+	}
+	l.addStorage(f.Overview)
+	for i, p := range l {
+		l[i].Hint = repairHints[p.Code]
+	}
+	l.addDisk(f.Overview, f.largest)
+	l.addNetwork(f.Overview)
+	l.addBackups(f)
+	l.addAutomations(f)
+	return l.With(nil)
+}
+
+func (l *List) addStorage(o admin.Overview) {
+	for _, d := range o.Damaged[:min(len(o.Damaged), maxNamed)] {
+		p := l.add(Corrupt, "The data of "+quote(foldername.Readable(d.Name))+" is corrupt.", "")
+		p.Stream = d.StreamRef
+	}
+	if more := len(o.Damaged) - maxNamed; more > 0 {
+		l.add(Corrupt, "The data of "+english.Plural(more, "more folder or app", "more folders or apps")+" is corrupt.", "")
+	}
+}

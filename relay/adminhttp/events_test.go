@@ -1,0 +1,125 @@
+package adminhttp_test
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+
+	"hearth/relay/admin"
+	"hearth/relay/adminhttp"
+)
+
+// publish publishes events over REST as one correlation chain.
+func publish(t *testing.T, url, stream string, events ...string) {
+	t.Helper()
+	chain := ""
+	for _, event := range events {
+		body := fmt.Sprintf(`{"events":[{"event":%s}]%s}`, event, chain)
+		response, err := http.Post(url+"/reflex/v1/streams/"+stream+"/events", "application/json", strings.NewReader(body))
+		if err != nil {
+			t.Fatal(err)
+		}
+		var published []struct{ ID string }
+		err = errors.Join(json.NewDecoder(response.Body).Decode(&published), response.Body.Close())
+		if err != nil || response.StatusCode != http.StatusOK {
+			t.Fatalf("publish: got %s, %v, want 200", response.Status, err)
+		}
+		if chain == "" {
+			chain = fmt.Sprintf(`,"correlation_id":%q`, published[0].ID)
+		}
+	}
+}
+
+func TestEventsMatchLocal(t *testing.T) {
+	r, url := start(t)
+	write(t, url, "notes", "one")
+	publish(t, url, "house",
+		`{"type":"a","message":"<first> \u202e"}`, `{"type":"b & c","n":1.50}`, `{"type":"a","text":"third"}`, `{"type":"d"}`)
+	local, remote, ctx := r.Console(), client(t, r, url), t.Context()
+	house := admin.StreamRef{Space: "default", Name: "house"}
+	for _, name := range []string{"house", "notes", "none"} {
+		ref := admin.StreamRef{Space: "default", Name: name}
+		for i, q := range []admin.EventQuery{
+			{Limit: 10},
+			{Limit: 1, Before: 3},
+			{Limit: 10, Scan: 2},
+			{Limit: 10, Scan: 1 << 40},
+			{Limit: 10, Types: []string{"b & c", "d"}},
+			{Limit: 10, Text: "FIRST> "},
+			{Limit: 10, Actor: "user:local"},
+			{Limit: 10, Actor: "user:nobody"},
+			{},
+		} {
+			checkSame(t, fmt.Sprint("Events ", name, i), func(c admin.Relay) (any, error) {
+				list, err := c.Events(ctx, ref, q)
+				slices.Sort(list.Types)
+				return list, sentinel(err)
+			}, local, remote)
+		}
+		for position := range uint64(6) {
+			checkSame(t, fmt.Sprint("Chain ", name, position), func(c admin.Relay) (any, error) {
+				chain, err := c.Chain(ctx, ref, position, 2)
+				return chain, sentinel(err)
+			}, local, remote)
+		}
+	}
+	if list, err := remote.Events(ctx, house, admin.EventQuery{Limit: 10}); err != nil || len(list.Events) != 4 {
+		t.Errorf("got %d events, %v, want 4", len(list.Events), err)
+	}
+	if chain, err := remote.Chain(ctx, house, 2, admin.MaxScan); err != nil || len(chain.Causes) != 1 || len(chain.Effects) != 2 {
+		t.Errorf("got %+v, %v, want 1 cause and 2 effects", chain, err)
+	}
+	if _, err := remote.Events(ctx, admin.StreamRef{Space: "default", Name: "notes"}, admin.EventQuery{Limit: 1}); !errors.Is(err, admin.ErrNoEvents) {
+		t.Errorf("opaque stream: got %v, want ErrNoEvents", err)
+	}
+}
+
+// sentinel returns the console error that err wraps, or err.
+func sentinel(err error) error {
+	for _, kind := range []error{admin.ErrNoEvents, admin.ErrNotFound} {
+		if errors.Is(err, kind) {
+			return kind
+		}
+	}
+	return err
+}
+
+func TestEventsRoundTrip(t *testing.T) {
+	list := filled[admin.EventList]()
+	wantSame(t, list, adminhttp.EventListOf(list).Console(), nil)
+	chain := filled[admin.Chain]()
+	wantSame(t, chain, adminhttp.ChainOf(chain).Console(), nil)
+}
+
+func TestEventsRefused(t *testing.T) {
+	r, url := start(t)
+	write(t, url, "notes", "one")
+	publish(t, url, "house", `{"type":"a"}`)
+	for path, want := range map[string]struct {
+		status int
+		code   string
+	}{
+		"events?space=default&name=house&scan=0":              {400, "bad_request"},
+		"events?space=default&name=house&scan=50001":          {400, "bad_request"},
+		"events?space=default&name=house&limit=1001":          {400, "bad_request"},
+		"events?space=default&name=house&limit=-0":            {400, "bad_request"},
+		"events?space=default&name=house&before=x":            {400, "bad_request"},
+		"events?space=default&name=house&types=a&types=b":     {400, "bad_request"},
+		"chain?space=default&name=house&position=1&scan=many": {400, "bad_request"},
+		"chain?space=default&name=house&position=x":           {400, "bad_request"},
+		"chain?space=default&name=house":                      {404, "not_found"},
+		"events?space=default&name=none":                      {404, "not_found"},
+		"events?space=default&name=notes":                     {409, "wrong_kind"},
+		"chain?space=default&name=notes&position=1":           {409, "wrong_kind"},
+	} {
+		response, body := doRequest(t, "", url+"/admin/"+path, "Bearer "+r.OwnerToken())
+		var refusal adminhttp.Refusal
+		if err := json.Unmarshal(body, &refusal); err != nil || response.StatusCode != want.status || refusal.Code != want.code {
+			t.Errorf("%s: unexpected response %s %s, %v", path, response.Status, body, err)
+		}
+	}
+}

@@ -1,0 +1,151 @@
+package adminhttp
+
+import (
+	"bufio"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"time"
+
+	"hearth/relay/admin"
+)
+
+// slotTimeout is how long a job waits for its predecessor. A client may cancel a job and
+// start the next before the relay sees the disconnect.
+const slotTimeout = time.Second
+
+// A job is a long operation that reads the whole store. T is a wire type.
+type job[T any] func(ctx context.Context, progress func(done, total uint64)) (T, error)
+
+// WorkLine is one line of the response to /admin/verify or /admin/backup. Every line
+// reports progress; the last one also has a Result or a Refusal.
+type WorkLine[T any] struct {
+	Done    uint64   `json:"done"`
+	Total   uint64   `json:"total"`
+	Result  *T       `json:"result,omitempty"`
+	Refusal *Refusal `json:"refusal,omitempty"`
+}
+
+// jobHandler runs a job and streams its progress.
+type jobHandler[T any] struct {
+	job   job[T]
+	slots chan struct{} // semaphore for jobs of this kind
+	busy  *Refusal      // sent when no slot is free
+}
+
+// ServeHTTP implements [http.Handler]. A disconnect cancels the job.
+func (h jobHandler[T]) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	ctx, cancel := context.WithCancel(r.Context())
+	defer cancel()
+	// net/http detects a disconnect only after the body has been read.
+	if _, err := io.Copy(io.Discard, http.MaxBytesReader(w, r.Body, maxChange)); err != nil {
+		refuse(w, badRequest("read request body: %v", err))
+		return
+	}
+	select {
+	case h.slots <- struct{}{}:
+	case <-time.After(slotTimeout):
+		refuse(w, h.busy)
+		return
+	case <-ctx.Done():
+		return
+	}
+	updates := make(chan WorkLine[T], 1) // the latest unsent progress
+	finished := make(chan WorkLine[T], 1)
+	go func() {
+		last := h.run(ctx, updates)
+		<-h.slots // release before the client sees the result and starts another job
+		finished <- last
+	}()
+	w.Header().Set("Content-Type", "application/x-ndjson")
+	heartbeat := time.NewTicker(heartbeatInterval)
+	defer heartbeat.Stop()
+	var line WorkLine[T]
+	for {
+		select {
+		case last := <-finished:
+			last.Done, last.Total = line.Done, line.Total
+			_ = writeLine(w, last) // fails only if the client disconnected
+			return
+		case line = <-updates:
+		case <-heartbeat.C:
+		}
+		if writeLine(w, line) != nil {
+			cancel()
+			<-finished
+			return
+		}
+		select {
+		case <-time.After(coalesceDelay):
+		case last := <-finished:
+			finished <- last
+		}
+	}
+}
+
+// run runs the job and returns the last line.
+func (h jobHandler[T]) run(ctx context.Context, updates chan WorkLine[T]) WorkLine[T] {
+	result, err := h.job(ctx, func(done, total uint64) {
+		select {
+		case <-updates:
+		default:
+		}
+		updates <- WorkLine[T]{Done: done, Total: total}
+	})
+	refusal, refused := errors.AsType[*Refusal](err)
+	switch {
+	case err == nil:
+		return WorkLine[T]{Result: &result}
+	case refused:
+		return WorkLine[T]{Refusal: refusal}
+	case errors.Is(err, admin.ErrNotFound):
+		return WorkLine[T]{Refusal: errStreamNotFound}
+	default:
+		return WorkLine[T]{Refusal: &Refusal{Code: "internal", Message: err.Error()}}
+	}
+}
+
+func writeLine[T any](w http.ResponseWriter, line WorkLine[T]) error {
+	text, err := json.Marshal(line)
+	if err != nil {
+		return err
+	}
+	return flushLine(w, string(text)+"\n")
+}
+
+// runJob starts a job on the relay and reports its progress until it finishes.
+func runJob[T any](ctx context.Context, c *Client, path string, progress func(done, total uint64)) (result T, err error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	watchdog := time.AfterFunc(idleTimeout, cancel)
+	defer watchdog.Stop()
+	response, err := c.sendJSON(ctx, http.MethodPost, path, nil)
+	if err != nil {
+		return result, err
+	}
+	defer response.Body.Close()
+	lines := bufio.NewScanner(response.Body)
+	lines.Buffer(nil, maxResponse) // the last line may list many streams
+	for ; lines.Scan(); watchdog.Reset(idleTimeout) {
+		line, err := decodeJSON[WorkLine[T]](lines.Bytes(), nil)
+		switch {
+		case err != nil:
+			return result, err
+		case line.Result != nil:
+			return *line.Result, nil
+		case line.Refusal != nil && line.Refusal.Code == errStreamNotFound.Code:
+			return result, fmt.Errorf("%w: %w", admin.ErrNotFound, line.Refusal)
+		case line.Refusal != nil:
+			return result, line.Refusal
+		case progress != nil:
+			progress(line.Done, line.Total)
+		}
+	}
+	if err := lines.Err(); err != nil {
+		return result, err
+	}
+	return result, errors.New("the relay stopped before the operation finished")
+}

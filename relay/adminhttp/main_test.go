@@ -1,0 +1,5 @@
+package adminhttp_test
+
+import "hearth/internal/testutil/fasttest"
+
+func init() { fasttest.CopyDatabases() }

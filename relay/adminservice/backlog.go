@@ -1,0 +1,71 @@
+package adminservice
+
+import (
+	"context"
+	"errors"
+
+	"hearth/internal/base/cause"
+	"hearth/relay/admin"
+	"hearth/relay/reflex"
+	"hearth/relay/reflex/rules"
+	"hearth/relay/store"
+)
+
+// RuleBacklog implements [admin.Backlogs].
+func (svc *Service) RuleBacklog(ctx context.Context, q admin.BacklogQuery) (admin.Backlog, error) {
+	var next []byte
+	if q.Text != "" {
+		d, rule, err := parseRule(q.Text)
+		if cause.Has[*admin.TextError](err) { // saving reports it
+			return admin.Backlog{}, nil
+		}
+		if err != nil {
+			return admin.Backlog{}, err
+		}
+		q.Name = rule.Name
+		next = d.spec
+	}
+
+	backlog, err := svc.relay.Reflex.Backlog(ctx, asOwner(q.Space), q.Name, next)
+	if cause.Has[*store.UnknownRuleError](err) || cause.Has[*rules.InvalidError](err) {
+		return admin.Backlog{}, nil
+	}
+	result := admin.Backlog{RuleName: q.RuleName, Events: backlog.Events, Partial: backlog.Partial}
+	if err != nil || backlog == (reflex.Backlog{}) {
+		return result, err
+	}
+
+	result.CatchUp, err = svc.catchesUp(ctx, q.RuleName, next)
+	return result, err
+}
+
+// catchesUp applies [rules.Rule.CatchesUp] to spec or, if that is nil, to the stored rule.
+func (svc *Service) catchesUp(ctx context.Context, name admin.RuleName, spec []byte) (bool, error) {
+	if spec == nil {
+		stored, err := svc.activeRule(ctx, admin.RuleRef(name))
+		if err != nil {
+			return false, err
+		}
+		spec = stored.Spec
+	}
+
+	rule, err := rules.Parse(spec)
+	return err == nil && rule.CatchesUp(), err
+}
+
+// SkipBacklog implements [admin.Backlogs].
+func (svc *Service) SkipBacklog(ctx context.Context, rule admin.RuleName) error {
+	r, err := svc.activeRule(ctx, admin.RuleRef(rule))
+	if err != nil {
+		return err
+	}
+
+	skip := reflex.ReplayRule{Rule: rule.Name, Mode: reflex.Skip}
+	for _, stream := range svc.summaries.get(r).streams {
+		err := svc.execute(ctx, admin.StreamRef{Space: rule.Space, Name: stream}, skip)
+		if err != nil && !errors.Is(err, admin.ErrNotFound) { // the stream may not exist yet
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,185 @@
+package adminservice
+
+import (
+	"context"
+	"errors"
+	"strings"
+
+	"hearth/internal/base/cause"
+	"hearth/internal/bucket"
+	"hearth/relay/admin"
+	"hearth/relay/backup"
+	"hearth/relay/internal/blobstore"
+)
+
+var errNoBucket = errors.New("no bucket is set up")
+
+// Offsite implements [admin.Reader].
+func (sv StoreView) Offsite(ctx context.Context) (admin.Offsite, error) {
+	var o admin.Offsite
+	if err := blobstore.Status(ctx, sv.blobs.Store); errors.Is(err, bucket.ErrOtherCopy) {
+		o.Foreign = append(o.Foreign, sv.blobs.URL())
+	}
+
+	if link := sv.blobs.ForeignLink(); link != "" {
+		o.Foreign = append(o.Foreign, link)
+	}
+	if local := sv.backups.State(); errors.Is(local.Failed, bucket.ErrOtherCopy) {
+		o.Foreign = append(o.Foreign, local.Folder)
+	}
+
+	s := sv.offsite.State()
+	if errors.Is(s.Failed, bucket.ErrOtherCopy) {
+		o.Foreign = append(o.Foreign, s.Bucket.URL)
+	}
+	o.Bucket = admin.Bucket{URL: s.Bucket.URL, Endpoint: s.Bucket.Endpoint, Region: s.Bucket.Region}
+	o.HasKey = s.Bucket.HasKey()
+	o.Limit = s.Limit
+	o.Backups = toBackups(s)
+	o.Note = s.Note
+	return o, nil
+}
+
+// resolve completes a request's bucket from the plan.
+func (sv StoreView) resolve(b admin.Bucket) (bucket.Config, error) {
+	saved := sv.offsite.State().Bucket
+	c := bucket.Config(b).OrKey(saved)
+	if c.URL == "" {
+		c = saved.WithKey(c)
+	}
+	if c.URL == "" {
+		return c, errNoBucket
+	}
+	return c.Clean()
+}
+
+// BackUpOffsite implements [admin.Reader].
+func (sv StoreView) BackUpOffsite(ctx context.Context, b admin.Bucket) (admin.Backup, error) {
+	c, err := sv.resolve(b)
+	if err != nil {
+		return admin.Backup{}, err
+	}
+
+	k, err := sv.offsite.BackUpToBucket(ctx, c)
+	return toBackup(k), err
+}
+
+// BackUpOffsite implements [admin.Reader]. Shutdown cancels the backup.
+func (svc *Service) BackUpOffsite(ctx context.Context, b admin.Bucket) (admin.Backup, error) {
+	ctx, cancel := svc.untilShutdown(ctx)
+	defer cancel()
+
+	created, err := svc.StoreView.BackUpOffsite(ctx, b)
+	if err != nil && svc.relay.Context.Err() != nil {
+		err = errors.New("the relay has stopped; the next backup resumes the upload")
+	}
+	return created, err
+}
+
+// TestBucket implements [admin.Reader].
+func (sv StoreView) TestBucket(ctx context.Context, b admin.Bucket) ([]string, error) {
+	c, err := sv.resolve(b)
+	if err != nil {
+		return nil, err
+	}
+	return sv.offsite.TestBucket(ctx, c)
+}
+
+// TakeOver implements [admin.Reader]. The content goes first, because it can be refused.
+func (sv StoreView) TakeOver(ctx context.Context, t admin.Takeover) (places []string, err error) {
+	take := func(place string, takeOver func() error) error {
+		err := takeOver()
+		if err == nil {
+			places = append(places, place)
+		}
+		return err
+	}
+	takeContent := func() error { return sv.blobs.TakeOver(ctx, t.Force) }
+	takeFolder := func(path string) error {
+		return take(path, func() error { return sv.backups.TakeOverFolder(ctx, path) })
+	}
+	takeOffsite := func() error {
+		c, err := sv.resolve(t.Bucket)
+		if err != nil {
+			return err
+		}
+		return take(c.URL, func() error { return sv.offsite.TakeOver(ctx, c) })
+	}
+
+	if err := checkBackupFolder(t.Folder); err != nil {
+		return nil, err
+	}
+
+	content := sv.blobs.URL()
+	switch {
+	case t.Folder != "":
+		err = takeFolder(t.Folder)
+		return places, err
+	case content != "" && strings.TrimRight(t.Bucket.URL, "/") == content:
+		err = take(content, takeContent)
+		return places, err
+	case t.Bucket.URL != "":
+		err = takeOffsite()
+		return places, err
+	case content != "":
+		if err := take(content, takeContent); err != nil {
+			return nil, err
+		}
+	}
+
+	// The other places do not depend on each other.
+	var linkErr, folderErr, offsiteErr error
+	if link := sv.blobs.ForeignLink(); link != "" {
+		linkErr = take(link, func() error { return sv.blobs.TakeOverLink(ctx) })
+	}
+	if local := sv.backups.State(); !local.Own || sv.foreignFolder() {
+		folderErr = takeFolder(local.Folder)
+	}
+	if sv.offsite.State().Bucket.URL != "" {
+		offsiteErr = takeOffsite()
+	}
+
+	// After a fire, the backup folder is gone too. Its own problem says so.
+	if cause.Has[*backup.MissingError](folderErr) && len(places) > 0 {
+		folderErr = nil
+	}
+	err = errors.Join(linkErr, folderErr, offsiteErr)
+	if err == nil && len(places) == 0 {
+		err = errors.New("no backup folder or bucket is set up: name the folder or bucket to take over; if you have just set blob_store, restart the relay first")
+	}
+	return places, err
+}
+
+// foreignFolder reports whether another copy of the relay owns the backup folder.
+func (sv StoreView) foreignFolder() bool {
+	sv.backups.Refresh()
+	return errors.Is(sv.backups.State().Failed, bucket.ErrOtherCopy)
+}
+
+// TakeOver implements [admin.Reader]. Shutdown cancels its uploads.
+func (svc *Service) TakeOver(ctx context.Context, t admin.Takeover) ([]string, error) {
+	ctx, cancel := svc.untilShutdown(ctx)
+	defer cancel()
+	return svc.StoreView.TakeOver(ctx, t)
+}
+
+// offsiteWarnings returns the current problem of the off-site backups, if any.
+func offsiteWarnings(s backup.State) []admin.Warning {
+	problem := backupProblem(s)
+	switch {
+	case errors.Is(s.Failed, bucket.ErrOtherCopy):
+		return []admin.Warning{takeoverWarning("Off-site backups are paused", s.Bucket.URL)}
+	case problem != "":
+		return []admin.Warning{{Code: admin.WarningOffsiteFailed, Title: "The off-site backup has a problem.", Advice: problem}}
+	}
+	return nil
+}
+
+func takeoverWarning(effect, url string) admin.Warning {
+	return admin.Warning{
+		Code:  admin.WarningTakeover,
+		Title: effect + ", because another copy of this relay owns " + url + ".",
+		Advice: "This happens after the data folder is restored, copied or moved. If the other copy is out of use, " +
+			"choose Take over on the Backups screen, or run hearth takeover.",
+	}
+}

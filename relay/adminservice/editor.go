@@ -1,0 +1,17 @@
+package adminservice
+
+import (
+	"hearth/relay/admin"
+	"hearth/relay/internal/hooks"
+	"hearth/relay/internal/keyring"
+	"hearth/relay/store/sqlite"
+)
+
+// Editor implements [admin.Editor].
+type Editor struct {
+	*keyring.Keyring
+	*hooks.Registry
+	Store *sqlite.Store
+}
+
+var _ admin.Editor = Editor{}

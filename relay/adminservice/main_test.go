@@ -1,0 +1,16 @@
+package adminservice_test
+
+import (
+	"testing"
+
+	"go.uber.org/goleak"
+
+	"hearth/internal/testutil/fasttest"
+)
+
+func init() {
+	fasttest.UseCheapKeys()
+	fasttest.CopyDatabases()
+}
+
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

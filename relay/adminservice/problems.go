@@ -1,0 +1,91 @@
+package adminservice
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"hearth/internal/base/cause"
+	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
+	"hearth/relay/protocol"
+	"hearth/relay/store"
+)
+
+// failureAge is how long a failed request counts as a problem, unless its cure is seen.
+const failureAge = time.Hour
+
+// Problems returns the current problems of a running relay, also while its database fails.
+func Problems(ctx context.Context, relay admin.Relay) problem.List {
+	check, cancel := context.WithTimeout(ctx, stalledAfter)
+	defer cancel()
+
+	owner, _ := admin.Adapt(relay)
+	o, err := owner.Overview(check)
+	list := failing(err)
+	if err == nil {
+		list = problem.Read(check, owner, o, admin.ProtectionQuery{}).Problems()
+	}
+	if ctx.Err() != nil { // the relay is stopping
+		return nil
+	}
+	return list
+}
+
+// failing returns the problem for an error of the database, or nil without an error.
+func failing(err error) problem.List {
+	if err == nil {
+		return nil
+	}
+	p := problem.New(problem.DatabaseFailing, "", "")
+	p.Advice = sentence(err) + " " + p.Advice
+	p.Hint = problem.RepairDatabaseHint
+	return problem.List{p}
+}
+
+// storageWarnings reports the failures of background work and of recent requests. readErr is the
+// error of reading o, or nil.
+func (svc *Service) storageWarnings(o admin.Overview, readErr error) (warnings []admin.Warning) {
+	known := problem.Facts{Overview: o}.Problems()
+	failure := cmp.Or(readErr, svc.relay.Failure())
+	stalled := cause.Has[*store.FullError](failure)
+	if stalled { // a repair would not help
+		failure = nil
+	}
+
+	explained := stalled || failure != nil || known.Has(problem.Corrupt, admin.WarningBlobsLost)
+	if !explained && svc.refusedSince(protocol.Internal, svc.relay.Started) {
+		const advice = "A request has failed with an internal error in the last hour. Check the disk and the log. " +
+			"If a disk quota is used up, raise it instead of repairing. " +
+			"This problem ends an hour after the last failure."
+		warnings = append(warnings, problem.New(problem.DatabaseFailing, "", advice).Warning())
+	}
+	for _, p := range failing(failure) {
+		if readErr != nil {
+			p.Title = cause.Unreadable
+		}
+		warnings = append(warnings, p.Warning())
+	}
+
+	// A write can also fail on a disk that reports free space. A full bucket counts as offline.
+	full := known.Has(problem.DiskFull, admin.WarningBlobsOffline)
+	low := full || known.Has(problem.DiskLow)
+	wasLow := svc.diskLow.Swap(low)
+	wasFull := svc.diskFull.Swap(full)
+	if wasLow && !low || wasFull && !full {
+		svc.diskFreed.Store(time.Now().UnixNano())
+	}
+	refused := svc.refusedSince(protocol.StorageFull, time.Unix(0, svc.diskFreed.Load()))
+	if !full && (refused || stalled) {
+		warnings = append(warnings, problem.New(problem.DiskFull, "", "").Warning())
+	}
+	return warnings
+}
+
+// refusedSince reports whether a recent request was refused with code after the time of a cure.
+// A start is a cure, because it has opened the database and written to the disk.
+func (svc *Service) refusedSince(code protocol.Code, cured time.Time) bool {
+	at := svc.relay.Observer.LastRefusal(code, "").Last
+	recent := at.After(svc.relay.Started) && time.Since(at) < failureAge
+	return recent && at.After(cured)
+}

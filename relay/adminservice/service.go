@@ -1,0 +1,214 @@
+// Package adminservice implements the owner's operations of package admin: [Service] for
+// a running relay, and [StoreView] and [Editor] for the data of a running or stopped one.
+package adminservice
+
+import (
+	"context"
+	"errors"
+	"io"
+	"runtime"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"hearth/internal/data/diskspace"
+	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
+	"hearth/relay/backup"
+	"hearth/relay/internal/blobstore"
+	"hearth/relay/internal/fetches"
+	"hearth/relay/internal/outbox"
+	"hearth/relay/internal/systemevents"
+	"hearth/relay/internal/telemetry"
+	"hearth/relay/internal/transfer"
+	"hearth/relay/notify"
+	"hearth/relay/reflex"
+	"hearth/relay/reflex/engine"
+	"hearth/relay/reflex/engine/runs"
+	"hearth/relay/store"
+)
+
+// Relay holds the parts of a running relay that a Service uses.
+type Relay struct {
+	ID, Name, Version string
+	Dir               string // data folder
+	Started           time.Time
+	Context           context.Context // cancelled when shutdown begins
+	QuotaSpaces       []string        // the spaces that have a quota, sorted
+
+	Hub      *notify.Hub
+	Backups  *backup.Manager
+	Offsite  *backup.Manager
+	Blobs    *blobstore.Service
+	Live     *transfer.LiveBlobs // holds the store of Blobs
+	Importer *transfer.Importer
+	Observer *telemetry.Observer
+	Fetches  *fetches.Table
+	Notices  *systemevents.Notices
+	Reporter *systemevents.ProblemReporter
+	Reflex   *reflex.Service
+	Engine   *engine.Engine
+	Runs     *runs.Pool
+	Outbox   *outbox.Outbox
+	Clock    *ClockMonitor
+	Syncs    *SyncMonitor
+	Editor   Editor
+	Sharing  admin.Sharing
+	CA       admin.CAReplacer
+	Inbox    admin.Inbox
+	Tester   ActionTester
+
+	// IsOpen reports whether network clients are admitted without a key.
+	IsOpen func() bool
+	// RequiresKeys reports whether every client needs a key.
+	RequiresKeys func() bool
+	// AdmitsEveryAccount reports whether no account of this computer needs a key, for lack of a lookup.
+	AdmitsEveryAccount func() bool
+	// Failure returns the error of background work on the database, or nil.
+	Failure func() error
+	// OwnMassChanges returns the IDs of the mass changes of the folders that use the relay's data folder.
+	OwnMassChanges func() []string
+	// LastVerified returns the time of the last full verification, or nil.
+	LastVerified func() *time.Time
+	// OnVerified receives the result of each completed call to Verify.
+	OnVerified func(only admin.StreamRef, v admin.Verification)
+	// OnBlobsVerified follows it with the result for the blobs.
+	OnBlobsVerified func(blobstore.Result, error)
+}
+
+// Service implements [admin.Service].
+type Service struct {
+	StoreView
+	Editor
+	ActionTester
+	admin.CAReplacer
+	admin.Inbox
+	admin.Sharing
+	relay     Relay
+	summaries summaryCache
+	uptime    *uptime
+	reported  *reportedProblems
+
+	diskLow   atomic.Bool  // at the last overview
+	diskFull  atomic.Bool  // likewise
+	diskFreed atomic.Int64 // when either ended, in Unix nanoseconds
+}
+
+var _ admin.Service = (*Service)(nil)
+
+// New returns the console of a running relay.
+func New(r Relay) *Service {
+	view := NewStoreView(r.ID, r.Dir, r.Editor.Store, r.Live, r.Backups, r.Offsite)
+	view.version = r.Version
+	view.fetches = r.Fetches
+	view.workers = runtime.GOMAXPROCS(0)/2 - 1 // Verify leaves half of the CPUs for clients
+	return &Service{
+		StoreView:    view,
+		Editor:       r.Editor,
+		ActionTester: r.Tester,
+		Inbox:        r.Inbox,
+		Sharing:      r.Sharing,
+		CAReplacer:   r.CA,
+		relay:        r,
+		uptime:       &r.Syncs.uptime,
+		reported:     loadReports(r.Dir),
+	}
+}
+
+// Overview implements [admin.Relay]. It reports a failing database as a warning.
+func (svc *Service) Overview(ctx context.Context) (admin.Overview, error) {
+	o, err := svc.StoreView.Overview(ctx)
+	if errors.Is(err, store.ErrClosed) || errors.Is(err, context.Canceled) {
+		return admin.Overview{}, err
+	}
+	o.Warnings = append(LossWarnings(ctx, svc.dir, svc.Store.Reader), o.Warnings...)
+	o.Warnings = append(o.Warnings, svc.undeliveredWarnings(ctx)...)
+	o.Warnings = append(o.Warnings, svc.waitingWarnings(ctx)...)
+	o.Warnings = append(o.Warnings, svc.endWarnings(ctx)...)
+	o.Warnings = append(o.Warnings, svc.quotaWarnings()...)
+	o.Warnings = append(o.Warnings, svc.reported.warnings()...)
+	o.Name = svc.relay.Name
+	o.Started = svc.relay.Started
+	o.Open = svc.relay.IsOpen()
+	o.Waiting = svc.relay.Observer.LongPolls()
+	o.Refused = svc.relay.Observer.RefusalCount()
+	if checked := svc.relay.LastVerified(); checked != nil {
+		o.Checked = *checked
+	}
+	AddBackupStatus(svc.StoreView, &o)
+	o.Warnings = append(o.Warnings, svc.overdueWarnings(ctx)...)
+	o.Warnings = append(o.Warnings, svc.relay.Clock.Warnings(ctx)...)
+	o.Problem = strings.TrimSpace(diskProblem(o) + " " + svc.relay.Observer.Exposure())
+	if svc.relay.Observer.SawForwarder() && !svc.relay.RequiresKeys() {
+		o.Warnings = append(o.Warnings, forwarderWarning)
+	}
+	if svc.relay.AdmitsEveryAccount() {
+		o.Notices = append(o.Notices, problem.New(problem.EveryAccount, "", "").Warning())
+	}
+	o.Warnings = append(o.Warnings, svc.storageWarnings(o, err)...)
+	return o, nil
+}
+
+var forwarderWarning = admin.Warning{
+	Code:  admin.WarningForwarded,
+	Title: "Other computers may be able to read and write without a key.",
+	Advice: "A program on this computer, such as Tailscale, a container or an SSH tunnel, seems to forward connections to Hearth. " +
+		"Its clients can pose as local apps, which need no key. " +
+		`Require a key from every client in Settings, Advanced, or set "require_keys": true in settings.json and restart Hearth.`,
+}
+
+// diskProblem returns a warning if disk space is low, or "".
+func diskProblem(o admin.Overview) string {
+	if o.DiskFree > 0 && o.DiskFree < diskspace.Reserve {
+		return "The disk is nearly full or full, and writes can fail. Free some space; stored data is safe."
+	}
+	return ""
+}
+
+// Verify implements [admin.Relay].
+func (svc *Service) Verify(ctx context.Context, only admin.StreamRef, progress func(done, total uint64)) (admin.Verification, error) {
+	return svc.verify(ctx, only, progress, &svc.relay)
+}
+
+// Streams implements [admin.Relay].
+func (svc *Service) Streams(ctx context.Context, after admin.StreamRef, limit int) ([]admin.Stream, error) {
+	list, err := svc.StoreView.Streams(ctx, after, limit)
+	now := time.Now()
+	for i := range list {
+		list[i].Hour = svc.relay.Observer.StreamHour(now, store.Ref(list[i].StreamRef))
+	}
+	return list, err
+}
+
+// Stream implements [admin.Relay].
+func (svc *Service) Stream(ctx context.Context, ref admin.StreamRef) (admin.Stream, error) {
+	s, err := svc.StoreView.Stream(ctx, ref)
+	s.Hour = svc.relay.Observer.StreamHour(time.Now(), store.Ref(ref))
+	return s, err
+}
+
+// Activity implements [admin.Relay].
+func (svc *Service) Activity(context.Context) (admin.Activity, error) {
+	return svc.relay.Observer.Activity(), nil
+}
+
+// Refusals implements [admin.Relay].
+func (svc *Service) Refusals(context.Context) ([]admin.Refusal, error) {
+	return svc.relay.Observer.Refusals(), nil
+}
+
+// Changes implements [admin.Relay].
+func (svc *Service) Changes() (changed <-chan struct{}, stop func()) {
+	s := svc.relay.Hub.SubscribeAll()
+	return s.Woken(), s.Stop
+}
+
+// Import implements [admin.Archives].
+func (svc *Service) Import(ctx context.Context, from io.Reader) ([]admin.Imported, error) {
+	return svc.relay.Importer.Import(ctx, from)
+}
+
+// Notices implements [admin.Automations].
+func (svc *Service) Notices(_ context.Context, after uint64) ([]admin.Notice, error) {
+	return svc.relay.Notices.After(after), nil
+}

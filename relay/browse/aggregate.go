@@ -1,0 +1,91 @@
+package browse
+
+import (
+	"hearth/internal/series"
+	"hearth/relay/admin"
+)
+
+// aggregate holds the groups and lines of consecutive scans.
+type aggregate struct {
+	groups map[GroupKey]*Group
+	lines  map[GroupKey]*chartLine
+}
+
+type chartLine struct {
+	series *series.Series
+	states series.StateSet
+}
+
+func newAggregate(widths map[GroupKey]series.Widths) aggregate {
+	return aggregate{groups: make(map[GroupKey]*Group), lines: newLines(widths)}
+}
+
+func newLines(widths map[GroupKey]series.Widths) map[GroupKey]*chartLine {
+	lines := make(map[GroupKey]*chartLine)
+	for key, w := range widths {
+		lines[key] = &chartLine{series: series.New(w)}
+	}
+	return lines
+}
+
+// reduceLines returns the lines that have a value.
+func reduceLines(lines map[GroupKey]*chartLine) map[GroupKey]admin.ReducedLine {
+	reduced := make(map[GroupKey]admin.ReducedLine)
+	for key, l := range lines {
+		if l.series.Len() > 0 {
+			reduced[key] = admin.ReducedLine{Part: l.series.Part(), States: uint8(l.states)}
+		}
+	}
+	return reduced
+}
+
+// addGroup adds the numbers of a group. After an error, the aggregate is useless.
+func (a *aggregate) addGroup(added Group) error {
+	g := a.groups[added.Key]
+	if g == nil {
+		g = &Group{Key: added.Key}
+		a.groups[g.Key] = g
+	}
+	g.Count += added.Count
+	g.Newest = max(g.Newest, added.Newest)
+	g.Charted = max(g.Charted, added.Charted)
+
+	values := len(a.groups)
+	if a.groups[NoValue] != nil {
+		values--
+	}
+	if values > maxGroups {
+		return ErrTooManyValues
+	}
+	return nil
+}
+
+// addLine adds the values of a range that adjoins the aggregate's range.
+func (a *aggregate) addLine(key GroupKey, added admin.ReducedLine) {
+	l := a.lines[key]
+	if l == nil {
+		l = &chartLine{series: new(series.Series)}
+		a.lines[key] = l
+	}
+	l.series.Merge(added.Part)
+	l.states |= series.StateSet(added.States)
+}
+
+// widths names the lines for the next scan.
+func (a *aggregate) widths() map[GroupKey]series.Widths {
+	widths := make(map[GroupKey]series.Widths)
+	for key, l := range a.lines {
+		widths[key] = l.series.Widths()
+	}
+	return widths
+}
+
+// hasLines reports whether the aggregate has drawn all its values of the named lines.
+func (a *aggregate) hasLines(lines map[GroupKey]series.Widths) bool {
+	for key := range lines {
+		if g := a.groups[key]; g != nil && g.Charted != 0 && a.lines[key] == nil {
+			return false
+		}
+	}
+	return true
+}

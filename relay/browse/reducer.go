@@ -1,0 +1,315 @@
+package browse
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"hearth/internal/automation"
+	"hearth/internal/series"
+	"hearth/relay/admin"
+	"hearth/relay/store"
+)
+
+// MaxLines limits the lines of a chart.
+const MaxLines = 8
+
+// The approximate sizes of the parts of a result in JSON. A row also has its data.
+const (
+	groupBytes = 48
+	pointBytes = 52
+	rowBytes   = 200
+)
+
+// Reducer builds an [admin.Reduction], in the relay or in a reader. It first gets all entries in
+// forward order, and keeps only numbers. It then gets the few entries that the result shows.
+type Reducer struct {
+	query   admin.ReduceQuery
+	filter  *Collector
+	named   []string // see Query.namedTypes
+	grouper *grouper
+	values  *valueFinder
+
+	kinds  map[string]*matchKind    // by the type as a JSON string
+	groups map[string]*reducedGroup // by their folded value
+	lines  map[GroupKey]*chartLine
+	size   int // of the groups, their rows and the lines
+	result admin.Reduction
+
+	invalid       []uint64            // the positions of invalid envelopes, which a check will probably find damaged
+	groupRows     map[uint64]GroupKey // by position
+	rows, samples excerpt
+}
+
+type reducedGroup struct {
+	admin.ReducedGroup
+	key      GroupKey
+	needsRow bool
+	newest   uint64
+	rowSize  int
+}
+
+// reducible is a match, as far as a reducer needs it.
+type reducible struct {
+	position uint64
+	size     int // stored bytes
+	content  document
+
+	time     time.Time
+	envelope []byte // if set, it holds the time, which only a point needs
+}
+
+// matchKind holds what the events of one type share.
+type matchKind struct {
+	userData bool
+	group    *reducedGroup // set by the first event, if the type decides the group
+}
+
+// NewReducer returns a reducer for a query of s, or an error if the query is invalid.
+func NewReducer(s admin.Stream, q admin.ReduceQuery) (*Reducer, error) {
+	if len(q.Lines) > MaxLines {
+		return nil, fmt.Errorf("a chart has at most %d lines, but the query names %d", MaxLines, len(q.Lines))
+	}
+	if min(q.Rows, q.Samples) < 0 || max(q.Rows, q.Samples) > maxMatches {
+		return nil, fmt.Errorf("rows and samples must be between 0 and %d", maxMatches)
+	}
+
+	q.Scan.Backward = false
+	filter, err := NewCollector(s, q.Scan)
+	if err != nil {
+		return nil, err
+	}
+
+	q.Known = slices.Sorted(slices.Values(q.Known))
+	return &Reducer{
+		query:     q,
+		filter:    filter,
+		named:     Query{Search: q.Scan.Search, Text: q.Scan.Text, Types: q.Scan.Types}.namedTypes(),
+		grouper:   newGrouper(q.GroupBy),
+		values:    newValueFinder(q.Chart),
+		kinds:     make(map[string]*matchKind),
+		groups:    make(map[string]*reducedGroup),
+		lines:     newLines(q.Lines),
+		groupRows: make(map[uint64]GroupKey),
+		result:    admin.Reduction{Identity: s.Identity, Head: s.Head},
+	}, nil
+}
+
+// Skip is like [Collector.Skip].
+func (r *Reducer) Skip(s store.Segment) (skipped, more bool) { return r.filter.Skip(s) }
+
+// Add examines the next entry, and reports whether the scan should continue. It does not retain record.
+func (r *Reducer) Add(record *store.Record) (more bool) {
+	if r.filter.examine(record) {
+		r.addStored(record)
+	}
+	return r.size < maxResultBytes && r.filter.wantsMore()
+}
+
+// addStored adds a match, of which it decodes less than eventRecord and entryRecord would.
+func (r *Reducer) addStored(record *store.Record) {
+	m := reducible{position: record.Seq, time: record.WrittenAt, size: len(record.Data)}
+	if !r.filter.events {
+		if r.readsFields() {
+			m.content = parse(record.Data)
+		}
+		r.add(&m, &matchKind{userData: stateOf(record.Data) == Plain})
+		return
+	}
+
+	event, quotedType, ok := locateEvent(record.Data)
+	if !ok {
+		r.invalid = append(r.invalid, record.Seq)
+		r.add(&m, new(matchKind))
+		return
+	}
+
+	m.content = document{syntaxJSON, event}
+	m.envelope = record.Data
+	r.add(&m, r.kindOf(quotedType))
+}
+
+func (r *Reducer) kindOf(quotedType []byte) *matchKind {
+	kind := r.kinds[string(quotedType)]
+	if kind == nil {
+		kind = &matchKind{userData: r.isUserType(eventType(store.Envelope{Type: quotedType}))}
+		r.kinds[string(quotedType)] = kind
+	}
+	return kind
+}
+
+// addRecord adds a match that a reader has fetched and decoded.
+func (r *Reducer) addRecord(record Record) {
+	kind := matchKind{userData: record.State.readable() && r.isUserType(record.Type)}
+	m := reducible{position: record.Position, time: record.Time, size: record.Size}
+	if r.readsFields() {
+		m.content = record.document()
+	}
+	r.add(&m, &kind)
+}
+
+func (r *Reducer) readsFields() bool { return r.query.GroupBy != "" || r.query.Chart != "" }
+
+func (r *Reducer) isUserType(name string) bool {
+	return !automation.IsReservedType(name) || slices.Contains(r.named, name)
+}
+
+func (r *Reducer) add(m *reducible, kind *matchKind) {
+	if r.query.List && (kind.userData || !r.query.UserData) {
+		r.result.Listed = setBit(r.result.Listed, m.position-r.query.Scan.After-1)
+	}
+	if !kind.userData {
+		return
+	}
+
+	g := kind.group
+	if g == nil {
+		g = r.groupOf(m.content)
+	}
+	if r.query.GroupBy == "type" || r.query.GroupBy == "" {
+		kind.group = g
+	}
+
+	g.Count++
+	if g.needsRow {
+		r.size -= g.rowSize
+		g.newest = m.position
+		g.rowSize = rowBytes + inlineSize(m.size)
+		r.size += g.rowSize
+	}
+
+	if value, states, ok := r.values.find(m.content); ok {
+		g.Charted = m.position
+		r.draw(g.key, m, value, states)
+	}
+}
+
+func (r *Reducer) groupOf(d document) *reducedGroup {
+	value := r.grouper.fold(d)
+	if g := r.groups[string(value)]; g != nil {
+		return g
+	}
+
+	key := groupKey(value)
+	_, known := slices.BinarySearch(r.query.Known, key)
+	g := &reducedGroup{key: key, needsRow: r.query.GroupBy != "" && !known}
+	r.groups[string(value)] = g
+	r.size += groupBytes
+	return g
+}
+
+// draw adds a value to the line of its group, unless all lines are taken.
+func (r *Reducer) draw(key GroupKey, m *reducible, value float64, states series.StateSet) {
+	l := r.lines[key]
+	if l == nil {
+		if len(r.lines) == MaxLines {
+			return
+		}
+		l = &chartLine{series: new(series.Series)}
+		r.lines[key] = l
+	}
+
+	if m.envelope != nil {
+		m.time = locateTime(m.envelope)
+	}
+
+	before := l.series.MaxPoints()
+	if states == 0 {
+		l.series.Add(m.position, m.time, value)
+	} else {
+		l.series.AddBoolean(m.position, m.time, value)
+	}
+	l.states |= states
+	r.size += pointBytes * (l.series.MaxPoints() - before)
+}
+
+// Finish ends the scan, and returns the positions of the result's rows and points in ascending
+// order. The caller checks those entries, and passes them to [Reducer.Fill].
+func (r *Reducer) Finish() (shown []uint64) {
+	r.result.Last = r.filter.result.Last
+	r.result.Lines = reduceLines(r.lines)
+	for _, l := range r.result.Lines {
+		for _, p := range l.Points {
+			shown = append(shown, p.Position)
+		}
+	}
+	if r.query.Samples > 0 {
+		r.samples.positions = sample(shown, r.query.Samples)
+	}
+
+	if r.query.Rows > 0 {
+		r.rows.positions = lastN(appendBits(nil, r.result.Listed, r.query.Scan.After+1), r.query.Rows)
+		shown = append(shown, r.rows.positions...)
+	}
+
+	r.result.Groups = make(map[GroupKey]admin.ReducedGroup, len(r.groups))
+	for _, g := range r.groups {
+		r.result.Groups[g.key] = g.ReducedGroup
+		if g.needsRow {
+			r.groupRows[g.newest] = g.key
+			shown = append(shown, g.newest)
+		}
+	}
+
+	shown = append(shown, r.invalid...)
+	slices.Sort(shown)
+	return slices.Compact(shown)
+}
+
+// sample returns up to n positions in ascending order. It picks them by Fibonacci hashing, because
+// a fixed stride could miss a device among several that report in turn.
+func sample(positions []uint64, n int) []uint64 {
+	const golden = 0x9e3779b97f4a7c15
+	shuffled := slices.SortedFunc(slices.Values(positions), func(a, b uint64) int { return cmp.Compare(a*golden, b*golden) })
+	return slices.Sorted(slices.Values(lastN(shuffled, n)))
+}
+
+// Fill copies an entry into the result, if the result has a place for it. Call it in forward order.
+func (r *Reducer) Fill(record *store.Record) {
+	r.fill(record.Seq, func() admin.ScanMatch { return newMatch(record) })
+}
+
+func (r *Reducer) fill(position uint64, match func() admin.ScanMatch) {
+	if key, ok := r.groupRows[position]; ok {
+		g := r.result.Groups[key]
+		g.Row = new(match())
+		r.result.Groups[key] = g
+	}
+	if r.rows.wants(position) {
+		r.rows.add(match())
+	}
+	if r.samples.wants(position) {
+		r.samples.add(match())
+	}
+}
+
+// Result returns the filled result.
+func (r *Reducer) Result() admin.Reduction {
+	r.result.Rows = r.rows.matches
+	r.result.Samples = r.samples.matches
+	return r.result
+}
+
+// excerpt collects entries that a reader can do without. It keeps the last maxInline bytes of them.
+type excerpt struct {
+	positions []uint64 // ascending
+	matches   []admin.ScanMatch
+	size      int
+}
+
+func (e *excerpt) wants(position uint64) bool {
+	_, found := slices.BinarySearch(e.positions, position)
+	return found
+}
+
+func (e *excerpt) add(m admin.ScanMatch) {
+	e.matches = append(e.matches, m)
+	e.size += len(m.Data)
+	for e.size > maxInline {
+		e.size -= len(e.matches[0].Data)
+		e.matches = slices.Delete(e.matches, 0, 1)
+	}
+}
+
+func lastN[T any](s []T, n int) []T { return s[max(0, len(s)-n):] }

@@ -1,5 +1,0 @@
-package consolehttp_test
-
-import "hearth/internal/testutil/fasttest"
-
-func init() { fasttest.CopyDatabases() }
