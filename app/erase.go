@@ -39,7 +39,7 @@ Examples:
 
 // Run erases a stream or releases its name.
 func (c eraseCommand) Run(ctx context.Context, out io.Writer) error {
-	name := admin.StreamName{Space: c.Space, Name: c.Stream}
+	name := admin.StreamRef{Space: c.Space, Name: c.Stream}
 	if c.Release {
 		return c.release(ctx, out, name)
 	}
@@ -48,7 +48,7 @@ func (c eraseCommand) Run(ctx context.Context, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	err = backupcmd.RefuseIfLinked(ctx, folder, func(s restore.Service) string { return s.EraseCommand(admin.StreamRef(name)) })
+	err = backupcmd.RefuseIfLinked(ctx, folder, func(s restore.Service) string { return s.EraseCommand(name) })
 	if err != nil {
 		return err
 	}
@@ -61,7 +61,7 @@ func (c eraseCommand) Run(ctx context.Context, out io.Writer) error {
 		if err := c.confirm(ctx); err != nil {
 			return err
 		}
-		if err := server.Erase(ctx, folder, admin.StreamRef(name)); err != nil {
+		if err := server.Erase(ctx, folder, name); err != nil {
 			return remote.AlreadyRunning(folder, err)
 		}
 	}
@@ -72,7 +72,7 @@ func (c eraseCommand) Run(ctx context.Context, out io.Writer) error {
 }
 
 // release unblocks the name of an erased stream.
-func (c eraseCommand) release(ctx context.Context, out io.Writer, name admin.StreamName) error {
+func (c eraseCommand) release(ctx context.Context, out io.Writer, name admin.StreamRef) error {
 	var erased []admin.ErasedStream
 	_ = server.WithOwner(ctx, c.FolderFlag, server.Configure, func(o admin.Owner) (err error) { // they only supply the advice
 		erased, err = o.ErasedStreams(ctx)
@@ -86,7 +86,7 @@ func (c eraseCommand) release(ctx context.Context, out io.Writer, name admin.Str
 
 	_, err = fmt.Fprintf(out, "Released the name %q. Apps that still use it will upload their data again.\n", c.Stream)
 	for _, s := range erased {
-		if s.StreamName == name && len(s.StateRules) > 0 {
+		if s.StreamRef == name && len(s.StateRules) > 0 {
 			fmt.Fprintln(out, terminal.Printable(admin.LostStatesAdvice(s.StateRules)))
 		}
 	}
@@ -94,7 +94,7 @@ func (c eraseCommand) release(ctx context.Context, out io.Writer, name admin.Str
 }
 
 // preview prints what would be lost. It returns false if the stream is already erased.
-func (c eraseCommand) preview(ctx context.Context, out io.Writer, folder string, name admin.StreamName) (pending bool, err error) {
+func (c eraseCommand) preview(ctx context.Context, out io.Writer, folder string, name admin.StreamRef) (pending bool, err error) {
 	client, _, err := remote.AttachRunning(ctx, folder)
 	if err != nil {
 		return false, err
@@ -108,10 +108,10 @@ func (c eraseCommand) preview(ctx context.Context, out io.Writer, folder string,
 		e, err := o.PreviewErasure(ctx, name)
 		if errors.Is(err, admin.ErrNotFound) {
 			erased, err := o.ErasedStreams(ctx)
-			if err != nil || slices.ContainsFunc(erased, func(s admin.ErasedStream) bool { return s.StreamName == name }) {
+			if err != nil || slices.ContainsFunc(erased, func(s admin.ErasedStream) bool { return s.StreamRef == name }) {
 				return err
 			}
-			return terminal.StreamNotFound(admin.StreamRef(name))
+			return terminal.StreamNotFound(name)
 		}
 		if err != nil {
 			return err

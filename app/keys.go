@@ -121,7 +121,7 @@ func (c keysListCommand) read(ctx context.Context) ([]listedKey, error) {
 		}
 
 		// A corrupt stream must not keep the owner from finding the key to revoke.
-		fetches, err := o.Fetches(ctx, admin.StreamName{})
+		fetches, err := o.Fetches(ctx, admin.StreamRef{})
 		if err != nil && !errors.Is(err, admin.ErrUnsupported) {
 			terminal.PrintWarning(os.Stderr, "cannot show which device is up to date: "+err.Error())
 		}
@@ -198,7 +198,7 @@ type keysDismissCommand struct {
 func (c keysDismissCommand) Run(ctx context.Context, out io.Writer) error {
 	var ids []admin.FetchID
 	key, err := editKey(ctx, c.FolderFlag, c.Key, func(o admin.Owner, id string) error {
-		fetches, err := o.Fetches(ctx, admin.StreamName{})
+		fetches, err := o.Fetches(ctx, admin.StreamRef{})
 		for _, f := range fetches {
 			if f.KeyID == id && f.Refusal != nil {
 				ids = append(ids, f.ID())

@@ -113,7 +113,7 @@ func (c streamsCommand) show(ctx context.Context, r admin.Reader, out io.Writer)
 		return err
 	}
 
-	fetches, err := r.Fetches(ctx, admin.StreamName(ref))
+	fetches, err := r.Fetches(ctx, ref)
 	oldRelay := errors.Is(err, admin.ErrUnsupported)
 	if err != nil && !oldRelay {
 		return err

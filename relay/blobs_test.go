@@ -336,7 +336,7 @@ func TestBlockedNameRefusesBlobs(t *testing.T) {
 		t.Errorf("%s was stored", file)
 	}
 
-	r.check(r.Console().(admin.Service).ReleaseStream(t.Context(), admin.StreamName(relaytest.Ref("photos"))))
+	r.check(r.Console().(admin.Service).ReleaseStream(t.Context(), admin.StreamRef(relaytest.Ref("photos"))))
 	r.put("new", "200")
 }
 

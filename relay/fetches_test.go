@@ -64,7 +64,7 @@ func (f *fetchTest) get(header http.Header, path string) {
 func (f *fetchTest) list(r admin.Relay) string {
 	f.t.Helper()
 	owner, _ := admin.Adapt(r)
-	list, err := owner.Fetches(f.t.Context(), admin.StreamName{})
+	list, err := owner.Fetches(f.t.Context(), admin.StreamRef{})
 	if err != nil {
 		f.t.Fatal(err)
 	}
@@ -235,7 +235,7 @@ func TestFetchesThatDoNotFitAreDropped(t *testing.T) {
 
 func (f *fetchTest) wantState(after, want string) {
 	f.t.Helper()
-	list, err := f.Console().(admin.Service).Fetches(f.t.Context(), admin.StreamName{})
+	list, err := f.Console().(admin.Service).Fetches(f.t.Context(), admin.StreamRef{})
 	if err != nil {
 		f.t.Fatal(err)
 	}

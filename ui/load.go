@@ -146,7 +146,7 @@ func (v *mainWindow) loadRelay(ctx context.Context) func() {
 		return func() { v.trialEnd = end }, nil
 	})
 	add(func(ctx context.Context) (func(), error) {
-		fetches, err := v.env.Console.Fetches(ctx, admin.StreamName{})
+		fetches, err := v.env.Console.Fetches(ctx, admin.StreamRef{})
 		return func() { v.fetches = fetches }, err
 	})
 	add(func(ctx context.Context) (func(), error) { return v.pollAutomations(ctx, facts) })

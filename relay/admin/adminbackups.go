@@ -2,7 +2,7 @@ package admin
 
 import "context"
 
-// OtherBackups is the operations on the backups that [admin.Backups.Others] describes.
+// OtherBackups is the operations on the backups that [Backups.Others] describes.
 type OtherBackups interface {
 	// ListOtherBackups reads them from a place, newest first.
 	ListOtherBackups(ctx context.Context, p BackupPlace) ([]Backup, error)

@@ -8,7 +8,7 @@ import (
 	"hearth/relay/protocol"
 )
 
-// Folders extends the released [admin.BasicFolders]. The window offers these operations only
+// Folders extends the released [BasicFolders]. The window offers these operations only
 // if its folders implement them.
 type Folders interface {
 	BasicFolders
@@ -121,7 +121,7 @@ type Traffic struct {
 	HoldLarge bool  `json:"hold_large_files"` // while the link is away from the home network
 }
 
-// FolderDetails extends the released [admin.Folder]. Its slices must not be modified.
+// FolderDetails extends the released [Folder]. Its slices must not be modified.
 type FolderDetails struct {
 	Revision    int          // grows when the history does
 	MassChanges []MassChange // oldest first

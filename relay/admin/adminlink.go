@@ -2,7 +2,7 @@ package admin
 
 import "time"
 
-// Link extends the released [admin.BasicLink].
+// Link extends the released [BasicLink].
 type Link interface {
 	BasicLink
 

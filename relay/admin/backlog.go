@@ -12,18 +12,12 @@ type Backlogs interface {
 	RuleBacklog(ctx context.Context, q BacklogQuery) (Backlog, error)
 
 	// SkipBacklog makes a rule pass its waiting events without firing. It does not enable the rule.
-	SkipBacklog(ctx context.Context, rule RuleName) error
-}
-
-// RuleName is [admin.RuleRef] with JSON tags.
-type RuleName struct {
-	Space string `json:"space"`
-	Name  string `json:"name"`
+	SkipBacklog(ctx context.Context, rule RuleRef) error
 }
 
 // BacklogQuery selects a rule that is about to be enabled.
 type BacklogQuery struct {
-	RuleName
+	RuleRef
 
 	// Text, if set, is a version that is about to be saved, and supplies the name. It has no
 	// backlog if it leaves the rule disabled.
@@ -32,7 +26,7 @@ type BacklogQuery struct {
 
 // Backlog is the number of waiting events that pass a rule's filter.
 type Backlog struct {
-	RuleName
+	RuleRef
 	Events  uint64 `json:"events"`
 	Partial bool   `json:"partial"` // not all events could be read, so there may be more
 
@@ -54,6 +48,6 @@ func (c Client) RuleBacklog(ctx context.Context, q BacklogQuery) (Backlog, error
 var skipBacklog = declareCommand(Route{Pattern: "POST /rules/backlog/skip"}, Owner.SkipBacklog)
 
 // SkipBacklog implements [Owner].
-func (c Client) SkipBacklog(ctx context.Context, rule RuleName) error {
+func (c Client) SkipBacklog(ctx context.Context, rule RuleRef) error {
 	return skipBacklog.do(ctx, c, rule)
 }

@@ -10,11 +10,11 @@ import (
 )
 
 // BackupReader reads backups without restoring them, on this computer. The window offers that if
-// its [admin.Restorer] implements it.
+// its [Restorer] implements it.
 //
 // A request's File may be a backup folder, or be empty if the recovery file names the places. The
 // reader keeps the last backup open, so calls with the same request download it once. Calls take
-// turns. Errors are user-facing, and include [admin.ErrRecoveryFileNeeded].
+// turns. Errors are user-facing, and include [ErrRecoveryFileNeeded].
 type BackupReader interface {
 	// ListBackup verifies a backup's file and lists its folders. It reads no blob beside the file.
 	ListBackup(ctx context.Context, r RestoreRequest, progress func(done, total uint64)) (BackupContents, error)
@@ -65,7 +65,7 @@ type BackupContents struct {
 	Folders []BackupFolder // sorted by name; a folder that has moved appears once
 
 	Omitted     []string // streams that were corrupt when the backup was made
-	DamagedFile bool     // see [admin.RestorePreview]
+	DamagedFile bool     // see [RestorePreview]
 	LostBlobs   int      // missing or damaged, in all streams
 
 	// LostIDs lists the first of those blobs, after a check.

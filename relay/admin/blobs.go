@@ -18,10 +18,10 @@ type Blobs interface {
 	StreamCutoff(ctx context.Context, r CutoffRequest) (Cutoff, error)
 
 	// LostBlobs lists the missing and corrupt blobs of a stream, which clients do not see.
-	LostBlobs(ctx context.Context, stream StreamName) ([]protocol.BlobID, error)
+	LostBlobs(ctx context.Context, stream StreamRef) ([]protocol.BlobID, error)
 
 	// ProtectedBlobs lists the blobs of a stream that the data from before a restore needs.
-	ProtectedBlobs(ctx context.Context, stream StreamName) ([]protocol.BlobID, error)
+	ProtectedBlobs(ctx context.Context, stream StreamRef) ([]protocol.BlobID, error)
 }
 
 // CleanupAdvice tells the owner how to end the loss of a folder's blobs that no backup has. A computer
@@ -101,13 +101,13 @@ func (c Client) StreamCutoff(ctx context.Context, r CutoffRequest) (Cutoff, erro
 var lostBlobs = declare(Route{Pattern: "POST /blobs/lost", ReadOnly: true, MaxBody: maxSmallRequest}, Owner.LostBlobs)
 
 // LostBlobs implements [Owner].
-func (c Client) LostBlobs(ctx context.Context, stream StreamName) ([]protocol.BlobID, error) {
+func (c Client) LostBlobs(ctx context.Context, stream StreamRef) ([]protocol.BlobID, error) {
 	return lostBlobs.call(ctx, c, stream)
 }
 
 var protectedBlobs = declare(Route{Pattern: "POST /blobs/protected", ReadOnly: true, MaxBody: maxSmallRequest, NotFound: streamNotFound}, Owner.ProtectedBlobs)
 
 // ProtectedBlobs implements [Owner].
-func (c Client) ProtectedBlobs(ctx context.Context, stream StreamName) ([]protocol.BlobID, error) {
+func (c Client) ProtectedBlobs(ctx context.Context, stream StreamRef) ([]protocol.BlobID, error) {
 	return protectedBlobs.call(ctx, c, stream)
 }

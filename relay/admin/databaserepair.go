@@ -21,7 +21,7 @@ type DatabaseRepairRequest struct {
 	AcceptLoss func(DatabaseRepair) bool
 
 	// Only, if set, is the only stream that may lose anything. Otherwise the error is [ErrOtherStreams].
-	// If that stream does not exist, the error is [admin.ErrNotFound].
+	// If that stream does not exist, the error is [ErrNotFound].
 	Only StreamRef
 
 	// Places names the folders and the bucket that hold the backups, for the report.

@@ -7,15 +7,9 @@ import (
 	"time"
 )
 
-// StreamName is the JSON form of [admin.StreamRef].
-type StreamName struct {
-	Space string `json:"space"`
-	Name  string `json:"name"`
-}
-
 // ErasedStream is a name that stays blocked until the owner releases it.
 type ErasedStream struct {
-	StreamName
+	StreamRef
 	Erased time.Time `json:"erased"`
 
 	StateRules []string `json:"state_rules,omitempty"` // as in Erasure
@@ -121,7 +115,7 @@ type Eraser interface {
 var previewErasure = declare(Route{Pattern: "GET /erased/preview", Params: "space name", NotFound: "stream not found"}, Owner.PreviewErasure)
 
 // PreviewErasure implements [Owner].
-func (c Client) PreviewErasure(ctx context.Context, stream StreamName) (Erasure, error) {
+func (c Client) PreviewErasure(ctx context.Context, stream StreamRef) (Erasure, error) {
 	return previewErasure.call(ctx, c, stream)
 }
 
@@ -135,6 +129,6 @@ func (c Client) ErasedStreams(ctx context.Context) ([]ErasedStream, error) {
 var releaseStream = declareCommand(Route{Pattern: "POST /erased/release", MaxBody: maxSmallRequest}, Owner.ReleaseStream)
 
 // ReleaseStream implements [Owner].
-func (c Client) ReleaseStream(ctx context.Context, stream StreamName) error {
+func (c Client) ReleaseStream(ctx context.Context, stream StreamRef) error {
 	return releaseStream.do(ctx, c, stream)
 }

@@ -11,13 +11,13 @@ import (
 type FetchLister interface {
 	// Fetches lists the readers of a stream, or of all streams for the zero name: the refused, and
 	// then the furthest behind first. It omits revoked and expired keys. A relay before 0.6 yields ErrUnsupported.
-	Fetches(ctx context.Context, stream StreamName) ([]Fetch, error)
+	Fetches(ctx context.Context, stream StreamRef) ([]Fetch, error)
 }
 
 // A Fetch says how far a device has fetched a stream. The relay cannot know what the device's
 // apps have applied.
 type Fetch struct {
-	StreamName
+	StreamRef
 	KeyID    string    `json:"key_id,omitempty"` // empty for the clients without a key
 	Device   string    `json:"device,omitempty"` // the key's name
 	Position uint64    `json:"position"`         // the furthest that the relay has served or was shown
@@ -36,7 +36,7 @@ func (f Fetch) Reader() string { return cmp.Or(f.Device, f.KeyID, "a client with
 var listFetches = declare(Route{Pattern: "GET /fetches", Params: "space name"}, Owner.Fetches)
 
 // Fetches implements [Owner].
-func (c Client) Fetches(ctx context.Context, stream StreamName) ([]Fetch, error) {
+func (c Client) Fetches(ctx context.Context, stream StreamRef) ([]Fetch, error) {
 	list, err := listFetches.call(ctx, c, stream)
 	if errors.Is(err, ErrNotFound) { // an older relay lacks the route
 		return nil, ErrUnsupported

@@ -20,12 +20,12 @@ const KeylessReaders = "All clients without a key count as one reader; give each
 
 // A FetchID names a device and a stream.
 type FetchID struct {
-	StreamName
+	StreamRef
 	KeyID string `json:"key_id,omitempty"` // empty for the clients without a key
 }
 
 // A LastingRefusal keeps a device from using a stream until a person acts. The relay stores it.
-// The fields are those of [admin.Refusal].
+// The fields are those of [Refusal].
 type LastingRefusal struct {
 	Code     string    `json:"code"`
 	Status   int       `json:"status"`
@@ -52,7 +52,7 @@ func NewLastingRefusal(r Refusal) LastingRefusal {
 	}
 }
 
-// LastRefusal returns f.Refusal, which must not be nil, in the form that [admin.Explain] takes.
+// LastRefusal returns f.Refusal, which must not be nil, in the form that [Explain] takes.
 func (f Fetch) LastRefusal() Refusal {
 	r := f.Refusal
 	return Refusal{
@@ -65,7 +65,7 @@ func (f Fetch) LastRefusal() Refusal {
 }
 
 // ID returns the device and the stream of f.
-func (f Fetch) ID() FetchID { return FetchID{StreamName: f.StreamName, KeyID: f.KeyID} }
+func (f Fetch) ID() FetchID { return FetchID{StreamRef: f.StreamRef, KeyID: f.KeyID} }
 
 // UpToDate reports whether the device has fetched everything and is not refused.
 func (f Fetch) UpToDate() bool { return f.Refusal == nil && f.Behind() == 0 }

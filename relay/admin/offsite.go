@@ -52,7 +52,7 @@ type OffsiteChange struct {
 	Keep  *int           `json:"keep,omitempty"`
 	Limit *int64         `json:"limit,omitempty"`
 
-	// These are like the fields of [admin.BackupChange].
+	// These are like the fields of [BackupChange].
 	At          *string `json:"at,omitempty"`
 	KeepWeekly  *int    `json:"keep_weekly,omitempty"`
 	KeepMonthly *int    `json:"keep_monthly,omitempty"`

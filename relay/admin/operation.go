@@ -20,7 +20,7 @@ type Route struct {
 	// Code is the refusal code of a failed POST. The default is "declined".
 	Code string
 
-	// NotFound is the message for admin.ErrNotFound. The default is "not found".
+	// NotFound is the message for ErrNotFound. The default is "not found".
 	NotFound string
 
 	// Slow exempts a POST from the client's timeout, because it can wait for hours.

@@ -69,7 +69,7 @@ type Editor interface {
 	Administrators
 
 	// SetSyncAlert sets whether the device with the given key ID raises an alert when it stops
-	// syncing, or returns admin.ErrNotFound. A change restarts the count of days.
+	// syncing, or returns ErrNotFound. A change restarts the count of days.
 	SetSyncAlert(ctx context.Context, id string, on bool) error
 
 	// JobResults returns "ok" or "failed" by the name of a job's hook, for the job's newest success
@@ -80,13 +80,13 @@ type Editor interface {
 	ChannelRules(ctx context.Context, channel string) ([]RuleRef, error)
 
 	// ReleaseStream unblocks the name of an erased stream.
-	ReleaseStream(ctx context.Context, stream StreamName) error
+	ReleaseStream(ctx context.Context, stream StreamRef) error
 }
 
 // Administrators selects the devices that may act as the owner.
 type Administrators interface {
 	// SetAdmin sets whether the device with the given key ID is an administrator, or returns
-	// admin.ErrNotFound. Only a [admin.Key.Linked] device with write access can be one.
+	// ErrNotFound. Only a [admin.Key.Linked] device with write access can be one.
 	// Turning it off ends the device's open owner requests.
 	SetAdmin(ctx context.Context, id string, admin bool) error
 }
@@ -113,8 +113,8 @@ type Reader interface {
 	ListHooks(ctx context.Context) ([]Hook, error)
 	Export(ctx context.Context, to io.Writer, streams []StreamRef) error
 
-	// PreviewErasure returns admin.ErrNotFound if the name has no stream and no blobs.
-	PreviewErasure(ctx context.Context, stream StreamName) (Erasure, error)
+	// PreviewErasure returns ErrNotFound if the name has no stream and no blobs.
+	PreviewErasure(ctx context.Context, stream StreamRef) (Erasure, error)
 
 	// ErasedStreams lists the blocked names, ordered by space and name.
 	ErasedStreams(ctx context.Context) ([]ErasedStream, error)

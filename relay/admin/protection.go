@@ -34,7 +34,7 @@ type Protector interface {
 	// RequestBackup makes the scheduled backups due at once, and does not wait for them.
 	RequestBackup(ctx context.Context) error
 
-	// BackUpInterim backs up to the plan's folder or bucket; see [admin.Backup.Interim].
+	// BackUpInterim backs up to the plan's folder or bucket; see [Backup.Interim].
 	BackUpInterim(ctx context.Context, to InterimBackup) (Backup, error)
 
 	// ReportDamage tells the relay what a check has found, and reports whether its next backup replaces
@@ -135,7 +135,7 @@ func (p Protection) OnlyAbsent() bool { return p.State == ProtectionUnavailable 
 
 // UncoveredFolder is a synced folder that the recovery file does not open.
 type UncoveredFolder struct {
-	StreamName
+	StreamRef
 	Folder string `json:"folder,omitempty"` // the name that the window shows
 }
 

@@ -22,7 +22,7 @@ type BlobRepairer interface {
 
 // RepairRequest selects what to repair, and where to search besides the backups in the settings.
 type RepairRequest struct {
-	Stream StreamName `json:"stream,omitzero"` // zero for all streams
+	Stream StreamRef `json:"stream,omitzero"` // zero for all streams
 
 	// Paths are absolute paths of backup folders or files, on the relay's computer.
 	Paths []string `json:"paths,omitempty"`
@@ -50,7 +50,7 @@ func (r Repair) Complete() bool {
 
 // RepairedStream counts the lost blobs of a stream by their state after a repair.
 type RepairedStream struct {
-	StreamName
+	StreamRef
 	Repaired int `json:"repaired"`
 	Corrupt  int `json:"corrupt"` // the relay serves their intact pieces
 	Missing  int `json:"missing"`
@@ -66,7 +66,7 @@ type RepairSource struct {
 	Problem  string `json:"problem,omitempty"` // why it was not searched in full
 }
 
-// IsBlobFault reports whether a fault of a [admin.Verification] is about lost blobs, which a
+// IsBlobFault reports whether a fault of a [Verification] is about lost blobs, which a
 // repair may replace. The released type has no field for that.
 func IsBlobFault(fault string) bool {
 	return strings.Contains(fault, `" has missing or corrupt blobs: `)
@@ -93,7 +93,7 @@ type IdentityRepair struct {
 
 // DatabaseRepairer makes the window's repairs that need a stopped relay. It stops a running relay,
 // and starts it again. The path of the recovery file may be empty. A backup that needs another
-// recovery file is unread with [admin.ErrRecoveryFileNeeded].
+// recovery file is unread with [ErrRecoveryFileNeeded].
 type DatabaseRepairer interface {
 	RepairDatabase(ctx context.Context, recoveryFile string, r DatabaseRepairRequest) (DatabaseRepair, error)
 	RestoreIdentity(ctx context.Context, recoveryFile string) (IdentityRepair, error)

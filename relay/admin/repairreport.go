@@ -142,7 +142,7 @@ func (r DatabaseRepair) repaired(name func(StreamRef) string) (lines Report) {
 
 	for _, s := range r.Fetched.Streams {
 		if s.Remaining() > 0 {
-			lines.addf(LossLabel, "%s still has %s without a sound copy", name(StreamRef(s.StreamName)), english.Plural(s.Remaining(), "blob", ""))
+			lines.addf(LossLabel, "%s still has %s without a sound copy", name(s.StreamRef), english.Plural(s.Remaining(), "blob", ""))
 		}
 	}
 	return lines

@@ -32,7 +32,7 @@ func AtLeastRecommended(plan Backups) retention.Policy {
 	}
 }
 
-// SelectBackups applies a policy to [admin.Backups.Kept]. Pruning deletes the backups without
+// SelectBackups applies a policy to [Backups.Kept]. Pruning deletes the backups without
 // a reason, unless the newest is incomplete.
 func SelectBackups(p retention.Policy, kept []Backup) []retention.Reason {
 	backups := make([]retention.Backup, len(kept))

@@ -7,7 +7,7 @@ import (
 )
 
 // Scanner searches the entries or events of a stream. Package browse iterates over its results.
-// Both operations return admin.ErrNotFound for a missing stream, and from a relay before 0.6.
+// Both operations return ErrNotFound for a missing stream, and from a relay before 0.6.
 type Scanner interface {
 	// Scan examines a bounded part of the query's range, and reports where it stopped.
 	// It fails if a match does not fit the hash chain.
@@ -20,16 +20,16 @@ type Scanner interface {
 
 // ScanQuery selects entries or events. Zero fields select everything.
 type ScanQuery struct {
-	Stream   StreamName `json:"stream"`
-	After    uint64     `json:"after,omitempty"`  // exclusive
-	Before   uint64     `json:"before,omitempty"` // exclusive
-	Backward bool       `json:"backward,omitempty"`
-	Limit    int        `json:"limit,omitempty"` // matches
+	Stream   StreamRef `json:"stream"`
+	After    uint64    `json:"after,omitempty"`  // exclusive
+	Before   uint64    `json:"before,omitempty"` // exclusive
+	Backward bool      `json:"backward,omitempty"`
+	Limit    int       `json:"limit,omitempty"` // matches
 
 	Search     string    `json:"search,omitempty"` // terms that must all hold
 	Text       string    `json:"text,omitempty"`   // words that must all occur
 	Types      []string  `json:"types,omitempty"`
-	Actor      string    `json:"actor,omitempty"`       // a admin.Actor.Participant value
+	Actor      string    `json:"actor,omitempty"`       // a Actor.Participant value
 	Since      time.Time `json:"since,omitzero"`        // inclusive
 	Until      time.Time `json:"until,omitzero"`        // inclusive
 	KeyEntries bool      `json:"key_entries,omitempty"` // only the entries that hold a stream key
@@ -77,7 +77,7 @@ type ScanMatch struct {
 
 // TimeQuery names a time in a stream.
 type TimeQuery struct {
-	StreamName
+	StreamRef
 	Time time.Time `json:"time"`
 }
 

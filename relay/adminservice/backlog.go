@@ -30,19 +30,19 @@ func (svc *Service) RuleBacklog(ctx context.Context, q admin.BacklogQuery) (admi
 	if cause.Has[*store.UnknownRuleError](err) || cause.Has[*rules.InvalidError](err) {
 		return admin.Backlog{}, nil
 	}
-	result := admin.Backlog{RuleName: q.RuleName, Events: backlog.Events, Partial: backlog.Partial}
+	result := admin.Backlog{RuleRef: q.RuleRef, Events: backlog.Events, Partial: backlog.Partial}
 	if err != nil || backlog == (reflex.Backlog{}) {
 		return result, err
 	}
 
-	result.CatchUp, err = svc.catchesUp(ctx, q.RuleName, next)
+	result.CatchUp, err = svc.catchesUp(ctx, q.RuleRef, next)
 	return result, err
 }
 
 // catchesUp applies [rules.Rule.CatchesUp] to spec or, if that is nil, to the stored rule.
-func (svc *Service) catchesUp(ctx context.Context, name admin.RuleName, spec []byte) (bool, error) {
+func (svc *Service) catchesUp(ctx context.Context, name admin.RuleRef, spec []byte) (bool, error) {
 	if spec == nil {
-		stored, err := svc.activeRule(ctx, admin.RuleRef(name))
+		stored, err := svc.activeRule(ctx, name)
 		if err != nil {
 			return false, err
 		}
@@ -54,8 +54,8 @@ func (svc *Service) catchesUp(ctx context.Context, name admin.RuleName, spec []b
 }
 
 // SkipBacklog implements [admin.Backlogs].
-func (svc *Service) SkipBacklog(ctx context.Context, rule admin.RuleName) error {
-	r, err := svc.activeRule(ctx, admin.RuleRef(rule))
+func (svc *Service) SkipBacklog(ctx context.Context, rule admin.RuleRef) error {
+	r, err := svc.activeRule(ctx, rule)
 	if err != nil {
 		return err
 	}

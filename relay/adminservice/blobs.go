@@ -151,7 +151,7 @@ func (svc *Service) StreamCutoff(ctx context.Context, r admin.CutoffRequest) (ad
 }
 
 // LostBlobs implements [admin.Service].
-func (svc *Service) LostBlobs(ctx context.Context, stream admin.StreamName) (ids []protocol.BlobID, err error) {
+func (svc *Service) LostBlobs(ctx context.Context, stream admin.StreamRef) (ids []protocol.BlobID, err error) {
 	list, err := svc.Store.BlobStreams(ctx)
 	i := slices.IndexFunc(list, func(u blobstore.Usage) bool { return u.Ref == store.Ref(stream) && u.Lost > 0 })
 	if i < 0 {
@@ -168,7 +168,7 @@ func (svc *Service) LostBlobs(ctx context.Context, stream admin.StreamName) (ids
 }
 
 // ProtectedBlobs implements [admin.Service].
-func (svc *Service) ProtectedBlobs(ctx context.Context, stream admin.StreamName) ([]protocol.BlobID, error) {
+func (svc *Service) ProtectedBlobs(ctx context.Context, stream admin.StreamRef) ([]protocol.BlobID, error) {
 	s, err := svc.Store.Stream(ctx, store.Ref(stream))
 	if err != nil {
 		return nil, mapNotFound(err)

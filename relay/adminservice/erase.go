@@ -19,7 +19,7 @@ import (
 )
 
 // PreviewErasure implements [admin.Reader].
-func (sv StoreView) PreviewErasure(ctx context.Context, name admin.StreamName) (admin.Erasure, error) {
+func (sv StoreView) PreviewErasure(ctx context.Context, name admin.StreamRef) (admin.Erasure, error) {
 	if name.Name == admin.RelayStream {
 		return admin.Erasure{}, fmt.Errorf("%s cannot be erased, because the relay writes its system events there", name.Name)
 	}
@@ -135,7 +135,7 @@ func (sv StoreView) ErasedStreams(ctx context.Context) (list []admin.ErasedStrea
 
 	all, _, err := sv.store.Rules(ctx, "")
 	for ref, at := range names {
-		list = append(list, admin.ErasedStream{StreamName: admin.StreamName(ref), Erased: at, StateRules: stateRules(all, ref)})
+		list = append(list, admin.ErasedStream{StreamRef: admin.StreamRef(ref), Erased: at, StateRules: stateRules(all, ref)})
 	}
 	slices.SortFunc(list, func(a, b admin.ErasedStream) int {
 		return cmp.Or(cmp.Compare(a.Space, b.Space), cmp.Compare(a.Name, b.Name))
@@ -144,7 +144,7 @@ func (sv StoreView) ErasedStreams(ctx context.Context) (list []admin.ErasedStrea
 }
 
 // ReleaseStream implements [admin.Editor].
-func (e Editor) ReleaseStream(ctx context.Context, name admin.StreamName) error {
+func (e Editor) ReleaseStream(ctx context.Context, name admin.StreamRef) error {
 	names, err := e.Store.ErasedNames(ctx)
 	if err != nil {
 		return err

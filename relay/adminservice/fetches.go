@@ -18,7 +18,7 @@ import (
 )
 
 // Fetches implements [admin.Reader].
-func (sv StoreView) Fetches(ctx context.Context, stream admin.StreamName) ([]admin.Fetch, error) {
+func (sv StoreView) Fetches(ctx context.Context, stream admin.StreamRef) ([]admin.Fetch, error) {
 	table := sv.fetches
 	if table == nil {
 		table = fetches.Load(ctx, sv.dir, sv.store, slog.New(slog.DiscardHandler), func() {})
@@ -30,15 +30,15 @@ func (sv StoreView) Fetches(ctx context.Context, stream admin.StreamName) ([]adm
 
 	var list []admin.Fetch
 	for _, row := range table.Rows(store.Ref(stream)) {
-		id := admin.FetchID{StreamName: admin.StreamName(row.Ref()), KeyID: row.Key}
+		id := admin.FetchID{StreamRef: admin.StreamRef(row.Ref()), KeyID: row.Key}
 		list = append(list, admin.Fetch{
-			StreamName: id.StreamName, KeyID: id.KeyID,
+			StreamRef: id.StreamRef, KeyID: id.KeyID,
 			Position: row.Position, Time: time.Unix(row.Time, 0).UTC(), Refusal: refusals[id],
 		})
 		delete(refusals, id)
 	}
 	for id, refusal := range refusals {
-		list = append(list, admin.Fetch{StreamName: id.StreamName, KeyID: id.KeyID, Refusal: refusal})
+		list = append(list, admin.Fetch{StreamRef: id.StreamRef, KeyID: id.KeyID, Refusal: refusal})
 	}
 
 	list, err = sv.completeFetches(ctx, list)
@@ -60,7 +60,7 @@ func (sv StoreView) lastingRefusals(ctx context.Context, table *fetches.Table, o
 
 	refusals := make(map[admin.FetchID]*admin.LastingRefusal)
 	for _, r := range all {
-		id := admin.FetchID{StreamName: admin.StreamName(r.Ref()), KeyID: r.Key}
+		id := admin.FetchID{StreamRef: admin.StreamRef(r.Ref()), KeyID: r.Key}
 		_, blocked := erased[r.Ref()]
 		if !blocked && (refusals[id] == nil || r.Refusal.Action == admin.ActionRead) {
 			refusals[id] = &r.Refusal
@@ -80,7 +80,7 @@ func (sv StoreView) completeFetches(ctx context.Context, list []admin.Fetch) ([]
 	}
 
 	var complete []admin.Fetch
-	heads := make(map[admin.StreamName]uint64)
+	heads := make(map[admin.StreamRef]uint64)
 	for _, f := range list {
 		name, active := names[f.KeyID]
 		if !active && f.KeyID != "" {
@@ -90,15 +90,15 @@ func (sv StoreView) completeFetches(ctx context.Context, list []admin.Fetch) ([]
 			continue
 		}
 
-		if _, known := heads[f.StreamName]; !known {
+		if _, known := heads[f.StreamRef]; !known {
 			states, err := sv.store.Heads(ctx, f.Space, []string{f.Name})
 			if err != nil {
 				return nil, err
 			}
-			heads[f.StreamName] = states[0].Head
+			heads[f.StreamRef] = states[0].Head
 		}
 		f.Device = name
-		f.Head = heads[f.StreamName]
+		f.Head = heads[f.StreamRef]
 		complete = append(complete, f)
 	}
 	return complete, nil
@@ -134,7 +134,7 @@ func (sv StoreView) activeKeyNames(ctx context.Context) (map[string]string, erro
 // DismissRefusals implements [admin.Service].
 func (svc *Service) DismissRefusals(_ context.Context, list []admin.FetchID) error {
 	for _, id := range list {
-		svc.fetches.Dismiss(id.KeyID, store.Ref(id.StreamName))
+		svc.fetches.Dismiss(id.KeyID, store.Ref(id.StreamRef))
 	}
 	return nil
 }
@@ -149,7 +149,7 @@ func (svc *Service) AddWindowHealth(ctx context.Context, s *admin.DeviceStatus) 
 		s.OnTrial = !problem.ReadTrialEnd(ctx, svc, time.Now()).IsZero()
 	}
 	if len(svc.fetches.Refusals(store.Ref{})) > 0 {
-		list, _ := svc.Fetches(ctx, admin.StreamName{})
+		list, _ := svc.Fetches(ctx, admin.StreamRef{})
 		s.RefusesDevice = len(admin.RefusedDevices(list)) > 0
 	}
 }

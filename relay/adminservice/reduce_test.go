@@ -360,7 +360,7 @@ func TestReduceChecksRowsAndPoints(t *testing.T) {
 			}
 
 			_, err = openReadOnly(t, dir).Reduce(t.Context(), admin.ReduceQuery{
-				Scan: admin.ScanQuery{Stream: admin.StreamName(relaytest.Ref("notes"))}, GroupBy: "room",
+				Scan: admin.ScanQuery{Stream: admin.StreamRef(relaytest.Ref("notes"))}, GroupBy: "room",
 				Chart: "c", Lines: map[admin.GroupKey]series.Widths{browse.NoValue: {Time: 255, Position: 10}},
 			})
 			if (err != nil) != shown || shown && !strings.Contains(err.Error(), "hash chain") {
@@ -379,7 +379,7 @@ func TestReduceRefusesInvalidQueries(t *testing.T) {
 	}
 
 	for want, q := range map[string]admin.ReduceQuery{"at most 8 lines": {Lines: nine}, "between 0": {Rows: -1}, "and 1000": {Samples: 1001}} {
-		q.Scan.Stream = admin.StreamName(relaytest.Ref("notes"))
+		q.Scan.Stream = admin.StreamRef(relaytest.Ref("notes"))
 		if _, err := srv.Console().(admin.Reducer).Reduce(t.Context(), q); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)
 		}

@@ -97,7 +97,7 @@ func toRepair(repair *blobstore.Repair, searched []backup.Searched) (result admi
 
 	for i, b := range repair.Blobs {
 		if i == 0 || b.Stream != repair.Blobs[i-1].Stream {
-			result.Streams = append(result.Streams, admin.RepairedStream{StreamName: admin.StreamName(b.Stream.Ref)})
+			result.Streams = append(result.Streams, admin.RepairedStream{StreamRef: admin.StreamRef(b.Stream.Ref)})
 		}
 
 		switch s := &result.Streams[len(result.Streams)-1]; b.State {

@@ -63,7 +63,7 @@ func (sv StoreView) Reduce(ctx context.Context, q admin.ReduceQuery) (admin.Redu
 
 // PositionAt implements [admin.Scanner].
 func (sv StoreView) PositionAt(ctx context.Context, q admin.TimeQuery) (uint64, error) {
-	s, err := sv.store.Stream(ctx, store.Ref(q.StreamName))
+	s, err := sv.store.Stream(ctx, store.Ref(q.StreamRef))
 	if err != nil {
 		return 0, mapNotFound(err)
 	}

@@ -143,7 +143,7 @@ func nameFolder(f blobstore.Stream, entries []storedEntry) admin.UncoveredFolder
 	if i := slices.IndexFunc(entries, func(e storedEntry) bool { return describes(e, f) }); i >= 0 {
 		name = escape.StripControls(entries[i].Name)
 	}
-	return admin.UncoveredFolder{StreamName: admin.StreamName(f.Ref), Folder: name}
+	return admin.UncoveredFolder{StreamRef: admin.StreamRef(f.Ref), Folder: name}
 }
 
 func describes(e storedEntry, f blobstore.Stream) bool {
@@ -218,7 +218,7 @@ func (sv StoreView) DeclineRecovery(ctx context.Context, folders []admin.Uncover
 
 	wanted := make(map[store.Ref]bool)
 	for _, f := range folders {
-		wanted[store.Ref(f.StreamName)] = true
+		wanted[store.Ref(f.StreamRef)] = true
 	}
 
 	before := datadir.ReadDeclined(sv.dir)

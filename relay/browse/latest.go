@@ -43,7 +43,7 @@ func (r *Reader) latestPages(ctx context.Context, q Query) iter.Seq2[Page, error
 // head returns the stream's current head, from a scan of no positions.
 func (r *Reader) head(ctx context.Context) (uint64, error) {
 	p := pager{reader: r}
-	result, err := p.scanOnce(ctx, admin.ScanQuery{Stream: admin.StreamName(r.ref), Before: 1})
+	result, err := p.scanOnce(ctx, admin.ScanQuery{Stream: r.ref, Before: 1})
 	return result.Head, err
 }
 

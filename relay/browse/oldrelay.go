@@ -20,7 +20,7 @@ const oldPageSize = 1000
 type oldRelay struct{ admin.Relay }
 
 func (o oldRelay) Scan(ctx context.Context, q admin.ScanQuery) (admin.ScanResult, error) {
-	s, err := o.Stream(ctx, admin.StreamRef(q.Stream))
+	s, err := o.Stream(ctx, q.Stream)
 	if err != nil {
 		return admin.ScanResult{}, err
 	}
@@ -119,7 +119,7 @@ func (o oldRelay) fetch(ctx context.Context, ref admin.StreamRef, e admin.Entry)
 }
 
 func (o oldRelay) PositionAt(ctx context.Context, q admin.TimeQuery) (uint64, error) {
-	s, err := o.Stream(ctx, admin.StreamRef(q.StreamName))
+	s, err := o.Stream(ctx, q.StreamRef)
 	if err != nil {
 		return 0, err
 	}

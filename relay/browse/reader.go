@@ -142,7 +142,7 @@ func (r *Reader) recordAt(ctx context.Context, position uint64, preview bool) (R
 
 // PositionAt returns the first position at or after t, or the head if all are older.
 func (r *Reader) PositionAt(ctx context.Context, t time.Time) (uint64, error) {
-	q := admin.TimeQuery{StreamName: admin.StreamName(r.ref), Time: t.UTC()}
+	q := admin.TimeQuery{StreamRef: r.ref, Time: t.UTC()}
 	return withScanner(r, func(s admin.Scanner) (uint64, error) { return s.PositionAt(ctx, q) })
 }
 

@@ -28,6 +28,6 @@ func TestEraseRunningRelay(t *testing.T) {
 	if _, err := srv.Stream(t.Context(), notes); !errors.Is(err, admin.ErrNotFound) {
 		t.Errorf("got %v, want ErrNotFound", err)
 	}
-	check(t, srv.ReleaseStream(t.Context(), admin.StreamName(notes)))
+	check(t, srv.ReleaseStream(t.Context(), notes))
 	wantAppendAt(t, r.backend, 1)
 }

@@ -37,7 +37,7 @@ func (srv *Server) Overview(ctx context.Context) (admin.Overview, error) {
 }
 
 // Fetches gives the clients without a key the name of this computer, unless open access admits others too.
-func (srv *Server) Fetches(ctx context.Context, stream admin.StreamName) ([]admin.Fetch, error) {
+func (srv *Server) Fetches(ctx context.Context, stream admin.StreamRef) ([]admin.Fetch, error) {
 	list, err := srv.Service.Fetches(ctx, stream)
 
 	srv.mu.Lock()

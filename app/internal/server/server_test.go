@@ -190,7 +190,7 @@ func TestLocalReaderHasTheRelaysName(t *testing.T) {
 
 	var fetches []admin.Fetch
 	apptest.Eventually(t, "the relay has noted the fetch", func() bool {
-		fetches, err = srv.Fetches(t.Context(), admin.StreamName{})
+		fetches, err = srv.Fetches(t.Context(), admin.StreamRef{})
 		return err == nil && len(fetches) == 1
 	})
 	if got := fetches[0].Reader(); got != "study" {

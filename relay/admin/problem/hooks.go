@@ -30,7 +30,7 @@ func readBrokenHooks(ctx context.Context, owner admin.Owner, hooks []admin.Hook)
 			kinds[ref] = stream.Kind
 		}
 
-		erased := slices.ContainsFunc(blocked, func(e admin.ErasedStream) bool { return e.StreamName == admin.StreamName(ref) })
+		erased := slices.ContainsFunc(blocked, func(e admin.ErasedStream) bool { return e.StreamRef == ref })
 		if erased || kinds[ref] == admin.KindEntries {
 			broken = append(broken, brokenHook{h.HookSpec, erased})
 		}

@@ -214,7 +214,7 @@ func TestEraseBlobsOfRemovedStream(t *testing.T) {
 		data, err := relay.OpenReadOnly(t.Context(), dir)
 		noError(t, err)
 		defer data.Close()
-		e, err := data.PreviewErasure(t.Context(), admin.StreamName(relaytest.Ref("diary")))
+		e, err := data.PreviewErasure(t.Context(), admin.StreamRef(relaytest.Ref("diary")))
 		noError(t, err)
 		return e
 	}
@@ -308,7 +308,7 @@ func TestErasedNameIsBlocked(t *testing.T) {
 	}
 
 	// After the release, the kept rule runs on the new stream.
-	noError(t, owner().ReleaseStream(ctx, admin.StreamName(doors)))
+	noError(t, owner().ReleaseStream(ctx, doors))
 	srv.Publish(t, "doors", "opened")
 	waitForRun("watch", admin.RunSucceeded)
 }

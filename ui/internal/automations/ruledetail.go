@@ -170,7 +170,7 @@ func (d *ruleDetail) onSwitch(on bool) {
 		return
 	}
 
-	query := admin.BacklogQuery{RuleName: admin.RuleName(ref)}
+	query := admin.BacklogQuery{RuleRef: ref}
 	ruleeditor.ConfirmBacklog(d.env, widgets.WindowOf(d.content), query, change, func(err error) { d.revert(ref, err) })
 }
 

@@ -153,7 +153,7 @@ func (v *Screen) Load(ctx context.Context) (func(), error) {
 
 // loadFetches returns the fetches by key ID, or a note. A failure must not keep the owner from revoking a device.
 func (v *Screen) loadFetches(ctx context.Context) (byKey map[string][]admin.Fetch, note string) {
-	fetches, err := v.env.Console.Fetches(ctx, admin.StreamName{})
+	fetches, err := v.env.Console.Fetches(ctx, admin.StreamRef{})
 	if errors.Is(err, admin.ErrUnsupported) {
 		return nil, oldRelayNote
 	}

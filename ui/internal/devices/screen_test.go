@@ -50,7 +50,7 @@ type relayWithoutFetches struct{ admin.Owner }
 
 func (relayWithoutFetches) Call(context.Context, string, any, any) error { return admin.ErrNotFound }
 
-func (r relayWithoutFetches) Fetches(ctx context.Context, stream admin.StreamName) ([]admin.Fetch, error) {
+func (r relayWithoutFetches) Fetches(ctx context.Context, stream admin.StreamRef) ([]admin.Fetch, error) {
 	return admin.NewClient(r).Fetches(ctx, stream)
 }
 

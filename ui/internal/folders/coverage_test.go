@@ -109,8 +109,8 @@ func TestDeclineLasts(t *testing.T) {
 
 func TestAdministratorDeclinesOnRelay(t *testing.T) {
 	s, _ := openSealing(t, admin.CoverageUnchosen)
-	other := admin.UncoveredFolder{StreamName: admin.StreamName{Name: "music"}}
-	relay := &decliningRelay{uncovered: []admin.UncoveredFolder{other, {StreamName: admin.StreamName{Name: "photos"}}}}
+	other := admin.UncoveredFolder{StreamRef: admin.StreamRef{Name: "music"}}
+	relay := &decliningRelay{uncovered: []admin.UncoveredFolder{other, {StreamRef: admin.StreamRef{Name: "photos"}}}}
 	s.Env.Console = relay
 	s.poll()
 	s.tap("No, thanks…")

@@ -72,7 +72,7 @@ func withState(l line, fetches []admin.Fetch) line {
 
 	worst := fetches[0]
 	if worst.Refusal != nil {
-		status := "Refused in " + format.StreamName(admin.StreamRef(worst.StreamName))
+		status := "Refused in " + format.StreamName(worst.StreamRef)
 		return statusLine(l.cells[0], l.cells[1], status, theme.ColorNameWarning, shell.Link{To: shell.ToLastingRefusals, Key: worst.KeyID})
 	}
 	l.cells[1] = cmp.Or(l.cells[1], worst.State())

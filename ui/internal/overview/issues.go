@@ -107,7 +107,7 @@ func (h Health) refusedDevices() (list issues) {
 		list.add(shell.Warning, "The relay refuses an app on a device.", "An administrator can see the device and the remedy.", "", shell.Link{})
 	}
 	for _, f := range admin.RefusedDevices(h.Fetches) {
-		title := fmt.Sprintf("%s cannot sync “%s”.", f.Reader(), format.FullName(admin.StreamRef(f.StreamName)))
+		title := fmt.Sprintf("%s cannot sync “%s”.", f.Reader(), format.FullName(f.StreamRef))
 		advice := "It is " + f.State() + ". " + admin.Explain(f.LastRefusal()).Advice
 		list.add(shell.Warning, format.Plain(title), advice, "View refusal", shell.Link{To: shell.ToLastingRefusals, Key: f.KeyID})
 	}

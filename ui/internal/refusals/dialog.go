@@ -18,7 +18,7 @@ const dialogWidth = 760
 // may have dropped them.
 func ShowLasting(env *shell.Env, w fyne.Window, l shell.Link) {
 	env.RunAsync(func(ctx context.Context) (func(), error) {
-		list, err := env.Console.Fetches(ctx, admin.StreamName(l.Stream))
+		list, err := env.Console.Fetches(ctx, l.Stream)
 		list = slices.DeleteFunc(list, func(f admin.Fetch) bool { return f.Refusal == nil || l.Key != "" && f.KeyID != l.Key })
 		if len(list) == 0 { // they have just ended
 			return env.Reload, err

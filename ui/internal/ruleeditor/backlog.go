@@ -36,7 +36,7 @@ func askAboutBacklog(env *shell.Env, w fyne.Window, backlog admin.Backlog, enabl
 	cancel := widgets.NewButton("Cancel", func() { abort(nil) })
 	skip := func() {
 		env.RunAsync(func(ctx context.Context) (func(), error) {
-			return enable, env.Console.SkipBacklog(ctx, backlog.RuleName)
+			return enable, env.Console.SkipBacklog(ctx, backlog.RuleRef)
 		}, abort)
 	}
 

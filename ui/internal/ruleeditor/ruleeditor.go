@@ -122,7 +122,7 @@ func (v *Rule) saveRule(ref admin.RuleRef, text string) {
 	}
 	v.confirmWarnings(ref.Space, text, func() {
 		v.allowAddresses(text, v.fail, func() {
-			query := admin.BacklogQuery{RuleName: admin.RuleName(ref), Text: text}
+			query := admin.BacklogQuery{RuleRef: ref, Text: text}
 			ConfirmBacklog(v.env, widgets.WindowOf(v.Content), query, put, v.fail)
 		})
 	})

@@ -58,7 +58,7 @@ func repairSummary(r admin.Repair) string {
 	for _, s := range r.Streams {
 		repaired += s.Repaired
 		if s.Remaining() > 0 {
-			name := format.ShortenMiddle(format.StreamName(admin.StreamRef(s.StreamName)), format.MaxTitleLen)
+			name := format.ShortenMiddle(format.StreamName(s.StreamRef), format.MaxTitleLen)
 			lost = append(lost, fmt.Sprintf("“%s” still has %s without a sound copy.", name, format.Plural(s.Remaining(), "blob", "blobs")))
 		}
 	}

@@ -48,7 +48,7 @@ func (v *Screen) exportStream(s admin.Stream) {
 
 			result := fmt.Sprintf("Exported “%s” (%s, verified) to\n%s", format.FullName(s.StreamRef), format.ByteSize(m.done), path)
 
-			lost, _ := v.env.Console.LostBlobs(ctx, admin.StreamName(s.StreamRef)) // Overview reports them too
+			lost, _ := v.env.Console.LostBlobs(ctx, s.StreamRef) // Overview reports them too
 			if len(lost) > 0 {
 				result += "\nSome stored files are corrupt, so the file has only what is left of them. Choose Repair on Overview, and export again."
 			}

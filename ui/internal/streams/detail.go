@@ -205,7 +205,7 @@ func (d *detail) showLog() {
 func (d *detail) prepareFetches() func(context.Context) (func(), error) {
 	ref := d.stream.StreamRef
 	return func(ctx context.Context) (func(), error) {
-		fetches, err := d.env.Console.Fetches(ctx, admin.StreamName(ref))
+		fetches, err := d.env.Console.Fetches(ctx, ref)
 		return func() {
 			if ref == d.stream.StreamRef {
 				d.showStates(fetches)

@@ -36,7 +36,7 @@ func text(s string) fyne.CanvasObject { return widgets.NewParagraph(s, theme.Col
 func (e EraseDialog) Open(relay admin.Reader, ref admin.StreamRef) {
 	e.Env.RunAsync(func(ctx context.Context) (func(), error) {
 		command, commandErr := e.Eraser.EraseCommand(ref)
-		erasure, err := relay.PreviewErasure(ctx, admin.StreamName(ref))
+		erasure, err := relay.PreviewErasure(ctx, ref)
 		return func() { e.confirm(ref, erasure, command) }, errors.Join(commandErr, err)
 	}, func(err error) { widgets.ShowError(e.Window, "Cannot erase the stream", err) })
 }
@@ -93,7 +93,7 @@ func (e EraseDialog) erase(d *widgets.PagedDialog, ref admin.StreamRef, erasure 
 		e.OnFinish()
 		release := widgets.NewButton("Release the name…", func() {
 			d.Close()
-			confirmRelease(e.Restarted(), e.Window, admin.ErasedStream{StreamName: admin.StreamName(ref), StateRules: erasure.StateRules})
+			confirmRelease(e.Restarted(), e.Window, admin.ErasedStream{StreamRef: ref, StateRules: erasure.StateRules})
 		})
 		release.Hidden = err != nil || e.Restarted == nil
 		closeButton := widgets.PrimaryButton("Close", d.Close)

@@ -29,7 +29,7 @@ func (v *Screen) releaseActions() (items []*fyne.MenuItem) {
 }
 
 func releaseLabel(s admin.ErasedStream) string {
-	return "Release the name “" + format.ShortenMiddle(format.FullName(admin.StreamRef(s.StreamName)), format.MaxTitleLen) + "”"
+	return "Release the name “" + format.ShortenMiddle(format.FullName(s.StreamRef), format.MaxTitleLen) + "”"
 }
 
 // confirmRelease asks before it releases the name of an erased stream.
@@ -45,7 +45,7 @@ func confirmRelease(env *shell.Env, window fyne.Window, s admin.ErasedStream) {
 		}
 		env.RunAsync(
 			func(ctx context.Context) (func(), error) {
-				return env.Reload, env.Console.ReleaseStream(ctx, s.StreamName)
+				return env.Reload, env.Console.ReleaseStream(ctx, s.StreamRef)
 			},
 			func(err error) { widgets.ShowError(window, "Cannot release the name", err) },
 		)

@@ -49,7 +49,7 @@ type releaseSpy struct {
 	names []string
 }
 
-func (r *releaseSpy) ReleaseStream(_ context.Context, name admin.StreamName) error {
+func (r *releaseSpy) ReleaseStream(_ context.Context, name admin.StreamRef) error {
 	r.names = append(r.names, name.Name)
 	return nil
 }

@@ -166,7 +166,7 @@ func (c Verify) replaceBlobs(ctx context.Context, blobs admin.BlobRepairer, requ
 		return v, repair, err
 	}
 	if rebuilt {
-		request.Stream = admin.StreamName{}
+		request.Stream = admin.StreamRef{}
 	}
 
 	repair, err = blobs.RepairBlobs(ctx, request)
@@ -188,7 +188,7 @@ func (c Verify) readFrom(path string, read func() error) error {
 
 // repairRequest returns what the arguments select.
 func (c Verify) repairRequest(saved admin.Offsite) (r admin.RepairRequest, err error) {
-	r.Stream = admin.StreamName(c.only())
+	r.Stream = admin.StreamRef(c.only())
 	if bucket.IsURL(c.From) {
 		r.Bucket, err = c.resolve(c.From, saved.Bucket)
 		return r, err
@@ -242,7 +242,7 @@ func printRepair(t io.Writer, r admin.Repair) {
 	}
 
 	for _, s := range r.Streams {
-		name := describeStream(admin.StreamRef(s.StreamName))
+		name := describeStream(s.StreamRef)
 		if s.Repaired > 0 {
 			fmt.Fprintf(t, "repaired\t%s: %s\n", name, terminal.Plural(uint64(s.Repaired), "blob", "blobs"))
 		}

@@ -20,7 +20,7 @@ func (c Verify) giveUp(ctx context.Context, out io.Writer, o admin.Owner, repair
 		return err
 	}
 
-	name := admin.StreamName(c.only())
+	name := admin.StreamRef(c.only())
 	shown, err := o.LostBlobs(ctx, name)
 	if err != nil {
 		return err

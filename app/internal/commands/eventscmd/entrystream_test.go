@@ -30,7 +30,7 @@ func TestWriterIsNotListedAsReader(t *testing.T) {
 	check(r.append(r.open("changed"), "three")) // uses the key hint
 
 	owner, _ := admin.Adapt(r.Console())
-	list, err := owner.Fetches(t.Context(), admin.StreamName{})
+	list, err := owner.Fetches(t.Context(), admin.StreamRef{})
 	check(err)
 	if len(list) > 0 {
 		t.Errorf("the relay lists the readers %+v", list)

@@ -33,7 +33,7 @@ func (s *ownerSource) open(ctx context.Context, ref admin.StreamRef) error {
 		return err
 	}
 
-	_, err = s.Scan(ctx, admin.ScanQuery{Stream: admin.StreamName(ref), Before: 1})
+	_, err = s.Scan(ctx, admin.ScanQuery{Stream: ref, Before: 1})
 	s.stream = stream
 	return err
 }

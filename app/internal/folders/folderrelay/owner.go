@@ -96,11 +96,11 @@ func (l localOwner) DeleteBlobs(ctx context.Context, stream string, retirement c
 }
 
 func (l localOwner) LostBlobs(ctx context.Context, stream string) ([]client.BlobID, error) {
-	return l.owner.LostBlobs(ctx, admin.StreamName{Space: l.space, Name: stream})
+	return l.owner.LostBlobs(ctx, admin.StreamRef{Space: l.space, Name: stream})
 }
 
 func (l localOwner) ProtectedBlobs(ctx context.Context, stream string) ([]client.BlobID, error) {
-	ids, err := l.owner.ProtectedBlobs(ctx, admin.StreamName{Space: l.space, Name: stream})
+	ids, err := l.owner.ProtectedBlobs(ctx, admin.StreamRef{Space: l.space, Name: stream})
 	if refusal, ok := errors.AsType[*adminhttp.Refusal](err); ok && refusal.Status == http.StatusNotFound {
 		return nil, nil // an earlier release does not tell
 	}

@@ -41,7 +41,7 @@ func TestCleanupLeavesDataFromBeforeRestore(t *testing.T) {
 	}
 
 	for _, want := range []int{minSmallBlobs + 1, 0} {
-		ids, err := w.owner().ProtectedBlobs(t.Context(), admin.StreamName{Space: "default", Name: "notes"})
+		ids, err := w.owner().ProtectedBlobs(t.Context(), admin.StreamRef{Space: "default", Name: "notes"})
 		if err != nil || len(ids) != want {
 			t.Errorf("%d blobs are protected, %v; want %d", len(ids), err, want)
 		}

@@ -132,7 +132,7 @@ func (w *world) DeleteBlobs(ctx context.Context, stream string, retirement clien
 }
 
 func (w *world) LostBlobs(ctx context.Context, stream string) ([]client.BlobID, error) {
-	return w.owner().LostBlobs(ctx, admin.StreamName{Space: "default", Name: stream})
+	return w.owner().LostBlobs(ctx, admin.StreamRef{Space: "default", Name: stream})
 }
 
 // blobFiles returns the files of the relay's blobs and their total size.

@@ -12,7 +12,7 @@ import (
 )
 
 func (w *world) ProtectedBlobs(ctx context.Context, stream string) ([]client.BlobID, error) {
-	return w.owner().ProtectedBlobs(ctx, admin.StreamName{Space: "default", Name: stream})
+	return w.owner().ProtectedBlobs(ctx, admin.StreamRef{Space: "default", Name: stream})
 }
 
 func (w *world) BackupExpiry(context.Context) string { return admin.UnknownExpiry }
