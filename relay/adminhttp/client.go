@@ -37,13 +37,10 @@ func At(url, token string) Find {
 	return func() (string, string, error) { return url, token, nil }
 }
 
-// Client implements the console of a relay in another process: [admin.Console],
-// [admin.ActionSettings], [admin.ActionTester], [admin.Archives],
-// [admin.Automations], [admin.Devices], [admin.Hooks], [admin.BasicInbox],
-// [admin.Publisher] and [admin.Sharing]. Errors include *Refusal, *UnreachableError,
-// admin.ErrNotFound and those of Find.
+// Client is the [admin.Owner] of a relay in another process. Errors include *Refusal,
+// *UnreachableError, admin.ErrNotFound and those of Find.
 type Client struct {
-	operations
+	admin.Client
 	find Find
 	http http.Client
 
@@ -51,22 +48,7 @@ type Client struct {
 	refusals knownList[Refused]
 }
 
-// operations is the released part of admin.Client. Its newer methods stay internal.
-type operations interface {
-	admin.ActionSettings
-	admin.ActionTester
-	admin.Devices
-	admin.Hooks
-	admin.BasicInbox
-	admin.Publisher
-	admin.Sharing
-}
-
-var (
-	_ admin.Console     = (*Client)(nil)
-	_ admin.Archives    = (*Client)(nil)
-	_ admin.Automations = (*Client)(nil)
-)
+var _ admin.Owner = (*Client)(nil)
 
 // NewClient returns a client for the relay that find locates. Close it after use.
 func NewClient(find Find) *Client {
@@ -76,7 +58,7 @@ func NewClient(find Find) *Client {
 		Transport:     &http.Transport{DisableKeepAlives: true},
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}}
-	c.operations = admin.NewClient(c)
+	c.Client = admin.NewClient(c)
 	return c
 }
 

@@ -27,30 +27,18 @@ const Prefix = "/admin/"
 // unchanged; any other error is sent as internal.
 type Authorize func(*http.Request) error
 
-// Handler serves c under Prefix. Of the other console interfaces, such as admin.Devices,
-// it serves those that c implements; a valid request for another gets not_found. Errors are
-// sent as a [Refusal]. Responses are JSON, except:
+// Handler serves o under Prefix. Errors are sent as a [Refusal]. Responses are JSON, except:
 //
 //   - /admin/entry and /admin/export return raw bytes.
 //   - /admin/changes streams a JSON line per change until the request ends.
 //   - /admin/verify and /admin/backup stream [WorkLine] values until they finish.
-func Handler(c admin.Relay, authorize Authorize) http.Handler {
-	o, missing := admin.Adapt(c)
-
+func Handler(o admin.Owner, authorize Authorize) http.Handler {
 	routes := relayRoutes(o)
 	maps.Copy(routes, operationRoutes(o))
-	if !missing.Network {
-		maps.Copy(routes, networkRoutes(o))
-	}
-	if !missing.Settings {
-		maps.Copy(routes, settingsRoutes(o))
-	}
-	if !missing.Archives {
-		maps.Copy(routes, archiveRoutes(o))
-	}
-	if !missing.Automations {
-		maps.Copy(routes, automationRoutes(o))
-	}
+	maps.Copy(routes, networkRoutes(o))
+	maps.Copy(routes, settingsRoutes(o))
+	maps.Copy(routes, archiveRoutes(o))
+	maps.Copy(routes, automationRoutes(o))
 	return &handler{authorize, httpkit.NewRouter(Prefix, routes)}
 }
 
