@@ -18,7 +18,6 @@ import (
 	"hearth/internal/data/datafolder"
 	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
-	"hearth/relay/adminhttp"
 )
 
 type statusCommand struct {
@@ -49,7 +48,7 @@ type statusJSON struct {
 	Folder  string `json:"folder"`
 	PID     int    `json:"pid,omitempty"`
 	Held    int    `json:"held_runs,omitempty"` // up to 1,000
-	adminhttp.Overview
+	admin.Overview
 	problemsJSON
 
 	// Protection is nil for a relay of an earlier version.
@@ -136,7 +135,7 @@ func (c statusCommand) read(ctx context.Context, folder string) (*statusJSON, er
 	state := &statusJSON{Folder: folder}
 	err := server.WithOwner(ctx, c.FolderFlag, server.Read, func(owner admin.Owner) error {
 		o, err := owner.Overview(ctx)
-		state.Overview = adminhttp.OverviewOf(o)
+		state.Overview = o
 		state.Running = !o.Started.IsZero()
 		if err != nil {
 			return err
@@ -183,7 +182,7 @@ func (s *statusJSON) hasLine(p problem.Problem) bool {
 }
 
 func printStatus(out io.Writer, state *statusJSON, list problem.List) error {
-	o := state.Console()
+	o := state.Overview
 	t := terminal.NewTable(out)
 	line := func(name, format string, args ...any) {
 		fmt.Fprintf(t, "%s\t%s\n", name, fmt.Sprintf(format, args...))

@@ -14,7 +14,6 @@ import (
 	"hearth/internal/data/foldername"
 	"hearth/relay/access"
 	"hearth/relay/admin"
-	"hearth/relay/adminhttp"
 )
 
 // pageSize is the largest page that a running relay returns.
@@ -66,11 +65,10 @@ func (c streamsCommand) list(ctx context.Context, r admin.Reader, out io.Writer)
 		}
 		return c.printErased(ctx, r, out)
 	}
-	list := make([]adminhttp.Stream, 0, len(streams))
-	for _, s := range streams {
-		list = append(list, streamOf(s))
+	for i, s := range streams {
+		streams[i] = withoutHour(s)
 	}
-	return terminal.PrintJSON(out, list)
+	return terminal.PrintJSON(out, streams)
 }
 
 // printErased prints the blocked names.
@@ -89,10 +87,10 @@ func (c streamsCommand) printErased(ctx context.Context, r admin.Reader, out io.
 
 // streamJSON is the --json output for one stream.
 type streamJSON struct {
-	adminhttp.Stream
-	Cursor  string            `json:"cursor"`
-	Latest  []adminhttp.Entry `json:"latest"`
-	Fetches []admin.Fetch     `json:"fetches,omitempty"`
+	admin.Stream
+	Cursor  string        `json:"cursor"`
+	Latest  []admin.Entry `json:"latest"`
+	Fetches []admin.Fetch `json:"fetches,omitempty"`
 }
 
 // show prints one stream.
@@ -122,11 +120,7 @@ func (c streamsCommand) show(ctx context.Context, r admin.Reader, out io.Writer)
 	if !c.JSON {
 		return printStream(out, s, describeFetches(fetches, oldRelay), entries)
 	}
-	result := streamJSON{Stream: streamOf(s), Cursor: admin.HeadCursor(s), Latest: make([]adminhttp.Entry, 0, len(entries)), Fetches: fetches}
-	for _, e := range entries {
-		result.Latest = append(result.Latest, adminhttp.EntryOf(e))
-	}
-	return terminal.PrintJSON(out, result)
+	return terminal.PrintJSON(out, streamJSON{Stream: withoutHour(s), Cursor: admin.HeadCursor(s), Latest: entries, Fetches: fetches})
 }
 
 // latestEntries returns up to limit entries, newest first. It starts at s.Head, so that
@@ -148,11 +142,11 @@ func latestEntries(ctx context.Context, r admin.Reader, s admin.Stream, limit ui
 	return entries, nil
 }
 
-// streamOf returns a stream's JSON form. It clears the last hour's activity, which only
+// withoutHour clears the last hour's activity, which only
 // the window uses, so that running and stopped relays print the same.
-func streamOf(s admin.Stream) adminhttp.Stream {
+func withoutHour(s admin.Stream) admin.Stream {
 	s.Hour = admin.Hour{}
-	return adminhttp.StreamOf(s)
+	return s
 }
 
 // printStreams prints streams as a table.

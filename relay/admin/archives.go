@@ -24,9 +24,9 @@ type Archives interface {
 // Imported is the result of importing one stream.
 type Imported struct {
 	StreamRef
-	Archived uint64 // head in the archive
-	Before   uint64 // head before the import; 0 if the stream did not exist
-	Head     uint64 // head after the import
+	Archived uint64 `json:"archived"` // head in the archive
+	Before   uint64 `json:"before"`   // head before the import; 0 if the stream did not exist
+	Head     uint64 `json:"head"`     // head after the import
 }
 
 // ImportError reports why an archive was rejected.

@@ -73,70 +73,70 @@ type Automations interface {
 
 // RuleRef names a rule.
 type RuleRef struct {
-	Space string
-	Name  string
+	Space string `json:"space"`
+	Name  string `json:"name"`
 }
 
 // Rule is a rule with its status in each of its streams.
 type Rule struct {
 	RuleRef
-	Description string
-	Version     uint64
-	On          bool
-	Action      string // action name
-	Text        string // indented JSON; omitted from lists
-	Summary     string // one-sentence summary
-	ChangedAt   time.Time
-	Streams     []RuleInStream
+	Description string         `json:"description,omitempty"`
+	Version     uint64         `json:"version"`
+	On          bool           `json:"on"`
+	Action      string         `json:"action"`         // action name
+	Text        string         `json:"text,omitempty"` // indented JSON; omitted from lists
+	Summary     string         `json:"told"`           // one-sentence summary
+	ChangedAt   time.Time      `json:"changed_at"`
+	Streams     []RuleInStream `json:"streams"`
 }
 
 // RuleInStream is the status of a rule in one stream.
 type RuleInStream struct {
-	Stream  string    // stream name, in the rule's space
-	Behind  uint64    // events not yet evaluated
-	Scopes  int       // scopes that have state
-	Letters int       // dead letters
-	Waiting int       // pending and retrying runs
-	Running int       // running runs
-	FiredAt time.Time // last firing; zero if none
-	Due     time.Time // next deadline of an absence or a state; zero if none
+	Stream  string    `json:"stream"`            // stream name, in the rule's space
+	Behind  uint64    `json:"behind,omitempty"`  // events not yet evaluated
+	Scopes  int       `json:"scopes,omitempty"`  // scopes that have state
+	Letters int       `json:"letters,omitempty"` // dead letters
+	Waiting int       `json:"waiting,omitempty"` // pending and retrying runs
+	Running int       `json:"running,omitempty"` // running runs
+	FiredAt time.Time `json:"fired_at,omitzero"` // last firing; zero if none
+	Due     time.Time `json:"due,omitzero"`      // next deadline of an absence or a state; zero if none
 
 	// Trouble is the error that blocks evaluation in this stream, if any.
-	Trouble string
+	Trouble string `json:"trouble,omitempty"`
 
 	// Warning describes why the rule may miss events, such as a failed expression.
-	Warning string
+	Warning string `json:"warning,omitempty"`
 
-	Unarmed bool // an absence rule is waiting for its first event
-	Overdue bool // an absence rule has fired, and no matching event has arrived since
-	Pending bool // a state starts or ends at Due
+	Unarmed bool `json:"unarmed,omitempty"` // an absence rule is waiting for its first event
+	Overdue bool `json:"overdue,omitempty"` // an absence rule has fired, and no matching event has arrived since
+	Pending bool `json:"pending,omitempty"` // a state starts or ends at Due
 
 	// Active names the scopes whose state has started and not ended, as in `active for "garage"`.
 	// It is "active" for a rule without a scope, and empty if no state holds.
-	Active string
+	Active string `json:"active,omitempty"`
 }
 
 // Trial is the result of a rule's dry run.
 type Trial struct {
-	Stream StreamRef
-	Events uint64    // number of events evaluated
-	Since  time.Time // time of the first event
-	Fired  int       // number of firings
-	Latest time.Time // time of the last firing; zero if none
-	Errors int       // number of evaluation errors
-	Error  string    // first evaluation error
+	Stream StreamRef `json:"stream"`
+	Events uint64    `json:"events"`          // number of events evaluated
+	Since  time.Time `json:"since,omitzero"`  // time of the first event
+	Fired  int       `json:"fired"`           // number of firings
+	Latest time.Time `json:"latest,omitzero"` // time of the last firing; zero if none
+	Errors int       `json:"errors"`          // number of evaluation errors
+	Error  string    `json:"error,omitempty"` // first evaluation error
 
-	Warning string // probable mistakes, one per line
-	Active  *bool  // whether the last firing starts or ends a state; nil for other patterns
+	Warning string `json:"warning,omitempty"` // probable mistakes, one per line
+	Active  *bool  `json:"active,omitempty"`  // whether the last firing starts or ends a state; nil for other patterns
 
 	// Alert is the title and text of a notify action for the last firing, in one line. Without a
 	// firing, it is for a recent event that passes the filter. It is empty if there is no such
 	// event, and from an older relay.
-	Alert string
+	Alert string `json:"alert,omitempty"`
 
 	// Summary says how many events reached each step of the rule. Each further line names a test
 	// that no event passed. It is empty from a relay before 0.9.
-	Summary string
+	Summary string `json:"summary,omitempty"`
 }
 
 // TextError lists the validation errors in the text of a rule or schedule.
@@ -146,9 +146,9 @@ type TextError struct {
 
 // Mistake is one validation error.
 type Mistake struct {
-	Line   int    // 1-based; 0 if unknown
-	Place  string // dotted field path; empty for the whole document
-	Reason string
+	Line   int    `json:"line,omitempty"`  // 1-based; 0 if unknown
+	Place  string `json:"place,omitempty"` // dotted field path; empty for the whole document
+	Reason string `json:"reason"`
 }
 
 func (e *TextError) Error() string {
@@ -192,46 +192,46 @@ type RunQuery struct {
 
 // RunList is a page of runs.
 type RunList struct {
-	Runs []Run
-	Next uint64 // RunQuery.Before for the next page; 0 on the last page
+	Runs []Run  `json:"runs"`
+	Next uint64 `json:"next"` // RunQuery.Before for the next page; 0 on the last page
 }
 
 // RunRef names a run.
 type RunRef struct {
 	StreamRef
-	ID string
+	ID string `json:"id"`
 }
 
 // Run is the execution of a rule's action for one firing.
 type Run struct {
 	RunRef
-	Number      uint64 // creation order
-	Rule        string
-	Scope       string // scope values, formatted for display; may be empty
-	Status      RunStatus
-	Held        bool      // restored from a backup and paused until retried or skipped
-	Tried       int       // attempts started
-	MaxAttempts int       // 0 if the rule no longer exists
-	NextAt      time.Time // time of the next attempt, if the run is waiting
-	CreatedAt   time.Time
-	UpdatedAt   time.Time
-	Error       string
-	Reason      string   // why the run was skipped or cancelled; omitted from lists
-	Step        string   // last completed step
-	FiredAt     uint64   // position at which the rule fired
-	Matched     []uint64 // positions of the matched events
-	Active      *bool    // whether the firing starts or ends a state; nil for other patterns
+	Number      uint64    `json:"number"` // creation order
+	Rule        string    `json:"rule"`
+	Scope       string    `json:"scope,omitempty"` // scope values, formatted for display; may be empty
+	Status      RunStatus `json:"status"`
+	Held        bool      `json:"held,omitempty"`   // restored from a backup and paused until retried or skipped
+	Tried       int       `json:"tried"`            // attempts started
+	MaxAttempts int       `json:"max_attempts"`     // 0 if the rule no longer exists
+	NextAt      time.Time `json:"next_at,omitzero"` // time of the next attempt, if the run is waiting
+	CreatedAt   time.Time `json:"created_at"`
+	UpdatedAt   time.Time `json:"updated_at"`
+	Error       string    `json:"error,omitempty"`
+	Reason      string    `json:"reason,omitempty"` // why the run was skipped or cancelled; omitted from lists
+	Step        string    `json:"step,omitempty"`   // last completed step
+	FiredAt     uint64    `json:"fired_at"`         // position at which the rule fired
+	Matched     []uint64  `json:"matched"`          // positions of the matched events
+	Active      *bool     `json:"active,omitempty"` // whether the firing starts or ends a state; nil for other patterns
 
-	Attempts []Attempt // oldest first; omitted from lists
+	Attempts []Attempt `json:"attempts,omitempty"` // oldest first; omitted from lists
 }
 
 // Attempt is one attempt of a run.
 type Attempt struct {
-	Number  int
-	Started time.Time
-	Ended   time.Time // zero while running
-	Error   string
-	Reason  string
+	Number  int       `json:"number"`
+	Started time.Time `json:"started"`
+	Ended   time.Time `json:"ended,omitzero"` // zero while running
+	Error   string    `json:"error,omitempty"`
+	Reason  string    `json:"reason,omitempty"`
 }
 
 // RunOperation is a manual operation on a run.
@@ -247,37 +247,37 @@ const (
 // DeadLetter is a failed run or evaluation that needs the owner's attention.
 type DeadLetter struct {
 	StreamRef
-	Number   uint64
-	Rule     string
-	Position uint64 // position of the failed event, or of the run's firing
-	Run      string // run ID; empty for an evaluation error
-	Error    string
-	At       time.Time
+	Number   uint64    `json:"number"`
+	Rule     string    `json:"rule"`
+	Position uint64    `json:"position"`      // position of the failed event, or of the run's firing
+	Run      string    `json:"run,omitempty"` // run ID; empty for an evaluation error
+	Error    string    `json:"error"`
+	At       time.Time `json:"at"`
 }
 
 // RunValues holds the retention settings for finished runs. Their events stay in the
 // stream forever.
 type RunValues struct {
-	RunsKeepDays Value[int] // 0 keeps runs forever
-	RunsKeep     Value[int] // number of newest runs to keep; 0 keeps all
+	RunsKeepDays Value[int] `json:"runs_keep_days"` // 0 keeps runs forever
+	RunsKeep     Value[int] `json:"runs_keep"`      // number of newest runs to keep; 0 keeps all
 }
 
 // RunChange updates RunValues. Nil fields are left unchanged.
 type RunChange struct {
-	RunsKeepDays *int
-	RunsKeep     *int
+	RunsKeepDays *int `json:"runs_keep_days,omitempty"`
+	RunsKeep     *int `json:"runs_keep,omitempty"`
 }
 
 // Schedule is a schedule with its status.
 type Schedule struct {
-	Space   string
-	Name    string
-	Text    string // indented JSON
-	Summary string // one-sentence summary
-	Streams []string
-	Next    time.Time // zero if there are no more ticks
-	Last    time.Time // zero before the first tick
-	Warning string    // a probable mistake in the definition
+	Space   string    `json:"space"`
+	Name    string    `json:"name"`
+	Text    string    `json:"text"` // indented JSON
+	Summary string    `json:"told"` // one-sentence summary
+	Streams []string  `json:"streams"`
+	Next    time.Time `json:"next,omitzero"`     // zero if there are no more ticks
+	Last    time.Time `json:"last,omitzero"`     // zero before the first tick
+	Warning string    `json:"warning,omitempty"` // a probable mistake in the definition
 }
 
 // TriedTicks is the maximum number of ticks that TrySchedule returns.
@@ -285,9 +285,9 @@ const TriedTicks = 3
 
 // Notice is a notification from a rule to the owner.
 type Notice struct {
-	Number uint64 // consecutive
-	At     time.Time
-	Title  string
-	Text   string
-	Rule   string
+	Number uint64    `json:"number"` // consecutive
+	At     time.Time `json:"at"`
+	Title  string    `json:"title"`
+	Text   string    `json:"text"`
+	Rule   string    `json:"rule"`
 }

@@ -87,69 +87,69 @@ type Settings interface {
 // Overview holds a relay's status and totals.
 type Overview struct {
 	// Problem explains what is wrong and what to do. It is empty if the relay is healthy.
-	Problem string
+	Problem string `json:"problem,omitempty"`
 
 	// Warnings lists other conditions that need the owner's attention.
-	Warnings []Warning
+	Warnings []Warning `json:"warnings,omitempty"`
 
 	// Notices lists conditions that the owner may have chosen. They are separate from Warnings,
 	// because an earlier release takes each unknown code there for a warning.
-	Notices []Warning
+	Notices []Warning `json:"notices,omitempty"`
 
-	Name    string // name announced on the network
-	ID      string // relay ID in lowercase hexadecimal
-	Version string // program version
-	Started time.Time
+	Name    string    `json:"name"`    // name announced on the network
+	ID      string    `json:"id"`      // relay ID in lowercase hexadecimal
+	Version string    `json:"version"` // program version
+	Started time.Time `json:"started,omitzero"`
 
 	// URLs lists the relay's addresses, most useful first.
-	URLs []string
+	URLs []string `json:"urls"`
 
 	// Open reports whether the relay accepts network clients without keys.
-	Open bool
+	Open bool `json:"open"`
 
 	// Shared reports whether the relay accepts network clients with a key over TLS.
-	Shared bool
+	Shared bool `json:"shared,omitempty"`
 
-	Waiting  int    // active long polls
-	Streams  int    // streams in all spaces
-	Entries  uint64 // entries in all streams
-	Bytes    uint64 // total size of entry data
-	DiskUsed uint64 // database size in bytes
-	DiskFree uint64 // free bytes on the database's disk; 0 if unknown, and 1 if the disk is full
+	Waiting  int    `json:"waiting"`   // active long polls
+	Streams  int    `json:"streams"`   // streams in all spaces
+	Entries  uint64 `json:"entries"`   // entries in all streams
+	Bytes    uint64 `json:"bytes"`     // total size of entry data
+	DiskUsed uint64 `json:"disk_used"` // database size in bytes
+	DiskFree uint64 `json:"disk_free"` // free bytes on the database's disk; 0 if unknown, and 1 if the disk is full
 
-	Blobs     uint64 // intact blobs in all streams
-	BlobBytes uint64 // their total size
+	Blobs     uint64 `json:"blobs,omitempty"`      // intact blobs in all streams
+	BlobBytes uint64 `json:"blob_bytes,omitempty"` // their total size
 
 	// AdoptedBytes is the size of the blobs that are kept from before the latest restore.
-	AdoptedBytes uint64
+	AdoptedBytes uint64 `json:"adopted_bytes,omitempty"`
 
 	// Refused counts refusals since the relay started.
-	Refused uint64
+	Refused uint64 `json:"refused"`
 
 	// Damaged lists the streams known to be corrupt.
-	Damaged []Damage
+	Damaged []Damage `json:"damaged,omitempty"`
 
 	// Checked is the time of the last full verification; zero if none ran since the relay
 	// started.
-	Checked time.Time
+	Checked time.Time `json:"checked,omitzero"`
 
 	// BackedUp is the time of the newest backup. BackupFailed explains why a due backup
 	// is missing. See Backups.
-	BackedUp     time.Time
-	BackupFailed string
+	BackedUp     time.Time `json:"backed_up,omitzero"`
+	BackupFailed string    `json:"backup_failed,omitempty"`
 }
 
 // Damage describes corruption in a stream.
 type Damage struct {
 	StreamRef
-	Position uint64 // first position known to be corrupt
-	Reason   string // a clause, suitable after a colon
+	Position uint64 `json:"position"` // first position known to be corrupt
+	Reason   string `json:"reason"`   // a clause, suitable after a colon
 }
 
 // StreamRef names a stream.
 type StreamRef struct {
-	Space string
-	Name  string
+	Space string `json:"space"`
+	Name  string `json:"name"`
 }
 
 // Kind is what a stream holds, decided by its first write.
@@ -164,37 +164,37 @@ const (
 // Stream describes a stream.
 type Stream struct {
 	StreamRef
-	Kind      Kind
-	Identity  string // lowercase hexadecimal
-	Head      uint64 // last position, which is also the number of entries
-	Epoch     uint32
-	Link      string // the head's link, lowercase hexadecimal
-	Bytes     uint64 // total size of entry data
-	CreatedAt time.Time
-	WrittenAt time.Time
+	Kind      Kind      `json:"kind"`
+	Identity  string    `json:"identity"` // lowercase hexadecimal
+	Head      uint64    `json:"head"`     // last position, which is also the number of entries
+	Epoch     uint32    `json:"epoch"`
+	Link      string    `json:"link"`  // the head's link, lowercase hexadecimal
+	Bytes     uint64    `json:"bytes"` // total size of entry data
+	CreatedAt time.Time `json:"created_at,omitzero"`
+	WrittenAt time.Time `json:"written_at,omitzero"`
 
-	Blobs     uint64 // intact blobs
-	BlobBytes uint64 // their total size
+	Blobs     uint64 `json:"blobs,omitempty"`      // intact blobs
+	BlobBytes uint64 `json:"blob_bytes,omitempty"` // their total size
 
-	Hour Hour // batches per minute; zero if unknown
+	Hour Hour `json:"hour,omitzero"` // batches per minute; zero if unknown
 
 	// Damage describes the corruption. It is empty if the stream is intact.
-	Damage string
+	Damage string `json:"damage,omitempty"`
 }
 
 // Entry describes an entry, without its data.
 type Entry struct {
-	Position  uint64
-	Epoch     uint32
-	Size      int
-	Link      string // lowercase hexadecimal
-	EndsBatch bool   // last entry of its batch
-	WrittenAt time.Time
-	Writer    string // ID of the writer's key, if any
+	Position  uint64    `json:"position"`
+	Epoch     uint32    `json:"epoch"`
+	Size      int       `json:"size"`
+	Link      string    `json:"link"`       // lowercase hexadecimal
+	EndsBatch bool      `json:"ends_batch"` // last entry of its batch
+	WrittenAt time.Time `json:"written_at,omitzero"`
+	Writer    string    `json:"writer,omitempty"` // ID of the writer's key, if any
 }
 
 // EpochStart is the first position of an epoch in a stream.
 type EpochStart struct {
-	Epoch    uint32
-	Position uint64
+	Epoch    uint32 `json:"epoch"`
+	Position uint64 `json:"position"`
 }

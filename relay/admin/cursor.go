@@ -67,9 +67,9 @@ const (
 
 // Verdict is the result of checking a cursor against a stream.
 type Verdict struct {
-	Answer   Answer
-	Position uint64 // the cursor's position
-	Identity string // the stream identity in the cursor
-	Head     uint64 // the stream's head
-	Behind   uint64 // number of entries after a valid cursor
+	Answer   Answer `json:"answer"`
+	Position uint64 `json:"position"` // the cursor's position
+	Identity string `json:"identity"` // the stream identity in the cursor
+	Head     uint64 `json:"head"`     // the stream's head
+	Behind   uint64 `json:"behind"`   // number of entries after a valid cursor
 }

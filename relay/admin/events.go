@@ -38,38 +38,38 @@ type EventQuery struct {
 
 // EventList is a page of events.
 type EventList struct {
-	Events []Event // newest first
+	Events []Event `json:"events"` // newest first
 
 	// Down is the lowest position scanned; 1 means that the scan is complete. Pass it as
 	// EventQuery.Before to continue.
-	Down uint64
+	Down uint64 `json:"down"`
 
 	// Types and Actors are collected from all scanned events, matching or not. They are
 	// unordered and limited to a few hundred.
-	Types  []string
-	Actors []Actor
+	Types  []string `json:"types"`
+	Actors []Actor  `json:"actors"`
 }
 
 // Event summarizes an event.
 type Event struct {
-	Position uint64
-	At       time.Time
-	ID       string
-	Type     string
-	Actor    Actor
-	Size     int    // envelope size in bytes
-	Summary  string // one line, safe to display
+	Position uint64    `json:"position"`
+	At       time.Time `json:"at,omitzero"`
+	ID       string    `json:"id"`
+	Type     string    `json:"type"`
+	Actor    Actor     `json:"actor"`
+	Size     int       `json:"size"`    // envelope size in bytes
+	Summary  string    `json:"summary"` // one line, safe to display
 
 	// Broken explains why the event cannot be decoded. If it is set, only Position and
 	// Size are valid.
-	Broken string
+	Broken string `json:"broken,omitempty"`
 }
 
 // Actor is the publisher of an event.
 type Actor struct {
-	Kind string // user, agent, external_agent, system or source
-	ID   string // unique within its kind
-	Name string // display name; may be empty
+	Kind string `json:"kind"`           // user, agent, external_agent, system or source
+	ID   string `json:"id"`             // unique within its kind
+	Name string `json:"name,omitempty"` // display name; may be empty
 }
 
 // Participant returns a string that uniquely identifies the actor.
@@ -77,26 +77,29 @@ func (a Actor) Participant() string { return a.Kind + ":" + a.ID }
 
 // Chain lists the events related to an event by its correlation_id or causation.
 type Chain struct {
-	Began string // ID of the chain's first event; empty if it is this event
+	Began string `json:"began"` // ID of the chain's first event; empty if it is this event
 
 	// Firing and Run are the IDs in the event's causation, if any.
-	Firing string
-	Run    string
+	Firing string `json:"firing,omitempty"`
+	Run    string `json:"run,omitempty"`
 
-	Causes  []Related // earlier events, oldest first
-	Effects []Related // later events, oldest first
+	Causes  []Related `json:"causes"`  // earlier events, oldest first
+	Effects []Related `json:"effects"` // later events, oldest first
 
 	// From and To delimit the scanned positions. Head is the stream's head at that time.
-	From, To, Head uint64
+	From uint64 `json:"from"`
+	To   uint64 `json:"to"`
+	Head uint64 `json:"head"`
 
 	// MoreCauses and MoreEffects report whether the lists were truncated.
-	MoreCauses, MoreEffects bool
+	MoreCauses  bool `json:"more_causes,omitempty"`
+	MoreEffects bool `json:"more_effects,omitempty"`
 }
 
 // Related is an event in a Chain.
 type Related struct {
-	Event
-	Relation Relation
+	Event    `json:"event"`
+	Relation Relation `json:"relation"`
 }
 
 // Relation describes how an event relates to the traced event.

@@ -14,6 +14,9 @@ type Route struct {
 	// of the request that have these JSON names. Numbers need the tag option "string".
 	Params string
 
+	// AllowZeroLimit accepts 0 for the parameter "limit", which otherwise ranges from 1 to [MaxPage].
+	AllowZeroLimit bool
+
 	// MaxBody limits the body of a POST, in bytes. The default is 64 KiB.
 	MaxBody int64
 
@@ -28,15 +31,11 @@ type Route struct {
 
 	// ReadOnly marks a POST that changes nothing, and only needs a body for its arguments.
 	ReadOnly bool
-}
 
-// IsReadOnly reports whether the POST with the given [Route.Pattern] changes nothing.
-func IsReadOnly(pattern string) bool {
-	switch pattern {
-	case "POST /selftest", "POST /tryrule", "POST /tryschedule", "POST /verify": // released in consolehttp, which gets no new routes
-		return true
-	}
-	return slices.ContainsFunc(endpoints, func(e Endpoint) bool { return e.Pattern == pattern && e.ReadOnly })
+	// MaxConcurrent, unless 0, limits the requests in progress. Further ones are refused with
+	// the message Busy.
+	MaxConcurrent int
+	Busy          string
 }
 
 // Endpoint is the server side of an operation.

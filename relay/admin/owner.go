@@ -140,11 +140,10 @@ type StoppedEditor interface {
 
 // AllStreams iterates over a relay's streams. It stops after yielding an error.
 func AllStreams(ctx context.Context, r Reader) iter.Seq2[Stream, error] {
-	const pageSize = 1000 // the largest that a running relay returns
 	return func(yield func(Stream, error) bool) {
 		var after StreamRef
 		for {
-			streams, err := r.Streams(ctx, after, pageSize)
+			streams, err := r.Streams(ctx, after, MaxPage)
 			if err != nil {
 				yield(Stream{}, err)
 				return
@@ -154,7 +153,7 @@ func AllStreams(ctx context.Context, r Reader) iter.Seq2[Stream, error] {
 					return
 				}
 			}
-			if len(streams) < pageSize {
+			if len(streams) < MaxPage {
 				return
 			}
 			after = streams[len(streams)-1].StreamRef

@@ -23,31 +23,31 @@ const SyncUserAgent = "hearth-sync"
 // Refusal aggregates identical refusals of one client. Fields that do not apply to its
 // code are zero.
 type Refusal struct {
-	Code    string
-	Status  int    // HTTP status; 0 if the client failed before its request
-	Message string // message sent to the client
-	Action  Action
-	Space   string // empty if the client was not authenticated
-	Stream  string // stream name, if any
-	Client  string // address without the port
-	Key     string // key ID, if any
-	Hook    string `json:",omitempty"` // name of the incoming webhook, if any
-	Folder  bool   `json:",omitempty"` // the client is Hearth's sync, so Stream holds a folder
+	Code    string `json:"code"`
+	Status  int    `json:"status"`  // HTTP status; 0 if the client failed before its request
+	Message string `json:"message"` // message sent to the client
+	Action  Action `json:"action"`
+	Space   string `json:"space,omitempty"`  // empty if the client was not authenticated
+	Stream  string `json:"stream,omitempty"` // stream name, if any
+	Client  string `json:"client"`           // address without the port
+	Key     string `json:"key,omitempty"`    // key ID, if any
+	Hook    string `json:"hook,omitempty"`   // name of the incoming webhook, if any
+	Folder  bool   `json:"folder,omitempty"` // the client is Hearth's sync, so Stream holds a folder
 
 	// The request, if the client sent one and the relay is recent enough to record it. Path is
 	// percent-encoded, and has at most 200 bytes. It lacks the query, and anything that may be a token.
-	Method string `json:",omitempty"`
-	Path   string `json:",omitempty"`
+	Method string `json:"method,omitempty"`
+	Path   string `json:"path,omitempty"`
 
-	HasCursor bool `json:",omitempty"` // the client sent a cursor, possibly at position 0; older relays set only Position
+	HasCursor bool `json:"has_cursor,omitempty"` // the client sent a cursor, possibly at position 0; older relays set only Position
 
-	Position uint64 // position of the client's cursor
-	Head     uint64 // the stream's head
-	Epoch    uint32 // the stream's epoch
-	Limit    uint64 // the exceeded limit, in bytes
-	Used     uint64 `json:",omitempty"` // the bytes that count toward the exceeded quota
+	Position uint64 `json:"position,omitempty"` // position of the client's cursor
+	Head     uint64 `json:"head,omitempty"`     // the stream's head
+	Epoch    uint32 `json:"epoch,omitempty"`    // the stream's epoch
+	Limit    uint64 `json:"limit,omitempty"`    // the exceeded limit, in bytes
+	Used     uint64 `json:"used,omitempty"`     // the bytes that count toward the exceeded quota
 
-	First time.Time // first occurrence
-	Last  time.Time // last occurrence
-	Times int       // number of occurrences
+	First time.Time `json:"first,omitzero"` // first occurrence
+	Last  time.Time `json:"last,omitzero"`  // last occurrence
+	Times int       `json:"times"`          // number of occurrences
 }

@@ -6,9 +6,9 @@ import (
 )
 
 // This file declares the operations of the topics that have no file of their own. A declaration
-// has the route, the request and the response. Package consolehttp derives the handler from it, and
+// has the route, the request and the response. Package adminhttp derives the handler from it, and
 // the method below it is the client call.
-// Released operations with mirror types or streamed responses have their routes in consolehttp.
+// Operations with raw, streamed or partial responses have their routes in adminhttp.
 
 // Limits of request bodies, in bytes.
 const (
@@ -17,7 +17,7 @@ const (
 	maxActionTest   = 4 * maxText // a rule together with its sample event
 )
 
-// Released refusal codes. New operations use the default.
+// Refusal codes other than the default.
 const (
 	codeChangeRefused  = "change_refused"
 	codePairingRefused = "pairing_refused"

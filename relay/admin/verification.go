@@ -4,24 +4,24 @@ import "time"
 
 // Verification is the result of verifying stored data.
 type Verification struct {
-	Streams int
-	Entries uint64
-	Bytes   uint64 // total size of the entries
-	Took    time.Duration
+	Streams int           `json:"streams"`
+	Entries uint64        `json:"entries"`
+	Bytes   uint64        `json:"bytes"` // total size of the entries
+	Took    time.Duration `json:"took_ns"`
 
-	Blobs     uint64 // found intact
-	BlobBytes uint64 // their total size
+	Blobs     uint64 `json:"blobs,omitempty"`      // found intact
+	BlobBytes uint64 `json:"blob_bytes,omitempty"` // their total size
 
 	// Whole reports whether the database pages were checked too. They always are for a
 	// stopped relay or a backup. A running relay checks them only in a small database,
 	// because the check delays writers.
-	Whole bool
+	Whole bool `json:"whole"`
 
 	// Damaged lists the corrupt streams.
-	Damaged []Damage
+	Damaged []Damage `json:"damaged"`
 
 	// Faults describes problems outside the streams' entries, in complete sentences.
-	Faults []string
+	Faults []string `json:"faults"`
 }
 
 // Sound reports whether no problem was found.

@@ -100,7 +100,7 @@ func (i importer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	w.Header().Set("Content-Type", "application/json")
-	_ = json.NewEncoder(w).Encode(mapSlice(streams, ImportedOf)) // fails only if the client disconnected
+	_ = json.NewEncoder(w).Encode(streams) // fails only if the client disconnected
 }
 
 // archiveError converts errors that the user can fix to refusals.
@@ -115,27 +115,6 @@ func archiveError(err error) error {
 		return errStreamNotFound
 	default:
 		return err
-	}
-}
-
-// Imported is the JSON form of [admin.Imported].
-type Imported struct {
-	Space    string `json:"space"`
-	Name     string `json:"name"`
-	Archived uint64 `json:"archived"`
-	Before   uint64 `json:"before"`
-	Head     uint64 `json:"head"`
-}
-
-// ImportedOf converts i to its JSON form.
-func ImportedOf(i admin.Imported) Imported {
-	return Imported{i.Space, i.Name, i.Archived, i.Before, i.Head}
-}
-
-// Console converts i to the console type.
-func (i Imported) Console() admin.Imported {
-	return admin.Imported{
-		StreamRef: admin.StreamRef{Space: i.Space, Name: i.Name}, Archived: i.Archived, Before: i.Before, Head: i.Head,
 	}
 }
 
@@ -176,6 +155,5 @@ func (c *Client) Import(ctx context.Context, from io.Reader) (streams []admin.Im
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, response.Body.Close()) }()
-	list, err := decodeJSON[[]Imported](readLimited(response.Body))
-	return mapSliceOrNil(list, Imported.Console), err
+	return decodeJSON[[]admin.Imported](readLimited(response.Body))
 }

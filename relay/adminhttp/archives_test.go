@@ -16,7 +16,7 @@ import (
 
 // fakeArchives is a console with scripted Export and Import.
 type fakeArchives struct {
-	admin.Relay
+	admin.Owner
 	export   func(to io.Writer, streams []admin.StreamRef) error
 	imported func(from io.Reader) ([]admin.Imported, error)
 }

@@ -12,7 +12,7 @@ import (
 
 // fakeBackups is a console with scripted backups.
 type fakeBackups struct {
-	admin.Relay
+	admin.Owner
 	backups admin.Backups
 	backUp  func(folder string, progress func(done, total uint64)) (admin.Backup, error)
 }

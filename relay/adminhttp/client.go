@@ -44,8 +44,8 @@ type Client struct {
 	find Find
 	http http.Client
 
-	streams  knownList[Stream] // the first page
-	refusals knownList[Refused]
+	streams  knownList[admin.Stream] // the first page
+	refusals knownList[admin.Refusal]
 }
 
 var _ admin.Owner = (*Client)(nil)
@@ -68,114 +68,30 @@ func (c *Client) Close() error {
 	return nil
 }
 
-// Overview implements [admin.Relay].
-func (c *Client) Overview(ctx context.Context) (admin.Overview, error) {
-	o, err := get[Overview](ctx, c, "overview", nil)
-	return o.Console(), err
-}
-
-// Streams implements [admin.Relay]. It returns at most 1,000 items.
+// Streams implements [admin.Owner]. It returns at most [admin.MaxPage] items.
 func (c *Client) Streams(ctx context.Context, after admin.StreamRef, limit int) ([]admin.Stream, error) {
 	known := &c.streams
 	if after != (admin.StreamRef{}) {
-		known = new(knownList[Stream])
+		known = new(knownList[admin.Stream])
 	}
 
-	streams, err := known.get(ctx, c, "streams", url.Values{
-		"after_space": {after.Space}, "after_name": {after.Name}, "limit": {formatLimit(limit)},
+	return known.get(ctx, c, "streams", url.Values{
+		"after_space": {after.Space}, "after_name": {after.Name}, "limit": {strconv.Itoa(min(limit, admin.MaxPage))},
 	})
-	return mapSlice(streams, Stream.Console), err
 }
 
-// Stream implements [admin.Relay].
-func (c *Client) Stream(ctx context.Context, ref admin.StreamRef) (admin.Stream, error) {
-	s, err := get[Stream](ctx, c, "stream", streamQuery(ref))
-	return s.Console(), err
-}
-
-// Entries implements [admin.Relay]. It returns at most 1,000 items.
-func (c *Client) Entries(ctx context.Context, ref admin.StreamRef, before uint64, limit int) ([]admin.Entry, error) {
-	q := streamQuery(ref)
-	q.Set("before", strconv.FormatUint(before, 10))
-	q.Set("limit", formatLimit(limit))
-	entries, err := get[[]Entry](ctx, c, "entries", q)
-	return mapSlice(entries, Entry.Console), err
-}
-
-// EntryData implements [admin.Relay].
+// EntryData implements [admin.Owner].
 func (c *Client) EntryData(ctx context.Context, ref admin.StreamRef, position uint64) ([]byte, error) {
 	q := streamQuery(ref)
 	q.Set("position", strconv.FormatUint(position, 10))
-	body, _, err := c.roundTrip(ctx, responseTimeout, http.MethodGet, withQuery("entry", q), nil, make(http.Header))
-	return body, err
+	return c.roundTrip(ctx, responseTimeout, http.MethodGet, withQuery("entry", q), nil, make(http.Header))
 }
 
-// Epochs implements [admin.Relay]. It returns at most 1,000 items.
-func (c *Client) Epochs(ctx context.Context, ref admin.StreamRef, limit int) ([]admin.EpochStart, error) {
-	q := streamQuery(ref)
-	q.Set("limit", formatLimit(limit))
-	starts, err := get[[]EpochStart](ctx, c, "epochs", q)
-	return mapSlice(starts, EpochStart.Console), err
-}
-
-// Check implements [admin.Relay].
-func (c *Client) Check(ctx context.Context, ref admin.StreamRef, cursor string) (admin.Verdict, error) {
-	q := streamQuery(ref)
-	q.Set("cursor", cursor)
-	v, err := get[Verdict](ctx, c, "check", q)
-	return v.Console(), err
-}
-
-// Activity implements [admin.Relay].
-func (c *Client) Activity(ctx context.Context) (admin.Activity, error) {
-	a, err := get[Activity](ctx, c, "activity", nil)
-	return a.Console(), err
-}
-
-// Refusals implements [admin.Relay].
+// Refusals implements [admin.Owner].
 func (c *Client) Refusals(ctx context.Context) ([]admin.Refusal, error) {
-	refusals, err := c.refusals.get(ctx, c, "refusals", nil)
-	return mapSlice(refusals, Refused.Console), err
-}
-
-// Neighbourhood implements [admin.Network].
-func (c *Client) Neighbourhood(ctx context.Context) (admin.Neighbourhood, error) {
-	n, err := get[Neighbourhood](ctx, c, "neighbourhood", nil)
-	return n.Console(), err
-}
-
-// SelfTest implements [admin.Network].
-func (c *Client) SelfTest(ctx context.Context) ([]admin.Check, error) {
-	checks, err := post[[]Check](ctx, c, "selftest", struct{}{})
-	return mapSlice(checks, Check.Console), err
-}
-
-// Ask implements [admin.Network].
-func (c *Client) Ask(ctx context.Context, address string) (admin.Check, error) {
-	check, err := get[Check](ctx, c, "ask", url.Values{"address": {address}})
-	return check.Console(), err
-}
-
-// Settings implements [admin.Settings].
-func (c *Client) Settings(ctx context.Context) (admin.Values, error) {
-	v, err := get[Values](ctx, c, "settings", nil)
-	return v.Console(), err
-}
-
-// Change implements [admin.Settings].
-func (c *Client) Change(ctx context.Context, change admin.Change) (string, error) {
-	changed, err := post[Changed](ctx, c, "change", ChangeOf(change))
-	return changed.Said, err
-}
-
-// Log implements [admin.Settings].
-func (c *Client) Log(ctx context.Context) ([]admin.LogLine, error) {
-	lines, err := get[[]LogLine](ctx, c, "log", nil)
-	return mapSlice(lines, LogLine.Console), err
+	return c.refusals.get(ctx, c, "refusals", nil)
 }
 
 func streamQuery(ref admin.StreamRef) url.Values {
 	return url.Values{"space": {ref.Space}, "name": {ref.Name}}
 }
-
-func formatLimit(limit int) string { return strconv.Itoa(min(limit, maxLimit)) }

@@ -190,7 +190,6 @@ func checkSame(t *testing.T, what string, call func(admin.Relay) (any, error), l
 // Invalid and unauthorized requests get an uncacheable JSON refusal.
 func TestRefusals(t *testing.T) {
 	r, url := start(t)
-	r.SetAdminConsole(appConsole{r.Console(), &fakeApp{}})
 	write(t, url, "notes", "one")
 	owner := "Bearer " + r.OwnerToken()
 	tests := []struct {
@@ -347,7 +346,7 @@ func doRequest(t *testing.T, method, url, auth string) (*http.Response, []byte) 
 }
 
 // serveFake serves a console without authorization and returns a client for it.
-func serveFake(t *testing.T, fake admin.Relay) *adminhttp.Client {
+func serveFake(t *testing.T, fake admin.Owner) *adminhttp.Client {
 	t.Helper()
 	s := httptest.NewServer(adminhttp.Handler(fake, func(*http.Request) error { return nil }))
 	t.Cleanup(s.Close)

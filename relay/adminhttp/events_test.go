@@ -88,11 +88,32 @@ func sentinel(err error) error {
 	return err
 }
 
-func TestEventsRoundTrip(t *testing.T) {
-	list := filled[admin.EventList]()
-	wantSame(t, list, adminhttp.EventListOf(list).Console(), nil)
-	chain := filled[admin.Chain]()
-	wantSame(t, chain, adminhttp.ChainOf(chain).Console(), nil)
+// Every field of the results about streams and backups survives the round trip.
+func TestResultsRoundTrip(t *testing.T) {
+	_, c := startFakeConsole(t)
+	ctx, ref := t.Context(), filled[admin.StreamRef]()
+	wantFilled[admin.Overview](t)(c.Overview(ctx))
+	wantFilled[[]admin.Stream](t)(c.Streams(ctx, ref, 2))
+	wantFilled[admin.Stream](t)(c.Stream(ctx, ref))
+	wantFilled[[]admin.Entry](t)(c.Entries(ctx, ref, 0, 2))
+	wantFilled[[]admin.EpochStart](t)(c.Epochs(ctx, ref, 2))
+	wantFilled[admin.Verdict](t)(c.Check(ctx, ref, ""))
+	wantFilled[admin.EventList](t)(c.Events(ctx, ref, admin.EventQuery{}))
+	wantFilled[admin.Chain](t)(c.Chain(ctx, ref, 1, 1))
+	wantFilled[admin.Verification](t)(c.Verify(ctx, ref, nil))
+	wantFilled[admin.Backups](t)(c.Backups(ctx))
+	wantFilled[admin.Backup](t)(c.BackUp(ctx, "", nil))
+	wantFilled[admin.Activity](t)(c.Activity(ctx))
+	wantFilled[[]admin.Refusal](t)(c.Refusals(ctx))
+	wantFilled[[]admin.Imported](t)(c.Import(ctx, strings.NewReader("")))
+}
+
+// wantFilled returns a check that a call has returned filled[T]().
+func wantFilled[T any](t *testing.T) func(T, error) {
+	return func(got T, err error) {
+		t.Helper()
+		wantSame(t, filled[T](), got, err)
+	}
 }
 
 func TestEventsRefused(t *testing.T) {

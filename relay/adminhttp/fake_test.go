@@ -13,8 +13,7 @@ import (
 // A sampler generates deterministic values. Strings and numbers depend on the
 // field name, so that swapped fields show.
 type sampler struct {
-	empty bool // leave strings, numbers, booleans, times and pointers zero
-	depth int  // slices nested up to this depth get two elements; deeper ones stay nil
+	depth int // slices nested up to this depth get two elements; deeper ones stay nil
 }
 
 var full = sampler{depth: 3}
@@ -34,7 +33,6 @@ func (s sampler) fill(v reflect.Value, name string) {
 			s.fill(v.Index(0), name)
 			s.fill(v.Index(1), name)
 		}
-	case s.empty:
 	case isTime:
 		v.Set(reflect.ValueOf(time.Date(2026, 1, 2, 3, 4, int(n), 6, time.UTC)))
 	case v.Kind() == reflect.Pointer:
@@ -61,8 +59,9 @@ func sample[T any](s sampler) (value T) {
 // filled returns a T in which no field is zero.
 func filled[T any]() T { return sample[T](full) }
 
-// fakeConsole implements every console interface with sample values.
+// fakeConsole responds with sample values.
 type fakeConsole struct {
+	admin.Owner
 	sampler
 	err  error // returned by every method
 	args []any // of the last call
@@ -73,20 +72,6 @@ type progress = func(done, total uint64)
 func (f *fakeConsole) record(args ...any) error {
 	f.args = args
 	return f.err
-}
-
-func (*fakeConsole) Changes() (<-chan struct{}, func()) { return nil, func() {} }
-
-func (f *fakeConsole) EntryData(_ context.Context, ref admin.StreamRef, position uint64) ([]byte, error) {
-	return []byte("entry"), f.record(ref, position)
-}
-
-func (f *fakeConsole) Export(_ context.Context, w io.Writer, streams []admin.StreamRef) error {
-	if err := f.record(streams); err != nil {
-		return err
-	}
-	_, err := io.WriteString(w, "archive")
-	return err
 }
 
 func (f *fakeConsole) Overview(context.Context) (admin.Overview, error) {
@@ -139,30 +124,6 @@ func (f *fakeConsole) Activity(context.Context) (admin.Activity, error) {
 
 func (f *fakeConsole) Refusals(context.Context) ([]admin.Refusal, error) {
 	return sample[[]admin.Refusal](f.sampler), f.record()
-}
-
-func (f *fakeConsole) Neighbourhood(context.Context) (admin.Neighbourhood, error) {
-	return sample[admin.Neighbourhood](f.sampler), f.record()
-}
-
-func (f *fakeConsole) SelfTest(context.Context) ([]admin.Check, error) {
-	return sample[[]admin.Check](f.sampler), f.record()
-}
-
-func (f *fakeConsole) Ask(_ context.Context, address string) (admin.Check, error) {
-	return sample[admin.Check](f.sampler), f.record(address)
-}
-
-func (f *fakeConsole) Settings(context.Context) (admin.Values, error) {
-	return sample[admin.Values](f.sampler), f.record()
-}
-
-func (f *fakeConsole) Change(_ context.Context, change admin.Change) (string, error) {
-	return sample[string](f.sampler), f.record(change)
-}
-
-func (f *fakeConsole) Log(context.Context) ([]admin.LogLine, error) {
-	return sample[[]admin.LogLine](f.sampler), f.record()
 }
 
 func (f *fakeConsole) Import(_ context.Context, _ io.Reader) ([]admin.Imported, error) {

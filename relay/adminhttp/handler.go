@@ -1,16 +1,12 @@
 // Package adminhttp exposes a relay's console over HTTP. [Handler] serves it to the
 // owner as JSON under /admin, and [Client] uses it from another process, such as the
 // command line or a window.
-//
-// The types in this package are the JSON forms of the console types that have no JSON
-// tags. The other console types are sent as they are.
 package adminhttp
 
 import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"maps"
 	"net/http"
 	"slices"
 	"strconv"
@@ -33,13 +29,7 @@ type Authorize func(*http.Request) error
 //   - /admin/changes streams a JSON line per change until the request ends.
 //   - /admin/verify and /admin/backup stream [WorkLine] values until they finish.
 func Handler(o admin.Owner, authorize Authorize) http.Handler {
-	routes := relayRoutes(o)
-	maps.Copy(routes, operationRoutes(o))
-	maps.Copy(routes, networkRoutes(o))
-	maps.Copy(routes, settingsRoutes(o))
-	maps.Copy(routes, archiveRoutes(o))
-	maps.Copy(routes, automationRoutes(o))
-	return &handler{authorize, httpkit.NewRouter(Prefix, routes)}
+	return &handler{authorize, httpkit.NewRouter(Prefix, newRoutes(o))}
 }
 
 var errNoRoute = &Refusal{Status: http.StatusNotFound, Code: "not_found", Message: httpkit.ErrNotFound.Error()}

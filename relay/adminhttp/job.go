@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/url"
 	"time"
 
 	"hearth/relay/admin"
@@ -17,7 +18,7 @@ import (
 // start the next before the relay sees the disconnect.
 const slotTimeout = time.Second
 
-// A job is a long operation that reads the whole store. T is a wire type.
+// A job is a long operation that reads the whole store.
 type job[T any] func(ctx context.Context, progress func(done, total uint64)) (T, error)
 
 // WorkLine is one line of the response to /admin/verify or /admin/backup. Every line
@@ -41,7 +42,7 @@ func (h jobHandler[T]) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	ctx, cancel := context.WithCancel(r.Context())
 	defer cancel()
 	// net/http detects a disconnect only after the body has been read.
-	if _, err := io.Copy(io.Discard, http.MaxBytesReader(w, r.Body, maxChange)); err != nil {
+	if _, err := io.Copy(io.Discard, http.MaxBytesReader(w, r.Body, defaultMaxBody)); err != nil {
 		refuse(w, badRequest("read request body: %v", err))
 		return
 	}
@@ -148,4 +149,39 @@ func runJob[T any](ctx context.Context, c *Client, path string, progress func(do
 		return result, err
 	}
 	return result, errors.New("the relay stopped before the operation finished")
+}
+
+var (
+	errVerifyRunning = busy("a verification is already running: try again when it has finished")
+	errBackupRunning = busy(admin.ErrBackingUp.Error())
+)
+
+func verifyJob(o admin.Owner, only admin.StreamRef) job[admin.Verification] {
+	return func(ctx context.Context, progress func(done, total uint64)) (admin.Verification, error) {
+		return o.Verify(ctx, only, progress)
+	}
+}
+
+// Verify implements [admin.Owner].
+func (c *Client) Verify(ctx context.Context, only admin.StreamRef, progress func(done, total uint64)) (admin.Verification, error) {
+	return runJob[admin.Verification](ctx, c, withQuery("verify", streamQuery(only)), progress)
+}
+
+func backupJob(o admin.Owner, folder string) job[admin.Backup] {
+	return func(ctx context.Context, progress func(done, total uint64)) (admin.Backup, error) {
+		b, err := o.BackUp(ctx, folder, progress)
+		if errors.Is(err, admin.ErrBackingUp) {
+			err = errBackupRunning
+		}
+		return b, err
+	}
+}
+
+// BackUp implements [admin.Owner].
+func (c *Client) BackUp(ctx context.Context, folder string, progress func(done, total uint64)) (admin.Backup, error) {
+	b, err := runJob[admin.Backup](ctx, c, withQuery("backup", url.Values{"folder": {folder}}), progress)
+	if refusal, ok := errors.AsType[*Refusal](err); ok && refusal.Code == errBackupRunning.Code {
+		err = admin.ErrBackingUp
+	}
+	return b, err
 }

@@ -15,7 +15,7 @@ import (
 
 // A window reloads the streams and the refusals every second, and few of them change. So its
 // request names the elements that it has, and the response has their indexes in their place. The
-// relay keeps no state for that. A relay before 0.10 ignores the header, and sends every element.
+// relay keeps no state for that.
 
 const (
 	// knownHeader holds the digests of a client's elements, without separators.
@@ -33,10 +33,6 @@ func digest(element []byte) string {
 // omitKnown returns the response for a list of JSON objects.
 func omitKnown[T any](r *request, list []T) (any, error) {
 	digests := r.Header.Get(knownHeader)
-	if digests == "" {
-		return list, nil
-	}
-
 	indexes := make(map[string]int)
 	for i := range len(digests) / digestLen {
 		indexes[digests[i*digestLen:][:digestLen]] = i
@@ -66,17 +62,20 @@ type knownElement[T any] struct {
 	digest string
 }
 
-// get is like the function get, but transfers only the elements that the last result lacked.
+// get fetches a list, and transfers only the elements that the last result lacked.
 func (l *knownList[T]) get(ctx context.Context, c *Client, path string, q url.Values) ([]T, error) {
 	var known []knownElement[T]
 	header := make(http.Header)
 	if last := l.last.Load(); last != nil && len(*last) > 0 {
 		known = *last
-		digests := mapSlice(known, func(e knownElement[T]) string { return e.digest })
-		header.Set(knownHeader, strings.Join(digests, ""))
+		var digests strings.Builder
+		for _, e := range known {
+			digests.WriteString(e.digest)
+		}
+		header.Set(knownHeader, digests.String())
 	}
 
-	body, _, err := c.roundTrip(ctx, getTimeout, http.MethodGet, withQuery(path, q), nil, header)
+	body, err := c.roundTrip(ctx, getTimeout, http.MethodGet, withQuery(path, q), nil, header)
 	if err != nil {
 		return nil, err
 	}
@@ -86,7 +85,11 @@ func (l *knownList[T]) get(ctx context.Context, c *Client, path string, q url.Va
 	}
 
 	l.last.Store(&list)
-	return mapSlice(list, func(e knownElement[T]) T { return e.value }), nil
+	values := make([]T, len(list))
+	for i, e := range list {
+		values[i] = e.value
+	}
+	return values, nil
 }
 
 // decodeKnown decodes the result of omitKnown.

@@ -15,7 +15,7 @@ import (
 
 // listRelay serves lists that a test changes between requests.
 type listRelay struct {
-	admin.Relay
+	admin.Owner
 	streams  []admin.Stream
 	refusals []admin.Refusal
 }
@@ -26,14 +26,11 @@ func (r *listRelay) Streams(context.Context, admin.StreamRef, int) ([]admin.Stre
 
 func (r *listRelay) Refusals(context.Context) ([]admin.Refusal, error) { return r.refusals, nil }
 
-// serveLists returns a client for r, and the bytes of its digests and responses. An old relay ignores the digests.
-func serveLists(t *testing.T, r *listRelay, old bool) (*Client, *atomic.Int64) {
+// serveLists returns a client for r, and the bytes of its digests and responses.
+func serveLists(t *testing.T, r *listRelay) (*Client, *atomic.Int64) {
 	moved := new(atomic.Int64)
 	handler := Handler(r, func(*http.Request) error { return nil })
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
-		if old {
-			req.Header.Del(knownHeader)
-		}
 		response := httptest.NewRecorder()
 		handler.ServeHTTP(response, req)
 		moved.Add(int64(len(req.Header.Get(knownHeader)) + response.Body.Len()))
@@ -44,29 +41,27 @@ func serveLists(t *testing.T, r *listRelay, old bool) (*Client, *atomic.Int64) {
 }
 
 func TestKnownListFollowsAnyChange(t *testing.T) {
-	for _, old := range []bool{false, true} {
-		random := rand.New(rand.NewPCG(1, 2))
-		r := new(listRelay)
-		c, _ := serveLists(t, r, old)
-		for range 100 {
-			// Few values cause repeated and reordered elements, and the text needs escapes.
-			r.streams = make([]admin.Stream, random.IntN(6))
-			r.refusals = make([]admin.Refusal, random.IntN(6))
-			for i := range r.streams {
-				r.streams[i].Head = random.Uint64N(4)
-			}
-			for i := range r.refusals {
-				r.refusals[i].Stream = fmt.Sprint("<\u2028ü&", random.IntN(4))
-			}
+	random := rand.New(rand.NewPCG(1, 2))
+	r := new(listRelay)
+	c, _ := serveLists(t, r)
+	for range 100 {
+		// Few values cause repeated and reordered elements, and the text needs escapes.
+		r.streams = make([]admin.Stream, random.IntN(6))
+		r.refusals = make([]admin.Refusal, random.IntN(6))
+		for i := range r.streams {
+			r.streams[i].Head = random.Uint64N(4)
+		}
+		for i := range r.refusals {
+			r.refusals[i].Stream = fmt.Sprint("<\u2028ü&", random.IntN(4))
+		}
 
-			streams, err := c.Streams(t.Context(), admin.StreamRef{}, 1000)
-			if err != nil || !slices.Equal(streams, r.streams) {
-				t.Fatalf("old %t: got %v and %v, want %v", old, streams, err, r.streams)
-			}
-			refusals, err := c.Refusals(t.Context())
-			if err != nil || !slices.Equal(refusals, r.refusals) {
-				t.Fatalf("old %t: got %v and %v, want %v", old, refusals, err, r.refusals)
-			}
+		streams, err := c.Streams(t.Context(), admin.StreamRef{}, 1000)
+		if err != nil || !slices.Equal(streams, r.streams) {
+			t.Fatalf("got %v and %v, want %v", streams, err, r.streams)
+		}
+		refusals, err := c.Refusals(t.Context())
+		if err != nil || !slices.Equal(refusals, r.refusals) {
+			t.Fatalf("got %v and %v, want %v", refusals, err, r.refusals)
 		}
 	}
 }
@@ -78,7 +73,7 @@ func TestKnownElementsAreNotSentAgain(t *testing.T) {
 		r.streams = append(r.streams, admin.Stream{StreamRef: admin.StreamRef{Name: fmt.Sprint("s", i)}, Link: fmt.Sprintf("%064d", i)})
 		r.refusals = append(r.refusals, admin.Refusal{Stream: fmt.Sprintf("<%064d>", i)})
 	}
-	c, moved := serveLists(t, r, false)
+	c, moved := serveLists(t, r)
 	reload := func() int64 {
 		moved.Store(0)
 		_, streamsErr := c.Streams(t.Context(), admin.StreamRef{}, 1000)
@@ -101,7 +96,7 @@ func FuzzDecodeKnown(f *testing.F) {
 	for _, body := range []string{`[]`, `[0,{"head":2},0]`, `[1]`, `[-1]`, `[null]`, `[18446744073709551616]`} {
 		f.Add(body)
 	}
-	known := []knownElement[Stream]{{Stream{Head: 1}, "AAAAAAAA"}}
+	known := []knownElement[admin.Stream]{{admin.Stream{Head: 1}, "AAAAAAAA"}}
 	f.Fuzz(func(t *testing.T, body string) {
 		list, _ := decodeKnown([]byte(body), known)
 		for _, e := range list {

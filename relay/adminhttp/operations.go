@@ -18,9 +18,27 @@ import (
 func operationRoutes(o admin.Owner) map[string]route {
 	routes := make(map[string]route)
 	for _, e := range admin.Endpoints() {
-		routes[e.Pattern] = route{params: e.Params, serve: func(r *request) (any, error) { return serveOperation(r, o, e) }}
+		serve := func(r *request) (any, error) { return serveOperation(r, o, e) }
+		if e.MaxConcurrent > 0 {
+			serve = limitConcurrency(serve, e.MaxConcurrent, busy(e.Busy))
+		}
+		routes[e.Pattern] = route{params: e.Params, allowZeroLimit: e.AllowZeroLimit, readOnly: e.ReadOnly, serve: serve}
 	}
 	return routes
+}
+
+// limitConcurrency wraps serve so that it returns refusal while limit calls are in progress.
+func limitConcurrency(serve func(*request) (any, error), limit int, refusal *Refusal) func(*request) (any, error) {
+	slots := make(chan struct{}, limit)
+	return func(r *request) (any, error) {
+		select {
+		case slots <- struct{}{}:
+			defer func() { <-slots }()
+			return serve(r)
+		default:
+			return nil, refusal
+		}
+	}
 }
 
 func serveOperation(r *request, o admin.Owner, e admin.Endpoint) (any, error) {
@@ -28,7 +46,7 @@ func serveOperation(r *request, o admin.Owner, e admin.Endpoint) (any, error) {
 	var invalid error
 	response, err := e.Serve(r.Context(), o, func(request any) error {
 		if isPost {
-			invalid = decodeBody(r, "request", cmp.Or(e.MaxBody, maxChange), request)
+			invalid = decodeBody(r, cmp.Or(e.MaxBody, defaultMaxBody), request)
 		} else {
 			invalid = decodeQuery(r.query, request)
 		}
@@ -48,7 +66,7 @@ func serveOperation(r *request, o admin.Owner, e admin.Endpoint) (any, error) {
 	case errors.Is(err, admin.ErrNotFound):
 		return nil, &Refusal{Status: http.StatusNotFound, Code: "not_found", Message: cmp.Or(e.NotFound, "not found")}
 	case !isPost:
-		return nil, err
+		return nil, readError(err)
 	case e.Code != "":
 		return nil, &Refusal{Status: http.StatusConflict, Code: e.Code, Message: err.Error()}
 	default:
@@ -56,9 +74,48 @@ func serveOperation(r *request, o admin.Owner, e admin.Endpoint) (any, error) {
 	}
 }
 
+// Refusal codes of the declared operations.
+const (
+	codeInvalidSource = "mistaken"   // the source text is invalid
+	codeDeclined      = "declined"   // the operation is not possible in the current state
+	codeWrongKind     = "wrong_kind" // the stream holds no events
+)
+
+// readError converts the error of a GET to a *Refusal if the request has caused it.
+func readError(err error) error {
+	switch {
+	case errors.Is(err, admin.ErrNoEvents):
+		return &Refusal{Status: http.StatusConflict, Code: codeWrongKind, Message: admin.ErrNoEvents.Error()}
+	case errors.Is(err, admin.ErrCursor):
+		return badRequest("%v", err)
+	default:
+		return err
+	}
+}
+
+// toRefusal converts the error of a POST to a *Refusal.
+func toRefusal(err error) error {
+	if textErr, ok := errors.AsType[*admin.TextError](err); ok {
+		return &Refusal{Status: http.StatusUnprocessableEntity, Code: codeInvalidSource, Message: textErr.Error(), Mistakes: textErr.Mistakes}
+	}
+	return &Refusal{Status: http.StatusConflict, Code: codeDeclined, Message: err.Error()}
+}
+
+// restoreError converts a refusal back to the error of package admin that caused it.
+func restoreError(err error) error {
+	refusal, ok := errors.AsType[*Refusal](err)
+	switch {
+	case ok && refusal.Code == codeInvalidSource:
+		return &admin.TextError{Mistakes: refusal.Mistakes}
+	case ok && refusal.Code == codeWrongKind:
+		return admin.ErrNoEvents
+	default:
+		return err
+	}
+}
+
 // Call sends a request to a route, such as "POST /keys", and decodes the JSON result into
 // response. A POST carries the request as JSON, and a GET carries its fields in the query.
-// Hearth uses Call for routes that are newer than the interfaces of package console.
 func (c *Client) Call(ctx context.Context, route string, request, response any) error {
 	method, path, _ := strings.Cut(route, " /")
 
@@ -85,7 +142,7 @@ func (c *Client) Call(ctx context.Context, route string, request, response any) 
 		err = fmt.Errorf("invalid route %q: want GET or POST and a path", route)
 	}
 	if err != nil {
-		return restoreTextError(err)
+		return restoreError(err)
 	}
 	return decodeResponse(body, response)
 }

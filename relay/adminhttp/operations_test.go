@@ -5,8 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net/http"
-	"net/http/httptest"
 	"reflect"
 	"strings"
 	"testing"
@@ -15,10 +13,9 @@ import (
 	"hearth/relay/adminhttp"
 )
 
-// recorder is a console that records the operations of package admin. It responds with
+// recorder records the operations of package admin. It responds with
 // sample values, or with err.
 type recorder struct {
-	admin.Relay
 	calls []string
 	err   error
 }
@@ -56,11 +53,14 @@ func fillSample(v reflect.Value, n *int) {
 	}
 }
 
-func serveConsole(t *testing.T, c admin.Relay) *adminhttp.Client {
+// serveRecorder returns a client whose declared operations reach r.
+func serveRecorder(t *testing.T, r *recorder) *adminhttp.Client {
 	t.Helper()
-	server := httptest.NewServer(adminhttp.Handler(c, func(*http.Request) error { return nil }))
-	t.Cleanup(server.Close)
-	return adminhttp.NewClient(adminhttp.At(server.URL, ""))
+	type undeclared struct{ admin.Owner } // one level deeper, so that admin.Client's methods win
+	return serveFake(t, struct {
+		admin.Client
+		undeclared
+	}{Client: admin.NewClient(r)})
 }
 
 // Each declared operation reaches the method of its name with the same arguments, and
@@ -95,7 +95,7 @@ func TestOperationsRoundTrip(t *testing.T) {
 		}
 
 		var direct, served recorder
-		remote, _ := admin.Adapt(serveConsole(t, &served))
+		remote := serveRecorder(t, &served)
 		want := call(admin.NewClient(&direct))
 		if got := call(remote); got != want {
 			t.Errorf("%s returned %s, want %s", method.Name, got, want)
@@ -119,6 +119,8 @@ func TestOperationRefusals(t *testing.T) {
 		{"GET /keys", nil, failed, "500 internal"},
 		{"GET /keys", named(1), nil, "400 bad_request"},
 		{"GET /pairing", nil, admin.ErrNotFound, "404 not_found"},
+		{"GET /check", nil, admin.ErrCursor, "400 bad_request"},
+		{"POST /change", nil, failed, "409 change_refused"},
 		{"POST /keys", nil, failed, "409 change_refused"},
 		{"POST /keys", map[string]int{"unknown": 1}, nil, "400 bad_request"},
 		{"POST /keys", named(4 << 10), nil, "413 too_large"},
@@ -129,33 +131,15 @@ func TestOperationRefusals(t *testing.T) {
 		{"POST /channels/test", nil, failed, "409 declined"},
 		{"POST /channels/test", named(64 << 10), nil, "413 too_large"},
 	} {
-		err := serveConsole(t, &recorder{err: test.err}).Call(t.Context(), test.route, test.request, new(any))
+		err := serveRecorder(t, &recorder{err: test.err}).Call(t.Context(), test.route, test.request, new(any))
 		refusal, ok := errors.AsType[*adminhttp.Refusal](err)
 		if !ok || fmt.Sprint(refusal.Status, " ", refusal.Code) != test.want {
 			t.Errorf("%s failing with %v: got %#v, want %s", test.route, test.err, err, test.want)
 		}
 	}
 
-	_, err := serveConsole(t, &recorder{err: invalid}).BlockedAddresses(t.Context(), "")
+	_, err := serveRecorder(t, &recorder{err: invalid}).BlockedAddresses(t.Context(), "")
 	if !reflect.DeepEqual(err, invalid) {
 		t.Errorf("invalid rule: got %#v, want %#v", err, invalid)
-	}
-}
-
-// A console with only some of the released interfaces serves those, and no others.
-func TestPartialConsole(t *testing.T) {
-	r, _ := start(t)
-	c := serveConsole(t, struct {
-		admin.Relay
-		admin.Devices
-	}{r.Console(), r.Devices()})
-
-	if _, err := c.AddKey(t.Context(), admin.KeyRequest{Name: "phone"}); err != nil {
-		t.Error(err)
-	}
-	for _, route := range []string{"GET /hooks", "POST /hooks", "GET /rules", "GET /settings", "GET /neighbourhood", "POST /import"} {
-		if err := c.Call(t.Context(), route, nil, new(any)); !errors.Is(err, admin.ErrNotFound) {
-			t.Errorf("%s: got %v, want not found", route, err)
-		}
 	}
 }

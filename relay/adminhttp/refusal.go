@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"net/http"
 	"strconv"
+
+	"hearth/relay/admin"
 )
 
 // Refusal is the body of an error response.
@@ -15,7 +17,7 @@ type Refusal struct {
 	Message string `json:"message"`
 	Advice  string `json:"todo,omitempty"` // how the user can fix the error
 
-	Mistakes []Mistake `json:"mistakes,omitempty"` // errors in submitted source text
+	Mistakes []admin.Mistake `json:"mistakes,omitempty"` // errors in submitted source text
 }
 
 func (r *Refusal) Error() string { return r.Message }

@@ -10,6 +10,7 @@ import (
 	"mime"
 	"net/http"
 	"net/url"
+	"strconv"
 	"strings"
 
 	"hearth/internal/base/input"
@@ -18,10 +19,9 @@ import (
 	"hearth/relay/internal/httpkit"
 )
 
-// Page sizes. A page of maxLimit streams is about 300 kB.
 const (
-	defaultLimit = 100
-	maxLimit     = 1000
+	defaultLimit   = 100      // items in a page
+	defaultMaxBody = 64 << 10 // bytes; a typical request has a few hundred
 )
 
 // request is an HTTP request with its validated query. A parameter has the same type
@@ -30,10 +30,9 @@ type request struct {
 	*http.Request
 	query url.Values
 
-	ref                             admin.StreamRef // space and name
-	before, after, position, number uint64
-	limit, scan                     int
-	on, held                        bool
+	ref      admin.StreamRef // space and name
+	position uint64
+	limit    int
 }
 
 // parseRequest validates the query of r for a route. The error is a *Refusal.
@@ -43,58 +42,31 @@ func parseRequest(r *http.Request, route route) (*request, error) {
 	for _, name := range known {
 		q.One(name) // no parameter may repeat
 	}
-	number := func(name string) uint64 { return q.Uint(name, 0, 0, math.MaxUint64) }
-	flag := func(name string) bool {
-		text := q.Values.Get(name)
-		if text != "" && text != "true" && text != "false" {
-			q.Fail(name, "value_error", "must be true or false")
-		}
-		return text == "true"
-	}
-	req := &request{
-		Request: r, query: q.Values, ref: admin.StreamRef{Space: q.Values.Get("space"), Name: q.Values.Get("name")},
-		before: number("before"), after: number("after"), position: number("position"), number: number("number"),
-		scan: int(q.Uint("scan", admin.MaxScan, 1, admin.MaxScan)), on: flag("on"), held: flag("held"),
-	}
+
+	req := &request{Request: r, query: q.Values, ref: admin.StreamRef{Space: q.Values.Get("space"), Name: q.Values.Get("name")}}
+	req.position = q.Uint("position", 0, 0, math.MaxUint64)
 	if !route.allowZeroLimit || q.Values.Get("limit") != "0" {
-		req.limit = int(q.Uint("limit", defaultLimit, 1, maxLimit))
+		req.limit = int(q.Uint("limit", defaultLimit, 1, admin.MaxPage))
 	}
+	scan := q.Uint("scan", admin.MaxScan, 1, admin.MaxScan)
 	if err := q.Err(); err != nil {
 		return nil, badRequest("%v", err)
 	}
+
+	// Declared operations decode the query, so it needs the defaults too.
+	req.query.Set("limit", strconv.Itoa(req.limit))
+	req.query.Set("scan", strconv.FormatUint(scan, 10))
 	return req, nil
 }
 
-func (r *request) rule() admin.RuleRef { return admin.RuleRef(r.ref) }
-
-func (r *request) run() admin.RunRef {
-	return admin.RunRef{StreamRef: r.ref, ID: r.query.Get("id")}
-}
-
-// list splits a parameter. It returns nil if the parameter is empty.
-func (r *request) list(name, separator string) []string {
-	if text := r.query.Get(name); text != "" {
-		return strings.Split(text, separator)
-	}
-	return nil
-}
-
-// readBody returns the result of decodeBody.
-func readBody[T any](r *request, subject string, limit int64) (T, error) {
-	var value T
-	err := decodeBody(r, subject, limit, &value)
-	return value, err
-}
-
-// decodeBody decodes a JSON request body of at most limit bytes. The error is a *Refusal
-// that refers to the body as subject.
-func decodeBody(r *request, subject string, limit int64, value any) error {
+// decodeBody decodes a JSON request body of at most limit bytes. The error is a *Refusal.
+func decodeBody(r *request, limit int64, value any) error {
 	if kind, _, err := mime.ParseMediaType(r.Header.Get("Content-Type")); err != nil || kind != "application/json" {
-		return badRequest("%s must be sent as application/json", subject)
+		return badRequest("request must be sent as application/json")
 	}
 	body, err := io.ReadAll(io.LimitReader(r.Body, limit+1))
 	if err != nil {
-		return badRequest("incomplete %s: %v", subject, err)
+		return badRequest("incomplete request: %v", err)
 	}
 	// An administrator may have lost its rights while it sent the body.
 	if client, _ := access.FromContext(r.Context()); client.Grant.Err() != nil {
@@ -102,14 +74,14 @@ func decodeBody(r *request, subject string, limit int64, value any) error {
 	}
 	if int64(len(body)) > limit {
 		return &Refusal{
-			Status: http.StatusRequestEntityTooLarge, Code: "too_large", Message: fmt.Sprintf("%s exceeds %d bytes", subject, limit),
+			Status: http.StatusRequestEntityTooLarge, Code: "too_large", Message: fmt.Sprintf("request exceeds %d bytes", limit),
 		}
 	}
 	if body, err = input.Text(body); err == nil {
 		err = unmarshalStrict(body, value)
 	}
 	if err != nil {
-		return badRequest("invalid %s: %v", subject, err)
+		return badRequest("invalid request: %v", err)
 	}
 	return nil
 }

@@ -4,19 +4,15 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"errors"
-	"fmt"
 	"net/http"
 	"strconv"
 	"sync"
-
-	jsonv2 "github.com/go-json-experiment/json"
 
 	"hearth/relay/admin"
 )
 
 // packedScanType is the media type of a packed [admin.ScanResult]. A save transfers a whole stream
-// in scans, and would spend most of its time on JSON. A relay of 0.6 responds with JSON anyway.
+// in scans, and would spend most of its time on JSON.
 const packedScanType = "application/vnd.hearth.scan"
 
 var packBuffers = sync.Pool{New: func() any { return new([]byte) }}
@@ -44,20 +40,10 @@ func (c *Client) scan(ctx context.Context, path string, q admin.ScanQuery, resul
 
 	const timeout = 2 * postTimeout // two scans may share a slow line
 	header := http.Header{"Content-Type": {"application/json"}, "Accept": {packedScanType}}
-	body, header, err := c.roundTrip(ctx, timeout, http.MethodPost, path, bytes.NewReader(payload), header)
-	if refusal, ok := errors.AsType[*Refusal](err); ok && refusal.Code == "bad_request" && q.Search != "" {
-		return fmt.Errorf("%w: %w", admin.ErrOldScan, err)
-	}
-
-	switch {
-	case err != nil:
+	body, err := c.roundTrip(ctx, timeout, http.MethodPost, path, bytes.NewReader(payload), header)
+	if err != nil {
 		return err
-	case header.Get("Content-Type") == packedScanType:
-		*result, err = unpackScan(body)
-		return err
-	case jsonv2.Unmarshal(body, result) == nil: // several times as fast, but stricter
-		return nil
-	default:
-		return decodeResponse(body, result)
 	}
+	*result, err = unpackScan(body)
+	return err
 }

@@ -31,18 +31,6 @@ func (e *UnreachableError) Error() string { return "no response from " + e.URL }
 
 func (e *UnreachableError) Unwrap() error { return e.Err }
 
-// get sends a GET request and decodes the JSON response.
-func get[T any](ctx context.Context, c *Client, path string, q url.Values) (T, error) {
-	body, err := c.fetch(ctx, path, q)
-	return decodeJSON[T](body, err)
-}
-
-// post sends payload as JSON and decodes the JSON response.
-func post[T any](ctx context.Context, c *Client, path string, payload any) (T, error) {
-	body, err := c.postJSON(ctx, postTimeout, path, payload)
-	return decodeJSON[T](body, err)
-}
-
 func decodeJSON[T any](body []byte, err error) (T, error) {
 	var result T
 	if err != nil {
@@ -68,14 +56,12 @@ func (c *Client) postJSON(ctx context.Context, timeout time.Duration, path strin
 		return nil, err
 	}
 	header := http.Header{"Content-Type": {"application/json"}}
-	body, _, err := c.roundTrip(ctx, timeout, http.MethodPost, path, bytes.NewReader(data), header)
-	return body, err
+	return c.roundTrip(ctx, timeout, http.MethodPost, path, bytes.NewReader(data), header)
 }
 
 // fetch sends a GET request and returns the response body.
 func (c *Client) fetch(ctx context.Context, path string, q url.Values) ([]byte, error) {
-	body, _, err := c.roundTrip(ctx, getTimeout, http.MethodGet, withQuery(path, q), nil, make(http.Header))
-	return body, err
+	return c.roundTrip(ctx, getTimeout, http.MethodGet, withQuery(path, q), nil, make(http.Header))
 }
 
 func withQuery(path string, q url.Values) string {
@@ -85,16 +71,16 @@ func withQuery(path string, q url.Values) string {
 	return path + "?" + q.Encode()
 }
 
-// roundTrip sends a request, and returns the body and header of the response. It fails once the
+// roundTrip sends a request, and returns the body of the response. It fails once the
 // relay has been silent for timeout.
 func (c *Client) roundTrip(
 	ctx context.Context, timeout time.Duration, method, path string, payload io.Reader, header http.Header,
-) ([]byte, http.Header, error) {
+) ([]byte, error) {
 	ctx, watchdog := netkit.NewWatchdog(ctx, timeout)
 	defer watchdog.Stop()
 	response, err := c.sendWithHeader(ctx, method, path, payload, header)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	defer response.Body.Close()
 
@@ -102,7 +88,7 @@ func (c *Client) roundTrip(
 	if err != nil && !errors.Is(err, errTooLarge) {
 		err = noResponse(ctx, response.Request.URL.Scheme+"://"+response.Request.URL.Host, err)
 	}
-	return body, response.Header, err
+	return body, err
 }
 
 // noResponse returns the error for a response that is missing or incomplete.

@@ -13,7 +13,7 @@ import (
 
 // fakeVerifier is a console with a scripted Verify.
 type fakeVerifier struct {
-	admin.Relay
+	admin.Owner
 	verify func(ctx context.Context, progress func(done, total uint64)) (admin.Verification, error)
 }
 

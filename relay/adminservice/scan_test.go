@@ -6,7 +6,6 @@ import (
 	"encoding/csv"
 	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"net/http/httptest"
 	"slices"
@@ -34,21 +33,11 @@ func asEighthRelease(h http.Handler) http.Handler {
 	})
 }
 
-// asSixthRelease makes a handler scan as 0.6 does: it refuses a search, and responds with JSON.
-func asSixthRelease(h http.Handler) http.Handler {
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		body, _ := io.ReadAll(r.Body)
-		r = r.Clone(r.Context())
-		r.Body = io.NopCloser(bytes.NewReader(bytes.ReplaceAll(body, []byte(`"search":`), []byte(`"unknown":`))))
-		r.Header.Del("Accept")
-		asEighthRelease(h).ServeHTTP(w, r)
-	})
-}
-
-// eachReader runs test in process, and over HTTP with the routes of the current relay, 0.8, 0.6 and 0.5.
+// eachReader runs test in process, and over HTTP with the routes of the current relay, 0.8 and 0.5.
 func eachReader(t *testing.T, c admin.Relay, name string, test func(*testing.T, *browse.Reader)) {
 	handler := func(c admin.Relay) http.Handler {
-		return adminhttp.Handler(c, func(*http.Request) error { return nil })
+		o, _ := admin.Adapt(c)
+		return adminhttp.Handler(o, func(*http.Request) error { return nil })
 	}
 	serve := func(h http.Handler) admin.Relay {
 		server := httptest.NewServer(h)
@@ -64,7 +53,6 @@ func eachReader(t *testing.T, c admin.Relay, name string, test func(*testing.T, 
 		"direct": c,
 		"http":   serve(handler(c)),
 		"0.8":    serve(asEighthRelease(handler(c))),
-		"0.6":    serve(asSixthRelease(handler(c))),
 		"old":    serve(handler(struct{ admin.Relay }{c})),
 	} {
 		t.Run(way, func(t *testing.T) {

@@ -193,7 +193,7 @@ func (l *Link) forward(w http.ResponseWriter, r *http.Request, s *status, author
 
 // isRead reports whether r changes nothing on the relay.
 func isRead(r *http.Request) bool {
-	if operation, ok := strings.CutPrefix(r.URL.Path, adminhttp.Prefix); ok && admin.IsReadOnly(r.Method+" /"+operation) {
+	if operation, ok := strings.CutPrefix(r.URL.Path, adminhttp.Prefix); ok && adminhttp.IsReadOnly(r.Method+" /"+operation) {
 		return true
 	}
 	isDryRun := strings.HasPrefix(r.URL.Path, reflexhttp.Prefix) && strings.HasSuffix(r.URL.Path, "/rules/test")

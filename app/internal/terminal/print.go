@@ -10,6 +10,10 @@ import (
 
 	"github.com/dustin/go-humanize"
 
+	jsonv2 "github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
+	jsonv1 "github.com/go-json-experiment/json/v1"
+
 	"hearth/internal/base/escape"
 )
 
@@ -64,9 +68,17 @@ func Plural(n uint64, one, many string) string {
 	return fmt.Sprintf("%d %s", n, many)
 }
 
+// jsonOptions encode like package json, but indent, and write a nil slice as [].
+var jsonOptions = jsonv2.JoinOptions(
+	jsonv1.DefaultOptionsV1(),
+	jsontext.WithIndent("  "),
+	jsonv2.FormatNilSliceAsNull(false),
+	jsonv2.WithMarshalers(jsonv2.MarshalFunc(func(n json.Number) ([]byte, error) { return json.Marshal(n) })),
+)
+
 // PrintJSON prints value as indented JSON.
 func PrintJSON(out io.Writer, value any) error {
-	text, err := json.MarshalIndent(value, "", "  ")
+	text, err := jsonv2.Marshal(value, jsonOptions)
 	if err != nil {
 		return err
 	}

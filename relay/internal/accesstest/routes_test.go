@@ -62,10 +62,8 @@ var routes = map[policy][]string{
 	owner: {"PUT /reflex/v1/types/{name}", "DELETE /reflex/v1/types/{name}", "POST /reflex/v1/definitions", "DELETE /problems"},
 	adminOnly: slices.Concat(
 		operationRoutes(),
-		prefixed("GET /admin/", `overview streams stream entries entry epochs check activity refusals backups changes events chain
-			neighbourhood ask settings log export rules rule runs run deadletters schedules notices`),
-		prefixed("POST /admin/", `verify backup selftest change import putrule tryrule switchrule archiverule operaterun acknowledge
-			putschedule tryschedule dropschedule`),
+		prefixed("GET /admin/", "streams entry refusals changes export"),
+		prefixed("POST /admin/", "verify backup import"),
 	),
 }
 
@@ -89,7 +87,7 @@ func prefixed(prefix, words string) (list []string) {
 func declaredRoutes(t *testing.T) []string {
 	list := []string{"GET /", "POST /hooks/{token}", "POST /pair", "POST /pair/short", "GET /device", "DELETE /device", "POST /problems", "DELETE /problems", "GET /recovery/v1", "GET /mcp", "POST /mcp", "DELETE /mcp"}
 	list = append(list, operationRoutes()...)
-	prefixes := map[string]string{"reflexhttp": "/reflex/v1", "consolehttp": "/admin"}
+	prefixes := map[string]string{"reflexhttp": "/reflex/v1", "adminhttp": "/admin"}
 	pattern := regexp.MustCompile(`"([A-Z]+) (/[^" ]*)"[:\]]`)
 	err := filepath.WalkDir("../..", func(path string, _ os.DirEntry, err error) error {
 		if err != nil || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") {

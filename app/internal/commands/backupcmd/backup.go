@@ -22,7 +22,6 @@ import (
 	"hearth/internal/data/datafolder"
 	"hearth/relay"
 	"hearth/relay/admin"
-	"hearth/relay/adminhttp"
 )
 
 // Backup is the backup command.
@@ -228,8 +227,8 @@ func checkComplete(b admin.Backup) error {
 
 // backupJSON is the --json output: the new backup and the schedule.
 type backupJSON struct {
-	Made *adminhttp.Backup `json:"made,omitempty"`
-	adminhttp.Backups
+	Made *admin.Backup `json:"made,omitempty"`
+	admin.Backups
 }
 
 // printResult prints the new backup, if any, and the schedule. An empty folder means the
@@ -260,11 +259,7 @@ func (c Backup) printResult(ctx context.Context, out io.Writer, o admin.Owner, f
 }
 
 func printBackupJSON(out io.Writer, all admin.Backups, created *admin.Backup) error {
-	result := backupJSON{Backups: adminhttp.BackupsOf(all)}
-	if created != nil {
-		result.Made = new(adminhttp.BackupOf(*created))
-	}
-	return terminal.PrintJSON(out, result)
+	return terminal.PrintJSON(out, backupJSON{Made: created, Backups: all})
 }
 
 // printOthers mentions the backups that are not pruned. argument selects their place in a command.

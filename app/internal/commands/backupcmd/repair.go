@@ -19,14 +19,13 @@ import (
 	"hearth/app/internal/terminal"
 	"hearth/internal/bucket"
 	"hearth/relay/admin"
-	"hearth/relay/adminhttp"
 )
 
 const fromAdvice = "connect its disk, correct --from, or leave it out"
 
 // repairResult is the JSON output of a repair, whose result replaces the faults about blobs.
 type repairResult struct {
-	adminhttp.Verification
+	verificationJSON
 	Repair admin.Repair `json:"repair"`
 
 	Database *admin.DatabaseRepair `json:"database_repair,omitempty"` // nil if the relay runs or its database was intact
@@ -94,7 +93,7 @@ func (c Verify) runRepair(ctx context.Context, out io.Writer) error {
 	}
 
 	failure := cmp.Or(stoppedErr, err)
-	result.Verification = adminhttp.VerificationOf(v)
+	result.Verification = v
 	result.Sound = failure == nil && v.Sound() && result.Repair.Complete()
 
 	var printErr error

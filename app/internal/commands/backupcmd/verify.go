@@ -16,7 +16,6 @@ import (
 	"hearth/app/internal/terminal"
 	"hearth/internal/base/escape"
 	"hearth/relay/admin"
-	"hearth/relay/adminhttp"
 	"hearth/relay/backup"
 	"hearth/relay/protocol"
 )
@@ -98,12 +97,18 @@ func (c Verify) Run(ctx context.Context, out io.Writer) error {
 		}
 
 		if c.JSON {
-			err = terminal.PrintJSON(out, adminhttp.VerificationOf(v))
+			err = terminal.PrintJSON(out, verificationJSON{Sound: v.Sound(), Verification: v})
 		} else {
 			err = c.printVerification(out, v, admin.Repair{}, false)
 		}
 		return verdict(v.Sound(), err)
 	})
+}
+
+// verificationJSON is the --json output.
+type verificationJSON struct {
+	Sound bool `json:"sound"`
+	admin.Verification
 }
 
 // namesBackup reports whether the argument is a path or an address, which no stream has as its name.
