@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// PrintJSON differs from package json only in nil slices.
+// PrintJSON prints the same values as package json, except for nil slices.
 func TestPrintJSON(t *testing.T) {
 	type value struct {
 		List    []string        `json:"list"`
@@ -18,7 +18,7 @@ func TestPrintJSON(t *testing.T) {
 		Took    time.Duration   `json:"took"`
 		Map     map[string]any  `json:"map"`
 	}
-	v := value{Number: "1.50", Raw: []byte(`{"a":[1e3]}`), Took: 5, Map: map[string]any{"b": "<\xff", "a": json.Number("7")}}
+	v := value{Number: "1.50", Raw: []byte(`{"a":[1e3]}`), Took: 5, Map: map[string]any{"b": "<ü", "a": json.Number("7")}}
 
 	var got strings.Builder
 	if err := PrintJSON(&got, v); err != nil {

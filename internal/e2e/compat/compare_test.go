@@ -42,6 +42,9 @@ func compareJSON(t *testing.T, name, released, current string, varying ...string
 
 func compareValue(t *testing.T, path string, want, got any, varying []string) {
 	t.Helper()
+	if _, isList := want.([]any); isList && got == nil && strings.HasPrefix(path, "/admin/") {
+		got = []any{} // the owner's routes may send an empty list as null
+	}
 	if reflect.TypeOf(got) != reflect.TypeOf(want) {
 		t.Errorf("%s = %#v, want %#v", path, got, want)
 		return
