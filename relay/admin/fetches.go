@@ -24,7 +24,8 @@ type Fetch struct {
 	Head     uint64    `json:"head"`
 	Time     time.Time `json:"time"` // of the last fetch; zero if the device was only refused
 
-	Refusal *LastingRefusal `json:"refusal,omitempty"` // nil unless the device is refused
+	// Refusal, if not nil, keeps the device from using the stream until a person acts.
+	Refusal *Refusal `json:"refusal,omitempty"`
 }
 
 // Behind returns the number of entries after the fetched position.

@@ -7,7 +7,6 @@ import (
 	"math/big"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/dustin/go-humanize"
 	"github.com/dustin/go-humanize/english"
@@ -22,46 +21,6 @@ const KeylessReaders = "All clients without a key count as one reader; give each
 type FetchID struct {
 	StreamRef
 	KeyID string `json:"key_id,omitempty"` // empty for the clients without a key
-}
-
-// A LastingRefusal keeps a device from using a stream until a person acts. The relay stores it.
-// The fields are those of [Refusal].
-type LastingRefusal struct {
-	Code     string    `json:"code"`
-	Status   int       `json:"status"`
-	Message  string    `json:"message"`
-	Action   Action    `json:"action"`
-	Client   string    `json:"client"`
-	Method   string    `json:"method"`
-	Path     string    `json:"path"`
-	Position uint64    `json:"position,omitempty"`
-	Head     uint64    `json:"head,omitempty"`
-	Epoch    uint32    `json:"epoch,omitempty"`
-	First    time.Time `json:"first"`
-	Last     time.Time `json:"last"`
-	Times    int       `json:"times"`
-}
-
-// NewLastingRefusal returns the part of r that a [Fetch] lacks.
-func NewLastingRefusal(r Refusal) LastingRefusal {
-	return LastingRefusal{
-		Code: r.Code, Status: r.Status, Message: r.Message, Action: r.Action,
-		Client: r.Client, Method: r.Method, Path: r.Path,
-		Position: r.Position, Head: r.Head, Epoch: r.Epoch,
-		First: r.First, Last: r.Last, Times: r.Times,
-	}
-}
-
-// LastRefusal returns f.Refusal, which must not be nil, in the form that [Explain] takes.
-func (f Fetch) LastRefusal() Refusal {
-	r := f.Refusal
-	return Refusal{
-		Space: f.Space, Stream: f.Name, Key: f.KeyID, HasCursor: r.Action == ActionRead,
-		Code: r.Code, Status: r.Status, Message: r.Message, Action: r.Action,
-		Client: r.Client, Method: r.Method, Path: r.Path,
-		Position: r.Position, Head: r.Head, Epoch: r.Epoch,
-		First: r.First, Last: r.Last, Times: r.Times,
-	}
 }
 
 // ID returns the device and the stream of f.

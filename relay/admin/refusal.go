@@ -21,7 +21,7 @@ const (
 const SyncUserAgent = "hearth-sync"
 
 // Refusal aggregates identical refusals of one client. Fields that do not apply to its
-// code are zero.
+// code are zero. The relay stores lasting refusals in fetches.json with these keys.
 type Refusal struct {
 	Code    string `json:"code"`
 	Status  int    `json:"status"`  // HTTP status; 0 if the client failed before its request

@@ -48,7 +48,7 @@ func (sv StoreView) Fetches(ctx context.Context, stream admin.StreamRef) ([]admi
 
 // lastingRefusals returns one refusal for each key and stream. A refused read outranks a refused
 // append. The devices of an erased stream are refused on purpose, so they have none.
-func (sv StoreView) lastingRefusals(ctx context.Context, table *fetches.Table, only store.Ref) (map[admin.FetchID]*admin.LastingRefusal, error) {
+func (sv StoreView) lastingRefusals(ctx context.Context, table *fetches.Table, only store.Ref) (map[admin.FetchID]*admin.Refusal, error) {
 	all := table.Refusals(only)
 	if len(all) == 0 {
 		return nil, nil
@@ -58,7 +58,7 @@ func (sv StoreView) lastingRefusals(ctx context.Context, table *fetches.Table, o
 		return nil, err
 	}
 
-	refusals := make(map[admin.FetchID]*admin.LastingRefusal)
+	refusals := make(map[admin.FetchID]*admin.Refusal)
 	for _, r := range all {
 		id := admin.FetchID{StreamRef: admin.StreamRef(r.Ref()), KeyID: r.Key}
 		_, blocked := erased[r.Ref()]

@@ -36,7 +36,7 @@ type file struct {
 // A record is an element of the file: a [Row], or a [Refused] if it has a refusal.
 type record struct {
 	Row
-	Refusal *admin.LastingRefusal `json:"refusal"`
+	Refusal *admin.Refusal `json:"refusal"`
 }
 
 // Store supplies the identities and heads of streams, and the names of the erased ones.

@@ -19,10 +19,10 @@ const (
 
 // A Refused is the lasting refusal of one access key in one stream. The stream need not exist.
 type Refused struct {
-	Space   string               `json:"space"`
-	Name    string               `json:"name"`
-	Key     string               `json:"key,omitempty"` // ID; empty for clients without a key
-	Refusal admin.LastingRefusal `json:"refusal"`
+	Space   string        `json:"space"`
+	Name    string        `json:"name"`
+	Key     string        `json:"key,omitempty"` // ID; empty for clients without a key
+	Refusal admin.Refusal `json:"refusal"`
 
 	used uint64 // orders the refusals by their last occurrence
 }
@@ -54,8 +54,8 @@ func (t *Table) NoteRefusal(stream string, r admin.Refusal) {
 		return
 	}
 
-	// The name can share memory with a long request.
-	added := Refused{Space: r.Space, Name: strings.Clone(stream), Key: r.Key, Refusal: admin.NewLastingRefusal(r)}
+	r.Stream = strings.Clone(stream) // the name can share memory with a long request
+	added := Refused{Space: r.Space, Name: r.Stream, Key: r.Key, Refusal: r}
 
 	t.mu.Lock()
 	defer t.mu.Unlock()

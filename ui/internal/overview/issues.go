@@ -108,7 +108,7 @@ func (h Health) refusedDevices() (list issues) {
 	}
 	for _, f := range admin.RefusedDevices(h.Fetches) {
 		title := fmt.Sprintf("%s cannot sync “%s”.", f.Reader(), format.FullName(f.StreamRef))
-		advice := "It is " + f.State() + ". " + admin.Explain(f.LastRefusal()).Advice
+		advice := "It is " + f.State() + ". " + admin.Explain(*f.Refusal).Advice
 		list.add(shell.Warning, format.Plain(title), advice, "View refusal", shell.Link{To: shell.ToLastingRefusals, Key: f.KeyID})
 	}
 	return list

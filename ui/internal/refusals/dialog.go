@@ -36,7 +36,7 @@ func showDialog(env *shell.Env, w fyne.Window, list []admin.Fetch) {
 			dialog.Hide()
 			env.Navigate(l)
 		})
-		row.set(f.LastRefusal(), false, env)
+		row.set(*f.Refusal, false, env)
 		rows.Add(row.content)
 		ids = append(ids, f.ID())
 	}
