@@ -7,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"hearth/relay/admin"
 	"hearth/relay/adminhttp"
 )
 
@@ -19,7 +18,7 @@ func TestReplaceCAOfOlderRelay(t *testing.T) {
 	client := adminhttp.NewClient(adminhttp.At(older.URL, ""))
 	defer client.Close()
 
-	owner, _ := admin.Adapt(client)
+	owner := client
 	err := replaceCA(t.Context(), io.Discard, owner)
 	if err == nil || !strings.Contains(err.Error(), "too old") {
 		t.Errorf("got %v, want an error about the relay's age", err)

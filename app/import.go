@@ -93,7 +93,7 @@ func (c importCommand) openImporter(ctx context.Context, folder string) (into ad
 	if err != nil {
 		return nil, nil, err
 	}
-	return r.Archives(), func() error { return r.Shutdown(context.WithoutCancel(ctx)) }, nil
+	return r.Console(), func() error { return r.Shutdown(context.WithoutCancel(ctx)) }, nil
 }
 
 func printImported(out io.Writer, streams []admin.Imported) error {

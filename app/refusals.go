@@ -156,9 +156,8 @@ func (c refusalsCommand) follow(ctx context.Context, out io.Writer) error {
 	}
 	client := remote.Track(folder, remote.NotRunning(folder, c.NoRelayHint(remote.StartHint)))
 	defer client.Close()
-	owner, _ := admin.Adapt(client)
 
-	list, err := listRefusals(ctx, owner)
+	list, err := listRefusals(ctx, client)
 	if err != nil {
 		return err
 	}
@@ -175,7 +174,7 @@ func (c refusalsCommand) follow(ctx context.Context, out io.Writer) error {
 		}
 
 		printed = list
-		list, err = awaitRefusals(ctx, owner)
+		list, err = awaitRefusals(ctx, client)
 		if err != nil {
 			return err
 		}

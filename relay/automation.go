@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"hearth/internal/base/clock"
-	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
 	"hearth/relay/adminservice"
 	"hearth/relay/guard"
@@ -141,12 +140,6 @@ func (a *automation) retryChannels() {
 	a.outbox.ProbeAll()
 	a.runs.Wake()
 }
-
-// ActionTester returns the owner's interface for trying actions and channels.
-func (r *Relay) ActionTester() admin.ActionTester { return r.console }
-
-// Inbox returns the owner's interface to the alerts from rules.
-func (r *Relay) Inbox() admin.BasicInbox { return r.automation.inbox }
 
 // problems returns the current problems. The program's console can add some.
 func (r *Relay) problems() problem.List {

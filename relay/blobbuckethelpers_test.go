@@ -101,7 +101,7 @@ func (r blobRelay) waitWarning(code, text string) {
 	})
 
 	list := adminservice.Problems(r.t.Context(), r.Console())
-	for _, p := range r.Console().(*adminservice.Service).Messages(r.t.Context(), list) {
+	for _, p := range r.AdminService().Messages(r.t.Context(), list) {
 		if strings.Contains(p.Text, text) {
 			return
 		}
@@ -161,7 +161,7 @@ func (r bucketRelay) emptyBucket() {
 }
 
 func (r blobRelay) takeOver(force bool) error {
-	_, err := r.Console().(admin.Service).TakeOver(r.t.Context(), admin.Takeover{Force: force})
+	_, err := r.Console().TakeOver(r.t.Context(), admin.Takeover{Force: force})
 	return err
 }
 
@@ -181,8 +181,8 @@ func (r blobRelay) takeOverStopped(dir string, force bool) error {
 }
 
 func (r blobRelay) erase(dir string) error {
-	return relay.EditKeys(r.t.Context(), dir, func(keys admin.Devices) error {
-		return keys.(admin.StoppedEditor).EraseStream(r.t.Context(), relaytest.Ref("photos"))
+	return relay.Edit(r.t.Context(), dir, func(editor admin.StoppedEditor) error {
+		return editor.EraseStream(r.t.Context(), relaytest.Ref("photos"))
 	})
 }
 

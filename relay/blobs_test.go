@@ -40,7 +40,7 @@ func startBlobRelay(t *testing.T, dir string, o relay.Options) blobRelay {
 	srv.Append(t, "photos", 0, []byte("x"))
 	c := adminhttp.NewClient(adminhttp.At(srv.URL, srv.OwnerToken()))
 	t.Cleanup(func() { c.Close() })
-	owner, _ := admin.Adapt(c)
+	owner := c
 	return blobRelay{srv, t, dir, "/blobs/v1/streams/photos/" + srv.Stream(t, "photos").Identity, owner}
 }
 
@@ -324,8 +324,8 @@ func TestBlockedNameRefusesBlobs(t *testing.T) {
 	r.put("old", "200")
 	file := r.BackUp(t)
 	r.Stop(t)
-	r.check(relay.EditKeys(t.Context(), r.dir, func(keys admin.Devices) error {
-		return keys.(admin.StoppedEditor).EraseStream(t.Context(), relaytest.Ref("photos"))
+	r.check(relay.Edit(t.Context(), r.dir, func(editor admin.StoppedEditor) error {
+		return editor.EraseStream(t.Context(), relaytest.Ref("photos"))
 	}))
 	relaytest.Restore(t, relay.Restore{File: file, Force: true}, r.dir)
 
@@ -336,7 +336,7 @@ func TestBlockedNameRefusesBlobs(t *testing.T) {
 		t.Errorf("%s was stored", file)
 	}
 
-	r.check(r.Console().(admin.Service).ReleaseStream(t.Context(), admin.StreamRef(relaytest.Ref("photos"))))
+	r.check(r.Console().ReleaseStream(t.Context(), admin.StreamRef(relaytest.Ref("photos"))))
 	r.put("new", "200")
 }
 
@@ -376,13 +376,13 @@ func TestStreamCutoff(t *testing.T) {
 func TestBlobKeyLimits(t *testing.T) {
 	t.Parallel()
 	r := startBlobRelay(t, t.TempDir(), relay.Options{})
-	limited, err := r.Devices().AddKey(t.Context(), admin.KeyRequest{Name: "limited", Rate: 1})
+	limited, err := r.Console().AddKey(t.Context(), admin.KeyRequest{Name: "limited", Rate: 1})
 	r.check(err)
 	r.put("a", "200", "Authorization", "Bearer "+limited.Secret)
 	r.put("b", "429 rate_limited", "Authorization", "Bearer "+limited.Secret)
 
 	// A key that is revoked during the upload stores nothing.
-	stolen, err := r.Devices().AddKey(t.Context(), admin.KeyRequest{Name: "stolen"})
+	stolen, err := r.Console().AddKey(t.Context(), admin.KeyRequest{Name: "stolen"})
 	r.check(err)
 	body, sender := io.Pipe()
 	go func() {
@@ -392,7 +392,7 @@ func TestBlobKeyLimits(t *testing.T) {
 			files, _ := os.ReadDir(filepath.Join(r.dir, "blobs", "tmp"))
 			return len(files) > 0
 		})
-		if err := r.Devices().RevokeKey(t.Context(), stolen.ID); err != nil {
+		if err := r.Console().RevokeKey(t.Context(), stolen.ID); err != nil {
 			t.Error(err)
 		}
 		sender.Write([]byte("second"))

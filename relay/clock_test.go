@@ -268,7 +268,7 @@ func (c *clockTest) alerts() {
 	}
 
 	c.publish("a")
-	list, err := c.Inbox().Alerts(c.t.Context())
+	list, err := c.Console().Alerts(c.t.Context())
 	c.must(err)
 	now := clock.Now()
 	if !slices.ContainsFunc(list, func(a admin.Alert) bool {

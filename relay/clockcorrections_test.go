@@ -149,7 +149,7 @@ func TestAlertFromWrongClockHidesNoLaterOne(t *testing.T) {
 		c.sleep(time.Minute)
 		c.publish("a")
 		c.sleep(2 * time.Hour)
-		list, err := c.Inbox().Alerts(c.t.Context())
+		list, err := c.Console().Alerts(c.t.Context())
 		c.must(err)
 		if len(list) != 1 || list[0].At.After(clock.Now()) {
 			c.t.Errorf("fired %d; inbox %+v", c.fired("q"), list)

@@ -24,15 +24,6 @@ func (r *Relay) newConsole() *adminservice.Service {
 	})
 }
 
-// Console returns the relay's interface for windows and commands. Its overview
-// has no URLs, since only the caller knows the listeners.
-func (r *Relay) Console() admin.Relay { return r.console }
-
-// Archives returns the interface for exporting and importing streams.
-func (r *Relay) Archives() admin.Archives { return r.console }
-
-// Publisher returns the interface for publishing events as the owner.
-func (r *Relay) Publisher() admin.Publisher { return r.console }
-
-// Automations returns the owner's interface to rules, schedules and runs.
-func (r *Relay) Automations() admin.Automations { return r.console }
+// Console returns the relay's interface for windows and commands. It refuses the operations on
+// settings and the network, and its results have no addresses, since only the program knows those.
+func (r *Relay) Console() admin.Owner { return embeddedOwner{r.console} }

@@ -18,15 +18,9 @@ import (
 	"hearth/relay/store/sqlite"
 )
 
-// EditKeys calls edit with the keys of the stopped relay in dir, which it creates if
-// needed. Unlike [Open], whose errors it shares, it runs no automations and publishes no
-// system events.
-func EditKeys(ctx context.Context, dir string, edit func(admin.Devices) error) error {
-	return editStopped(ctx, dir, func(e admin.StoppedEditor) error { return edit(e) })
-}
-
-// editStopped locks and opens the stopped relay in dir, and calls edit.
-func editStopped(ctx context.Context, dir string, edit func(admin.StoppedEditor) error) (err error) {
+// Edit calls edit with the stopped relay in dir, which it creates if needed. Unlike [Open],
+// whose errors it shares, it runs no automations and publishes no system events.
+func Edit(ctx context.Context, dir string, edit func(admin.StoppedEditor) error) (err error) {
 	lock, err := datadir.Lock(ctx, dir)
 	if err != nil {
 		return lockError(ctx, dir, err)

@@ -16,7 +16,6 @@ import (
 	"hearth/relay"
 	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
-	"hearth/relay/adminservice"
 	"hearth/relay/client"
 	"hearth/relay/internal/datadir"
 	"hearth/relay/internal/relaytest"
@@ -37,7 +36,7 @@ func newFetchTest(t *testing.T) *fetchTest {
 	f.addNotes(4)
 
 	var err error
-	if f.key, err = f.Devices().AddKey(t.Context(), admin.KeyRequest{Name: "desktop"}); err != nil {
+	if f.key, err = f.Console().AddKey(t.Context(), admin.KeyRequest{Name: "desktop"}); err != nil {
 		t.Fatal(err)
 	}
 	return f
@@ -61,10 +60,9 @@ func (f *fetchTest) get(header http.Header, path string) {
 	f.ServeHTTP(httptest.NewRecorder(), r)
 }
 
-func (f *fetchTest) list(r admin.Relay) string {
+func (f *fetchTest) list(r admin.Reader) string {
 	f.t.Helper()
-	owner, _ := admin.Adapt(r)
-	list, err := owner.Fetches(f.t.Context(), admin.StreamRef{})
+	list, err := r.Fetches(f.t.Context(), admin.StreamRef{})
 	if err != nil {
 		f.t.Fatal(err)
 	}
@@ -123,7 +121,7 @@ func TestFetchesOfReadsAndPolls(t *testing.T) {
 	f.get(nil, entries)
 	f.want("a read without a key", "desktop:notes 4/44, :notes 44/44")
 
-	if err := f.Devices().RevokeKey(t.Context(), f.key.ID); err != nil {
+	if err := f.Console().RevokeKey(t.Context(), f.key.ID); err != nil {
 		t.Fatal(err)
 	}
 	f.want("revoking", ":notes 44/44")
@@ -235,7 +233,7 @@ func TestFetchesThatDoNotFitAreDropped(t *testing.T) {
 
 func (f *fetchTest) wantState(after, want string) {
 	f.t.Helper()
-	list, err := f.Console().(admin.Service).Fetches(f.t.Context(), admin.StreamRef{})
+	list, err := f.Console().Fetches(f.t.Context(), admin.StreamRef{})
 	if err != nil {
 		f.t.Fatal(err)
 	}
@@ -283,8 +281,8 @@ func TestRefusalsEndWithTheirStreamOrKey(t *testing.T) {
 	f.wantState("two refusals", missing+", refused at position 9 (stream_replaced) in notes")
 
 	f.Stop(t)
-	err := relay.EditKeys(t.Context(), f.dir, func(keys admin.Devices) error {
-		return keys.(admin.StoppedEditor).EraseStream(t.Context(), relaytest.Ref("notes"))
+	err := relay.Edit(t.Context(), f.dir, func(editor admin.StoppedEditor) error {
+		return editor.EraseStream(t.Context(), relaytest.Ref("notes"))
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -293,7 +291,7 @@ func TestRefusalsEndWithTheirStreamOrKey(t *testing.T) {
 	f.get(f.header(), "/v1/streams/notes"+foreign)
 	f.wantState("an erasure", missing)
 
-	if err := f.Devices().RevokeKey(t.Context(), f.key.ID); err != nil {
+	if err := f.Console().RevokeKey(t.Context(), f.key.ID); err != nil {
 		t.Fatal(err)
 	}
 	f.wantState("revoking", "")
@@ -315,7 +313,7 @@ func TestDeviceLearnsTheWindowsHealth(t *testing.T) {
 	f.get(f.header(), "/v1/streams/notes/entries?after=9."+strings.Repeat("1", 32)+"."+strings.Repeat("0", 64))
 
 	status := admin.DeviceStatus{Problems: []string{problem.Summary(problem.NoBackup).Title}}
-	f.Console().(*adminservice.Service).AddWindowHealth(t.Context(), &status)
+	f.AdminService().AddWindowHealth(t.Context(), &status)
 	if !status.OnTrial || !status.RefusesDevice {
 		t.Errorf("got %+v", status)
 	}

@@ -9,10 +9,6 @@ import (
 	"hearth/relay/internal/hooks"
 )
 
-// Hooks returns the owner's interface to incoming webhooks. The URL of a new hook is only
-// a path, because the program owns the listeners.
-func (r *Relay) Hooks() admin.Hooks { return r.hooks }
-
 func (r *Relay) newHookHandler(requestGuard *guard.Guard) *hooks.Handler {
 	return hooks.NewHandler(hooks.Options{
 		Registry: r.hooks, Service: r.automation.service, Observer: r.observer.Reflex(),

@@ -9,9 +9,6 @@ import (
 	"hearth/relay/reflex"
 )
 
-// Devices returns the owner's interface to access keys.
-func (r *Relay) Devices() admin.Devices { return r.keys }
-
 // SetShared sets whether network clients are admitted with a key over TLS.
 func (r *Relay) SetShared(shared bool) {
 	if r.shared.Swap(shared) != shared {

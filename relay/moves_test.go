@@ -48,7 +48,7 @@ func (s *sensorRelay) must(err error) {
 func (s *sensorRelay) report(minutes int) {
 	s.Helper()
 	for range minutes {
-		_, err := s.Publisher().PublishEvent(s.Context(), relaytest.Ref("sensor"), `{"type":"reading"}`)
+		_, err := s.Console().PublishEvent(s.Context(), relaytest.Ref("sensor"), `{"type":"reading"}`)
 		s.must(err)
 		s.readings++
 		time.Sleep(time.Minute + 1300*time.Microsecond) // offset from the relay's timers
@@ -110,7 +110,7 @@ func (s *sensorRelay) get(query string) string {
 func (s *sensorRelay) putRule(members string) {
 	s.Helper()
 	rule := fmt.Sprintf(`{"name":"r",%s,"then":{"action":"notify","params":{"title":"t"}}}`, members)
-	_, err := s.Automations().PutRule(s.Context(), relaytest.Ref(reflex.RelayStream), rule)
+	_, err := s.Console().PutRule(s.Context(), relaytest.Ref(reflex.RelayStream), rule)
 	s.must(err)
 }
 
@@ -142,7 +142,7 @@ func TestReadersGetEveryMove(t *testing.T) {
 			s.must(err)
 		},
 		"window's events": func(s *sensorRelay) {
-			_, err := s.Console().(admin.EventLog).Events(s.Context(), ref, admin.EventQuery{Limit: 10})
+			_, err := s.Console().Events(s.Context(), ref, admin.EventQuery{Limit: 10})
 			s.must(err)
 		},
 	} {

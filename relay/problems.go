@@ -59,10 +59,9 @@ func (r *Relay) dismissStoppedSyncs(req *http.Request) error {
 	return nil
 }
 
-// ownMassChanges asks the program's console, because only the program knows the synced folders.
 func (r *Relay) ownMassChanges() []string {
-	if program, ok := (*r.adminConsole.Load()).(problem.MassChangeLister); ok {
-		return program.MassChanges()
+	if r.options.MassChanges == nil {
+		return nil
 	}
-	return nil
+	return r.options.MassChanges()
 }

@@ -56,7 +56,7 @@ func TestOverviewReportsDatabaseWithoutAnswer(t *testing.T) {
 			c.t.Errorf("got %v, want a failing database", list)
 		}
 
-		owner, _ := admin.Adapt(c.Console())
+		owner := c.Console()
 		if problem.Read(c.t.Context(), owner, o, admin.ProtectionQuery{}).ReadErr == nil {
 			c.t.Error("hearth status would exit with 0")
 		}

@@ -84,6 +84,9 @@ type Options struct {
 	SystemEvents []reflex.SystemEventKind
 
 	Automations AutomationOptions
+
+	// MassChanges returns the IDs of the mass changes in the folders that the program syncs.
+	MassChanges func() []string
 }
 
 // Relay is a running relay. It implements http.Handler; [Relay.Serve] adds the timeouts
@@ -121,7 +124,7 @@ type Relay struct {
 	started        time.Time
 	authorizeAdmin adminhttp.Authorize
 	admin          atomic.Pointer[http.Handler] // serves /admin
-	adminConsole   atomic.Pointer[admin.Relay]  // the console behind it
+	adminConsole   atomic.Pointer[admin.Owner]  // the console behind it
 	addresses      atomic.Pointer[[]string]
 	health         adminservice.HealthCache
 	open           atomic.Bool

@@ -143,7 +143,7 @@ func isMCP(req *http.Request) bool { return strings.TrimSuffix(req.URL.Path, "/"
 
 // SetAdminConsole sets the console that is served under /admin. The default is
 // [Relay.Console]; a program can wrap it to add settings and addresses.
-func (r *Relay) SetAdminConsole(c admin.Relay) {
+func (r *Relay) SetAdminConsole(c admin.Owner) {
 	r.adminConsole.Store(&c)
 	o, _ := admin.Adapt(c)
 	r.admin.Store(new(adminhttp.Handler(o, r.authorizeAdmin)))

@@ -9,17 +9,16 @@ import (
 	"path/filepath"
 
 	"hearth/internal/base/cause"
+	"hearth/internal/connect/pairing"
 	"hearth/relay/access"
-	"hearth/relay/admin"
 	"hearth/relay/internal/datadir"
 	"hearth/relay/internal/httpkit"
 	"hearth/relay/internal/sharing"
 	"hearth/relay/internal/transfer"
 )
 
-// Sharing returns the interface for pairing devices. Its ShareInfo has no addresses,
-// because the program owns the listeners.
-func (r *Relay) Sharing() admin.Sharing { return r.sharing }
+// HasShortCode reports whether code belongs to one of the relay's pairings.
+func (r *Relay) HasShortCode(code pairing.ShortCode) bool { return r.sharing.HasShortCode(code) }
 
 // ServerName returns the host name for HTTPS clients: the first name in [Options.TLSCert],
 // or else the relay's stable .local name.

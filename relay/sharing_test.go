@@ -40,19 +40,19 @@ func tlsClient(t *testing.T, srv *relaytest.Server, config *tls.Config) (*http.C
 func TestPairAndFollowOverTLS(t *testing.T) {
 	srv, ctx := relaytest.Start(t, t.TempDir()), t.Context()
 	srv.SetShared(true)
-	p, err := srv.Sharing().StartPairing(ctx, admin.PairingRequest{Access: admin.AccessRead})
+	p, err := srv.Console().StartPairing(ctx, admin.PairingRequest{Access: admin.AccessRead})
 	if err != nil {
 		t.Fatal(err)
 	}
 	code, _ := pairing.ParseCode(p.Code)
 	addr := strings.TrimPrefix(srv.URL, "http://")
 	grant, err := pairing.Pair(ctx, addr, code, pairing.Request{Name: "laptop"})
-	info, _ := srv.Sharing().ShareInfo(ctx)
+	info, _ := srv.Console().ShareInfo(ctx)
 	want := pairing.Grant{Key: grant.Key, Name: "laptop", Space: "default", Access: "read", RelayID: srv.ID(), RelayName: "Test", CA: info.CA}
 	if grant != want {
 		t.Fatalf("grant %+v, %v", grant, err)
 	}
-	if p, _ = srv.Sharing().Pairing(ctx, p.ID); p.State != admin.PairingDone || p.Device != "laptop" {
+	if p, _ = srv.Console().Pairing(ctx, p.ID); p.State != admin.PairingDone || p.Device != "laptop" {
 		t.Errorf("pairing %+v", p)
 	}
 	_, err = pairing.Pair(ctx, addr, code, pairing.Request{Name: "second"})
@@ -77,8 +77,8 @@ func TestPairAndFollowOverTLS(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	keys, _ := srv.Devices().Keys(ctx)
-	for err = srv.Devices().RevokeKey(ctx, keys[0].ID); err == nil; {
+	keys, _ := srv.Console().Keys(ctx)
+	for err = srv.Console().RevokeKey(ctx, keys[0].ID); err == nil; {
 		_, _, err = ws.Read(ctx)
 	}
 	if websocket.CloseStatus(err) != 4401 {

@@ -154,10 +154,10 @@ func TestStreamMovedLoopEnds(t *testing.T) {
 
 		const rule = `{"name":"echo","when":{"filter":{"kind":"on","types":["stream_moved"]}},
 			"then":{"action":"publish","params":{"stream":"home","event":{"type":"echo"}}}}`
-		if _, err := r.Automations().PutRule(t.Context(), relaytest.Ref(reflex.RelayStream), rule); err != nil {
+		if _, err := r.Console().PutRule(t.Context(), relaytest.Ref(reflex.RelayStream), rule); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := r.Publisher().PublishEvent(t.Context(), relaytest.Ref("home"), `{"type":"start"}`); err != nil {
+		if _, err := r.Console().PublishEvent(t.Context(), relaytest.Ref("home"), `{"type":"start"}`); err != nil {
 			t.Fatal(err)
 		}
 		time.Sleep(30*time.Minute + time.Millisecond)

@@ -40,7 +40,7 @@ func TestNoticesAreReportedOnce(t *testing.T) {
 	first, second := time.Now(), time.Now().Add(time.Minute) // relay start times
 	for _, attached := range []bool{false, true} {
 		s := newFixture(t)
-		rules := &fakeNotices{Automations: s.Relay.Automations()}
+		rules := &fakeNotices{Automations: s.Relay.Console()}
 		w := automationPoller{console: rules, attached: attached}
 		for i, step := range []struct {
 			started time.Time

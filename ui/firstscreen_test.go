@@ -26,7 +26,7 @@ func TestFirstScreenOfLinkedWindow(t *testing.T) {
 		}, overviewTitle},
 	} {
 		h, l := screentest.New(t), newFakeLink()
-		source := &screentest.FakeHistory{FakeFolders: &screentest.FakeFolders{}}
+		source := &screentest.FakeFolders{}
 		m, _ := newModesWithFolders(h, l, source)
 
 		c.before(m, l, h)

@@ -25,7 +25,7 @@ func (m *modeSwitcher) watchFolders(ctx context.Context) {
 		return minReloadInterval
 	}
 	refreshLoop(ctx, m.options.Folders.Changed(), nil, update, func() {
-		phones := phoneProblems(m.options.Folders)
+		phones := phoneProblems(m.options.Phones, m.options.Folders)
 		m.runner.Do(func() {
 			if !slices.Equal(phones, m.main.phones) {
 				m.main.reload()
@@ -38,21 +38,17 @@ func (m *modeSwitcher) watchFolders(ctx context.Context) {
 }
 
 // phoneProblems reads the problems of this computer's phones, which signal no change.
-func phoneProblems(source admin.BasicFolders) problem.List {
-	phones, ok := source.(admin.Phones)
-	if !ok {
+func phoneProblems(phones admin.Phones, source admin.Folders) problem.List {
+	if phones == nil {
 		return nil
 	}
 
-	away := false
-	if manager, ok := source.(admin.Folders); ok {
-		_, away = manager.Traffic()
-	}
+	_, away := source.Traffic()
 	return problem.OfPhones(phones, away)
 }
 
 // onFolders updates the tray, and sends one notification for each mass change.
-func (di *desktopIntegration) onFolders(source admin.BasicFolders) {
+func (di *desktopIntegration) onFolders(source admin.Folders) {
 	if di.tray != nil {
 		di.tray.UpdateFolders(trayFolders(source))
 	}
@@ -69,27 +65,20 @@ func (di *desktopIntegration) onFolders(source admin.BasicFolders) {
 }
 
 // trayFolders describes the folders for the tray. It does not block.
-func trayFolders(source admin.BasicFolders) platform.TrayFolders {
+func trayFolders(source admin.Folders) platform.TrayFolders {
 	state := platform.TrayFolders{Summary: folders.Summary(source)}
-	if manager, ok := source.(admin.Folders); ok {
-		list := manager.List()
-		state.CanPause = folders.Active(list)
-		state.CanResume = slices.ContainsFunc(list, func(f admin.Folder) bool { return manager.Details(f.Dir).PausedByAll })
-	}
+	list := source.List()
+	state.CanPause = folders.Active(list)
+	state.CanResume = slices.ContainsFunc(list, func(f admin.Folder) bool { return source.Details(f.Dir).PausedByAll })
 	return state
 }
 
 // pauseFolders pauses all folders in the background, or resumes the folders that it has paused.
 func (di *desktopIntegration) pauseFolders(pause bool) {
-	manager, ok := di.env.Folders.(admin.Folders)
-	if !ok {
-		return
-	}
-
-	change := manager.ResumeAll
+	change := di.env.Folders.ResumeAll
 	title := "Cannot resume the folders"
 	if pause {
-		change = manager.PauseAll
+		change = di.env.Folders.PauseAll
 		title = "Cannot pause the folders"
 	}
 	di.env.RunAsync(func(context.Context) (func(), error) { return func() {}, change() }, func(err error) {

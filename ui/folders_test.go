@@ -72,8 +72,8 @@ func TestSystemEventsAreNotUserData(t *testing.T) {
 	uitest.WantText(t, s.window.content, "Your data has no backup.")
 }
 
-func massChanged() *screentest.FakeHistory {
-	fake := screentest.NewFakeHistory(admin.Folder{Dir: "/photos", State: admin.FolderUpToDate})
+func massChanged() *screentest.FakeFolders {
+	fake := screentest.NewFakeFolders(admin.Folder{Dir: "/photos", State: admin.FolderUpToDate})
 	fake.Detail.MassChanges = []admin.MassChange{{Number: 7, Computer: "Laptop", Changed: 1000, Deleted: 500}}
 	fake.Plan.Edits = admin.Edits{Added: 500, Changed: 1000, Files: make([]admin.Edit, 1500)}
 	fake.Plan.Kept = []string{"fixed.jpg"}
@@ -146,13 +146,13 @@ func TestOnlyVisibleFoldersAreSurveyed(t *testing.T) {
 }
 
 // unsavableFolders cannot pause its folders.
-type unsavableFolders struct{ *screentest.FakeHistory }
+type unsavableFolders struct{ *screentest.FakeFolders }
 
 func (unsavableFolders) PauseAll() error { return errors.New("the disk is full") }
 
 func TestFailedPauseShowsWindow(t *testing.T) {
 	s, di := newDesktopFixture(t, screentest.DefaultSettings)
-	di.env.Folders = unsavableFolders{screentest.NewFakeHistory(admin.Folder{Dir: "/notes"})}
+	di.env.Folders = unsavableFolders{screentest.NewFakeFolders(admin.Folder{Dir: "/notes"})}
 	di.hide()
 
 	di.pauseFolders(true)

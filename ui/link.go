@@ -102,26 +102,3 @@ func (m *modeSwitcher) disconnect() {
 		widgets.ShowError(m.window, title, err)
 	})
 }
-
-// adaptLink completes a link that another program passed to [Run].
-func adaptLink(l admin.BasicLink) admin.Link {
-	if full, ok := l.(admin.Link); ok {
-		return full
-	}
-	return basicLink{l}
-}
-
-// basicLink has only the released operations.
-type basicLink struct{ admin.BasicLink }
-
-func (basicLink) DeviceStatus() admin.DeviceStatus { return admin.DeviceStatus{} }
-func (basicLink) Remote() admin.Console            { return nil }
-func (basicLink) Addresses() []string              { return nil }
-func (basicLink) SetAddresses([]string) error      { return admin.ErrUnsupported }
-
-func (l basicLink) ChangeDesktop(change admin.DesktopChange) error {
-	if change.Login == nil {
-		return admin.ErrUnsupported
-	}
-	return l.SetLogin(*change.Login)
-}

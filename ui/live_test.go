@@ -119,7 +119,7 @@ func openLinked(t *testing.T) (*screentest.Harness, *mainWindow, *listingConsole
 	h.Post("diary", []byte("no CBOR"))
 	h.Env.Console = c
 	h.Env.Link = newFakeLink()
-	h.Env.Folders = &screentest.FakeHistory{FakeFolders: &screentest.FakeFolders{}, Unlisted: true}
+	h.Env.Folders = &screentest.FakeFolders{Unlisted: true}
 	return h, openWindow(t, h, Options{}).window, c
 }
 
@@ -189,7 +189,7 @@ func TestUnloadedScreensSaySo(t *testing.T) {
 		uitest.WantNoText(t, w.slot, " yet")
 	}
 
-	h.Env.Folders.(*screentest.FakeHistory).Unlisted = false
+	h.Env.Folders.(*screentest.FakeFolders).Unlisted = false
 	for _, screen := range w.screens {
 		w.showScreen(screen)
 		h.Reload()
@@ -205,7 +205,7 @@ func TestStartSuspectsNothing(t *testing.T) {
 	w.showTitle(overviewTitle)
 	uitest.WantText(t, w.slot, "The last backup failed. Loading the details…")
 
-	l.released.Current.Status = admin.LinkConnecting
+	l.Current.Status = admin.LinkConnecting
 	w.showTitle(refusalsTitle)
 	uitest.WantText(t, w.slot, "Loading this screen…")
 }

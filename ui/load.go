@@ -75,7 +75,7 @@ func (v *mainWindow) loadRest(ctx context.Context) func() {
 	} else {
 		show, err = widgets.RecoverValue(func() (func(), error) { return screen.Load(ctx) })
 	}
-	phones := phoneProblems(v.env.Folders)
+	phones := phoneProblems(v.env.Phones, v.env.Folders)
 
 	return func() {
 		v.phones = phones

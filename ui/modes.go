@@ -24,8 +24,8 @@ type modeSwitcher struct {
 	desktop *desktopIntegration
 	connect *devices.ConnectDialog              // nil without Options.Link
 	restore *backups.RestoreDialog              // nil without Options.Restorer
-	erase   func(admin.Reader, admin.StreamRef) // nil unless Options.Restorer is an admin.Eraser
-	repair  func(identity bool)                 // nil unless Options.Restorer is an admin.DatabaseRepairer
+	erase   func(admin.Reader, admin.StreamRef) // nil without Options.Restorer
+	repair  func(identity bool)                 // nil without Options.Restorer
 
 	link admin.Link // nil without Options.Link
 
@@ -38,7 +38,7 @@ type modeSwitcher struct {
 
 // mode is the relay that the window shows. The zero value is none.
 type mode struct {
-	console admin.Console // nil on a linked computer that is no administrator
+	console admin.Owner // nil on a linked computer that is no administrator
 	linked  bool
 }
 
@@ -49,7 +49,7 @@ func newModeSwitcher(a fyne.App, w fyne.Window, runner *shell.TaskRunner, values
 		desktop: newDesktopIntegration(a, w, env, values, o.Service != ""),
 	}
 	if o.Link != nil {
-		m.link = adaptLink(o.Link)
+		m.link = o.Link
 		m.connect = devices.NewConnectDialog(env, o.Link, w, m.afterConnect)
 	}
 	resume := func() {
@@ -62,16 +62,12 @@ func newModeSwitcher(a fyne.App, w fyne.Window, runner *shell.TaskRunner, values
 			resume()
 			m.continueRestore(restored)
 		})
-	}
-	if eraser, ok := o.Restorer.(admin.Eraser); ok {
 		m.erase = streams.EraseDialog{
-			Env: env, Window: w, Eraser: eraser, OnStart: m.suspend, OnFinish: resume,
+			Env: env, Window: w, Eraser: o.Restorer, OnStart: m.suspend, OnFinish: resume,
 			Restarted: func() *shell.Env { return m.main.env },
 		}.Open
-	}
-	if repairer, ok := o.Restorer.(admin.DatabaseRepairer); ok {
 		m.repair = backups.RepairDialog{
-			Env: env, Window: w, Repairer: repairer, Restore: func() { m.restore.Open("") },
+			Env: env, Window: w, Repairer: o.Restorer, Restore: func() { m.restore.Open("") },
 			OnStart: m.suspend, OnFinish: func(bool) { resume() },
 		}.Open
 	}
@@ -85,7 +81,7 @@ func (m *modeSwitcher) suspend() {
 }
 
 // loadSettings returns the settings of c, or only the desktop settings if c is nil.
-func loadSettings(ctx context.Context, c admin.Console, l admin.BasicLink) (admin.Values, error) {
+func loadSettings(ctx context.Context, c admin.Owner, l admin.Link) (admin.Values, error) {
 	if c != nil {
 		return c.Settings(ctx)
 	}
@@ -94,7 +90,7 @@ func loadSettings(ctx context.Context, c admin.Console, l admin.BasicLink) (admi
 }
 
 // modeFor returns the mode for the relay on this computer, which is nil while it is linked.
-func (m *modeSwitcher) modeFor(local admin.Console) mode {
+func (m *modeSwitcher) modeFor(local admin.Owner) mode {
 	if local != nil {
 		return mode{console: local}
 	}
@@ -119,7 +115,7 @@ func (m *modeSwitcher) followLink() {
 }
 
 // enter shows the relay on this computer, or the linked one if local is nil.
-func (m *modeSwitcher) enter(local admin.Console) {
+func (m *modeSwitcher) enter(local admin.Owner) {
 	m.leave()
 	next := m.modeFor(local)
 	runner, cancel := m.runner.Child()
@@ -163,7 +159,9 @@ func (m *modeSwitcher) enter(local admin.Console) {
 
 func (m *modeSwitcher) newEnv(mode mode, runner *shell.TaskRunner) *shell.Env {
 	env := newEnv(mode.console, runner)
-	env.State, env.Folders = m.state, m.options.Folders
+	env.State = m.state
+	env.Folders = m.options.Folders
+	env.Phones = m.options.Phones
 	env.Erase = m.erase
 	env.Repair = m.repair
 	if m.connect != nil {

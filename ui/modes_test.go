@@ -17,29 +17,28 @@ import (
 	"hearth/ui/internal/uitest/screentest"
 )
 
-// fakeLink adds an administrator's relay and a report to a released link.
+// fakeLink adds an administrator's relay and a report to a link.
 type fakeLink struct {
-	basicLink
-	released *screentest.FakeLink
-	remote   admin.Console
-	report   admin.DeviceStatus
+	*screentest.FakeLink
+	remote admin.Owner
+	report admin.DeviceStatus
 }
 
 func newFakeLink() *fakeLink {
 	l := &screentest.FakeLink{Current: admin.LinkState{Status: admin.LinkConnected, Relay: "shelf", Device: "Laptop", URL: "http://127.0.0.1:2451"}}
-	return &fakeLink{basicLink: basicLink{l}, released: l, report: admin.DeviceStatus{Time: time.Now(), Relay: "shelf", Device: "Laptop"}}
+	return &fakeLink{FakeLink: l, report: admin.DeviceStatus{Time: time.Now(), Relay: "shelf", Device: "Laptop"}}
 }
 
-func (l *fakeLink) Remote() admin.Console            { return l.remote }
+func (l *fakeLink) Remote() admin.Owner              { return l.remote }
 func (l *fakeLink) DeviceStatus() admin.DeviceStatus { return l.report }
 
 // newModes returns a switcher without background updates, because Fyne's test driver has no
 // UI thread, and a function that reloads its window.
-func newModes(h *screentest.Harness, l admin.BasicLink) (m *modeSwitcher, reload func()) {
+func newModes(h *screentest.Harness, l admin.Link) (m *modeSwitcher, reload func()) {
 	return newModesWithFolders(h, l, &screentest.FakeFolders{})
 }
 
-func newModesWithFolders(h *screentest.Harness, l admin.BasicLink, folders admin.BasicFolders) (m *modeSwitcher, reload func()) {
+func newModesWithFolders(h *screentest.Harness, l admin.Link, folders admin.Folders) (m *modeSwitcher, reload func()) {
 	ctx, cancel := context.WithCancel(h.T.Context())
 	cancel()
 	runner := shell.NewTaskRunner(ctx)
@@ -52,10 +51,9 @@ func newModesWithFolders(h *screentest.Harness, l admin.BasicLink, folders admin
 	}
 }
 
-// Another program's link has only the released operations.
 func TestModeSwitch(t *testing.T) {
 	h := screentest.New(t)
-	l := newFakeLink().released
+	l := newFakeLink().FakeLink
 	m, reload := newModes(h, l)
 	reload()
 	uitest.WantText(t, h.Frame.Content(), "Connected to shelf", "http://127.0.0.1:2451")
@@ -121,7 +119,7 @@ func TestAdministratorKeepsScreenAndTheme(t *testing.T) {
 		t.Errorf("the relay's desktop settings apply: %+v", got)
 	}
 
-	l.released.Current.Status = admin.LinkUnreachable
+	l.Current.Status = admin.LinkUnreachable
 	m.main.addDevice()
 	reload()
 	uitest.WantText(t, h.Frame.Content(), "This screen needs the relay")
@@ -129,7 +127,7 @@ func TestAdministratorKeepsScreenAndTheme(t *testing.T) {
 	if h.Dialog() != nil {
 		t.Error("Add device opens without the relay")
 	}
-	l.released.Current.Status = admin.LinkConnected
+	l.Current.Status = admin.LinkConnected
 	reload()
 	uitest.WantText(t, h.Frame.Content(), "Phone")
 
@@ -148,11 +146,11 @@ func TestOfflineWarnsAfterADay(t *testing.T) {
 	m, reload := newModes(h, l)
 	m.main.env.Now = func() time.Time { return h.Now }
 	bar := m.main.statusBar.content
-	connected := l.released.Current
+	connected := l.Current
 	offline := admin.LinkState{Status: admin.LinkUnreachable, Offline: true, Message: "no answer at 192.0.2.20"}
 	show := func(s admin.LinkState, after time.Duration) {
 		reload()
-		l.released.Current = s
+		l.Current = s
 		h.Now = h.Now.Add(after)
 		reload()
 	}
@@ -190,7 +188,7 @@ func TestLinkedStatus(t *testing.T) {
 	uitest.WantText(t, h.Frame.Content(), l.report.Problems...)
 
 	for status, want := range map[admin.LinkStatus]string{admin.LinkUnreachable: "Cannot reach the relay", admin.LinkRevoked: "No access to the relay"} {
-		l.released.Current.Status, l.released.Current.Message = status, "the cause"
+		l.Current.Status, l.Current.Message = status, "the cause"
 		reload()
 		uitest.WantText(t, bar, want, "The cause.", "Not connected to shelf")
 		label := m.main.statusBar.access
@@ -287,7 +285,7 @@ func (c waitingConsole) Overview(context.Context) (admin.Overview, error) {
 func TestUnreachableRelayIsNotAsked(t *testing.T) {
 	h, l := screentest.New(t), newFakeLink()
 	l.remote = waitingConsole{h.Env.Console, t}
-	l.released.Current.Status = admin.LinkUnreachable
+	l.Current.Status = admin.LinkUnreachable
 	_, reload := newModes(h, l)
 	reload()
 	uitest.WantText(t, h.Frame.Content(), "Cannot reach the relay")

@@ -96,7 +96,7 @@ func runTroubledRelay(t *testing.T) *relayOutput {
 	defer r.Shutdown(t.Context())
 
 	owner := new(troubled)
-	owner.Owner, _ = admin.Adapt(r.Console())
+	owner.Owner = r.Console()
 	var lastSent string
 	for _, k := range problem.Catalog {
 		owner.warnings = append(owner.warnings, admin.Warning{Code: k.Code, Title: detail(k)})

@@ -33,13 +33,13 @@ func TestRelayIsLost(t *testing.T) {
 
 		for _, link := range []shell.Link{{To: shell.ToBackups}, toConnection} {
 			runner.Group.Wait() // background work reads the status
-			l.released.Current.Status = admin.LinkConnected
+			l.Current.Status = admin.LinkConnected
 			m.main.navigate(link)
 			reload()
 			uitest.WantNoText(t, h.Frame.Content(), label)
 
 			runner.Group.Wait()
-			l.released.Current.Status = admin.LinkUnreachable
+			l.Current.Status = admin.LinkUnreachable
 			reload()
 			uitest.TapText(t, h.Frame.Content(), label)
 			uitest.WantText(t, h.Dialog(), "If “shelf” is only switched off", "Restore here…")

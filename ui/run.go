@@ -1,5 +1,5 @@
 // Package ui implements Hearth's desktop window. It accesses the relay only through
-// the interfaces of packages console and admin.
+// the interfaces of package admin.
 //
 // This package holds the entry point and the main window. Each screen has its own package
 // under internal.
@@ -47,13 +47,16 @@ type Options struct {
 	Hidden bool
 
 	// Link lets the user connect to another computer's relay. It may be nil.
-	Link admin.BasicLink
+	Link admin.Link
 
 	// Restorer lets the user restore backups. It may be nil, and requires Link.
 	Restorer admin.Restorer
 
 	// Folders lets the user sync folders. It may be nil.
-	Folders admin.BasicFolders
+	Folders admin.Folders
+
+	// Phones lets the user serve the folders to phones. It may be nil, and requires Folders.
+	Phones admin.Phones
 }
 
 // Run shows the window until the user quits or ctx is done. It must be called once, from
@@ -63,7 +66,7 @@ type Options struct {
 //
 // Run also returns an error if the window cannot open for lack of OpenGL, unless it starts hidden,
 // and after a panic in the toolkit. The process cannot open another window then.
-func Run(ctx context.Context, c admin.Console, o Options) error {
+func Run(ctx context.Context, c admin.Owner, o Options) error {
 	values, err := loadSettings(ctx, c, o.Link)
 	if err != nil {
 		return err
@@ -152,7 +155,7 @@ func (p *program) quit() {
 }
 
 // attach shows the relay c, or the linked one if c is nil.
-func (p *program) attach(c admin.Console, values admin.Values, o Options) *modeSwitcher {
+func (p *program) attach(c admin.Owner, values admin.Values, o Options) *modeSwitcher {
 	modes := newModeSwitcher(p.app, p.window, p.runner, values, o)
 	p.state = modes.state
 	modes.desktop.viewport = p.viewport

@@ -30,7 +30,7 @@ const (
 // worksOffline reports whether s works while a linked relay is out of reach.
 func (v *mainWindow) worksOffline(s shell.Screen) bool {
 	if s.Title() == devicesTitle {
-		return devices.HasPhones(v.env)
+		return v.env.Phones != nil
 	}
 	return slices.Contains([]string{overviewTitle, foldersTitle, settingsTitle}, s.Title())
 }
@@ -48,7 +48,7 @@ func (v *mainWindow) addScreens(o Options) {
 
 	if env.Console != nil {
 		v.addOwnerScreens(o)
-	} else if devices.HasPhones(env) {
+	} else if env.Phones != nil {
 		v.screens = append(v.screens, devices.New(env, v.window))
 	}
 
@@ -72,15 +72,9 @@ func (v *mainWindow) addStreamScreens() {
 func (v *mainWindow) addOwnerScreens(o Options) {
 	env := v.env
 	v.network = network.New(env)
-	if !env.Missing.Devices && !env.Missing.Sharing {
-		v.devices = devices.New(env, v.window)
-		v.addDialog = devices.NewAddDialog(env, v.window, func() { network.ShowTest(env, v.window) })
-		v.screens = append(v.screens, v.devices)
-	}
-	if !env.Missing.Automations {
-		v.automations = automations.New(env)
-		v.poller = automationPoller{console: env.Console, attached: o.Service != "" || env.Link != nil}
-		v.screens = append(v.screens, v.automations)
-	}
-	v.screens = append(v.screens, backups.New(env, v.window))
+	v.devices = devices.New(env, v.window)
+	v.addDialog = devices.NewAddDialog(env, v.window, func() { network.ShowTest(env, v.window) })
+	v.automations = automations.New(env)
+	v.poller = automationPoller{console: env.Console, attached: o.Service != "" || env.Link != nil}
+	v.screens = append(v.screens, v.devices, v.automations, backups.New(env, v.window))
 }

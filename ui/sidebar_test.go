@@ -22,23 +22,6 @@ func TestScreensByKeyboard(t *testing.T) {
 	}
 }
 
-// Another program's console may implement admin.Console and nothing else.
-func TestPartialConsole(t *testing.T) {
-	h := screentest.New(t)
-	h.Env.Console, h.Env.Missing = admin.Adapt(struct{ admin.Console }{h.Env.Console})
-	s := openWindow(t, h, Options{})
-	for title, item := range s.window.sidebar.items {
-		if item.title.Text == "Automations" || item.title.Text == "Devices" {
-			t.Errorf("the sidebar lists %s for a relay without them", item.title.Text)
-		}
-		s.window.showTitle(title)
-		s.Reload()
-		if text := uitest.VisibleText(s.window.content); s.window.errorBanner.Visible() || strings.Contains(text, "Import") {
-			t.Errorf("%s shows:\n%s", item.title.Text, text)
-		}
-	}
-}
-
 // The badge counts a refusal until it is marked as seen, and again when it recurs.
 func TestRefusalBadge(t *testing.T) {
 	s := newFixture(t)

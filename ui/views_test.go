@@ -17,7 +17,7 @@ import (
 )
 
 // startIn is like newModes for a window that keeps its state in dir.
-func startIn(h *screentest.Harness, dir string, l admin.BasicLink) *modeSwitcher {
+func startIn(h *screentest.Harness, dir string, l admin.Link) *modeSwitcher {
 	ctx, cancel := context.WithCancel(h.T.Context())
 	cancel()
 	runner := shell.NewTaskRunner(ctx)
@@ -34,7 +34,7 @@ func TestWindowReturnsToItsScreen(t *testing.T) {
 	h := screentest.New(t)
 	dir := t.TempDir()
 	local := newFakeLink()
-	local.released.Local = h.Env.Console
+	local.Local = h.Env.Console
 	m := startIn(h, dir, local)
 	wantScreen := func(when, want string) {
 		t.Helper()
@@ -59,7 +59,7 @@ func TestWindowReturnsToItsScreen(t *testing.T) {
 	m.followLink()
 	wantScreen("as an administrator", refusalsTitle)
 
-	linked.released.Local = h.Env.Console
+	linked.Local = h.Env.Console
 	m.followLink()
 	wantScreen("with another relay", overviewTitle)
 }

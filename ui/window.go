@@ -249,12 +249,8 @@ func (v *mainWindow) refreshTimes() {
 }
 
 // newEnv returns the environment for the relay c, which may be nil.
-func newEnv(c admin.Console, a *shell.TaskRunner) *shell.Env {
-	env := &shell.Env{RunAsync: a.RunAsync, Now: time.Now, Reload: func() {}, KeepRendering: a.Throttle.KeepRendering}
-	if c != nil {
-		env.Console, env.Missing = admin.Adapt(c)
-	}
-	return env
+func newEnv(c admin.Owner, a *shell.TaskRunner) *shell.Env {
+	return &shell.Env{Console: c, RunAsync: a.RunAsync, Now: time.Now, Reload: func() {}, KeepRendering: a.Throttle.KeepRendering}
 }
 
 // updateIssues recomputes the issues for the status bar and the overview.

@@ -108,7 +108,7 @@ func TestDeviceNames(t *testing.T) {
 	s.Reload()
 	uitest.FindAll[*widgets.RowList](s.window.content)[0].Select(0)
 	for _, name := range []string{"NAS", "TV"} {
-		if err := s.Relay.Devices().RenameKey(t.Context(), key.ID, name); err != nil {
+		if err := s.Relay.Console().RenameKey(t.Context(), key.ID, name); err != nil {
 			t.Fatal(err)
 		}
 		for _, screen := range []shell.Screen{s.window.devices, s.window.streams, s.window.refusals, s.window.overview} {

@@ -86,8 +86,7 @@ func chartMemory(ctx context.Context, r *relay, draw func() error) error {
 func drawChart(ctx context.Context, r *relay, field, want string) (share float64, err error) {
 	client := adminhttp.NewClient(adminhttp.At(r.run.URL, r.run.Token))
 	defer client.Close()
-	owner, _ := admin.Adapt(client)
-	stream, err := owner.Stream(ctx, admin.StreamRef{Space: "default", Name: housetest.MQTT})
+	stream, err := client.Stream(ctx, admin.StreamRef{Space: "default", Name: housetest.MQTT})
 	if err != nil {
 		return 0, err
 	}
@@ -96,7 +95,7 @@ func drawChart(ctx context.Context, r *relay, field, want string) (share float64
 		return 0, err
 	}
 
-	summary := browse.NewReader(owner, stream).Summarize(browse.Query{LatestBy: "type"}, stream.Head)
+	summary := browse.NewReader(client, stream).Summarize(browse.Query{LatestBy: "type"}, stream.Head)
 	for oldest, _ := summary.Covered(); oldest > 1; oldest, _ = summary.Covered() {
 		if _, err := summary.Older(ctx, browse.Round{Chart: field}); err != nil {
 			return 0, err

@@ -5,16 +5,6 @@ import (
 	"errors"
 )
 
-// Backlogs is the operations on the events that wait for a disabled rule.
-type Backlogs interface {
-	// RuleBacklog counts the waiting events. An enabled, unknown or invalid rule has none. A relay
-	// before 0.7 yields ErrUnsupported.
-	RuleBacklog(ctx context.Context, q BacklogQuery) (Backlog, error)
-
-	// SkipBacklog makes a rule pass its waiting events without firing. It does not enable the rule.
-	SkipBacklog(ctx context.Context, rule RuleRef) error
-}
-
 // BacklogQuery selects a rule that is about to be enabled.
 type BacklogQuery struct {
 	RuleRef

@@ -9,8 +9,7 @@ import (
 	"hearth/relay/protocol"
 )
 
-// BackupReader reads backups without restoring them, on this computer. The window offers that if
-// its [Restorer] implements it.
+// BackupReader reads backups without restoring them, on this computer.
 //
 // A request's File may be a backup folder, or be empty if the recovery file names the places. The
 // reader keeps the last backup open, so calls with the same request download it once. Calls take

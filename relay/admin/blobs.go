@@ -7,23 +7,6 @@ import (
 	"hearth/relay/protocol"
 )
 
-// Blobs is the operations of a clean-up.
-type Blobs interface {
-	// DeleteBlobs deletes retired blobs and returns the bytes freed. It waits for a running
-	// backup or export, and skips unknown and protected blobs. It fails unless the stream
-	// contains the cursor of the retirement.
-	DeleteBlobs(ctx context.Context, d BlobDeletion) (freed int64, err error)
-
-	// StreamCutoff finds the entries of a stream that have reached an age.
-	StreamCutoff(ctx context.Context, r CutoffRequest) (Cutoff, error)
-
-	// LostBlobs lists the missing and corrupt blobs of a stream, which clients do not see.
-	LostBlobs(ctx context.Context, stream StreamRef) ([]protocol.BlobID, error)
-
-	// ProtectedBlobs lists the blobs of a stream that the data from before a restore needs.
-	ProtectedBlobs(ctx context.Context, stream StreamRef) ([]protocol.BlobID, error)
-}
-
 // CleanupAdvice tells the owner how to end the loss of a folder's blobs that no backup has. A computer
 // uploads the content in new blobs, so the lost blobs keep backups incomplete until a clean-up.
 const CleanupAdvice = "If blobs of a folder stay lost, sync a computer that has the files. " +

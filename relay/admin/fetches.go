@@ -7,13 +7,6 @@ import (
 	"time"
 )
 
-// FetchLister reports how far the devices have fetched the streams of a running or stopped relay.
-type FetchLister interface {
-	// Fetches lists the readers of a stream, or of all streams for the zero name: the refused, and
-	// then the furthest behind first. It omits revoked and expired keys. A relay before 0.6 yields ErrUnsupported.
-	Fetches(ctx context.Context, stream StreamRef) ([]Fetch, error)
-}
-
 // A Fetch says how far a device has fetched a stream. The relay cannot know what the device's
 // apps have applied.
 type Fetch struct {

@@ -2,12 +2,12 @@ package admin
 
 import "context"
 
-// BasicLink switches the program between running its own relay and serving another computer's
+// Link switches the program between running its own relay and serving another computer's
 // relay on localhost. Errors are user-facing.
-type BasicLink interface {
+type Link interface {
 	// Console returns the local relay, or nil while the program is linked. The result
 	// changes only during Connect and Disconnect, even if they fail.
-	Console() Console
+	Console() Owner
 
 	// State returns the current state. It does not block.
 	State() LinkState
@@ -25,6 +25,22 @@ type BasicLink interface {
 
 	// SetLogin enables or disables start at login.
 	SetLogin(enabled bool) error
+
+	// DeviceStatus returns what the relay last told this computer. It does not block.
+	DeviceStatus() DeviceStatus
+
+	// Remote returns the linked relay if this computer is an administrator, and otherwise nil.
+	// The result is the same value until either fact changes.
+	Remote() Owner
+
+	// Addresses returns the HOST:PORT addresses that the user entered for the relay.
+	Addresses() []string
+
+	// SetAddresses checks, saves and applies them.
+	SetAddresses(addresses []string) error
+
+	// ChangeDesktop saves this computer's desktop settings.
+	ChangeDesktop(change DesktopChange) error
 }
 
 // LinkState describes the connection to another computer's relay.
@@ -49,7 +65,7 @@ type LinkState struct {
 // LinkStatus is the status in a [LinkState].
 type LinkStatus string
 
-// BasicLink statuses.
+// Link statuses.
 const (
 	LinkOff         LinkStatus = "" // the program runs its own relay
 	LinkConnecting  LinkStatus = "connecting"

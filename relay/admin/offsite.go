@@ -7,8 +7,6 @@ import (
 
 // Buckets is the operations on the buckets and backup folders of a running or stopped relay.
 type Buckets interface {
-	OtherBackups
-
 	// Offsite returns the plan and status of the off-site backups. It never has the key.
 	Offsite(ctx context.Context) (Offsite, error)
 
@@ -23,6 +21,13 @@ type Buckets interface {
 	// TakeOver makes this data folder the owner of buckets and folders, and returns their URLs
 	// and paths. The previous owner stops writing and deleting.
 	TakeOver(ctx context.Context, t Takeover) (urls []string, err error)
+
+	// ListOtherBackups reads the backups that [Backups.Others] describes from a place, newest first.
+	ListOtherBackups(ctx context.Context, p BackupPlace) ([]Backup, error)
+
+	// DeleteOtherBackups deletes the named ones, and the blobs that only they need. It deletes
+	// nothing if a name is of no such backup, or if another data folder owns the place.
+	DeleteOtherBackups(ctx context.Context, d BackupDeletion) error
 }
 
 // Offsite describes the backups in a bucket. Its zero value means that none are set up.

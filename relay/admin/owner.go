@@ -1,10 +1,12 @@
-// Package admin defines what the owner can do with a relay. The window and the commands
-// use one interface, [Owner], whether the relay runs in their process, in another one or
-// not at all.
+// Package admin defines what the owner can do with a relay. The window and the commands use one
+// interface, [Owner], whether the relay runs in their process, in another one or not at all.
+// [Reader] and [Editor] are the operations that also work on a stopped relay, and [Service] is
+// those that need neither the program's settings nor its listeners.
 //
-// The interfaces of package console are released and cannot grow. New operations and their
-// JSON-tagged types go here; CONTRIBUTING.md lists the steps. The packages below this one
-// compute what the owner sees from these operations.
+// The window also uses [Folders], [Phones], [Link] and [Restorer], which act on its own computer.
+//
+// CONTRIBUTING.md lists the steps that add an operation. The packages below this one compute what
+// the owner sees from the operations.
 package admin
 
 import (
@@ -13,6 +15,8 @@ import (
 	"io"
 	"iter"
 	"time"
+
+	"hearth/relay/protocol"
 )
 
 // Owner is every operation of a relay's owner. The interfaces that it embeds group the
@@ -30,21 +34,43 @@ type Owner interface {
 }
 
 // Service is the operations that the relay library implements. Those listed here need a
-// running relay. The result of relay.Relay.Console implements it.
+// running relay.
 type Service interface {
 	Reader
 	Editor
 	Inbox
-	Backlogs
-	Blobs
 	CAReplacer
 	Repairer
 
 	ActionTester
 	Archives
 	Automations
-	Publisher
 	Sharing
+
+	// PublishEvent appends an event, a JSON object with a "type", and returns its
+	// position. It creates a missing stream. Its errors are suitable for users.
+	PublishEvent(ctx context.Context, stream StreamRef, event string) (position uint64, err error)
+
+	// RuleBacklog counts the waiting events. An enabled, unknown or invalid rule has none. A relay
+	// before 0.7 yields ErrUnsupported.
+	RuleBacklog(ctx context.Context, q BacklogQuery) (Backlog, error)
+
+	// SkipBacklog makes a rule pass its waiting events without firing. It does not enable the rule.
+	SkipBacklog(ctx context.Context, rule RuleRef) error
+
+	// DeleteBlobs deletes retired blobs and returns the bytes freed. It waits for a running
+	// backup or export, and skips unknown and protected blobs. It fails unless the stream
+	// contains the cursor of the retirement.
+	DeleteBlobs(ctx context.Context, d BlobDeletion) (freed int64, err error)
+
+	// StreamCutoff finds the entries of a stream that have reached an age.
+	StreamCutoff(ctx context.Context, r CutoffRequest) (Cutoff, error)
+
+	// LostBlobs lists the missing and corrupt blobs of a stream, which clients do not see.
+	LostBlobs(ctx context.Context, stream StreamRef) ([]protocol.BlobID, error)
+
+	// ProtectedBlobs lists the blobs of a stream that the data from before a restore needs.
+	ProtectedBlobs(ctx context.Context, stream StreamRef) ([]protocol.BlobID, error)
 
 	// DismissRefusals ends lasting refusals, and ignores the other entries of list. A refusal
 	// returns with the device's next refused request.
@@ -66,7 +92,11 @@ type JobEdit struct {
 type Editor interface {
 	Devices
 	Hooks
-	Administrators
+
+	// SetAdmin sets whether the device with the given key ID is an administrator, or returns
+	// ErrNotFound. Only a [Key.Linked] device with write access can be one.
+	// Turning it off ends the device's open owner requests.
+	SetAdmin(ctx context.Context, id string, admin bool) error
 
 	// SetSyncAlert sets whether the device with the given key ID raises an alert when it stops
 	// syncing, or returns ErrNotFound. A change restarts the count of days.
@@ -83,28 +113,10 @@ type Editor interface {
 	ReleaseStream(ctx context.Context, stream StreamRef) error
 }
 
-// Administrators selects the devices that may act as the owner.
-type Administrators interface {
-	// SetAdmin sets whether the device with the given key ID is an administrator, or returns
-	// ErrNotFound. Only a [admin.Key.Linked] device with write access can be one.
-	// Turning it off ends the device's open owner requests.
-	SetAdmin(ctx context.Context, id string, admin bool) error
-}
-
-// Inbox is the operations on the alerts of a running or stopped relay.
-type Inbox interface {
-	BasicInbox
-
-	// CatchUpAlerts reads a limited part of the events that the inbox has not seen, and
-	// reports whether none remain. Until then, Alerts can lack the newest alerts.
-	CatchUpAlerts(ctx context.Context) (done bool, err error)
-}
-
 // Reader is the operations that read the database of a running or stopped relay.
 type Reader interface {
 	Relay
 	Buckets
-	FetchLister
 	Protector
 	Reducer
 	Scanner
@@ -113,6 +125,10 @@ type Reader interface {
 	ListHooks(ctx context.Context) ([]Hook, error)
 	Export(ctx context.Context, to io.Writer, streams []StreamRef) error
 
+	// Fetches lists the readers of a stream, or of all streams for the zero name: the refused, and
+	// then the furthest behind first. It omits revoked and expired keys. A relay before 0.6 yields ErrUnsupported.
+	Fetches(ctx context.Context, stream StreamRef) ([]Fetch, error)
+
 	// PreviewErasure returns ErrNotFound if the name has no stream and no blobs.
 	PreviewErasure(ctx context.Context, stream StreamRef) (Erasure, error)
 
@@ -120,8 +136,7 @@ type Reader interface {
 	ErasedStreams(ctx context.Context) ([]ErasedStream, error)
 }
 
-// StoppedEditor is the Editor of a stopped relay. The value that relay.EditKeys passes to
-// its callback implements it.
+// StoppedEditor is the Editor of a stopped relay. See relay.Edit.
 type StoppedEditor interface {
 	Editor
 	Inbox
@@ -131,7 +146,7 @@ type StoppedEditor interface {
 	// Verify is like that of a running relay: it records which blobs are lost.
 	Verify(ctx context.Context, only StreamRef, progress func(done, total uint64)) (Verification, error)
 
-	// ServerName is relay.ServerName for a caller that holds the data folder's lock.
+	// ServerName returns the host name that the relay has for HTTPS clients with these TLS files.
 	ServerName(tlsCert, tlsKey string) (string, error)
 
 	// EraseStream erases a stream and blocks its name. No other call may follow it.

@@ -6,8 +6,8 @@ import "time"
 const PlainHTTPWarning = "Anyone on the Wi-Fi who intercepts traffic can read the files and take the password, " +
 	"and then read and change those folders."
 
-// Phones manages the phones to which this computer serves its folders. The window offers these
-// operations only if its folders implement them. They need no relay, and may block.
+// Phones manages the phones to which this computer serves its folders. Its operations need
+// no relay, and may block.
 type Phones interface {
 	// Phones returns the phones in display order.
 	Phones() ([]Phone, error)

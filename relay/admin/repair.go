@@ -101,10 +101,7 @@ type DatabaseRepairer interface {
 	// RepairCommand returns the command to run instead if the relay is a service or on another
 	// computer, and otherwise "".
 	RepairCommand(restoreIdentity bool) (string, error)
-}
 
-// DatabaseLocator is a restorer that knows the file which a restore or a repair replaces.
-type DatabaseLocator interface {
 	// LinkedDatabase returns the file to which the database is a symbolic link, or "".
 	LinkedDatabase() string
 }

@@ -7,8 +7,13 @@ import (
 	"time"
 )
 
-// Restorer restores backups into the window's data folder. Errors are user-facing.
+// Restorer reads backups, and restores, repairs and erases the data in the window's data folder.
+// Errors are user-facing.
 type Restorer interface {
+	BackupReader
+	DatabaseRepairer
+	Eraser
+
 	// PreviewRestore verifies a backup and compares it with the current data. It changes
 	// nothing, and a running relay keeps serving.
 	PreviewRestore(ctx context.Context, r RestoreRequest, progress func(done, total uint64)) (RestorePreview, error)

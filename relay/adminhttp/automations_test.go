@@ -87,7 +87,7 @@ func TestAutomationsRoundTrip(t *testing.T) {
 // The client and the in-process console see the same rules and schedules.
 func TestAutomationsMatchLocal(t *testing.T) {
 	r, url := start(t)
-	local, remote, ctx := r.Automations(), client(t, r, url), t.Context()
+	local, remote, ctx := r.Console(), client(t, r, url), t.Context()
 	home := admin.StreamRef{Space: "default", Name: "home"}
 	rule, err := remote.PutRule(ctx, home, `{"name": "a", "when": {"filter": {"kind": "on", "types": ["x"]}}, "then": {"action": "notify", "params": {"title": "x"}}}`)
 	if err != nil {

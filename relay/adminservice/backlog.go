@@ -11,7 +11,7 @@ import (
 	"hearth/relay/store"
 )
 
-// RuleBacklog implements [admin.Backlogs].
+// RuleBacklog implements [admin.Service].
 func (svc *Service) RuleBacklog(ctx context.Context, q admin.BacklogQuery) (admin.Backlog, error) {
 	var next []byte
 	if q.Text != "" {
@@ -53,7 +53,7 @@ func (svc *Service) catchesUp(ctx context.Context, name admin.RuleRef, spec []by
 	return err == nil && rule.CatchesUp(), err
 }
 
-// SkipBacklog implements [admin.Backlogs].
+// SkipBacklog implements [admin.Service].
 func (svc *Service) SkipBacklog(ctx context.Context, rule admin.RuleRef) error {
 	r, err := svc.activeRule(ctx, rule)
 	if err != nil {

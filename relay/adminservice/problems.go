@@ -16,11 +16,10 @@ import (
 const failureAge = time.Hour
 
 // Problems returns the current problems of a running relay, also while its database fails.
-func Problems(ctx context.Context, relay admin.Relay) problem.List {
+func Problems(ctx context.Context, owner admin.Owner) problem.List {
 	check, cancel := context.WithTimeout(ctx, stalledAfter)
 	defer cancel()
 
-	owner, _ := admin.Adapt(relay)
 	o, err := owner.Overview(check)
 	list := failing(err)
 	if err == nil {

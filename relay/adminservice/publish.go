@@ -12,7 +12,7 @@ import (
 	"hearth/relay/reflex"
 )
 
-// PublishEvent implements [admin.Publisher].
+// PublishEvent implements [admin.Service].
 func (svc *Service) PublishEvent(ctx context.Context, stream admin.StreamRef, event string) (uint64, error) {
 	space := cmp.Or(stream.Space, access.DefaultSpace)
 	if _, err := protocol.ParseName(space); err != nil {

@@ -380,7 +380,7 @@ func TestReduceRefusesInvalidQueries(t *testing.T) {
 
 	for want, q := range map[string]admin.ReduceQuery{"at most 8 lines": {Lines: nine}, "between 0": {Rows: -1}, "and 1000": {Samples: 1001}} {
 		q.Scan.Stream = admin.StreamRef(relaytest.Ref("notes"))
-		if _, err := srv.Console().(admin.Reducer).Reduce(t.Context(), q); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := srv.Console().Reduce(t.Context(), q); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)
 		}
 	}

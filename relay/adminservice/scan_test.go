@@ -33,13 +33,21 @@ func asEighthRelease(h http.Handler) http.Handler {
 	})
 }
 
-// eachReader runs test in process, and over HTTP with the routes of the current relay, 0.8 and 0.5.
-func eachReader(t *testing.T, c admin.Relay, name string, test func(*testing.T, *browse.Reader)) {
-	handler := func(c admin.Relay) http.Handler {
-		o, _ := admin.Adapt(c)
-		return adminhttp.Handler(o, func(*http.Request) error { return nil })
+// readingOwner has only the operations of its Reader. The others panic.
+type readingOwner struct {
+	admin.Reader
+	unimplemented
+}
+
+// unimplemented embeds Owner one level deeper, so that it supplies only the other methods.
+type unimplemented struct{ admin.Owner }
+
+// eachReader runs test in process, and over HTTP with the routes of the current relay and 0.8.
+func eachReader(t *testing.T, c admin.Reader, name string, test func(*testing.T, *browse.Reader)) {
+	handler := func(c admin.Reader) http.Handler {
+		return adminhttp.Handler(readingOwner{Reader: c}, func(*http.Request) error { return nil })
 	}
-	serve := func(h http.Handler) admin.Relay {
+	serve := func(h http.Handler) admin.Owner {
 		server := httptest.NewServer(h)
 		t.Cleanup(server.Close)
 		return adminhttp.NewClient(adminhttp.At(server.URL, ""))
@@ -49,14 +57,13 @@ func eachReader(t *testing.T, c admin.Relay, name string, test func(*testing.T, 
 		t.Fatal(err)
 	}
 
-	for way, c := range map[string]admin.Relay{
+	for way, c := range map[string]admin.Reader{
 		"direct": c,
 		"http":   serve(handler(c)),
 		"0.8":    serve(asEighthRelease(handler(c))),
-		"old":    serve(handler(struct{ admin.Relay }{c})),
 	} {
 		t.Run(way, func(t *testing.T) {
-			owner, _ := admin.Adapt(c)
+			owner := c
 			r := browse.NewReader(owner, s)
 			test(t, r)
 			if r.OldRelay() != (way == "old") {
@@ -214,7 +221,7 @@ func TestScanLargeEntries(t *testing.T) {
 	large := []byte(`{"a":1,"b":"` + strings.Repeat("x", 13<<20) + ` end"}`) // in base64, it exceeds a response
 	srv.Append(t, "notes", 1, large, []byte("small"))
 
-	result, err := srv.Console().(admin.Scanner).Scan(t.Context(), admin.ScanQuery{Stream: admin.StreamRef(relaytest.Ref("notes"))})
+	result, err := srv.Console().Scan(t.Context(), admin.ScanQuery{Stream: admin.StreamRef(relaytest.Ref("notes"))})
 	if err != nil || result.Last != 1 {
 		t.Errorf("one scan ran to %d, %v", result.Last, err)
 	}
@@ -311,7 +318,7 @@ func TestCSVColumns(t *testing.T) {
 func TestCSVNamesDevices(t *testing.T) {
 	dir := t.TempDir()
 	srv := relaytest.Start(t, dir)
-	key, err := srv.Devices().AddKey(t.Context(), admin.KeyRequest{Name: "sensors"})
+	key, err := srv.Console().AddKey(t.Context(), admin.KeyRequest{Name: "sensors"})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,8 +9,6 @@ import (
 	"hearth/relay/admin"
 )
 
-var _ admin.Eraser = restorer{} // the window finds it in ui.Options.Restorer
-
 // EraseStream implements [admin.Eraser].
 func (r restorer) EraseStream(ctx context.Context, stream admin.StreamRef) error {
 	erase := func() error { return server.Erase(ctx, r.folder, stream) }

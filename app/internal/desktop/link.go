@@ -14,8 +14,6 @@ import (
 	"hearth/relay/admin"
 )
 
-var _ admin.Link = (*switcher)(nil) // the window finds it in ui.Options.Link
-
 // State returns the state of the link.
 func (sw *switcher) State() admin.LinkState {
 	if l := sw.current.Load().link; l != nil {
@@ -104,7 +102,7 @@ func (sw *switcher) DeviceStatus() admin.DeviceStatus {
 }
 
 // Remote implements [admin.Link].
-func (sw *switcher) Remote() admin.Console {
+func (sw *switcher) Remote() admin.Owner {
 	b := sw.current.Load()
 	if b.link == nil || !b.link.DeviceStatus().Admin || b.link.State().Status == admin.LinkRevoked {
 		return nil

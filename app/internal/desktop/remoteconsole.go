@@ -29,11 +29,6 @@ type remoteConsole struct {
 	login *autostart.Manager
 }
 
-var (
-	_ admin.Console = (*remoteConsole)(nil)
-	_ admin.Caller  = (*remoteConsole)(nil) // the window sends newer operations through it
-)
-
 // newRemoteConsole returns the console of the relay on a data folder. The caller must
 // close it.
 func newRemoteConsole(folder string, login *autostart.Manager) *remoteConsole {

@@ -32,13 +32,13 @@ func TestRemoteConsoleMatchesLocal(t *testing.T) {
 	defer a.Close()
 	ctx := t.Context()
 	log.Warn("first", "n", 1)
-	for name, call := range map[string]func(admin.Console) (any, error){
-		"Overview":      func(c admin.Console) (any, error) { return c.Overview(ctx) },
-		"Activity":      func(c admin.Console) (any, error) { return c.Activity(ctx) },
-		"Neighbourhood": func(c admin.Console) (any, error) { return c.Neighbourhood(ctx) },
-		"SelfTest":      func(c admin.Console) (any, error) { return c.SelfTest(ctx) },
-		"Settings":      func(c admin.Console) (any, error) { return c.Settings(ctx) },
-		"Log":           func(c admin.Console) (any, error) { return c.Log(ctx) },
+	for name, call := range map[string]func(admin.Owner) (any, error){
+		"Overview":      func(c admin.Owner) (any, error) { return c.Overview(ctx) },
+		"Activity":      func(c admin.Owner) (any, error) { return c.Activity(ctx) },
+		"Neighbourhood": func(c admin.Owner) (any, error) { return c.Neighbourhood(ctx) },
+		"SelfTest":      func(c admin.Owner) (any, error) { return c.SelfTest(ctx) },
+		"Settings":      func(c admin.Owner) (any, error) { return c.Settings(ctx) },
+		"Log":           func(c admin.Owner) (any, error) { return c.Log(ctx) },
 	} {
 		minute := time.Now().Minute()
 		want, err := call(srv)

@@ -15,12 +15,7 @@ import (
 )
 
 // The window finds these in ui.Options.Restorer.
-var (
-	_ admin.DatabaseRepairer = restorer{}
-	_ admin.DatabaseLocator  = restorer{}
-)
-
-// LinkedDatabase implements [admin.DatabaseLocator].
+// LinkedDatabase implements [admin.DatabaseRepairer].
 func (r restorer) LinkedDatabase() string { return datafolder.LinkedDatabase(r.folder) }
 
 // RepairDatabase implements [admin.DatabaseRepairer].

@@ -21,8 +21,6 @@ import (
 	"hearth/relay/admin"
 )
 
-var _ admin.BackupReader = restorer{} // the window finds it in ui.Options.Restorer
-
 // restorer implements [admin.Restorer].
 type restorer struct {
 	*restore.Reader
@@ -30,7 +28,7 @@ type restorer struct {
 	backend *switcher // nil after a failed start
 }
 
-func (r restorer) console() admin.Console {
+func (r restorer) console() admin.Owner {
 	if r.backend == nil {
 		return nil
 	}

@@ -123,7 +123,7 @@ func newRecoveryFile(t *testing.T) (path, recipient string) {
 
 func TestRestoreOnAnotherComputer(t *testing.T) {
 	old, fresh := startRestorer(t), startRestorer(t)
-	_, err := old.console().(admin.Devices).AddKey(t.Context(), admin.KeyRequest{Name: "Phone"})
+	_, err := old.console().AddKey(t.Context(), admin.KeyRequest{Name: "Phone"})
 	check(t, err)
 	request := backUp(t, old.backend)
 	if p, err := fresh.PreviewRestore(t.Context(), request, nil); err != nil || !p.PairAgain {

@@ -32,7 +32,7 @@ type switcher struct {
 
 // backend is a local relay, a relay service or a link.
 type backend struct {
-	console admin.Console // nil for a link
+	console admin.Owner // nil for a link
 	link    *link.Link
 	remote  *remoteConsole // the link's relay
 	close   func() error   // idempotent
@@ -149,4 +149,4 @@ func (sw *switcher) Close() error {
 }
 
 // Console returns the local relay, or nil while linked.
-func (sw *switcher) Console() admin.Console { return sw.current.Load().console }
+func (sw *switcher) Console() admin.Owner { return sw.current.Load().console }

@@ -11,8 +11,6 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"hearth/app/internal/folders/foldermanager"
-	"hearth/app/internal/folders/phones"
 	"hearth/app/internal/terminal"
 	"hearth/relay/admin"
 	"hearth/ui"
@@ -131,11 +129,11 @@ func (s *startup) showWindow(ctx context.Context) error {
 }
 
 // windowOptions returns what the window needs to show the started session.
-func (s *startup) windowOptions() (admin.Console, ui.Options) {
+func (s *startup) windowOptions() (admin.Owner, ui.Options) {
 	sess := s.session.Load()
 	return sess.backend.Console(), ui.Options{
 		Version: s.launcher.Version, Folder: sess.folder, Hidden: s.launcher.Minimized, Service: sess.downHint,
-		Restorer: restorer{s.Reader, sess.folder, sess.backend}, Folders: foldersAndPhones{sess.synced, sess.phones.Store},
+		Restorer: restorer{s.Reader, sess.folder, sess.backend}, Folders: sess.synced, Phones: sess.phones.Store,
 		Raise: sess.instance.Activated(), Failed: sess.backend.failed, Link: sess.backend,
 		SampleCommand: sampleCommand(sess.folder),
 		Lost: func() {
@@ -145,12 +143,6 @@ func (s *startup) windowOptions() (admin.Console, ui.Options) {
 			}
 		},
 	}
-}
-
-// foldersAndPhones lets the window find the phones in its folders.
-type foldersAndPhones struct {
-	*foldermanager.Manager
-	*phones.Store
 }
 
 // Close stops the phones, the synced folders and the backend, and releases the data folder.

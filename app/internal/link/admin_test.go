@@ -50,7 +50,7 @@ func TestAdministratorConsole(t *testing.T) {
 	l := startLink(t, pairWith(t, srv), config.File{})
 	client := adminhttp.NewClient(adminhttp.At(l.State().URL, l.token))
 	defer client.Close()
-	owner, _ := admin.Adapt(client)
+	owner := client
 	wantError := func(err error, text string) {
 		t.Helper()
 		if err == nil || !strings.Contains(err.Error(), text) {

@@ -104,7 +104,7 @@ func (h *home) sync(o foldersync.Options, content files) synced {
 	h.Helper()
 	s := synced{dir: h.TempDir(), relay: client.Relay{URL: h.url}}
 	if space, stream, ok := strings.Cut(o.Stream, "/"); ok {
-		key, err := h.relay.Console().(admin.Devices).AddKey(h.Context(), admin.KeyRequest{Name: space, Space: space})
+		key, err := h.relay.Console().AddKey(h.Context(), admin.KeyRequest{Name: space, Space: space})
 		h.must(err)
 		s.relay.AccessKey = key.Secret
 		o.Stream = stream

@@ -42,9 +42,8 @@ func backupSettings(ctx context.Context, folder string) (values admin.Values, b 
 	client, _ := remote.AttachIfOwner(ctx, folder)
 	if client != nil {
 		defer client.Close()
-		owner, _ := admin.Adapt(client)
-		values, _ = owner.Settings(ctx)
-		offsite, _ := owner.Offsite(ctx)
+		values, _ = client.Settings(ctx)
+		offsite, _ := client.Offsite(ctx)
 		return values, offsite.Bucket
 	}
 

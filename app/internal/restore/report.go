@@ -88,7 +88,6 @@ func (s Source) report(ctx context.Context, folder string, blobs []protocol.Blob
 		damage.Place = ""
 	}
 
-	owner, _ := admin.Adapt(client)
-	replacing, err := owner.ReportDamage(ctx, damage)
+	replacing, err := client.ReportDamage(ctx, damage)
 	return replacing && err == nil
 }

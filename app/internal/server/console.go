@@ -50,16 +50,6 @@ func (srv *Server) Fetches(ctx context.Context, stream admin.StreamRef) ([]admin
 	return list, err
 }
 
-var _ problem.MassChangeLister = (*Server)(nil)
-
-// MassChanges implements [problem.MassChangeLister].
-func (srv *Server) MassChanges() []string {
-	if srv.problems == nil {
-		return nil
-	}
-	return srv.problems().MassChanges()
-}
-
 // Neighbourhood returns the announcement status and the discovered relays.
 func (srv *Server) Neighbourhood(context.Context) (admin.Neighbourhood, error) {
 	return srv.node.Status(), nil

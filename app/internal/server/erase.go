@@ -9,8 +9,8 @@ import (
 
 // Erase erases a stream of the stopped relay in a data folder.
 func Erase(ctx context.Context, folder string, stream admin.StreamRef) error {
-	return relay.EditKeys(ctx, folder, func(keys admin.Devices) error {
-		return keys.(admin.StoppedEditor).EraseStream(ctx, stream)
+	return relay.Edit(ctx, folder, func(editor admin.StoppedEditor) error {
+		return editor.EraseStream(ctx, stream)
 	})
 }
 

@@ -51,8 +51,7 @@ func WithOwner(ctx context.Context, f config.FolderFlag, mode Mode, do func(admi
 		if run.Link && mode != Read {
 			noteLinkedRelay(folder, run.Name)
 		}
-		owner, _ := admin.Adapt(client)
-		return do(owner)
+		return do(client)
 	}
 
 	if mode.allowsLeftover() && config.HasDatabase(folder) {
@@ -78,11 +77,11 @@ func WithOwner(ctx context.Context, f config.FolderFlag, mode Mode, do func(admi
 	}
 
 	existed := config.HasDatabase(folder)
-	return relay.EditKeys(ctx, folder, func(keys admin.Devices) error {
+	return relay.Edit(ctx, folder, func(editor admin.StoppedEditor) error {
 		if !existed {
 			fmt.Fprintf(os.Stderr, "hearth: created a new relay in %s\n", terminal.Printable(folder))
 		}
-		return do(&stoppedEditor{StoppedEditor: keys.(admin.StoppedEditor), notRunning: newNotRunning(f, folder), folder: folder})
+		return do(&stoppedEditor{StoppedEditor: editor, notRunning: newNotRunning(f, folder), folder: folder})
 	})
 }
 
@@ -148,10 +147,10 @@ func readStopped(ctx context.Context, f config.FolderFlag, folder string, do fun
 type notRunning struct{ admin.Owner }
 
 func newNotRunning(f config.FolderFlag, folder string) notRunning {
-	owner, _ := admin.Adapt(adminhttp.NewClient(func() (url, token string, err error) {
+	client := adminhttp.NewClient(func() (url, token string, err error) {
 		return "", "", remote.NotRunning(folder, f.NoRelayHint(remote.StartHint))
-	}))
-	return notRunning{owner}
+	})
+	return notRunning{client}
 }
 
 // stoppedReader is a stopped relay in mode Read, Rescue or Configure.

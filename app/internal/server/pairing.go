@@ -1,12 +1,8 @@
 package server
 
-import (
-	"hearth/internal/connect/locate"
-	"hearth/internal/connect/pairing"
-)
+import "hearth/internal/connect/locate"
 
 // OwnRelay describes the relay to a pairing of this computer, which must not link to itself.
 func (srv *Server) OwnRelay() locate.OwnRelay {
-	sharing := srv.relay.Sharing().(interface{ HasShortCode(pairing.ShortCode) bool })
-	return locate.OwnRelay{ID: srv.relay.ID(), HasShortCode: sharing.HasShortCode}
+	return locate.OwnRelay{ID: srv.relay.ID(), HasShortCode: srv.relay.HasShortCode}
 }

@@ -31,8 +31,8 @@ func (e *stoppedEditor) RepairBlobs(ctx context.Context, r admin.RepairRequest) 
 // backups in the settings. Unless record is set, it does not write to the database.
 func WithBlobRepairer(ctx context.Context, folder string, record bool, do func(admin.BlobRepairer) error) error {
 	if record {
-		return relay.EditKeys(ctx, folder, func(keys admin.Devices) error {
-			return do(savedRepairer{BlobRepairer: keys.(admin.StoppedEditor), folder: folder})
+		return relay.Edit(ctx, folder, func(editor admin.StoppedEditor) error {
+			return do(savedRepairer{BlobRepairer: editor, folder: folder})
 		})
 	}
 

@@ -84,12 +84,18 @@ func Start(ctx context.Context, s config.Settings, o Options) (*Server, error) {
 	var n *mdns.Node // set before the relay serves requests
 	automations := s.Saved.Automations.Options()
 	automations.LookupLocal = localResolver(values)
+	var massChanges func() []string
+	if o.Problems != nil {
+		massChanges = func() []string { return o.Problems(s.Folder.Value).MassChanges() }
+	}
+
 	r, err := relay.Open(ctx, s.Folder.Value, relay.Options{
 		Name: values.Name.Value, Version: o.Version, Logger: o.Logger, TLSCert: cert, TLSKey: key,
 		HostNames: func() []string { return n.Hosts() },
 		Hosts:     s.Hosts(), Origins: s.Saved.AllowedOrigins, TrustedProxies: s.Saved.TrustedProxies,
 		RequireKeys: s.RequireKeys(), LocalUsers: s.LocalUsers(), Quotas: s.Saved.Quotas,
 		Backups: s.BackupPlan(), Offsite: s.OffsitePlan(), SystemEvents: s.SystemEvents(), Automations: automations,
+		MassChanges: massChanges,
 	})
 	if err != nil {
 		return nil, err
@@ -98,7 +104,7 @@ func Start(ctx context.Context, s config.Settings, o Options) (*Server, error) {
 
 	n = mdns.NewNode(r.ID(), s.Folder.Value, o.Logger)
 	srv := &Server{
-		Service:  r.Console().(admin.Service),
+		Service:  r.Console(),
 		relay:    r,
 		folder:   s.Folder.Value,
 		log:      o.Logger,

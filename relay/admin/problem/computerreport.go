@@ -37,11 +37,6 @@ func (l List) MassChanges() (ids []string) {
 	return ids
 }
 
-// MassChangeLister is a console that knows the folders of its relay's data folder.
-type MassChangeLister interface {
-	MassChanges() []string // see [List.MassChanges]
-}
-
 // ComputerReport tells a relay about the folders and phones of another data folder on its
 // computer. It names nothing. Release 0.5 sends and reads only Codes.
 //

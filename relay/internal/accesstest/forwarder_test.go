@@ -105,7 +105,7 @@ func TestForwardedClientsAreNetworkClients(t *testing.T) {
 	}
 
 	// A revoked device gains nothing by leaving out its key.
-	f.check(f.Devices().RevokeKey(f.ctx, key.ID))
+	f.check(f.Console().RevokeKey(f.ctx, key.ID))
 	for _, device := range devices {
 		f.want(device.do(key.Secret, "GET "+notes, ""), 401, "revoked")
 		f.want(device.do("", "GET "+notes, "", "Hearth-Space", "home"), 401, "requires a key")

@@ -29,14 +29,14 @@ import (
 func (f fixture) addHook(spec admin.HookSpec) string {
 	f.t.Helper()
 	spec.Stream = cmp.Or(spec.Stream, "house")
-	hook, err := f.Hooks().AddHook(f.ctx, spec)
+	hook, err := f.Console().AddHook(f.ctx, spec)
 	f.check(err)
 	return hook.URL
 }
 
 func (f fixture) hooks() []admin.Hook {
 	f.t.Helper()
-	list, err := f.Hooks().ListHooks(f.ctx)
+	list, err := f.Console().ListHooks(f.ctx)
 	f.check(err)
 	return list
 }
@@ -214,7 +214,7 @@ func TestHookDeletedDuringUpload(t *testing.T) {
 	body, upload := io.Pipe()
 	go func() {
 		_, err := io.WriteString(upload, "x") // returns when the relay reads it
-		upload.CloseWithError(cmp.Or(err, f.Hooks().DeleteHook(f.ctx, "A")))
+		upload.CloseWithError(cmp.Or(err, f.Console().DeleteHook(f.ctx, "A")))
 	}()
 	f.want(f.serveFrom("127.0.0.1", f.URL+path, body), 404, "deleted")
 }
@@ -243,7 +243,7 @@ func TestInvalidHooks(t *testing.T) {
 		"invalid header":     {Name: "a", Stream: "s", TypeHeader: "X-Event:"},
 		"credentials":        {Name: "a", Stream: "s", IDHeader: "Authorization"},
 	} {
-		if _, err := f.Hooks().AddHook(f.ctx, spec); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := f.Console().AddHook(f.ctx, spec); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%+v: got %v, want %q", spec, err, want)
 		}
 	}
@@ -259,7 +259,7 @@ func TestRestoreKeepsHookDeletions(t *testing.T) {
 	add("leaked")
 	full := f.BackUp(t)
 	add("newer")
-	f.check(f.Hooks().DeleteHook(f.ctx, "leaked"))
+	f.check(f.Console().DeleteHook(f.ctx, "leaked"))
 	f.Stop(t)
 
 	named := func(list []admin.Hook, names string) bool {

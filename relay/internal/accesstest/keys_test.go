@@ -45,7 +45,7 @@ func TestRevocationEndsConnections(t *testing.T) {
 		return o.Waiting == 2 && f.keys()[0].Waiting == 5 // two polls, two sockets and MCP
 	})
 
-	f.check(f.Devices().RevokeKey(f.ctx, key.ID))
+	f.check(f.Console().RevokeKey(f.ctx, key.ID))
 	for i := range cap(responses) {
 		if i == cap(responses)-1 {
 			io.WriteString(uploader, `"late"}`)
@@ -105,7 +105,7 @@ func TestRevocationRefusesStartedAppend(t *testing.T) {
 	io.WriteString(uploader, body[:1])
 	relaytest.Eventually(t, "the request to be admitted", func() bool { return !f.keys()[0].LastSeen.IsZero() })
 
-	f.check(f.Devices().RevokeKey(f.ctx, key.ID))
+	f.check(f.Console().RevokeKey(f.ctx, key.ID))
 	io.WriteString(uploader, body[1:])
 	uploader.Close()
 	f.want(<-result, 401, "revoked")
@@ -171,7 +171,7 @@ func TestKeysStaySecret(t *testing.T) {
 		c := f.follow(nil, key.Secret)
 		f.readUntil(c, "welcome")
 		c.CloseNow()
-		f.check(f.Devices().RevokeKey(f.ctx, key.ID))
+		f.check(f.Console().RevokeKey(f.ctx, key.ID))
 	}
 	for _, path := range []string{"/admin/keys", "/admin/refusals", "/admin/activity", "/metrics"} {
 		log.WriteString(f.want(f.do(f.OwnerToken(), "GET "+path, ""), 200, "").body)

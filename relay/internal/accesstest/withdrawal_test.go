@@ -25,7 +25,7 @@ func TestWithdrawalReachesBackup(t *testing.T) {
 				o := relay.Options{Backups: backup.Plan{Every: 24 * time.Hour, Keep: 1}}
 				f := start(t, dir, o)
 				laptop := f.link(asAdmin, "")
-				editor := f.Console().(admin.Editor)
+				editor := f.Console()
 				_, err := editor.AddHook(f.ctx, admin.HookSpec{Name: "door", Stream: "house"})
 				f.check(err)
 				if _, err := os.Stat(filepath.Join(dir, "backup-due")); err == nil {
@@ -38,7 +38,7 @@ func TestWithdrawalReachesBackup(t *testing.T) {
 					f.check(withdraw(f, editor, laptop.id))
 				} else {
 					f.Stop(t)
-					f.check(relay.EditKeys(f.ctx, dir, func(keys admin.Devices) error { return withdraw(f, keys.(admin.Editor), laptop.id) }))
+					f.check(relay.Edit(f.ctx, dir, func(editor admin.StoppedEditor) error { return withdraw(f, editor, laptop.id) }))
 					f = start(t, dir, o)
 				}
 
@@ -55,7 +55,7 @@ func TestWithdrawalReachesBackup(t *testing.T) {
 				restored := t.TempDir()
 				relaytest.Restore(t, relay.Restore{File: filepath.Join(backups.Folder, backups.Kept[0].Name)}, restored)
 				f = start(t, restored, relay.Options{})
-				hooks, err := f.Console().(admin.Editor).ListHooks(f.ctx)
+				hooks, err := f.Console().ListHooks(f.ctx)
 				f.check(err)
 				active := f.keys()[0].Active(time.Now())
 				if active == (name == "revocation") || (len(hooks) == 0) != (name == "hook") {

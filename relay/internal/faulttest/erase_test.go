@@ -238,12 +238,12 @@ func TestErasedNameIsBlocked(t *testing.T) {
 	srv := relaytest.Start(t, dir)
 	doors := relaytest.Ref("doors")
 	putRule := func(name, stream, action string) error {
-		_, err := srv.Automations().PutRule(ctx, relaytest.Ref(stream),
+		_, err := srv.Console().PutRule(ctx, relaytest.Ref(stream),
 			fmt.Sprintf("name: %s\nwhen: {filter: {kind: on, types: [opened]}}\nthen: %s", name, action))
 		return err
 	}
 	const notify = "{action: notify, params: {title: Door}}"
-	owner := func() admin.Service { return srv.Console().(admin.Service) }
+	owner := func() admin.Service { return srv.Console() }
 	waitForRun := func(rule string, status admin.RunStatus) (list admin.RunList) {
 		relaytest.Eventually(t, rule+" has run", func() bool {
 			list, _ = owner().RuleRuns(ctx, admin.RunQuery{Rule: rule, Status: []admin.RunStatus{status}, Limit: 1})
@@ -287,7 +287,7 @@ func TestErasedNameIsBlocked(t *testing.T) {
 	response.Body.Close()
 	wantRefusal("hook", string(body))
 
-	_, err = srv.Archives().Import(ctx, bytes.NewReader(archive))
+	_, err = srv.Console().Import(ctx, bytes.NewReader(archive))
 	wantRefusal("import", fmt.Sprint(err))
 
 	if err := putRule("new", "doors", notify); err == nil || !strings.Contains(err.Error(), "was erased") {

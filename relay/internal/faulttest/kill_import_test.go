@@ -63,7 +63,7 @@ func importInto(t *testing.T, dir string, file []byte) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, err = r.Archives().Import(t.Context(), bytes.NewReader(file))
+	_, err = r.Console().Import(t.Context(), bytes.NewReader(file))
 	if err := errors.Join(err, r.Shutdown(context.Background())); err != nil {
 		t.Fatal(err)
 	}
@@ -96,7 +96,7 @@ func checkKilledImport(t *testing.T, dir string, from *relaytest.Server, file []
 	if err != nil || !v.Sound() {
 		t.Errorf("Verify = %+v, %v", v, err)
 	}
-	if _, err := r.Archives().Import(t.Context(), bytes.NewReader(file)); err != nil {
+	if _, err := r.Console().Import(t.Context(), bytes.NewReader(file)); err != nil {
 		t.Error(err)
 	}
 	v, err = r.Console().Verify(t.Context(), admin.StreamRef{}, nil)

@@ -78,8 +78,8 @@ func runJob() (code int, ok bool) {
 }
 
 func erase(ctx context.Context, dir, stream string) error {
-	return relay.EditKeys(ctx, dir, func(keys admin.Devices) error {
-		return keys.(admin.StoppedEditor).EraseStream(ctx, relaytest.Ref(stream))
+	return relay.Edit(ctx, dir, func(editor admin.StoppedEditor) error {
+		return editor.EraseStream(ctx, relaytest.Ref(stream))
 	})
 }
 
@@ -176,6 +176,6 @@ func importFile(ctx context.Context, file, dir string) error {
 	if err != nil {
 		return err
 	}
-	_, err = r.Archives().Import(ctx, f)
+	_, err = r.Console().Import(ctx, f)
 	return errors.Join(err, r.Shutdown(ctx))
 }

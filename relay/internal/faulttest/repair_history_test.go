@@ -92,7 +92,7 @@ func (h *history) start(t *testing.T) {
 	h.srv.SetSystemEvents([]reflex.SystemEventKind{reflex.StreamsCreated})
 }
 
-func (h *history) owner() admin.Service { return h.srv.Console().(admin.Service) }
+func (h *history) owner() admin.Service { return h.srv.Console() }
 
 func (h *history) read(t *testing.T) []byte {
 	t.Helper()
@@ -195,7 +195,7 @@ func settleRules(t *testing.T, srv *relaytest.Server, streams ...string) {
 func (h *history) waitForAbsence(t *testing.T) {
 	t.Helper()
 	relaytest.Eventually(t, "the absence has fired", func() bool {
-		list, err := h.srv.Automations().RuleRuns(t.Context(), admin.RunQuery{Rule: "quiet", Limit: 1})
+		list, err := h.srv.Console().RuleRuns(t.Context(), admin.RunQuery{Rule: "quiet", Limit: 1})
 		return err == nil && len(list.Runs) > 0
 	})
 	settleRules(t, h.srv, "rooms")
@@ -219,8 +219,8 @@ func (h *history) discardAndErase(t *testing.T) {
 
 	done := relaytest.Restore(t, relay.Restore{File: filepath.Join(h.backups, h.newest), Force: true}, h.dir)
 	noError(t, os.RemoveAll(done.Aside))
-	noError(t, relay.EditKeys(t.Context(), h.dir, func(e admin.Devices) error {
-		return e.(admin.StoppedEditor).EraseStream(t.Context(), relaytest.Ref("secret"))
+	noError(t, relay.Edit(t.Context(), h.dir, func(editor admin.StoppedEditor) error {
+		return editor.EraseStream(t.Context(), relaytest.Ref("secret"))
 	}))
 
 	h.earlier = nil

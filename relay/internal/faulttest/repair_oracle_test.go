@@ -242,8 +242,7 @@ func withoutBlobs(rows []string) []string {
 // fetchBlobs repairs the blobs as the window does or, if verify is set, as the command does.
 func fetchBlobs(t *testing.T, dir string, verify bool) {
 	t.Helper()
-	noError(t, relay.EditKeys(t.Context(), dir, func(e admin.Devices) error {
-		editor := e.(admin.StoppedEditor)
+	noError(t, relay.Edit(t.Context(), dir, func(editor admin.StoppedEditor) error {
 		if verify {
 			_, err := editor.Verify(t.Context(), admin.StreamRef{}, nil)
 			noError(t, err)
@@ -320,7 +319,7 @@ func checkRules(t *testing.T, srv *relaytest.Server, start time.Time, report adm
 	}
 	settleRules(t, srv, "rooms")
 
-	list, err := srv.Automations().RuleRuns(t.Context(), admin.RunQuery{Limit: 100})
+	list, err := srv.Console().RuleRuns(t.Context(), admin.RunQuery{Limit: 100})
 	noError(t, err)
 	ends := 0
 	for _, run := range list.Runs {

@@ -16,7 +16,7 @@ import (
 func TestBrowserOpensWelcomePage(t *testing.T) {
 	needtest.Program(t, "certutil")
 	srv := relaytest.Start(t, t.TempDir())
-	info, err := srv.Sharing().ShareInfo(t.Context())
+	info, err := srv.Console().ShareInfo(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}

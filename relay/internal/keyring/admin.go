@@ -49,7 +49,7 @@ func (e *entry) endAdmin() {
 	})
 }
 
-// SetAdmin implements [admin.Administrators]. Like RevokeKey, it takes rights away before it writes
+// SetAdmin implements [admin.Editor]. Like RevokeKey, it takes rights away before it writes
 // to the store.
 func (k *Keyring) SetAdmin(ctx context.Context, id string, admin bool) error {
 	k.mu.Lock()

@@ -148,7 +148,7 @@ func (srv *Server) Export(t T, names ...string) []byte {
 		refs = append(refs, Ref(name))
 	}
 	var out bytes.Buffer
-	if err := srv.Archives().Export(context.Background(), &out, refs); err != nil {
+	if err := srv.Console().Export(context.Background(), &out, refs); err != nil {
 		t.Fatal(err)
 	}
 	return out.Bytes()
@@ -157,7 +157,7 @@ func (srv *Server) Export(t T, names ...string) []byte {
 // Import imports an archive, which must succeed.
 func (srv *Server) Import(t T, file []byte) []admin.Imported {
 	t.Helper()
-	streams, err := srv.Archives().Import(context.Background(), bytes.NewReader(file))
+	streams, err := srv.Console().Import(context.Background(), bytes.NewReader(file))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -30,7 +30,7 @@ const (
 	maxInboxScan = 100_000
 )
 
-// Inbox implements [admin.BasicInbox]. It derives alerts from the noticed events in the
+// Inbox implements [admin.Inbox]. It derives alerts from the noticed events in the
 // _relay streams when asked, so notifying costs no extra write. Its file is a snapshot that
 // [Inbox.Start] creates. If the file is corrupt, only the dismissals are lost.
 type Inbox struct {
@@ -101,7 +101,7 @@ func readInbox(path string) inboxState {
 	return inboxState{Cursors: make(map[string]string)}
 }
 
-// Alerts implements [admin.BasicInbox].
+// Alerts implements [admin.Inbox].
 func (b *Inbox) Alerts(ctx context.Context) ([]admin.Alert, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -123,7 +123,7 @@ func (b *Inbox) Alerts(ctx context.Context) ([]admin.Alert, error) {
 	return list, nil
 }
 
-// DismissAlerts implements [admin.BasicInbox].
+// DismissAlerts implements [admin.Inbox].
 func (b *Inbox) DismissAlerts(ctx context.Context, refs []admin.AlertRef) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -138,7 +138,7 @@ func TestImportConflict(t *testing.T) {
 			to := relaytest.Start(t, t.TempDir())
 			test.prepare(to)
 			before := to.Export(t, "notes")
-			_, err := to.Archives().Import(t.Context(), bytes.NewReader(file))
+			_, err := to.Console().Import(t.Context(), bytes.NewReader(file))
 			refused, ok := errors.AsType[*admin.ImportError](err)
 			if !ok || !strings.Contains(refused.Reason, test.why) || refused.Advice == "" {
 				t.Fatalf("got %v, want an ImportError with a reason and a hint", err)
@@ -161,7 +161,7 @@ func TestImportTorn(t *testing.T) {
 	to.Import(t, from.Export(t, "notes"))
 	from.Append(t, "notes", 0, []byte("three"))
 	torn := withoutBatchEnd(t, from.Export(t, "notes"), 2)
-	if _, err := to.Archives().Import(t.Context(), bytes.NewReader(torn)); !relaytest.IsError[*admin.ImportError](err) {
+	if _, err := to.Console().Import(t.Context(), bytes.NewReader(torn)); !relaytest.IsError[*admin.ImportError](err) {
 		t.Errorf("got %v, want an ImportError", err)
 	}
 	if got := to.Stream(t, "notes"); got.Head != 2 {
@@ -225,7 +225,7 @@ func TestImportCorrupt(t *testing.T) {
 		default:
 			corrupt = append(corrupt, corrupt[:at]...)
 		}
-		_, err := to.Archives().Import(context.Background(), bytes.NewReader(corrupt))
+		_, err := to.Console().Import(context.Background(), bytes.NewReader(corrupt))
 		refused, ok := errors.AsType[*admin.ImportError](err)
 		if !ok || !strings.Contains(refused.Reason, "at byte ") || refused.Advice == "" {
 			t.Fatalf("got %v, want an ImportError with an offset and a hint", err)
@@ -254,12 +254,12 @@ func TestExport(t *testing.T) {
 	srv := relaytest.Start(t, t.TempDir())
 	srv.Append(t, "notes", 0, []byte("one"))
 	file := srv.Export(t, "notes")
-	if _, err := r.Archives().Import(t.Context(), bytes.NewReader(file)); err != nil {
+	if _, err := r.Console().Import(t.Context(), bytes.NewReader(file)); err != nil {
 		t.Fatal(err)
 	}
 	var out bytes.Buffer
 	both := []admin.StreamRef{relaytest.Ref("notes"), relaytest.Ref("none")}
-	if err := r.Archives().Export(t.Context(), &out, both); !errors.Is(err, admin.ErrNotFound) || out.Len() > 0 {
+	if err := r.Console().Export(t.Context(), &out, both); !errors.Is(err, admin.ErrNotFound) || out.Len() > 0 {
 		t.Errorf("got %v and %d bytes, want ErrNotFound and no output", err, out.Len())
 	}
 	if err := r.Shutdown(t.Context()); err != nil {
@@ -295,7 +295,7 @@ func TestImportBackup(t *testing.T) {
 	if diff := cmp.Diff(want, to.Import(t, file)); diff != "" {
 		t.Errorf("imported (-want +got):\n%s", diff)
 	}
-	_, err = to.Archives().Import(t.Context(), strings.NewReader("age-encryption.org/v1\n-> X25519 "))
+	_, err = to.Console().Import(t.Context(), strings.NewReader("age-encryption.org/v1\n-> X25519 "))
 	refused, ok := errors.AsType[*admin.ImportError](err)
 	if !ok || !strings.Contains(refused.Reason, "it is encrypted") || !strings.Contains(refused.Advice, "hearth restore") {
 		t.Errorf("got %v, want an ImportError about encryption", err)

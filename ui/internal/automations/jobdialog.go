@@ -46,11 +46,8 @@ type jobDialog struct {
 }
 
 func openJobDialog(env *shell.Env, w fyne.Window, onCreated func(admin.RuleRef)) {
-	env.RunAsync(func(ctx context.Context) (_ func(), err error) {
-		var resources admin.Resources
-		if !env.Missing.ActionSettings {
-			resources, err = env.Console.Resources(ctx)
-		}
+	env.RunAsync(func(ctx context.Context) (func(), error) {
+		resources, err := env.Console.Resources(ctx)
 		return func() {
 			d := &jobDialog{env: env, dialog: widgets.NewPagedDialog(w, jobTitle, jobDialogWidth, env.Reload), onCreated: onCreated}
 			if d.dialog.Open() {
@@ -101,7 +98,6 @@ func (d *jobDialog) channelChoice(channels []admin.Channel) fyne.CanvasObject {
 			d.phone.Content.Hidden = !on
 			d.relayout()
 		})
-		check.Hidden = d.env.Missing.ActionSettings
 		return check
 	}
 

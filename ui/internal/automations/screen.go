@@ -73,12 +73,8 @@ func New(env *shell.Env) *Screen {
 		OnSaved: func(ref admin.RuleRef) { v.schedules.showDetail(ref) },
 		OnClose: v.closeEditor,
 	})
-	var watchJob func()
-	if !env.Missing.Hooks {
-		watchJob = v.watchJob
-		v.rule.PrependTemplate(jobTitle, watchJob)
-	}
-	v.rules = newRuleList(env, v.newErrorSink, v.edit, welcomePage(v.createRule, watchJob))
+	v.rule.PrependTemplate(jobTitle, v.watchJob)
+	v.rules = newRuleList(env, v.newErrorSink, v.edit, welcomePage(v.createRule, v.watchJob))
 	v.runs = newAllRuns(env, v.newErrorSink())
 	v.schedules = newScheduleList(
 		env, v.newErrorSink(),
@@ -87,11 +83,9 @@ func New(env *shell.Env) *Screen {
 	)
 	v.views = []tabView{tabRules: v.rules, tabRuns: v.runs, tabSchedules: v.schedules}
 	titles := []string{tabRules: "Rules", tabRuns: "Runs", tabSchedules: "Schedules"}
-	if !env.Missing.Hooks {
-		v.hooks = newHookList(env, v.newErrorSink(), v.CreateRuleFor)
-		v.views = append(v.views, v.hooks)
-		titles = append(titles, "Hooks")
-	}
+	v.hooks = newHookList(env, v.newErrorSink(), v.CreateRuleFor)
+	v.views = append(v.views, v.hooks)
+	titles = append(titles, "Hooks")
 	line := widgets.HBox(2)
 	for i, title := range titles {
 		var more []fyne.CanvasObject

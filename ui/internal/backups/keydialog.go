@@ -114,8 +114,7 @@ func (d *keyDialog) consent(publicKey string) fyne.CanvasObject {
 	box := widgets.VBox(2, check, widgets.NewParagraph("Anyone who gets the file and a backup or an access key can then read "+
 		folders+", with all history. This cannot be undone.", style.ColorMuted))
 
-	_, syncs := d.env.Folders.(admin.Folders)
-	box.Hidden = !syncs || publicKey != "" && publicKey == d.state.coverage.Chosen
+	box.Hidden = d.env.Folders == nil || publicKey != "" && publicKey == d.state.coverage.Chosen
 	return box
 }
 

@@ -20,7 +20,7 @@ import (
 
 // sealingFolders has the folders Notes and Photos, and cannot read the key of Photos.
 type sealingFolders struct {
-	*screentest.FakeHistory
+	*screentest.FakeFolders
 	recipient, chosen string
 }
 
@@ -52,7 +52,7 @@ func newKeyFixture(t *testing.T) keyFixture {
 	h.Values.BackupKeepWeekly.Origin = admin.OriginDefault
 	h.Show(widgets.VBox(0), func() {})
 
-	folders := &sealingFolders{FakeHistory: screentest.NewFakeHistory(admin.Folder{})}
+	folders := &sealingFolders{FakeFolders: screentest.NewFakeFolders(admin.Folder{})}
 	h.Env.Folders = folders
 	return keyFixture{Harness: h, folders: folders, path: filepath.Join(t.TempDir(), "recovery.txt")}
 }

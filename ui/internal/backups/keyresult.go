@@ -44,8 +44,8 @@ func adoptKey(ctx context.Context, env *shell.Env, c keyChoice, cover bool) (r k
 		r.recordErr = r.recordCopy(ctx, env)
 	}
 
-	if folders, ok := env.Folders.(admin.Folders); ok && cover {
-		coverage, err := folders.UseRecoveryKey(ctx, c.publicKey)
+	if env.Folders != nil && cover {
+		coverage, err := env.Folders.UseRecoveryKey(ctx, c.publicKey)
 		if err == nil {
 			r.coverage = coverage
 		}

@@ -102,10 +102,10 @@ func newBackupList(env *shell.Env, w fyne.Window) *backupList {
 	l.name.Truncate, l.name.TruncateMiddle = true, true
 	l.rows = widgets.NewRowList(backupColumns, style.DenseRowHeight, l)
 
-	reader, canRead := env.Restorer.(admin.BackupReader)
-	check := widgets.NewButton("Check", func() { openCheckDialog(env, w, reader, l.backups[l.selected]) })
-	get := widgets.NewButton("Get files…", func() { openGetFilesDialog(env, w, reader, l.backups[l.selected]) })
-	check.Hidden, get.Hidden = !canRead, !canRead
+	check := widgets.NewButton("Check", func() { openCheckDialog(env, w, env.Restorer, l.backups[l.selected]) })
+	get := widgets.NewButton("Get files…", func() { openGetFilesDialog(env, w, env.Restorer, l.backups[l.selected]) })
+	check.Hidden = env.Restorer == nil
+	get.Hidden = env.Restorer == nil
 
 	restore := widgets.NewButton("Restore…", func() {
 		if source := l.backups[l.selected].source; source.File != "" {

@@ -13,7 +13,7 @@ import (
 // offersLogin reports whether the relay runs in this window and does not start at login, so that
 // its backups stop at the next reboot. Call it off the UI thread.
 func offersLogin(env *shell.Env, settings admin.Values) bool {
-	if env.Link != nil || env.Missing.Settings || settings.Login.Value {
+	if env.Link != nil || settings.Login.Value {
 		return false
 	}
 	if env.Restorer == nil {

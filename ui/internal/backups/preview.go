@@ -28,17 +28,13 @@ type preview struct {
 // load verifies a backup and lists its folders. A restore does not depend on that list.
 func (p *preview) load(ctx context.Context, r admin.Restorer, request admin.RestoreRequest, progress func(done, total uint64)) (err error) {
 	p.RestorePreview, err = r.PreviewRestore(ctx, request, progress)
-	if locator, ok := r.(admin.DatabaseLocator); ok {
-		p.database = locator.LinkedDatabase()
-	}
-
-	reader, ok := r.(admin.BackupReader)
-	if err != nil || !ok {
+	p.database = r.LinkedDatabase()
+	if err != nil {
 		return err
 	}
 
-	defer reader.CloseBackup()
-	contents, err := reader.ListBackup(ctx, p.Request, progress)
+	defer r.CloseBackup()
+	contents, err := r.ListBackup(ctx, p.Request, progress)
 	if err == nil {
 		p.folders = contents.Folders
 	}

@@ -34,8 +34,8 @@ type keyState struct {
 }
 
 func loadKeyState(ctx context.Context, env *shell.Env) (s keyState, err error) {
-	if folders, ok := env.Folders.(admin.Folders); ok {
-		if s.coverage, err = folders.Coverage(ctx); err != nil {
+	if env.Folders != nil {
+		if s.coverage, err = env.Folders.Coverage(ctx); err != nil {
 			return s, err
 		}
 	}

@@ -68,14 +68,10 @@ func (r *repair) introduce(command string) {
 			text("Do not continue if you replaced the key because it was stolen."),
 		), r.recoveryButton())
 	default:
-		var target string
-		if locator, ok := r.Repairer.(admin.DatabaseLocator); ok {
-			target = locator.LinkedDatabase()
-		}
 		r.ask(widgets.Page(
 			text("Hearth copies the readable data into a new database, and takes the damaged parts from your backups. Connect the backup disk first."),
 			text("If anything would be lost, Hearth asks you first. The damaged database is kept."),
-			databaseWarning(target),
+			databaseWarning(r.Repairer.LinkedDatabase()),
 		), widgets.PrimaryButton("Start repair", r.start))
 	}
 }

@@ -17,6 +17,7 @@ type fakeRepairer struct {
 	err     error
 }
 
+func (f *fakeRepairer) LinkedDatabase() string             { return "" }
 func (f *fakeRepairer) RepairCommand(bool) (string, error) { return f.command, nil }
 
 func (f *fakeRepairer) RepairDatabase(_ context.Context, _ string, r admin.DatabaseRepairRequest) (admin.DatabaseRepair, error) {

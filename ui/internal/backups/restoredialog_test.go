@@ -24,6 +24,13 @@ type fakeRestorer struct {
 	request *admin.RestoreRequest // if not nil, receives the restore's request
 }
 
+func (fakeRestorer) LinkedDatabase() string { return "" }
+func (fakeRestorer) CloseBackup()           {}
+
+func (fakeRestorer) ListBackup(context.Context, admin.RestoreRequest, func(done, total uint64)) (admin.BackupContents, error) {
+	return admin.BackupContents{}, nil
+}
+
 func (r fakeRestorer) PreviewRestore(context.Context, admin.RestoreRequest, func(done, total uint64)) (admin.RestorePreview, error) {
 	return r.preview, nil
 }

@@ -34,7 +34,6 @@ func newRecoveryFile(t testing.TB, places recovery.Places) string {
 // listingRestorer adds the folders of a backup to a restorer.
 type listingRestorer struct {
 	admin.Restorer
-	admin.BackupReader
 	contents admin.BackupContents
 }
 

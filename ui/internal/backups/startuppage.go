@@ -59,8 +59,8 @@ func ShowStartupProblem(env *shell.Env, w fyne.Window, s admin.Startup, onStarte
 	p.show("")
 }
 
-// StartupExplanation shows why Hearth cannot start. The hint may be empty.
-func StartupExplanation(message, hint string) fyne.CanvasObject {
+// startupExplanation shows why Hearth cannot start. The hint may be empty.
+func startupExplanation(message, hint string) fyne.CanvasObject {
 	logo := canvas.NewImageFromResource(theme.NewErrorThemedResource(style.AppIcon))
 	logo.FillMode = canvas.ImageFillContain
 	logo.SetMinSize(fyne.NewSquareSize(32))
@@ -84,7 +84,7 @@ func (p *startupPage) show(outcome string) {
 	open.Hidden = problem.Folder == ""
 	remedies, focus := p.remedies(problem)
 	p.setContent(widgets.FixedWidth(startupPageWidth, widgets.VBox(style.Gap,
-		widgets.Card(widgets.Padded(widgets.Page(StartupExplanation(problem.Message, problem.Hint), remedies, status), 24, 24)),
+		widgets.Card(widgets.Padded(widgets.Page(startupExplanation(problem.Message, problem.Hint), remedies, status), 24, 24)),
 		container.NewBorder(nil, nil, open, widgets.ButtonRow(
 			widgets.NewButton("Try again", func() { p.apply(admin.Remedy{}) }),
 			widgets.NewButton("Quit", p.quit),
@@ -105,10 +105,8 @@ func (p *startupPage) remedies(problem admin.StartupProblem) (fyne.CanvasObject,
 	openRestore := func() { p.restore.Open(problem.LatestBackup) }
 	restore := widgets.PrimaryButton("Restore a backup…", openRestore)
 
-	repairer, canRepair := p.startup.(admin.DatabaseRepairer)
-	dialog := RepairDialog{Env: p.env, Window: p.window, Repairer: repairer, Restore: openRestore, OnStart: func() {}, OnFinish: p.finishRepair}
+	dialog := RepairDialog{Env: p.env, Window: p.window, Repairer: p.startup, Restore: openRestore, OnStart: func() {}, OnFinish: p.finishRepair}
 	repair := widgets.NewButton("Repair…", func() { dialog.Open(problem.Cause == admin.CauseCorruptIdentity) })
-	repair.Hidden = !canRepair
 
 	switch problem.Cause {
 	case admin.CausePort:
@@ -125,9 +123,6 @@ func (p *startupPage) remedies(problem admin.StartupProblem) (fyne.CanvasObject,
 		return widgets.HBoxLeft(restore, widgets.NewButton("Start empty…", p.confirmation(admin.Remedy{StartEmpty: true}, "Start with an empty database?", "Start empty",
 			"Hearth starts without data, rules or devices. The earlier backups stay until you restore or delete them."))), restore
 	case admin.CauseCorruptDatabase, admin.CauseCorruptIdentity:
-		if !canRepair {
-			return widgets.HBoxLeft(restore), restore
-		}
 		repair.Importance = widget.HighImportance
 		return widgets.HBoxLeft(repair, widgets.NewButton(restore.Text, openRestore)), repair
 	default:

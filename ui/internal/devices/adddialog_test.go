@@ -134,7 +134,7 @@ func TestExpiredCode(t *testing.T) {
 	h, d := openDialog(t, shared)
 	h.Drain()
 	old := d.source.pairing
-	if err := h.Relay.Sharing().CancelPairing(t.Context(), old.ID); err != nil {
+	if err := h.Relay.Console().CancelPairing(t.Context(), old.ID); err != nil {
 		t.Fatal(err)
 	}
 	d.Update(shared)
@@ -220,7 +220,7 @@ func TestKeyForApp(t *testing.T) {
 	test.Tap(uitest.FindAll[*widgets.Button](h.Dialog())[1])
 	h.Key = fyne.CurrentApp().Clipboard().Content()
 	h.Write("notes", "one")
-	if keys, err := h.Relay.Devices().Keys(t.Context()); err != nil || len(keys) != 2 || keys[1].LastSeen.IsZero() {
+	if keys, err := h.Relay.Console().Keys(t.Context()); err != nil || len(keys) != 2 || keys[1].LastSeen.IsZero() {
 		t.Errorf("keys %+v, %v; want the second one used", keys, err)
 	}
 }

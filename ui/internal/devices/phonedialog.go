@@ -35,11 +35,10 @@ type phoneDialog struct {
 
 // newPhoneDialog returns a closed dialog, or nil if the program serves no phones.
 func newPhoneDialog(env *shell.Env, w fyne.Window) *phoneDialog {
-	phones, ok := env.Folders.(admin.Phones)
-	if !ok {
+	if env.Phones == nil {
 		return nil
 	}
-	return &phoneDialog{env: env, window: w, phones: phones, cancel: func() {}}
+	return &phoneDialog{env: env, window: w, phones: env.Phones, cancel: func() {}}
 }
 
 // open reports false if a dialog is already open.

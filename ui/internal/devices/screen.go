@@ -112,12 +112,6 @@ func (v *Screen) RefreshTimes() {
 	}
 }
 
-// HasPhones reports whether the program serves phones. The screen is then of use without the relay.
-func HasPhones(env *shell.Env) bool {
-	_, ok := env.Folders.(admin.Phones)
-	return ok
-}
-
 // Load implements shell.Screen.
 func (v *Screen) Load(ctx context.Context) (func(), error) {
 	switch {

@@ -199,9 +199,6 @@ func (d *addDialog) showForm(p admin.FolderPreview) {
 		d.start = widgets.PrimaryButton("Join", d.submit)
 		d.form.Add(fields)
 	} else {
-		if d.screen.manager == nil { // which otherwise chooses when it adds
-			d.request.Stream = p.Stream
-		}
 		d.start = widgets.PrimaryButton("Add", d.submit)
 		d.offerJoin(p.Existing)
 		fields.Add(widgets.Field("Repeat", d.repeated))
@@ -212,7 +209,7 @@ func (d *addDialog) showForm(p admin.FolderPreview) {
 	}
 
 	useFile := widgets.NewButton("Use the recovery file…", d.chooseRecoveryFile)
-	useFile.Hidden = !join || d.screen.manager == nil
+	useFile.Hidden = !join
 
 	d.form.Add(d.login)
 	d.form.Add(d.failure)
@@ -277,7 +274,7 @@ func (d *addDialog) submit() {
 	// The log of an unlisted folder holds all its content, so the dialog does not wait for it.
 	if d.listed > 0 {
 		d.join(func(ctx context.Context, choose admin.Chooser) error {
-			return d.screen.manager.Join(ctx, request, choose)
+			return d.screen.env.Folders.Join(ctx, request, choose)
 		})
 		return
 	}

@@ -98,14 +98,12 @@ func (c *card) menu() (items []*fyne.MenuItem) {
 	if f.State != admin.FolderPaused {
 		items = append(items, widgets.NewMenuItem("Pause", func() { v.pause(f) }))
 	}
-	if v.manager != nil {
-		items = append(items,
-			widgets.NewMenuItem(freeUpSpace, func() { v.openDirectoryDialog(f, freeUpSpace) }),
-			widgets.NewMenuItem("Delete earlier versions…", func() { v.openCleanupDialog(f) }),
-			widgets.NewMenuItem("Move to a new passphrase…", func() { v.openMoveDialog(f) }),
-			widgets.NewMenuItem("Use the recovery file…", v.coverage.choose),
-		)
-	}
+	items = append(items,
+		widgets.NewMenuItem(freeUpSpace, func() { v.openDirectoryDialog(f, freeUpSpace) }),
+		widgets.NewMenuItem("Delete earlier versions…", func() { v.openCleanupDialog(f) }),
+		widgets.NewMenuItem("Move to a new passphrase…", func() { v.openMoveDialog(f) }),
+		widgets.NewMenuItem("Use the recovery file…", v.coverage.choose),
+	)
 	return append(items, widgets.NewMenuItem("Remove…", func() { v.confirmRemove(f) }))
 }
 
@@ -114,7 +112,7 @@ func (c *card) set(f admin.Folder, now time.Time) (resized bool) {
 	old := c.folder
 	c.folder = f
 	oldDetails := c.details
-	c.details = details(c.screen.env.Folders, f)
+	c.details = c.screen.env.Folders.Details(f.Dir)
 	c.setHeader(now)
 	resized = c.message.SetOrHide(explain(f)) || f.State != old.State || f.Message != old.Message
 
@@ -228,7 +226,7 @@ func (c *card) listFiles() {
 	rows = append(rows, c.problemRows(widgets.Bold("Not protected"), onlyHere)...)
 	rows = append(rows, c.problemRows(mutedLine(format.Plural(len(skipped), "item is", "items are")+" left out"), skipped)...)
 
-	if c.screen.manager != nil && len(purgedPaths(c.folder)) > 0 {
+	if len(purgedPaths(c.folder)) > 0 {
 		rows = append(rows, widgets.HBoxLeft(widgets.NewButton("Upload removed files again…", func() { c.screen.confirmUploadPurged(c.folder) })))
 	}
 	if max(len(conflicts), len(failures), len(onlyHere), len(skipped)) > c.limit {
@@ -265,7 +263,6 @@ func (c *card) spaceRows() []fyne.CanvasObject {
 	}
 
 	choose := widgets.NewButton(chooseDirectories, func() { c.screen.openDirectoryDialog(c.folder, chooseDirectories) })
-	choose.Hidden = c.screen.manager == nil
 
 	var leftOff string
 	if len(c.details.LeftOff) > 0 {

@@ -73,11 +73,11 @@ func (v *Screen) openCleanupDialog(f admin.Folder) {
 
 	d.showCancelOnly("Measuring the history…")
 	d.preparing.Start(v.env, func(ctx context.Context) (func(), error) {
-		keep, err := v.manager.WeeklyPeriod(d.dir)
+		keep, err := v.env.Folders.WeeklyPeriod(d.dir)
 		if err != nil {
 			return nil, err
 		}
-		plan, err := v.manager.PlanCleanup(ctx, d.dir, admin.CleanupPolicy{Keep: keep})
+		plan, err := v.env.Folders.PlanCleanup(ctx, d.dir, admin.CleanupPolicy{Keep: keep})
 		return func() { d.showForm(keep, plan) }, err
 	}, d.showError, func() {})
 }
@@ -188,7 +188,7 @@ func (d *cleanupDialog) replanAfter(failure error) {
 	policy := d.policy()
 	d.preparing = new(shell.Job)
 	d.preparing.Start(d.screen.env, func(ctx context.Context) (func(), error) {
-		plan, err := d.screen.manager.PlanCleanup(ctx, d.dir, policy)
+		plan, err := d.screen.env.Folders.PlanCleanup(ctx, d.dir, policy)
 		return func() {
 			d.showPlan(plan)
 			d.showError(failure)
@@ -265,7 +265,7 @@ func (d *cleanupDialog) run() {
 	d.start(func(ctx context.Context, progress func(done, total uint64)) (string, error) {
 		freed, err := plan.Run(ctx, progress)
 		if err == nil && changed {
-			err = d.screen.manager.SetWeeklyPeriod(d.dir, keep)
+			err = d.screen.env.Folders.SetWeeklyPeriod(d.dir, keep)
 		}
 
 		result := "Freed " + size(freed) + ". " + describeWeekly(weekly) + describeStreams(plan.Streams)

@@ -94,12 +94,12 @@ func (v *Screen) keepVersion(dir string, versions []admin.FileVersion, n int) er
 		if i == n {
 			continue
 		}
-		if err := v.manager.ResolveConflict(dir, versions[i].Path, false); err != nil {
+		if err := v.env.Folders.ResolveConflict(dir, versions[i].Path, false); err != nil {
 			return err
 		}
 	}
 	if n == 0 {
 		return nil
 	}
-	return v.manager.ResolveConflict(dir, versions[n].Path, true)
+	return v.env.Folders.ResolveConflict(dir, versions[n].Path, true)
 }

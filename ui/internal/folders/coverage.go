@@ -50,7 +50,7 @@ func newCoverageNotice(v *Screen) *coverageNotice {
 // update asks for the coverage in the background if the last answer is old.
 func (n *coverageNotice) update(folders []admin.Folder) {
 	v := n.screen
-	if v.manager == nil || len(folders) == 0 {
+	if len(folders) == 0 {
 		n.show(nil)
 		return
 	}
@@ -67,7 +67,7 @@ func (n *coverageNotice) update(folders []admin.Folder) {
 	n.asked = v.env.Now()
 	n.job = new(shell.Job)
 	n.job.Start(v.env, func(ctx context.Context) (func(), error) {
-		list, err := loadUncovered(ctx, v.manager, v.env.Console)
+		list, err := loadUncovered(ctx, v.env.Folders, v.env.Console)
 		return func() { n.show(list) }, err
 	}, func(error) {}, func() {}) // the cards report a relay that does not answer
 }

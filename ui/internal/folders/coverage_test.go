@@ -39,7 +39,7 @@ func openSealing(t *testing.T, state admin.CoverageState) (fixture, *sealingMana
 		Recipient: "age1relayskey",
 		Folders:   []admin.FolderCoverage{{Dir: "/photos", Stream: "photos", State: state, Reason: "the reason"}},
 	}
-	s.View.manager = m
+	s.Env.Folders = m
 	s.Env.Console = nil // no administrator
 	s.poll()
 	return s, m

@@ -95,7 +95,7 @@ func openSmallDisk(t *testing.T, room int64, dirs ...admin.Directory) (fixture, 
 	s, fake := openManaged(t, admin.Folder{Dir: "/photos", State: admin.FolderUpToDate})
 	m := &smallDisk{fakeManager: fake, dirs: dirs, room: room}
 	m.OnRelay = []admin.RelayFolder{{Name: "Family", Stream: "family", Size: 12e9}}
-	s.View.manager = m
+	s.Env.Folders = m
 	s.Frame.Resize(fyne.NewSize(800, 600))
 	s.Reload()
 	return s, m
@@ -340,7 +340,7 @@ func (lostError) Hint() string  { return "First rescue the files." }
 
 func TestRemovalOfLostFolderAdvisesRescue(t *testing.T) {
 	s, m := openSmallDisk(t, 1e9)
-	s.View.manager = lostDisk{m}
+	s.Env.Folders = lostDisk{m}
 	s.chooseMore("Remove…")
 	uitest.WantText(t, s.Dialog(), "cannot check whether", "only copy", "First rescue the files.", "passphrase")
 	uitest.WantNoText(t, s.Dialog(), "bring them back")

@@ -58,7 +58,7 @@ func (d *directoryDialog) prepare(status string, work func(context.Context) (fun
 
 func (d *directoryDialog) load() {
 	d.prepare("Measuring the directories…", func(context.Context) (func(), error) {
-		listing, err := d.screen.manager.Directories(d.dir)
+		listing, err := d.screen.env.Folders.Directories(d.dir)
 		return func() { d.showList(listing) }, err
 	})
 }
@@ -77,7 +77,7 @@ func (d *directoryDialog) showList(listing admin.Listing) {
 
 func (d *directoryDialog) askLeaveOff(dir admin.Directory) {
 	d.prepare("Checking the backups…", func(ctx context.Context) (func(), error) {
-		backup, protected, err := d.screen.manager.DescribeBackup(ctx, d.dir, dir.Path)
+		backup, protected, err := d.screen.env.Folders.DescribeBackup(ctx, d.dir, dir.Path)
 		used := diskUsage(ctx, filepath.Join(d.dir, filepath.FromSlash(dir.Path)))
 		effect := "Hearth uploads its files, checks that the relay has them, and deletes them here. " +
 			"That frees up to " + size(used) + ". Files that you put there later are not uploaded."
@@ -141,7 +141,7 @@ func (d *directoryDialog) leaveOff() {
 	}
 
 	d.startTask(func(ctx context.Context, progress func(done, total uint64)) (func(), error) {
-		result, err := d.screen.manager.LeaveOff(ctx, d.dir, request, func(p admin.LeaveOffProgress) {
+		result, err := d.screen.env.Folders.LeaveOff(ctx, d.dir, request, func(p admin.LeaveOffProgress) {
 			if p.Total > 0 {
 				latest.Store(&p)
 				progress(uint64(p.Done), uint64(p.Total))
@@ -203,7 +203,7 @@ func (d *directoryDialog) showOutcome(result admin.LeaveOffResult, err error) {
 func (d *directoryDialog) askBringBack(dir admin.Directory) {
 	bringBack := func() {
 		d.prepare("Bringing it back…", func(ctx context.Context) (func(), error) {
-			return d.load, d.screen.manager.BringBack(ctx, d.dir, dir.Path)
+			return d.load, d.screen.env.Folders.BringBack(ctx, d.dir, dir.Path)
 		})
 	}
 	if dir.Absent <= max(d.spare, 0) {

@@ -55,7 +55,7 @@ type historyQuery struct {
 }
 
 func (v *Screen) openHistory(f admin.Folder) {
-	p := &historyPage{screen: v, folder: f, revision: details(v.env.Folders, f).Revision, selected: -1}
+	p := &historyPage{screen: v, folder: f, revision: v.env.Folders.Details(f.Dir).Revision, selected: -1}
 	p.loader = shell.Reloader{RunAsync: v.env.RunAsync, Prepare: p.prepare, OnDone: p.showError}
 	p.versionLoader = shell.Reloader{RunAsync: v.env.RunAsync, Prepare: p.prepareVersions, OnDone: p.showError}
 	p.rows = widgets.NewRowList(historyColumns, style.TwoLineRowHeight, p)
@@ -82,7 +82,7 @@ func (v *Screen) openHistory(f admin.Folder) {
 
 // update reloads the page after a sync has changed the folder.
 func (p *historyPage) update() {
-	if revision := details(p.screen.env.Folders, p.folder).Revision; revision != p.revision {
+	if revision := p.screen.env.Folders.Details(p.folder.Dir).Revision; revision != p.revision {
 		p.revision = revision
 		p.reload()
 	}
@@ -96,7 +96,7 @@ func (p *historyPage) reload() {
 func (p *historyPage) prepare() func(context.Context) (func(), error) {
 	h := p.history
 	q := historyQuery{deletedOnly: p.deleted.Checked, text: strings.ToLower(strings.TrimSpace(p.search.Text))}
-	q.byFile = q.deletedOnly || q.text != "" || p.screen.manager == nil
+	q.byFile = q.deletedOnly || q.text != ""
 	if q.byFile != p.shown.byFile {
 		p.show(q, nil, nil)
 		p.versions.showText("Loading…", "")
@@ -105,7 +105,7 @@ func (p *historyPage) prepare() func(context.Context) (func(), error) {
 	return func(context.Context) (_ func(), err error) {
 		if !q.byFile {
 			if h.changes == nil {
-				h.changes, err = p.screen.manager.Changes(p.folder.Dir)
+				h.changes, err = p.screen.env.Folders.Changes(p.folder.Dir)
 				slices.Reverse(h.changes)
 			}
 			return func() { p.show(q, h.changes, nil) }, err

@@ -66,7 +66,7 @@ func (v *Screen) JoinRestored(recoveryFile string, restored []admin.BackupFolder
 	d.dialog = widgets.NewPagedDialog(v.window, "Join to get your files back", 620, func() { d.job.Cancel() })
 	switch {
 	case !d.dialog.Open():
-	case v.manager == nil || recoveryFile == "":
+	case recoveryFile == "":
 		d.showLocked()
 	default:
 		d.list()
@@ -76,19 +76,15 @@ func (v *Screen) JoinRestored(recoveryFile string, restored []admin.BackupFolder
 // UseRecoveryFile chooses the file's key for this computer's later folders, if the relay's backups
 // use it. It does nothing if that would seal a folder that the file does not already open.
 func (v *Screen) UseRecoveryFile(path string) {
-	if v.manager == nil {
-		return
-	}
-
 	v.env.RunAsync(func(ctx context.Context) (func(), error) {
 		file, err := recovery.Read(path)
 		if err != nil {
 			return nil, err
 		}
 
-		coverage, err := v.manager.Coverage(ctx)
+		coverage, err := v.env.Folders.Coverage(ctx)
 		if err == nil && coverage.AllCovered() && file.Has(coverage.Recipient) {
-			_, err = v.manager.UseRecoveryKey(ctx, file.PublicKey(coverage.Recipient))
+			_, err = v.env.Folders.UseRecoveryKey(ctx, file.PublicKey(coverage.Recipient))
 		}
 		return v.env.Reload, err
 	}, func(err error) { slog.Warn("later folders are not covered by the recovery file", "error", err) }) // Overview names each
@@ -97,7 +93,7 @@ func (v *Screen) UseRecoveryFile(path string) {
 // syncs reports whether a folder on this computer has a stream, or has moved from it.
 func (v *Screen) syncs(stream string) bool {
 	return slices.ContainsFunc(v.env.Folders.List(), func(f admin.Folder) bool {
-		return f.Stream == stream || slices.Contains(details(v.env.Folders, f).Former, stream)
+		return f.Stream == stream || slices.Contains(v.env.Folders.Details(f.Dir).Former, stream)
 	})
 }
 
@@ -114,7 +110,7 @@ func (d *joinAllDialog) start(status string, work func(context.Context) func()) 
 // list proposes a new directory in the home folder for each folder.
 func (d *joinAllDialog) list() {
 	d.start("Opening the folders…", func(ctx context.Context) func() {
-		sealed, err := d.screen.manager.SealedFolders(ctx, d.recoveryFile)
+		sealed, err := d.screen.env.Folders.SealedFolders(ctx, d.recoveryFile)
 		var choices []*joinChoice
 		for _, f := range sealed {
 			if f.MovedTo == "" && !d.screen.syncs(f.Stream) {
@@ -234,7 +230,7 @@ func (d *joinAllDialog) newRow(c *joinChoice) fyne.CanvasObject {
 // change measures another directory for c.
 func (d *joinAllDialog) change(c *joinChoice, dir string) {
 	d.start("Measuring the folder…", func(ctx context.Context) func() {
-		present, err := d.screen.manager.Preview(ctx, dir)
+		present, err := d.screen.env.Folders.Preview(ctx, dir)
 		return func() {
 			*c = joinChoice{SealedFolder: c.SealedFolder, selected: true, dir: dir, present: present, err: err}
 			d.show()
@@ -313,7 +309,7 @@ func (d *joinAllDialog) join() {
 
 // joinOne refuses to merge files that the dialog has not shown, and records them in c.
 func (d *joinAllDialog) joinOne(ctx context.Context, c *joinChoice, choose admin.Chooser) error {
-	present, err := d.screen.manager.Preview(ctx, c.dir)
+	present, err := d.screen.env.Folders.Preview(ctx, c.dir)
 	if err != nil {
 		return err
 	}
@@ -321,7 +317,7 @@ func (d *joinAllDialog) joinOne(ctx context.Context, c *joinChoice, choose admin
 		c.present = present
 		return errUnseenFiles
 	}
-	return d.screen.manager.JoinSealed(ctx, d.recoveryFile, c.SealedFolder, c.dir, choose)
+	return d.screen.env.Folders.JoinSealed(ctx, d.recoveryFile, c.SealedFolder, c.dir, choose)
 }
 
 func describeMerge(p admin.FolderPreview) string {

@@ -19,7 +19,7 @@ import (
 
 // restoredFolders is the folders of a restored relay. It measures real directories.
 type restoredFolders struct {
-	*screentest.FakeHistory
+	*screentest.FakeFolders
 	sealed           []admin.SealedFolder
 	coverage         admin.Coverage
 	listErr, joinErr error
@@ -56,7 +56,7 @@ func openRestored(t *testing.T, sealed ...string) (s *screentest.Fixture[*Screen
 	t.Setenv("HOME", home)
 	t.Setenv("USERPROFILE", home)
 
-	r = &restoredFolders{FakeHistory: screentest.NewFakeHistory(admin.Folder{Dir: "/here", Stream: "here"})}
+	r = &restoredFolders{FakeFolders: screentest.NewFakeFolders(admin.Folder{Dir: "/here", Stream: "here"})}
 	for _, name := range sealed {
 		r.sealed = append(r.sealed, admin.SealedFolder{RelayFolder: admin.RelayFolder{Name: name, Stream: name, Size: 3e6}, Creator: "desktop"})
 	}

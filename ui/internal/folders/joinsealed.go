@@ -33,7 +33,7 @@ func (d *addDialog) findSealed(recoveryFile string) {
 	d.dialog.Show(widgets.Page(widgets.NewLabel("Opening the folder…", style.ColorMuted), widgets.ButtonRow(d.cancelButton())), nil)
 	d.job.Start(d.screen.env, func(ctx context.Context) (func(), error) {
 		// An error may concern another folder.
-		list, err := d.screen.manager.SealedFolders(ctx, recoveryFile)
+		list, err := d.screen.env.Folders.SealedFolders(ctx, recoveryFile)
 		i := slices.IndexFunc(list, func(f admin.SealedFolder) bool { return f.Stream == stream })
 		switch {
 		case i < 0:
@@ -51,7 +51,7 @@ func (d *addDialog) confirmSealed(recoveryFile string, f admin.SealedFolder) {
 	back := widgets.NewButton("Back", func() { d.showError(nil) })
 	join := widgets.PrimaryButton("Join", func() {
 		d.join(func(ctx context.Context, choose admin.Chooser) error {
-			return d.screen.manager.JoinSealed(ctx, recoveryFile, f, dir, choose)
+			return d.screen.env.Folders.JoinSealed(ctx, recoveryFile, f, dir, choose)
 		})
 	})
 

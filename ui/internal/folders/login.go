@@ -18,7 +18,7 @@ func (v *Screen) offersLogin(ctx context.Context) bool {
 	case len(env.Folders.List()) > 0:
 	case env.Link != nil:
 		values.Desktop, err = env.Link.Desktop()
-	case env.Console != nil && !env.Missing.Settings:
+	case env.Console != nil:
 		values, err = env.Console.Settings(ctx)
 	}
 	return err == nil && values.Login == admin.Value[bool]{Origin: admin.OriginDefault}

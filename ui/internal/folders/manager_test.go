@@ -21,7 +21,7 @@ import (
 
 // fakeManager is an [admin.Folders]. A period frees 3 GB, and each purged file 2 GB.
 type fakeManager struct {
-	*screentest.FakeHistory
+	*screentest.FakeFolders
 	weekly  *time.Duration
 	deleted []admin.FileVersion
 	spared  int64
@@ -50,7 +50,7 @@ func (m *fakeManager) UploadPurged(_ string, paths []string) error {
 
 func openManaged(t *testing.T, f admin.Folder) (fixture, *fakeManager) {
 	h := screentest.New(t)
-	m := &fakeManager{FakeHistory: screentest.NewFakeHistory(f)}
+	m := &fakeManager{FakeFolders: screentest.NewFakeFolders(f)}
 	for i := range maxDeletedRows + 1 {
 		m.deleted = append(m.deleted, admin.FileVersion{Path: fmt.Sprintf("Videos/%d.mov", i), Size: 2e9, Time: h.Now})
 	}

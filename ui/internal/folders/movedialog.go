@@ -39,12 +39,12 @@ func (v *Screen) openMoveDialog(f admin.Folder) {
 			if fileLost {
 				result += " The lost recovery file still opens the old copy, your other folders and your backups. " +
 					"Make a new one under Backups, and then move the other folders too."
-				if err := v.manager.ReportRecoveryFileLost(ctx); err != nil {
+				if err := v.env.Folders.ReportRecoveryFileLost(ctx); err != nil {
 					return "", err
 				}
 			}
 
-			backup, err := v.manager.Move(ctx, f.Dir, "", secret, progress)
+			backup, err := v.env.Folders.Move(ctx, f.Dir, "", secret, progress)
 			return result + " " + backup, err
 		})
 	}
@@ -55,7 +55,7 @@ func (v *Screen) openMoveDialog(f admin.Folder) {
 	}
 
 	history := "Earlier versions and deleted files"
-	if bytes := details(v.env.Folders, f).Earlier; bytes > 0 {
+	if bytes := v.env.Folders.Details(f.Dir).Earlier; bytes > 0 {
 		history += " (" + size(bytes) + ")"
 	}
 
@@ -78,7 +78,7 @@ func (v *Screen) openMoveDialog(f admin.Folder) {
 
 	d.showCancelOnly("Checking the recovery file…")
 	d.preparing.Start(v.env, func(ctx context.Context) (func(), error) {
-		c, err := v.manager.Coverage(ctx)
+		c, err := v.env.Folders.Coverage(ctx)
 		return func() {
 			d.message.Hide()
 			showForm(coveringKey(c, f))

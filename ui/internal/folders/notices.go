@@ -12,21 +12,10 @@ import (
 	"hearth/ui/internal/shell"
 )
 
-// details returns what source knows about f beyond the released fields.
-func details(source admin.BasicFolders, f admin.Folder) (d admin.FolderDetails) {
-	if manager, ok := source.(admin.Folders); ok {
-		return manager.Details(f.Dir)
-	}
-	for _, path := range f.Conflicts {
-		d.Conflicts = append(d.Conflicts, admin.Conflict{Copy: admin.FileVersion{Path: path}})
-	}
-	return d
-}
-
 // MassChanges returns an issue for each mass change of the given folders, newest first.
-func MassChanges(source admin.BasicFolders, folders ...admin.Folder) (list []shell.Issue) {
+func MassChanges(source admin.Folders, folders ...admin.Folder) (list []shell.Issue) {
 	for _, f := range folders {
-		changes := details(source, f).MassChanges
+		changes := source.Details(f.Dir).MassChanges
 		dismiss := "Dismiss"
 		if len(changes) > 1 {
 			dismiss = "Dismiss all"
@@ -56,7 +45,7 @@ func (v *Screen) Follow(l shell.Link) {
 		v.confirmRewind(admin.Folder{Dir: l.Folder}, admin.Rewind{Path: ".", Undo: l.Change})
 		return
 	}
-	v.run("Cannot dismiss the notice", func(context.Context) error { return v.manager.DismissMassChanges(l.Folder) })
+	v.run("Cannot dismiss the notice", func(context.Context) error { return v.env.Folders.DismissMassChanges(l.Folder) })
 }
 
 // origin returns a text such as "Today 14:02, Laptop".

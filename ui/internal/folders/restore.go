@@ -29,7 +29,7 @@ func (v *Screen) confirmRewind(f admin.Folder, w admin.Rewind) {
 	var d *taskDialog
 	d = newTaskDialog(v, title, "Restore files", func() {
 		d.start(func(ctx context.Context, progress func(done, total uint64)) (string, error) {
-			plan, err := v.manager.Rewind(ctx, f.Dir, w, progress)
+			plan, err := v.env.Folders.Rewind(ctx, f.Dir, w, progress)
 			heading := result
 			if len(plan.Expired)+len(plan.Kept) > 0 {
 				heading = "Not all files were restored. "
@@ -43,7 +43,7 @@ func (v *Screen) confirmRewind(f admin.Folder, w admin.Rewind) {
 
 	d.showCancelOnly("Comparing the versions…")
 	d.preparing.Start(v.env, func(ctx context.Context) (func(), error) {
-		plan, err := v.manager.PlanRewind(ctx, f.Dir, w)
+		plan, err := v.env.Folders.PlanRewind(ctx, f.Dir, w)
 		return func() {
 			d.task.Button.Importance = widget.HighImportance
 			d.task.Button.Hidden = len(plan.Files) == 0
@@ -121,7 +121,7 @@ func (v *Screen) restoreFile(f admin.Folder, version admin.FileVersion) {
 
 func (v *Screen) openCopy(f admin.Folder, version admin.FileVersion) {
 	v.runTask("Open a copy", func(ctx context.Context, progress func(done, total uint64)) (string, error) {
-		name, err := v.manager.CopyVersion(ctx, f.Dir, version, progress)
+		name, err := v.env.Folders.CopyVersion(ctx, f.Dir, version, progress)
 		if err != nil {
 			return "", err
 		}

@@ -24,9 +24,8 @@ import (
 
 // Screen shows a card for each folder.
 type Screen struct {
-	env     *shell.Env
-	window  fyne.Window
-	manager admin.Folders // nil if env.Folders has only the released methods
+	env    *shell.Env
+	window fyne.Window
 
 	cards     []*card
 	coverage  *coverageNotice
@@ -45,7 +44,6 @@ type Screen struct {
 // New returns the screen for env.Folders.
 func New(env *shell.Env, w fyne.Window) *Screen {
 	v := &Screen{env: env, window: w, list: widgets.VBox(style.SmallGap), onRelay: widgets.VBox(style.SmallGap)}
-	v.manager, _ = env.Folders.(admin.Folders)
 	v.add = widgets.PrimaryButton("Add folder…", v.openAddDialog)
 	v.coverage = newCoverageNotice(v)
 	v.onRelay.Hide()
@@ -59,13 +57,10 @@ func New(env *shell.Env, w fyne.Window) *Screen {
 
 	byName := widgets.NewClickable(widgets.Padded(widgets.Caption("Join by name…"), style.SmallGap, 4), v.askName)
 	v.traffic = widgets.Caption("")
-	links := []fyne.CanvasObject{byName}
-	if v.manager != nil {
-		links = slices.Insert(links, 0, fyne.CanvasObject(widgets.NewClickable(widgets.Padded(v.traffic, style.SmallGap, 4), v.openTrafficDialog)))
-	}
+	traffic := widgets.NewClickable(widgets.Padded(v.traffic, style.SmallGap, 4), v.openTrafficDialog)
 	v.loading = widgets.Loading("folders")
 	v.loading.Hide()
-	v.content = widgets.Scrolled(widgets.VBox(style.Gap, v.loading, v.empty, v.list, v.coverage.content, v.invite, v.onRelay, widgets.ButtonRow(links...)))
+	v.content = widgets.Scrolled(widgets.VBox(style.Gap, v.loading, v.empty, v.list, v.coverage.content, v.invite, v.onRelay, widgets.ButtonRow(traffic, byName)))
 	v.slot = container.NewStack(v.content)
 	return v
 }
@@ -90,8 +85,7 @@ func (v *Screen) RefreshTimes() { v.Update() }
 
 // AwaitsList reports whether a linked relay's list of folders is on its way.
 func AwaitsList(env *shell.Env) bool {
-	manager, ok := env.Folders.(admin.Folders)
-	if env.Link == nil || !ok || manager.JoinableKnown() {
+	if env.Link == nil || env.Folders == nil || env.Folders.JoinableKnown() {
 		return false
 	}
 	status := env.Link.State().Status
@@ -119,11 +113,9 @@ func (v *Screen) Update() {
 		v.listJoinable(list)
 		changed = true
 	}
-	if v.manager != nil {
-		text := describeTraffic(v.manager.Traffic())
-		changed = changed || text != v.traffic.Text
-		v.traffic.Set(text)
-	}
+	text := describeTraffic(v.env.Folders.Traffic())
+	changed = changed || text != v.traffic.Text
+	v.traffic.Set(text)
 	none := n+len(v.joinable) == 0
 	loading := none && AwaitsList(v.env)
 	changed = setVisible(v.loading, loading) || changed
@@ -237,7 +229,7 @@ func (v *Screen) confirmUploadPurged(f admin.Folder) {
 	paths := purgedPaths(f)
 	text := "Deleted on another computer or removed from the relay for good, but still on this computer: " + listPaths(paths) + "."
 	shell.Confirm(v.window, "Upload to all computers again?", text, "Upload again", func() {
-		v.run("Cannot upload the files", func(context.Context) error { return v.manager.UploadPurged(f.Dir, paths) })
+		v.run("Cannot upload the files", func(context.Context) error { return v.env.Folders.UploadPurged(f.Dir, paths) })
 	})
 }
 
@@ -260,13 +252,8 @@ func (v *Screen) confirmRemove(f admin.Folder) {
 // withLacking calls show with sentences about the files of f that this computer lacks, or with "".
 // If the folder cannot be read, rescue says how to get its files from the relay.
 func (v *Screen) withLacking(f admin.Folder, show func(lacking, rescue string)) {
-	if v.manager == nil {
-		show("", "")
-		return
-	}
-
 	v.env.RunAsync(func(context.Context) (func(), error) {
-		listing, err := v.manager.Directories(f.Dir)
+		listing, err := v.env.Folders.Directories(f.Dir)
 		return func() { show(describeLacking(listing.Lacking, listing.Due(nil)), "") }, err
 	}, func(err error) {
 		var rescue string
@@ -275,7 +262,7 @@ func (v *Screen) withLacking(f admin.Folder, show func(lacking, rescue string)) 
 			rescue = hinted.Hint()
 		}
 
-		known := describeLacking(v.manager.Details(f.Dir).LeftOff, 0)
+		known := describeLacking(v.env.Folders.Details(f.Dir).LeftOff, 0)
 		show(strings.TrimSpace(known+" Hearth cannot check whether this computer has the folder's files."), rescue)
 	})
 }

@@ -185,7 +185,7 @@ func TestAddDeviceIsOfferedUntilThereIsOne(t *testing.T) {
 
 func TestUsageOmitsAnotherRelay(t *testing.T) {
 	for state, want := range map[admin.FolderState]int64{admin.FolderPaused: 5, admin.FolderOtherRelay: 0} {
-		fake := screentest.NewFakeHistory(admin.Folder{Dir: "/notes", State: state})
+		fake := screentest.NewFakeFolders(admin.Folder{Dir: "/notes", State: state})
 		fake.Detail.Current, fake.Detail.Earlier = 5, 5
 		if current, earlier := Usage(fake); current != want || earlier != want {
 			t.Errorf("state %d: got %d and %d bytes, want %d", state, current, earlier, want)

@@ -22,7 +22,7 @@ import (
 const maxTextLen = 1000
 
 // List returns the folders of source, which may be nil.
-func List(source admin.BasicFolders) []admin.Folder {
+func List(source admin.Folders) []admin.Folder {
 	if source == nil {
 		return nil
 	}
@@ -30,9 +30,9 @@ func List(source admin.BasicFolders) []admin.Folder {
 }
 
 // Problems returns the problems of all folders. source may be nil.
-func Problems(source admin.BasicFolders) (list problem.List) {
+func Problems(source admin.Folders) (list problem.List) {
 	for _, f := range List(source) {
-		list = append(list, problem.OfFolder(f, details(source, f))...)
+		list = append(list, problem.OfFolder(f, source.Details(f.Dir))...)
 	}
 	return list
 }
@@ -47,13 +47,13 @@ type Row struct {
 
 // Rows returns this computer's folders, and then those that only the relay has. It does not
 // block. source may be nil.
-func Rows(source admin.BasicFolders) (rows []Row) {
+func Rows(source admin.Folders) (rows []Row) {
 	if source == nil {
 		return nil
 	}
 
 	for _, f := range source.List() {
-		d := details(source, f)
+		d := source.Details(f.Dir)
 		status, color := describeState(f, d)
 		rows = append(rows, Row{Name: printable(filepath.Base(f.Dir)), Size: d.Size, Status: status, Color: color})
 	}
@@ -65,14 +65,14 @@ func Rows(source admin.BasicFolders) (rows []Row) {
 
 // Usage returns the bytes on the relay that this computer's folders use for current files and for
 // earlier versions. It does not block. source may be nil.
-func Usage(source admin.BasicFolders) (current, earlier int64) {
+func Usage(source admin.Folders) (current, earlier int64) {
 	if source == nil {
 		return 0, 0
 	}
 
 	counted := make(map[string]bool) // two directories can sync one stream
 	for _, f := range source.List() {
-		if d := details(source, f); !counted[f.Stream] && f.State != admin.FolderOtherRelay {
+		if d := source.Details(f.Dir); !counted[f.Stream] && f.State != admin.FolderOtherRelay {
 			counted[f.Stream] = true
 			current += d.Current
 			earlier += d.Earlier
@@ -83,22 +83,22 @@ func Usage(source admin.BasicFolders) (current, earlier int64) {
 
 // Unjoined returns the bytes on the relay of the folders that this computer lacks. It does not
 // block. source may be nil.
-func Unjoined(source admin.BasicFolders) (bytes int64) {
+func Unjoined(source admin.Folders) (bytes int64) {
 	for _, f := range joinable(source) {
 		bytes += f.Size
 	}
 	return bytes
 }
 
-func joinable(source admin.BasicFolders) []admin.RelayFolder {
-	if manager, ok := source.(admin.Folders); ok {
-		return manager.Joinable()
+func joinable(source admin.Folders) []admin.RelayFolder {
+	if source == nil {
+		return nil
 	}
-	return nil
+	return source.Joinable()
 }
 
 // Any reports whether this computer has a folder, or can join one.
-func Any(source admin.BasicFolders) bool {
+func Any(source admin.Folders) bool {
 	return len(source.List()) > 0 || len(joinable(source)) > 0
 }
 
@@ -115,12 +115,12 @@ func Active(folders []admin.Folder) bool {
 }
 
 // Summary describes all folders in a few words. It is empty if there are none.
-func Summary(source admin.BasicFolders) string {
+func Summary(source admin.Folders) string {
 	folders := source.List()
 	has := func(s admin.FolderState) bool {
 		return slices.ContainsFunc(folders, func(f admin.Folder) bool { return f.State == s })
 	}
-	holds := func(f admin.Folder) bool { return f.State == admin.FolderUpToDate && details(source, f).Held != "" }
+	holds := func(f admin.Folder) bool { return f.State == admin.FolderUpToDate && source.Details(f.Dir).Held != "" }
 	switch {
 	case len(folders) == 0:
 		return ""

@@ -48,7 +48,7 @@ func (v *Screen) openTrafficDialog() {
 	if !d.Open() {
 		return
 	}
-	t, away := v.manager.Traffic()
+	t, away := v.env.Folders.Traffic()
 
 	var names []string
 	for _, n := range speedLimits {
@@ -70,7 +70,7 @@ func (v *Screen) openTrafficDialog() {
 			t.Limit = speedLimits[i]
 		}
 		d.Close()
-		v.run("Cannot change the setting", func(context.Context) error { return v.manager.SetTraffic(t) })
+		v.run("Cannot change the setting", func(context.Context) error { return v.env.Folders.SetTraffic(t) })
 	}
 	d.Show(widgets.Page(
 		widgets.Field("Speed", limit),

@@ -44,7 +44,6 @@ func newVersionList(p *historyPage) *versionList {
 
 	l.list = widget.NewList(func() int { return l.count }, func() fyne.CanvasObject {
 		open := widget.NewHyperlink("Open a copy", nil)
-		open.Hidden = p.screen.manager == nil
 		links := widgets.HBox(0, open, widget.NewHyperlink("Restore", nil), widgets.FixedWidth(style.SmallGap, layout.NewSpacer()))
 		return widgets.HBoxGrow(0, 0, widgets.NewRow(historyColumns, rowHeight), links)
 	}, func(i int, o fyne.CanvasObject) { widgets.Guard(func() { l.setRow(i, o.(*fyne.Container)) })() })

@@ -30,7 +30,7 @@ type Health struct {
 	Refusals []admin.Refusal // newest first
 	Fetches  []admin.Fetch
 	Inbox    Inbox
-	Folders  admin.BasicFolders // may be nil
+	Folders  admin.Folders // may be nil
 	Network  admin.Neighbourhood
 
 	OnTrial bool // see [problem.TrialEnd]

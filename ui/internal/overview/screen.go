@@ -103,8 +103,8 @@ func (v *Screen) NeedsPolling() bool {
 // Load implements shell.Screen.
 func (v *Screen) Load(ctx context.Context) (func(), error) {
 	var phones []admin.Phone
-	if source, ok := v.env.Folders.(admin.Phones); ok {
-		phones, _ = source.Phones() // an issue reports the error
+	if v.env.Phones != nil {
+		phones, _ = v.env.Phones.Phones() // an issue reports the error
 	}
 	show := func() {
 		v.phones = phones

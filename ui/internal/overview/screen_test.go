@@ -95,7 +95,7 @@ func wantOneLine(t *testing.T, cards ...*card) {
 
 func TestStorageShowsItsBarWithFolders(t *testing.T) {
 	h := screentest.New(t)
-	source := screentest.NewFakeHistory(admin.Folder{Dir: "/photos", State: admin.FolderUpToDate})
+	source := screentest.NewFakeFolders(admin.Folder{Dir: "/photos", State: admin.FolderUpToDate})
 	source.Detail.Current = 5000
 	h.Env.Folders = source
 	s := openOverview(t, h)

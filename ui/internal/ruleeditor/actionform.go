@@ -164,9 +164,7 @@ func (v *actionForm) showChannels(all []admin.Channel) {
 		check.Checked = slices.Contains(*selected, name)
 		box.Add(check)
 	}
-	if !v.env.Missing.ActionSettings {
-		box.Add(widgets.HBoxLeft(widgets.NewButton("Phone alerts…", v.addPhone)))
-	}
+	box.Add(widgets.HBoxLeft(widgets.NewButton("Phone alerts…", v.addPhone)))
 	v.channelRow.form.layOut()
 }
 

@@ -284,7 +284,7 @@ func TestScheduleEditor(t *testing.T) {
 	s.set("Every", "1.5h")
 	s.set("Name", "pulse")
 	s.mustSave()
-	list, err := s.Relay.Automations().Schedules(t.Context())
+	list, err := s.Relay.Console().Schedules(t.Context())
 	if err != nil || len(list) != 1 {
 		t.Fatalf("schedules = %+v, %v; want one", list, err)
 	}

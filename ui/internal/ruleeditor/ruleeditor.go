@@ -167,10 +167,6 @@ func (v *Rule) confirmWarnings(space, text string, next func()) {
 // allowAddresses asks the user to allow the private addresses that a rule calls. It calls
 // next once all are allowed, and otherwise onError.
 func (v *Rule) allowAddresses(rule string, onError func(error), next func()) {
-	if v.env.Missing.ActionSettings {
-		next()
-		return
-	}
 	v.env.RunAsync(func(ctx context.Context) (func(), error) {
 		blocked, err := v.env.Console.BlockedAddresses(ctx, rule)
 		if _, invalid := errors.AsType[*admin.TextError](err); invalid {

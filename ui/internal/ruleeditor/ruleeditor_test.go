@@ -83,7 +83,7 @@ func TestSilentHookAlertsAChannel(t *testing.T) {
 	v.Create(nil)
 	s.set("Name", "No report")
 	uitest.WantText(t, v.Content, "Phone alerts…")
-	if _, err := s.Relay.Hooks().AddHook(t.Context(), admin.HookSpec{Name: "nightly", Space: "work", Stream: "jobs"}); err != nil {
+	if _, err := s.Relay.Console().AddHook(t.Context(), admin.HookSpec{Name: "nightly", Space: "work", Stream: "jobs"}); err != nil {
 		t.Fatal(err)
 	}
 	phone := admin.ChannelRequest{Name: "pager", Type: admin.ChannelNtfy, URL: url, Topic: "alerts"}

@@ -9,7 +9,7 @@ import (
 
 func TestTimedRule(t *testing.T) {
 	s, v := newRuleFixture(t)
-	a, ctx := s.Relay.Automations(), t.Context()
+	a, ctx := s.Relay.Console(), t.Context()
 	must := func(_ any, err error) {
 		t.Helper()
 		if err != nil {

@@ -78,7 +78,7 @@ func New(env *shell.Env, window fyne.Window, folder string, isService bool, n *n
 	v.desktop = newDesktopSettings(isService, v.saveDesktop)
 	v.OnTextSize = func(int) {}
 	v.textSize = newTextSizeRow(func(percent int) { v.OnTextSize(percent) })
-	if env.Console != nil && !env.Missing.ActionSettings && !env.Missing.ActionTester {
+	if env.Console != nil {
 		v.alerts = newAlertsPage(env, window)
 	}
 

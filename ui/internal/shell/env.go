@@ -48,8 +48,7 @@ type AsyncFunc func(work func(ctx context.Context) (show func(), err error), onE
 
 // Env holds the dependencies of all views.
 type Env struct {
-	Console           admin.Owner   // nil on a linked computer that is no administrator
-	Missing           admin.Missing // zero unless another program supplies a partial console
+	Console           admin.Owner // nil on a linked computer that is no administrator
 	RunAsync          AsyncFunc
 	Now               func() time.Time
 	Reload            func()                  // requests an immediate reload
@@ -94,7 +93,10 @@ type Env struct {
 	Repair func(identity bool)
 
 	// Folders is nil if the program syncs no folders.
-	Folders admin.BasicFolders
+	Folders admin.Folders
+
+	// Phones is nil if the program serves no phones, and if Folders is.
+	Phones admin.Phones
 
 	// SampleCommand is a shell command that writes an entry to the relay. It may be empty.
 	SampleCommand string

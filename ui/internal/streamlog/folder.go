@@ -16,7 +16,7 @@ import (
 const folderProbe = 16
 
 // localFolders returns this computer's folders, or nil if none can be in a stream's space.
-func localFolders(env *shell.Env, s admin.Stream) admin.BasicFolders {
+func localFolders(env *shell.Env, s admin.Stream) admin.Folders {
 	space := format.DefaultSpace
 	if env.Link != nil {
 		space = cmp.Or(env.Link.State().Space, space)
@@ -35,9 +35,8 @@ func isSyncedHere(env *shell.Env, s admin.Stream) bool {
 }
 
 // isSyncedByCommand reports whether "hearth sync" syncs a folder through a stream. It reads files.
-func isSyncedByCommand(folders admin.BasicFolders, stream string) bool {
-	manager, ok := folders.(admin.Folders)
-	return ok && manager.CommandDirs()[stream] != ""
+func isSyncedByCommand(folders admin.Folders, stream string) bool {
+	return folders != nil && folders.CommandDirs()[stream] != ""
 }
 
 // holdsFolder reports whether the first item of an unlocked stream belongs to a folder.

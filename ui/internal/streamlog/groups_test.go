@@ -319,7 +319,7 @@ func TestRelayEventsAreSkipped(t *testing.T) {
 	h := screentest.New(t)
 	const rule = `{name: echo, streams: [house], when: {filter: {kind: "on", types: [climate]}}, then: {action: publish, params: {event: {type: echo}}}}`
 	h.Publish(`{"type":"door"}`)
-	if _, err := h.Relay.Automations().PutRule(t.Context(), admin.StreamRef{}, rule); err != nil {
+	if _, err := h.Relay.Console().PutRule(t.Context(), admin.StreamRef{}, rule); err != nil {
 		t.Fatal(err)
 	}
 	h.Publish(`{"type":"climate","celsius":1}`)

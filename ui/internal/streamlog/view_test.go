@@ -255,18 +255,6 @@ func TestUnreachableRelay(t *testing.T) {
 	uitest.WantNoText(t, s.Content, "connection refused")
 }
 
-func TestOlderRelay(t *testing.T) {
-	h := screentest.New(t)
-	h.Env.Console, _ = admin.Adapt(struct{ admin.Console }{h.Env.Console})
-	h.Write("notes", "milk", "bread")
-	s := openLog(h)
-	uitest.WantText(t, s.Content, "milk", "bread")
-
-	s.search("milk")
-	s.wantRows(1)
-	uitest.WantText(t, s.Content, oldRelayNote)
-}
-
 func TestPlaceSurvivesANewRenderer(t *testing.T) {
 	h := screentest.New(t)
 	h.Write("notes", numbered(300)...)

@@ -30,7 +30,7 @@ func inBothModes(t *testing.T, run func(t *testing.T, open func() *fixture)) {
 			h.Relay.SetAdminConsole(h.Env.Console)
 			server := httptest.NewServer(h.Relay)
 			t.Cleanup(server.Close)
-			h.Env.Console, h.Env.Missing = admin.Adapt(adminhttp.NewClient(adminhttp.At(server.URL, h.Relay.OwnerToken())))
+			h.Env.Console = adminhttp.NewClient(adminhttp.At(server.URL, h.Relay.OwnerToken()))
 			return screentest.Open(h, New(h.Env))
 		})
 	})

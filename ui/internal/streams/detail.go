@@ -90,11 +90,9 @@ func (d *detail) actions(v *Screen) []*fyne.MenuItem {
 		widgets.NewMenuItem("Copy cursor", func() { fyne.CurrentApp().Clipboard().SetContent(admin.HeadCursor(s)) }),
 		widgets.NewMenuItem("Check a cursor…", func() { newCursorChecker(d.env, s, v.nameByIdentity).open(d.content) }),
 		widgets.NewMenuItem("Verify", d.verify.Button.OnTapped),
+		widgets.NewMenuItem("Export…", func() { v.exportStream(s) }),
+		widgets.NewMenuItem(hide, func() { v.toggleHidden(s) }),
 	}
-	if !d.env.Missing.Archives {
-		items = append(items, widgets.NewMenuItem("Export…", func() { v.exportStream(s) }))
-	}
-	items = append(items, widgets.NewMenuItem(hide, func() { v.toggleHidden(s) }))
 	if d.env.Erase != nil && s.Name != admin.RelayStream {
 		items = append(items, widgets.NewMenuItem("Erase…", func() { d.env.Erase(d.env.Console, s.StreamRef) }))
 	}

@@ -252,15 +252,6 @@ func TestReaderIsBehind(t *testing.T) {
 	})
 }
 
-func TestReadersOfAnOlderRelay(t *testing.T) {
-	s := newFixture(t)
-	s.Env.Console, _ = admin.Adapt(struct{ admin.Console }{s.Env.Console})
-	s.Write("notes", "milk")
-	d := openDetail(s)
-	test.Tap(d.details)
-	uitest.WantText(t, d.content, "needs Hearth 0.6", "milk")
-}
-
 func TestFolderIsNotUnlocked(t *testing.T) {
 	s := newFixture(t)
 	s.Env.Folders = &screentest.FakeFolders{Folders: []admin.Folder{{Stream: "documents"}}}
@@ -286,7 +277,7 @@ func TestFolderIsNotUnlocked(t *testing.T) {
 
 func TestFolderOfTheCommandIsNotUnlocked(t *testing.T) {
 	s := newFixture(t)
-	folders := screentest.NewFakeHistory(admin.Folder{Stream: "documents"})
+	folders := screentest.NewFakeFolders(admin.Folder{Stream: "documents"})
 	folders.OnRelay = []admin.RelayFolder{{Stream: "photos", Dir: "Photos"}}
 	s.Env.Folders = folders
 	s.WriteEncrypted("photos", "secret", "hearth-sync\x02")

@@ -16,8 +16,8 @@ import (
 func TestReleaseErasedNames(t *testing.T) {
 	dir := t.TempDir()
 	for _, name := range []string{"diary", "notes"} {
-		err := relay.EditKeys(t.Context(), dir, func(keys admin.Devices) error {
-			return keys.(admin.StoppedEditor).EraseStream(t.Context(), admin.StreamRef{Space: "default", Name: name})
+		err := relay.Edit(t.Context(), dir, func(editor admin.StoppedEditor) error {
+			return editor.EraseStream(t.Context(), admin.StreamRef{Space: "default", Name: name})
 		})
 		if err != nil {
 			t.Fatal(err)

@@ -103,7 +103,6 @@ func New(env *shell.Env) *Screen {
 	}
 
 	more := widgets.NewMenuButton(v.listActions)
-	more.Hidden = env.Missing.Publisher && env.Missing.Archives
 	filterRow := widgets.HBoxGrow(style.SmallGap, 0, v.filter, more)
 	controls := widgets.Padded(widgets.VBox(4, filterRow, v.showHidden, v.summary), style.SmallGap, 0)
 	v.listPane = widgets.HeaderBody(widgets.VBox(0, tabs(0), controls), v.list.WithHeader(v.header))
@@ -157,20 +156,15 @@ func (v *Screen) renderTabs() {
 // newButtons returns the actions that need no selected stream.
 func (v *Screen) newButtons() fyne.CanvasObject {
 	send, load := widgets.NewButton("Send test event…", v.sendTestEvent), widgets.NewButton("Import…", v.importStreams)
-	send.Hidden = v.env.Missing.Publisher
-	load.Hidden = v.env.Missing.Archives
 	guide := widgets.NewButton("Guide for apps", func() { v.env.Navigate(shell.Link{To: shell.ToAppGuide}) })
 	return widgets.HBox(style.SmallGap, guide, send, load)
 }
 
 // listActions returns the menu of the list.
 func (v *Screen) listActions() []*fyne.MenuItem {
-	var items []*fyne.MenuItem
-	if !v.env.Missing.Publisher {
-		items = append(items, widgets.NewMenuItem("Send test event…", v.sendTestEvent))
-	}
-	if !v.env.Missing.Archives {
-		items = append(items, widgets.NewMenuItem("Import…", v.importStreams))
+	items := []*fyne.MenuItem{
+		widgets.NewMenuItem("Send test event…", v.sendTestEvent),
+		widgets.NewMenuItem("Import…", v.importStreams),
 	}
 	return append(items, v.releaseActions()...)
 }

@@ -22,8 +22,7 @@ type ownerSource struct {
 // newOwnerSource returns a source that is not yet open. It keeps no connection between requests.
 func newOwnerSource(relay *remote.Client) *ownerSource {
 	client := remote.Track(relay.Folder, &remote.UnavailableError{Err: remote.ErrNotRunning})
-	owner, _ := admin.Adapt(client)
-	return &ownerSource{Owner: owner, relay: relay}
+	return &ownerSource{Owner: client, relay: relay}
 }
 
 // open fetches the stream. It fails if the relay has no scan.

@@ -115,7 +115,6 @@ func (r *client) backlogOf(ctx context.Context, step *planStep) (reflex.Backlog,
 	}
 	defer attached.Close()
 
-	owner, _ := admin.Adapt(attached)
-	backlog, err := owner.RuleBacklog(ctx, admin.BacklogQuery{RuleRef: admin.RuleRef{Space: r.Space}, Text: string(step.text)})
+	backlog, err := attached.RuleBacklog(ctx, admin.BacklogQuery{RuleRef: admin.RuleRef{Space: r.Space}, Text: string(step.text)})
 	return reflex.Backlog{Events: backlog.Events, Partial: backlog.Partial}, err
 }

@@ -24,7 +24,7 @@ import (
 var errTaken = errors.New(`the relay does not accept this folder's name. If the folder is already there, use "Join by name". ` +
 	"Otherwise add it again, and it gets a number")
 
-// Preview implements [admin.BasicFolders].
+// Preview implements [admin.Folders].
 func (m *Manager) Preview(ctx context.Context, dir string) (admin.FolderPreview, error) {
 	dir, err := m.checkLocation(dir)
 	if err != nil {
@@ -43,7 +43,7 @@ func (m *Manager) Preview(ctx context.Context, dir string) (admin.FolderPreview,
 	}, err
 }
 
-// Add implements [admin.BasicFolders].
+// Add implements [admin.Folders].
 func (m *Manager) Add(ctx context.Context, r admin.FolderRequest) error {
 	return m.add(ctx, r, nil, nil)
 }

@@ -21,12 +21,12 @@ const copiesDir = "opened-copies"
 // recheckTimeout limits how long a list of versions waits for the relay.
 const recheckTimeout = 5 * time.Second
 
-// Files implements [admin.BasicFolders].
+// Files implements [admin.Folders].
 func (m *Manager) Files(dir string) ([]admin.FileVersion, error) {
 	return convertVersions(foldersync.Files(m.data, dir))
 }
 
-// History implements [admin.BasicFolders].
+// History implements [admin.Folders].
 func (m *Manager) History(dir, path string) ([]admin.FileVersion, error) {
 	versions, err := foldersync.History(m.data, dir, path)
 	hasExpired := slices.ContainsFunc(versions, func(v foldersync.Version) bool { return v.Expired })
@@ -50,7 +50,7 @@ func (m *Manager) recheck(dir, path string, versions []foldersync.Version) error
 	return foldersync.Recheck(ctx, o, path, versions)
 }
 
-// Restore implements [admin.BasicFolders].
+// Restore implements [admin.Folders].
 func (m *Manager) Restore(ctx context.Context, dir string, v admin.FileVersion) (kept string, err error) {
 	_, o, err := m.unlock(ctx, dir)
 	if err != nil {

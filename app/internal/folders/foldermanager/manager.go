@@ -133,7 +133,7 @@ func (m *Manager) Close() {
 	}
 }
 
-// List implements [admin.BasicFolders].
+// List implements [admin.Folders].
 func (m *Manager) List() (list []admin.Folder) {
 	for _, f := range m.all() {
 		status := *f.status.Load()
@@ -148,15 +148,15 @@ func (m *Manager) List() (list []admin.Folder) {
 	return list
 }
 
-// Changed implements [admin.BasicFolders].
+// Changed implements [admin.Folders].
 func (m *Manager) Changed() <-chan struct{} { return m.changed }
 
-// Pause implements [admin.BasicFolders].
+// Pause implements [admin.Folders].
 func (m *Manager) Pause(dir string) error {
 	return m.edit(dir, func(f *folder) error { return m.setPause(pausedSingly, request{}, f) })
 }
 
-// Resume implements [admin.BasicFolders].
+// Resume implements [admin.Folders].
 func (m *Manager) Resume(dir string, o admin.FolderResume) error {
 	return m.edit(dir, func(f *folder) error {
 		if stream := f.movedTo.Load(); stream != nil && o.Passphrase != "" {
@@ -176,7 +176,7 @@ func (m *Manager) UploadPurged(dir string, paths []string) error {
 	return m.edit(dir, func(f *folder) error { return m.setPause(notPaused, request{uploadPurged: paths}, f) })
 }
 
-// Remove implements [admin.BasicFolders].
+// Remove implements [admin.Folders].
 func (m *Manager) Remove(ctx context.Context, dir string) error {
 	return m.edit(dir, func(f *folder) error {
 		f.stop()

@@ -52,7 +52,7 @@ func openBackups(ctx context.Context, o foldersync.Options, relayData, stream st
 	}
 
 	if relay != nil {
-		b.owner, _ = admin.Adapt(relay)
+		b.owner = relay
 		b.close = func() { _ = relay.Close() }
 	}
 	return b

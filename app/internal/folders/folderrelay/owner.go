@@ -18,17 +18,16 @@ import (
 // WithCleanup calls do with a clean-up that has the owner's rights of the relay or link that
 // runs on the data folder relayData.
 func WithCleanup(ctx context.Context, o foldersync.Options, relayData string, do func(*foldersync.Cleanup) error) error {
-	relay, run, err := remote.AttachOwner(ctx, relayData)
+	owner, run, err := remote.AttachOwner(ctx, relayData)
 	if err != nil {
 		return err
 	}
-	if relay == nil {
+	if owner == nil {
 		stopped := cmp.Or(remote.RefuseLeftover(relayData), fmt.Errorf("no relay is running on %s", relayData))
 		return fmt.Errorf("%w, and %w", foldersync.ErrNotOwner, stopped)
 	}
-	defer relay.Close()
+	defer owner.Close()
 
-	owner, _ := admin.Adapt(relay)
 	space, err := findSpace(ctx, owner, o)
 	if refusal, ok := errors.AsType[*adminhttp.Refusal](err); ok && refusal.Status == http.StatusForbidden {
 		return fmt.Errorf("%w; %w", foldersync.ErrNotOwner, err)

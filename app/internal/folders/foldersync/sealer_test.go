@@ -278,8 +278,8 @@ func TestUnusableRecoveryStreamNeverStopsSyncing(t *testing.T) {
 		"erased": {func(w *world, c *computer) {
 			check(c.t, c.recoveryStream().Append(c.t.Context(), []byte("x")))
 			w.stop()
-			check(c.t, relay.EditKeys(c.t.Context(), w.dir, func(keys admin.Devices) error {
-				return keys.(admin.StoppedEditor).EraseStream(c.t.Context(), admin.StreamRef{Space: "default", Name: recovery.Stream})
+			check(c.t, relay.Edit(c.t.Context(), w.dir, func(editor admin.StoppedEditor) error {
+				return editor.EraseStream(c.t.Context(), admin.StreamRef{Space: "default", Name: recovery.Stream})
 			}))
 			w.start(w.dir)
 		}, "--release"},

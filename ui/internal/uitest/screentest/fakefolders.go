@@ -7,12 +7,24 @@ import (
 	"hearth/relay/admin"
 )
 
-// FakeFolders is a [admin.BasicFolders] that records the changes requested of it.
+// FakeFolders is an [admin.Folders] that records the changes requested of it.
 type FakeFolders struct {
+	unimplemented
+
 	Folders  []admin.Folder
 	Versions []admin.FileVersion
 	Calls    []any // the main argument of each change
 	Err      error // returned by each change
+
+	Detail   admin.FolderDetails
+	OnRelay  []admin.RelayFolder
+	Timeline []admin.FolderChange
+	Plan     admin.RewindPlan
+	Covers   admin.Coverage
+	Surveys  int // calls of Joinable
+	Settings admin.Traffic
+	Away     bool
+	Unlisted bool // the relay has not listed its folders yet
 }
 
 func (f *FakeFolders) record(call any) error {
@@ -56,4 +68,70 @@ func (f *FakeFolders) History(_, path string) ([]admin.FileVersion, error) {
 // Restore records v.
 func (f *FakeFolders) Restore(_ context.Context, _ string, v admin.FileVersion) (string, error) {
 	return "", f.record(v)
+}
+
+// unimplemented supplies the other methods, which panic. The wrapper frees the name Folders.
+type unimplemented struct{ admin.Folders }
+
+// NewFakeFolders returns a fake with one folder.
+func NewFakeFolders(f admin.Folder) *FakeFolders {
+	return &FakeFolders{Folders: []admin.Folder{f}}
+}
+
+// Details returns Detail.
+func (f *FakeFolders) Details(string) admin.FolderDetails { return f.Detail }
+
+// Joinable returns OnRelay.
+func (f *FakeFolders) Joinable() []admin.RelayFolder {
+	f.Surveys++
+	return f.OnRelay
+}
+
+// JoinableKnown returns the opposite of Unlisted.
+func (f *FakeFolders) JoinableKnown() bool { return !f.Unlisted }
+
+// CommandDirs returns the directories in OnRelay.
+func (f *FakeFolders) CommandDirs() map[string]string {
+	dirs := make(map[string]string)
+	for _, folder := range f.OnRelay {
+		dirs[folder.Stream] = folder.Dir
+	}
+	return dirs
+}
+
+// Join calls Add.
+func (f *FakeFolders) Join(ctx context.Context, r admin.FolderRequest, _ admin.Chooser) error {
+	return f.Add(ctx, r)
+}
+
+// Coverage returns Covers.
+func (f *FakeFolders) Coverage(context.Context) (admin.Coverage, error) { return f.Covers, nil }
+
+// Changes returns Timeline.
+func (f *FakeFolders) Changes(string) ([]admin.FolderChange, error) {
+	return slices.Clone(f.Timeline), f.Err
+}
+
+// PlanRewind returns Plan.
+func (f *FakeFolders) PlanRewind(context.Context, string, admin.Rewind) (admin.RewindPlan, error) {
+	return f.Plan, nil
+}
+
+// Rewind records w.
+func (f *FakeFolders) Rewind(_ context.Context, _ string, w admin.Rewind, _ func(done, total uint64)) (admin.RewindPlan, error) {
+	return f.Plan, f.record(w)
+}
+
+// DismissMassChanges records "dismiss DIR".
+func (f *FakeFolders) DismissMassChanges(dir string) error { return f.record("dismiss " + dir) }
+
+// Traffic returns Settings and Away.
+func (f *FakeFolders) Traffic() (admin.Traffic, bool) { return f.Settings, f.Away }
+
+// SetTraffic changes Settings, unless Err is set.
+func (f *FakeFolders) SetTraffic(t admin.Traffic) error {
+	if f.Err == nil {
+		f.Settings = t
+	}
+	return f.Err
 }

@@ -7,16 +7,19 @@ import (
 	"hearth/relay/admin"
 )
 
-// FakeLink implements admin.BasicLink with preset values.
+// FakeLink implements admin.Link with preset values.
 type FakeLink struct {
-	Local   admin.Console
+	Local   admin.Owner
 	Current admin.LinkState
 	Calls   []string
 	Err     error
+	Report  admin.DeviceStatus
+	Own     []string
+	remote  admin.Owner
 }
 
 // Console returns Local.
-func (l *FakeLink) Console() admin.Console { return l.Local }
+func (l *FakeLink) Console() admin.Owner { return l.Local }
 
 // State returns Current.
 func (l *FakeLink) State() admin.LinkState { return l.Current }
@@ -37,5 +40,30 @@ func (l *FakeLink) SetLogin(on bool) error { return l.record("login " + strconv.
 
 func (l *FakeLink) record(call string) error {
 	l.Calls = append(l.Calls, call)
+	return l.Err
+}
+
+// DeviceStatus returns Report.
+func (l *FakeLink) DeviceStatus() admin.DeviceStatus { return l.Report }
+
+// Remote returns the harness's console for an administrator.
+func (l *FakeLink) Remote() admin.Owner { return l.remote }
+
+// Addresses returns Own.
+func (l *FakeLink) Addresses() []string { return l.Own }
+
+// SetAddresses replaces Own unless Err is set.
+func (l *FakeLink) SetAddresses(addresses []string) error {
+	if l.Err == nil {
+		l.Own = addresses
+	}
+	return l.Err
+}
+
+// ChangeDesktop records a change of start at login, and returns Err.
+func (l *FakeLink) ChangeDesktop(c admin.DesktopChange) error {
+	if c.Login != nil {
+		return l.SetLogin(*c.Login)
+	}
 	return l.Err
 }

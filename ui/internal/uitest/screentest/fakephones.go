@@ -22,6 +22,7 @@ func (h *Harness) ServePhones(dirs ...string) *FakePhones {
 	}
 
 	h.Env.Folders = f
+	h.Env.Phones = f
 	return f
 }
 

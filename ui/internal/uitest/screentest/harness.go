@@ -73,7 +73,7 @@ func NewIn(t testing.TB, dir string) *Harness {
 	h.Frame = uitest.NewWindow(t)
 	h.Canvas = h.Frame.Canvas()
 	h.Env = &shell.Env{
-		Console:           owner{Service: r.Console().(admin.Service), FakeHost: h.FakeHost, ActionSettings: h.Actions},
+		Console:           owner{Service: r.Console(), FakeHost: h.FakeHost, ActionSettings: h.Actions},
 		State:             shell.LoadState(dir),
 		RunAsync:          h.runAsync,
 		Now:               func() time.Time { return h.Now },

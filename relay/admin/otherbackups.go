@@ -2,16 +2,6 @@ package admin
 
 import "context"
 
-// OtherBackups is the operations on the backups that [Backups.Others] describes.
-type OtherBackups interface {
-	// ListOtherBackups reads them from a place, newest first.
-	ListOtherBackups(ctx context.Context, p BackupPlace) ([]Backup, error)
-
-	// DeleteOtherBackups deletes the named ones, and the blobs that only they need. It deletes
-	// nothing if a name is of no such backup, or if another data folder owns the place.
-	DeleteOtherBackups(ctx context.Context, d BackupDeletion) error
-}
-
 // BackupPlace is a backup folder or a bucket. Its zero value is the saved folder.
 type BackupPlace struct {
 	Folder string `json:"folder,omitempty"` // an absolute path on the relay

@@ -2,27 +2,6 @@ package admin
 
 import "time"
 
-// Link extends the released [BasicLink].
-type Link interface {
-	BasicLink
-
-	// DeviceStatus returns what the relay last told this computer. It does not block.
-	DeviceStatus() DeviceStatus
-
-	// Remote returns the linked relay if this computer is an administrator, and otherwise nil.
-	// The result is the same value until either fact changes.
-	Remote() Console
-
-	// Addresses returns the HOST:PORT addresses that the user entered for the relay.
-	Addresses() []string
-
-	// SetAddresses checks, saves and applies them.
-	SetAddresses(addresses []string) error
-
-	// ChangeDesktop saves this computer's desktop settings.
-	ChangeDesktop(change DesktopChange) error
-}
-
 // DevicePath is the route at which a device gets its [DeviceStatus] with GET, and revokes its own
 // key with DELETE.
 const DevicePath = "/device"

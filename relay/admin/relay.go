@@ -1,19 +1,9 @@
-// Package admin defines the administrative interface of a relay, as used by the window
-// and the command line. It does no I/O, so the same window can show a relay in its own
-// process or in another.
 package admin
 
 import (
 	"context"
 	"time"
 )
-
-// Console combines the interfaces that the window needs.
-type Console interface {
-	Relay
-	Network
-	Settings
-}
 
 // Relay inspects a relay. Its methods read from short snapshots and are safe for
 // concurrent use.
