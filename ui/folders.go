@@ -54,7 +54,7 @@ func (di *desktopIntegration) onFolders(source admin.Folders) {
 	}
 
 	state := di.env.State
-	for _, issue := range folders.MassChanges(source, source.List()...) {
+	for _, issue := range folders.MassChanges(source.List()...) {
 		key := fmt.Sprint(issue.Link.Change, " ", issue.Link.Folder)
 		if !slices.Contains(state.Announced, key) {
 			state.Announced = append(state.Announced, key)
@@ -69,7 +69,7 @@ func trayFolders(source admin.Folders) platform.TrayFolders {
 	state := platform.TrayFolders{Summary: folders.Summary(source)}
 	list := source.List()
 	state.CanPause = folders.Active(list)
-	state.CanResume = slices.ContainsFunc(list, func(f admin.Folder) bool { return source.Details(f.Dir).PausedByAll })
+	state.CanResume = slices.ContainsFunc(list, func(f admin.Folder) bool { return f.PausedByAll })
 	return state
 }
 

@@ -19,7 +19,7 @@ import (
 
 func TestOverviewLeadsToFolders(t *testing.T) {
 	h := screentest.New(t)
-	h.Env.Folders = &screentest.FakeFolders{Folders: []admin.Folder{{Dir: "/notes", Conflicts: []string{"copy.md"}}}}
+	h.Env.Folders = &screentest.FakeFolders{Folders: []admin.Folder{{Dir: "/notes", Conflicts: []admin.Conflict{{Copy: admin.FileVersion{Path: "copy.md"}}}}}}
 	h.Env.ConnectToRelay, h.Env.Restore = func() {}, func(string) {}
 	s := openWindow(t, h, Options{})
 	for _, button := range []string{"notes", "View folders"} {
@@ -74,7 +74,7 @@ func TestSystemEventsAreNotUserData(t *testing.T) {
 
 func massChanged() *screentest.FakeFolders {
 	fake := screentest.NewFakeFolders(admin.Folder{Dir: "/photos", State: admin.FolderUpToDate})
-	fake.Detail.MassChanges = []admin.MassChange{{Number: 7, Computer: "Laptop", Changed: 1000, Deleted: 500}}
+	fake.Folders[0].MassChanges = []admin.MassChange{{Number: 7, Computer: "Laptop", Changed: 1000, Deleted: 500}}
 	fake.Plan.Edits = admin.Edits{Added: 500, Changed: 1000, Files: make([]admin.Edit, 1500)}
 	fake.Plan.Kept = []string{"fixed.jpg"}
 	fake.Plan.Later = []string{"todo.md"}
@@ -107,7 +107,7 @@ func TestMassChangeIsUndoneFromEachScreen(t *testing.T) {
 			t.Errorf("%s: got calls %v, want %v", screen, fake.Calls, want)
 		}
 
-		fake.Detail.MassChanges = nil
+		fake.Folders[0].MassChanges = nil
 		h.Reload()
 		uitest.WantNoText(t, content, "overwrote")
 	}

@@ -58,7 +58,7 @@ func newBusyHarness(t *testing.T) *screentest.Harness {
 		Found:     []admin.FoundRelay{{Name: longName, Host: longName + ".local", URLs: []string{"https://[" + longIPv6 + "]:2451"}, SeenAt: h.Now}},
 	}
 
-	folders := screentest.NewFakeFolders(admin.Folder{Dir: "/" + longName, State: admin.FolderUpToDate, Conflicts: []string{longName + ".md"}})
+	folders := screentest.NewFakeFolders(admin.Folder{Dir: "/" + longName, State: admin.FolderUpToDate, Conflicts: []admin.Conflict{{Copy: admin.FileVersion{Path: longName + ".md"}}}})
 	edits := admin.Edits{Dir: longName, Deleted: 1, Files: []admin.Edit{{Path: longName + "/a.jpg", Action: admin.Deleted, Size: 3e6, Version: 4}}}
 	folders.Timeline = []admin.FolderChange{{Number: 1, Time: h.Now, Computer: longDevice, Edits: edits}}
 	folders.OnRelay = []admin.RelayFolder{{Name: longName, Stream: longName, Size: 3e9}}

@@ -77,9 +77,6 @@ type Folders interface {
 	// BringBack makes the next sync download a directory that is left off.
 	BringBack(ctx context.Context, dir, path string) error
 
-	// Details complements List. It does not block.
-	Details(dir string) FolderDetails
-
 	// Joinable returns the relay's folders that this computer lacks, by name. It does not block.
 	// For a while after each call, Changed signals when the result or a [FolderSummary] changes.
 	Joinable() []RelayFolder
@@ -156,8 +153,27 @@ type Folder struct {
 	LastSync  time.Time // since the program started
 	Recovered time.Time // when the relay was last found restored or wiped
 
-	Problems  []FileProblem
-	Conflicts []string // paths of conflict copies
+	Problems    []FileProblem
+	Revision    int          // grows when the history does
+	MassChanges []MassChange // oldest first
+	Conflicts   []Conflict
+	LeftOff     []string // the directories that are left off this computer; as current as the summary
+	Held        string   // says which large files wait for the home network, or is ""
+	Warning     string   // about a name that Windows forbids, or ""; untrusted text
+	Dropped     string   // about files that neither the restored relay nor this computer has, or ""; untrusted text
+	NeedsSpace  bool     // the last failure was a full disk or quota, here or on the relay
+	PausedByAll bool     // ResumeAll would resume the folder
+
+	// If the directory was replaced by an incomplete or outdated copy.
+	Copy      string // the notice
+	CopyFound time.Time
+
+	// While the folder syncs.
+	From     string        // the computer from which it receives, or ""
+	BothWays bool          // it sends and receives
+	Left     time.Duration // 0 if unknown
+
+	FolderSummary
 }
 
 // FolderState is the activity of a [Folder].
@@ -222,30 +238,6 @@ type FolderResume struct {
 type Traffic struct {
 	Limit     int64 `json:"limit"`            // bytes per second in each direction; 0 for none
 	HoldLarge bool  `json:"hold_large_files"` // while the link is away from the home network
-}
-
-// FolderDetails extends the released [Folder]. Its slices must not be modified.
-type FolderDetails struct {
-	Revision    int          // grows when the history does
-	MassChanges []MassChange // oldest first
-	Conflicts   []Conflict
-	LeftOff     []string // the directories that are left off this computer; as current as the summary
-	Held        string   // says which large files wait for the home network, or is ""
-	Warning     string   // about a name that Windows forbids, or ""; untrusted text
-	Dropped     string   // about files that neither the restored relay nor this computer has, or ""; untrusted text
-	NeedsSpace  bool     // the last failure was a full disk or quota, here or on the relay
-	PausedByAll bool     // ResumeAll would resume the folder
-
-	// If the directory was replaced by an incomplete or outdated copy.
-	Copy      string // the notice
-	CopyFound time.Time
-
-	// While the folder syncs.
-	From     string        // the computer from which it receives, or ""
-	BothWays bool          // it sends and receives
-	Left     time.Duration // 0 if unknown
-
-	FolderSummary
 }
 
 // FolderSummary describes a folder as of a recent sync. Sizes are in bytes.

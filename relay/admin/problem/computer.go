@@ -16,8 +16,8 @@ import (
 var ComputerCodes = []string{MassChange, FolderStopped, FilesDropped, FilesFailed, FolderNoSpace, FilesOnlyHere, Conflicts, PhoneRefused, PhoneUnserved}
 
 // OfFolder returns the problems of a synced folder. An unreachable relay is not one of them.
-func OfFolder(f admin.Folder, d admin.FolderDetails) (l List) {
-	for _, m := range slices.Backward(d.MassChanges) {
+func OfFolder(f admin.Folder) (l List) {
+	for _, m := range slices.Backward(f.MassChanges) {
 		l = append(l, OfMassChange(f, m))
 	}
 	if f.State == admin.FolderPaused {
@@ -25,8 +25,8 @@ func OfFolder(f admin.Folder, d admin.FolderDetails) (l List) {
 	}
 
 	name := quote(filepath.Base(f.Dir))
-	if d.Dropped != "" {
-		l.add(FilesDropped, "A restore has dropped files of "+name+".", sentence(d.Dropped))
+	if f.Dropped != "" {
+		l.add(FilesDropped, "A restore has dropped files of "+name+".", sentence(f.Dropped))
 	}
 	switch f.State {
 	case admin.FolderLocked, admin.FolderOtherRelay, admin.FolderFailed:
@@ -34,7 +34,7 @@ func OfFolder(f admin.Folder, d admin.FolderDetails) (l List) {
 		p.Hint = "Try again with hearth sync DIR --once, at its new path if it has moved. " +
 			"If it is lost, and you have neither its passphrase nor a recovery file, first rescue the files with hearth history DIR --as-of now --to NEW_DIR. " +
 			"To stop syncing it, run hearth sync DIR --forget."
-		if d.NeedsSpace {
+		if f.NeedsSpace {
 			p.Hint = "A running sync continues when there is space. Otherwise, run hearth sync DIR --once after you have made room."
 		}
 		return l

@@ -94,12 +94,15 @@ type fakePhones []admin.Phone
 func (f fakePhones) Phones() ([]admin.Phone, error) { return f, nil }
 
 func TestComputerProblems(t *testing.T) {
-	f := admin.Folder{Dir: "secret", Conflicts: []string{"secret"}, Problems: []admin.FileProblem{
+	f := admin.Folder{Dir: "secret", Conflicts: []admin.Conflict{{Copy: admin.FileVersion{Path: "secret"}}}, Problems: []admin.FileProblem{
 		{}, {NoSpace: true}, {Skipped: true}, {Skipped: true, OnlyHere: true},
 	}}
-	list := OfFolder(f, admin.FolderDetails{Dropped: "secret", MassChanges: make([]admin.MassChange, 1)})
+	damaged := f
+	damaged.Dropped = "secret"
+	damaged.MassChanges = make([]admin.MassChange, 1)
+	list := OfFolder(damaged)
 	f.State = admin.FolderLocked
-	list = list.With(OfFolder(f, admin.FolderDetails{}))
+	list = list.With(OfFolder(f))
 
 	phones := fakePhones{
 		{Note: "A stranger was refused."},

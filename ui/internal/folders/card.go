@@ -32,13 +32,12 @@ const maxNameLen = 20
 
 // card shows one folder.
 type card struct {
-	screen  *Screen
-	folder  admin.Folder
-	details admin.FolderDetails
-	limit   int
-	day     int // of the month on which the rows say "Today"
+	screen *Screen
+	folder admin.Folder
+	limit  int
+	day    int // of the month on which the rows say "Today"
 
-	copyDismissed time.Time // see [admin.FolderDetails.CopyFound]
+	copyDismissed time.Time // see [admin.Folder.CopyFound]
 
 	dot                                             *widgets.Panel
 	name, path, state, facts, bytes, left           *widgets.Label
@@ -111,8 +110,6 @@ func (c *card) menu() (items []*fyne.MenuItem) {
 func (c *card) set(f admin.Folder, now time.Time) (resized bool) {
 	old := c.folder
 	c.folder = f
-	oldDetails := c.details
-	c.details = c.screen.env.Folders.Details(f.Dir)
 	c.setHeader(now)
 	resized = c.message.SetOrHide(explain(f)) || f.State != old.State || f.Message != old.Message
 
@@ -121,7 +118,7 @@ func (c *card) set(f admin.Folder, now time.Time) (resized bool) {
 	if transfers {
 		c.bar.SetValue(float64(f.DoneBytes) / float64(f.TotalBytes))
 		c.bytes.Set(size(f.DoneBytes) + " of " + size(f.TotalBytes))
-		c.left.Set(describeLeft(c.details.Left))
+		c.left.Set(describeLeft(f.Left))
 		c.progress.Refresh()
 	}
 
@@ -132,10 +129,10 @@ func (c *card) set(f admin.Folder, now time.Time) (resized bool) {
 	c.retry.Hidden = c.unlock.Hidden && f.State != admin.FolderFailed
 	c.fixes.Hidden = c.resume.Hidden && c.retry.Hidden && c.accept.Hidden
 
-	sameDetails := slices.Equal(c.details.Conflicts, oldDetails.Conflicts) && slices.Equal(c.details.MassChanges, oldDetails.MassChanges) &&
-		slices.Equal(c.details.LeftOff, oldDetails.LeftOff)
-	sameNotes := c.details.Held == oldDetails.Held && c.details.Warning == oldDetails.Warning && c.details.Dropped == oldDetails.Dropped
-	sameNotes = sameNotes && c.details.CopyFound.Equal(oldDetails.CopyFound)
+	sameDetails := slices.Equal(f.Conflicts, old.Conflicts) && slices.Equal(f.MassChanges, old.MassChanges) &&
+		slices.Equal(f.LeftOff, old.LeftOff)
+	sameNotes := f.Held == old.Held && f.Warning == old.Warning && f.Dropped == old.Dropped
+	sameNotes = sameNotes && f.CopyFound.Equal(old.CopyFound)
 	sameRows := sameDetails && sameNotes && f.Dir == old.Dir && slices.Equal(f.Problems, old.Problems) && now.Day() == c.day
 	if !sameRows {
 		c.day = now.Day()
@@ -151,16 +148,16 @@ func (c *card) set(f admin.Folder, now time.Time) (resized bool) {
 func (c *card) setHeader(now time.Time) {
 	f := c.folder
 	path := printable(shortPath(f.Dir))
-	if c.details.Unlisted {
+	if c.folder.Unlisted {
 		path += " · Join by the name “" + f.Stream + "”"
 	}
 
-	state, color := describeState(f, c.details)
+	state, color := describeState(f)
 	moves := state != c.state.Text || path != c.path.Text
 	c.name.Set(format.ShortenMiddle(printable(filepath.Base(f.Dir)), maxNameLen))
 	c.path.Set(path)
 	c.state.Set(state)
-	c.facts.Set(describeFacts(f, c.details, now))
+	c.facts.Set(describeFacts(f, now))
 	if moves {
 		c.dot.SetFill(color)
 		c.header.Refresh()
@@ -176,34 +173,34 @@ func setVisible(o *fyne.Container, visible bool) bool {
 
 func (c *card) copyRow() fyne.CanvasObject {
 	dismiss := widgets.NewButton("Dismiss", func() {
-		c.copyDismissed = c.details.CopyFound
+		c.copyDismissed = c.folder.CopyFound
 		c.day = 0 // rebuilds the rows
 		c.screen.Update()
 	})
-	text := escape.Sentence(c.details.Copy) + " History lists the changes."
+	text := escape.Sentence(c.folder.Copy) + " History lists the changes."
 	return widgets.Notice("This folder was moved, restored or copied.", theme.ColorNameWarning, text, dismiss)
 }
 
 // listFiles rebuilds the rows of mass changes, missing directories, conflicts and problems.
 func (c *card) listFiles() {
 	var rows []fyne.CanvasObject
-	for _, issue := range MassChanges(c.screen.env.Folders, c.folder) {
+	for _, issue := range MassChanges(c.folder) {
 		rows = append(rows, widget.NewSeparator(), widgets.Padded(issue.Row(c.screen.Follow), 0, 4))
 	}
-	if c.details.CopyFound.After(c.copyDismissed) {
+	if c.folder.CopyFound.After(c.copyDismissed) {
 		rows = append(rows, widget.NewSeparator(), c.copyRow())
 	}
-	if c.details.Dropped != "" {
-		rows = append(rows, widget.NewSeparator(), widgets.NewParagraph(escape.Sentence(printable(c.details.Dropped)), theme.ColorNameWarning))
+	if c.folder.Dropped != "" {
+		rows = append(rows, widget.NewSeparator(), widgets.NewParagraph(escape.Sentence(printable(c.folder.Dropped)), theme.ColorNameWarning))
 	}
 	rows = append(rows, c.spaceRows()...)
-	for _, note := range []string{c.details.Held, c.details.Warning} {
+	for _, note := range []string{c.folder.Held, c.folder.Warning} {
 		if note != "" {
 			rows = append(rows, widget.NewSeparator(), widgets.NewParagraph(escape.Sentence(printable(note)), style.ColorMuted))
 		}
 	}
 
-	conflicts := c.details.Conflicts
+	conflicts := c.folder.Conflicts
 	if n := len(conflicts); n > 0 {
 		rows = append(rows, widget.NewSeparator(), widgets.Bold(format.Plural(n, "conflict", "conflicts")),
 			widgets.NewParagraph(problem.KindOf(problem.Conflicts).Advice, style.ColorMuted))
@@ -258,15 +255,15 @@ func problemRow(p admin.FileProblem, color fyne.ThemeColorName) fyne.CanvasObjec
 // spaceRows says which files do not fit on the disk, and which directories are left off.
 func (c *card) spaceRows() []fyne.CanvasObject {
 	text := spaceNotice(c.folder)
-	if text == "" && len(c.details.LeftOff) == 0 {
+	if text == "" && len(c.folder.LeftOff) == 0 {
 		return nil
 	}
 
 	choose := widgets.NewButton(chooseDirectories, func() { c.screen.openDirectoryDialog(c.folder, chooseDirectories) })
 
 	var leftOff string
-	if len(c.details.LeftOff) > 0 {
-		leftOff = "Left off this computer: " + listPaths(c.details.LeftOff) + "."
+	if len(c.folder.LeftOff) > 0 {
+		leftOff = "Left off this computer: " + listPaths(c.folder.LeftOff) + "."
 	}
 
 	row := fyne.CanvasObject(widgets.HBoxGrow(style.SmallGap, 0, widgets.NewParagraph(leftOff, style.ColorMuted), choose))

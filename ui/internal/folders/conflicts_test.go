@@ -34,7 +34,7 @@ func TestKeepVersion(t *testing.T) {
 		"Keep nas's":     {"resolve laptop.md false", "resolve nas.md true"},
 	} {
 		s, m := openManaged(t, admin.Folder{Dir: "/notes"})
-		m.Detail.Conflicts = conflictsOf("desktop", "laptop", "nas")
+		m.Folders[0].Conflicts = conflictsOf("desktop", "laptop", "nas")
 		s.Reload()
 		uitest.WantText(t, s.View.content, "Current · 2.0 kB · 2020-03-14 09:26, desktop Keep desktop's Open Conflict copy · 3.0 kB · 2020-03-14 10:26, laptop Keep laptop's Open")
 		s.tap(label)
@@ -44,7 +44,7 @@ func TestKeepVersion(t *testing.T) {
 
 func TestKeepVersionStopsAtARefusal(t *testing.T) {
 	s, m := openManaged(t, admin.Folder{Dir: "/notes"})
-	m.Detail.Conflicts = conflictsOf("desktop", "laptop", "nas")
+	m.Folders[0].Conflicts = conflictsOf("desktop", "laptop", "nas")
 	s.Reload()
 
 	s.fake.Err = errors.New("nas.md has content that is not in the history")
@@ -63,7 +63,7 @@ func TestKeepLabels(t *testing.T) {
 		{[]string{long + "1", long + "2"}, []string{"Keep WWWWWWWWWW…WWWWWWWWW1's", "Keep WWWWWWWWWW…WWWWWWWWW2's"}},
 	} {
 		s, m := openManaged(t, admin.Folder{Dir: "/notes"})
-		m.Detail.Conflicts = conflictsOf(test.computers...)
+		m.Folders[0].Conflicts = conflictsOf(test.computers...)
 		s.Reload()
 
 		got := slices.DeleteFunc(strings.Split(uitest.VisibleText(s.View.content), "\n"), func(line string) bool { return !strings.HasPrefix(line, "Keep ") })
@@ -80,12 +80,12 @@ func TestConflictWithoutOriginalFile(t *testing.T) {
 	s, m := openManaged(t, admin.Folder{Dir: "/notes"})
 	c := conflictsOf("desktop", "laptop")[0]
 	c.Original.Deleted = true
-	m.Detail.Conflicts = []admin.Conflict{c}
+	m.Folders[0].Conflicts = []admin.Conflict{c}
 	s.Reload()
 	uitest.WantText(t, s.View.content, "Deleted Keep it deleted Conflict copy · 3.0 kB", "Keep laptop's")
 
 	c.IsDir = true
-	m.Detail.Conflicts = []admin.Conflict{c}
+	m.Folders[0].Conflicts = []admin.Conflict{c}
 	s.Reload()
 	uitest.WantNoText(t, s.View.content, "Keep laptop's")
 	s.tap("Keep the folder")

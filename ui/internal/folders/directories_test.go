@@ -232,7 +232,7 @@ func TestCardLeadsToBringBack(t *testing.T) {
 	s, m := openSmallDisk(t, 1e9,
 		admin.Directory{Path: "Videos", Bytes: 9e9, Absent: 9e9, LeftOff: true},
 		admin.Directory{Path: "Videos/2020", Bytes: 9e9, Absent: 9e9, LeftOff: true})
-	m.Detail.LeftOff = []string{"Videos"}
+	m.Folders[0].LeftOff = []string{"Videos"}
 	s.Reload()
 	uitest.WantText(t, s.View.content, "Up to date", "Left off this computer: “Videos”.")
 

@@ -56,7 +56,7 @@ func TestHistoryRestoresFileAndFolder(t *testing.T) {
 
 	// A new change appears and does not move the selection.
 	m.Timeline = append(m.Timeline, admin.FolderChange{Number: 3, Restore: true, Edits: admin.Edits{Added: 2}})
-	m.Detail.Revision++
+	m.Folders[0].Revision++
 	s.Reload()
 	uitest.WantText(t, page, "Restore: 2 added", "also undoes 1 later change.")
 

@@ -28,7 +28,7 @@ type historyPage struct {
 	folder                admin.Folder
 	loader, versionLoader shell.Reloader
 
-	revision int                  // see admin.FolderDetails
+	revision int                  // see admin.Folder
 	history  *history             // replaced when it is outdated
 	shown    historyQuery         // of the rows
 	changes  []admin.FolderChange // the rows without a search
@@ -55,7 +55,7 @@ type historyQuery struct {
 }
 
 func (v *Screen) openHistory(f admin.Folder) {
-	p := &historyPage{screen: v, folder: f, revision: v.env.Folders.Details(f.Dir).Revision, selected: -1}
+	p := &historyPage{screen: v, folder: f, revision: v.current(f).Revision, selected: -1}
 	p.loader = shell.Reloader{RunAsync: v.env.RunAsync, Prepare: p.prepare, OnDone: p.showError}
 	p.versionLoader = shell.Reloader{RunAsync: v.env.RunAsync, Prepare: p.prepareVersions, OnDone: p.showError}
 	p.rows = widgets.NewRowList(historyColumns, style.TwoLineRowHeight, p)
@@ -82,7 +82,7 @@ func (v *Screen) openHistory(f admin.Folder) {
 
 // update reloads the page after a sync has changed the folder.
 func (p *historyPage) update() {
-	if revision := p.screen.env.Folders.Details(p.folder.Dir).Revision; revision != p.revision {
+	if revision := p.screen.current(p.folder).Revision; revision != p.revision {
 		p.revision = revision
 		p.reload()
 	}

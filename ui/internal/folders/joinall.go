@@ -93,7 +93,7 @@ func (v *Screen) UseRecoveryFile(path string) {
 // syncs reports whether a folder on this computer has a stream, or has moved from it.
 func (v *Screen) syncs(stream string) bool {
 	return slices.ContainsFunc(v.env.Folders.List(), func(f admin.Folder) bool {
-		return f.Stream == stream || slices.Contains(v.env.Folders.Details(f.Dir).Former, stream)
+		return f.Stream == stream || slices.Contains(f.Former, stream)
 	})
 }
 

@@ -93,7 +93,7 @@ func TestJoinProposesUnusedDirectory(t *testing.T) {
 	home := useHome(t, "Notes/a", "Notes 2")
 	s, m := openManaged(t, admin.Folder{Dir: filepath.Join(home, "Photos"), State: admin.FolderUpToDate})
 	m.OnRelay = []admin.RelayFolder{{Name: "Notes", Stream: "notes--2", Size: 9e9}}
-	m.Detail.FolderSummary = admin.FolderSummary{Size: 48e6, Current: 40e6, Earlier: 5e6, Changed: s.Now.Add(-5 * time.Minute), Computer: "Laptop"}
+	m.Folders[0].FolderSummary = admin.FolderSummary{Size: 48e6, Current: 40e6, Earlier: 5e6, Changed: s.Now.Add(-5 * time.Minute), Computer: "Laptop"}
 	s.Reload()
 	uitest.WantText(t, s.View.content, filepath.Join("~", "Photos"), "48 MB · Last change 5 min ago on Laptop", "Not on this computer · 9.0 GB")
 
@@ -150,10 +150,11 @@ func TestCardShowsBytesAndUploadsPurged(t *testing.T) {
 		Problems: []admin.FileProblem{{Path: "link", Skipped: true}, {Path: "a.mov", Purged: true}},
 	})
 	uitest.WantText(t, s.View.content, "Sending", "1.0 GB of 3.0 GB")
-	m.Detail = admin.FolderDetails{From: "Laptop", Left: 110 * time.Second}
+	m.Folders[0].From = "Laptop"
+	m.Folders[0].Left = 110 * time.Second
 	s.Reload()
 	uitest.WantText(t, s.View.content, "Receiving", "18 of 61 files from Laptop", "About 2 min left")
-	m.Detail.BothWays = true
+	m.Folders[0].BothWays = true
 	s.Reload()
 	uitest.WantText(t, s.View.content, "Sending and receiving")
 	uitest.WantNoText(t, s.View.content, "from Laptop")
@@ -174,8 +175,8 @@ func TestReleasedFoldersOfferNoNewOperations(t *testing.T) {
 func TestNoticeOfCopy(t *testing.T) {
 	s, m := openManaged(t, admin.Folder{Dir: "/notes", State: admin.FolderUpToDate})
 	for i := range 2 {
-		m.Detail.Copy = "20 files are missing"
-		m.Detail.CopyFound = s.Now.AddDate(0, 0, i)
+		m.Folders[0].Copy = "20 files are missing"
+		m.Folders[0].CopyFound = s.Now.AddDate(0, 0, i)
 		s.Reload()
 		uitest.WantText(t, s.View.Content(), "20 files are missing. History lists the changes.")
 

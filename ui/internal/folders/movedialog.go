@@ -55,7 +55,7 @@ func (v *Screen) openMoveDialog(f admin.Folder) {
 	}
 
 	history := "Earlier versions and deleted files"
-	if bytes := v.env.Folders.Details(f.Dir).Earlier; bytes > 0 {
+	if bytes := v.current(f).Earlier; bytes > 0 {
 		history += " (" + size(bytes) + ")"
 	}
 

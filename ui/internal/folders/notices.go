@@ -13,15 +13,14 @@ import (
 )
 
 // MassChanges returns an issue for each mass change of the given folders, newest first.
-func MassChanges(source admin.Folders, folders ...admin.Folder) (list []shell.Issue) {
+func MassChanges(folders ...admin.Folder) (list []shell.Issue) {
 	for _, f := range folders {
-		changes := source.Details(f.Dir).MassChanges
 		dismiss := "Dismiss"
-		if len(changes) > 1 {
+		if len(f.MassChanges) > 1 {
 			dismiss = "Dismiss all"
 		}
 
-		for _, m := range slices.Backward(changes) {
+		for _, m := range slices.Backward(f.MassChanges) {
 			p := problem.OfMassChange(f, m)
 			list = append(list, shell.Issue{
 				Severity: shell.Warning,

@@ -92,6 +92,16 @@ func AwaitsList(env *shell.Env) bool {
 	return status == admin.LinkConnected || status == admin.LinkConnecting
 }
 
+// current returns a new snapshot of f, or f if it has been removed. It does not block.
+func (v *Screen) current(f admin.Folder) admin.Folder {
+	for _, listed := range v.env.Folders.List() {
+		if listed.Dir == f.Dir {
+			return listed
+		}
+	}
+	return f
+}
+
 // Update shows the current state of the folders.
 func (v *Screen) Update() {
 	folders := v.env.Folders.List()
@@ -262,7 +272,7 @@ func (v *Screen) withLacking(f admin.Folder, show func(lacking, rescue string)) 
 			rescue = hinted.Hint()
 		}
 
-		known := describeLacking(v.env.Folders.Details(f.Dir).LeftOff, 0)
+		known := describeLacking(v.current(f).LeftOff, 0)
 		show(strings.TrimSpace(known+" Hearth cannot check whether this computer has the folder's files."), rescue)
 	})
 }

@@ -126,8 +126,12 @@ func TestActionsFollowState(t *testing.T) {
 
 func TestConflictsAndProblems(t *testing.T) {
 	long := strings.Repeat("long", 60)
+	var copies []admin.Conflict
+	for _, path := range []string{"a", "b", long, "fourth"} {
+		copies = append(copies, admin.Conflict{Copy: admin.FileVersion{Path: path}})
+	}
 	s := open(t, admin.Folder{
-		Dir: "/" + long, State: admin.FolderUpToDate, Conflicts: []string{"a", "b", long, "fourth"},
+		Dir: "/" + long, State: admin.FolderUpToDate, Conflicts: copies,
 		Problems: []admin.FileProblem{{Path: "link", Skipped: true}, {Path: "two\nlines", Message: "permission denied"}},
 	})
 	uitest.WantNoText(t, s.View.content, "fourth")
@@ -186,7 +190,7 @@ func TestAddDeviceIsOfferedUntilThereIsOne(t *testing.T) {
 func TestUsageOmitsAnotherRelay(t *testing.T) {
 	for state, want := range map[admin.FolderState]int64{admin.FolderPaused: 5, admin.FolderOtherRelay: 0} {
 		fake := screentest.NewFakeFolders(admin.Folder{Dir: "/notes", State: state})
-		fake.Detail.Current, fake.Detail.Earlier = 5, 5
+		fake.Folders[0].Current, fake.Folders[0].Earlier = 5, 5
 		if current, earlier := Usage(fake); current != want || earlier != want {
 			t.Errorf("state %d: got %d and %d bytes, want %d", state, current, earlier, want)
 		}

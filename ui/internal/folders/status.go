@@ -32,7 +32,7 @@ func List(source admin.Folders) []admin.Folder {
 // Problems returns the problems of all folders. source may be nil.
 func Problems(source admin.Folders) (list problem.List) {
 	for _, f := range List(source) {
-		list = append(list, problem.OfFolder(f, source.Details(f.Dir))...)
+		list = append(list, problem.OfFolder(f)...)
 	}
 	return list
 }
@@ -53,9 +53,8 @@ func Rows(source admin.Folders) (rows []Row) {
 	}
 
 	for _, f := range source.List() {
-		d := source.Details(f.Dir)
-		status, color := describeState(f, d)
-		rows = append(rows, Row{Name: printable(filepath.Base(f.Dir)), Size: d.Size, Status: status, Color: color})
+		status, color := describeState(f)
+		rows = append(rows, Row{Name: printable(filepath.Base(f.Dir)), Size: f.Size, Status: status, Color: color})
 	}
 	for _, f := range joinable(source) {
 		rows = append(rows, Row{Name: printable(f.Name), Size: f.Size, Status: describeUnjoined(f), Color: style.ColorMuted})
@@ -72,10 +71,10 @@ func Usage(source admin.Folders) (current, earlier int64) {
 
 	counted := make(map[string]bool) // two directories can sync one stream
 	for _, f := range source.List() {
-		if d := source.Details(f.Dir); !counted[f.Stream] && f.State != admin.FolderOtherRelay {
+		if !counted[f.Stream] && f.State != admin.FolderOtherRelay {
 			counted[f.Stream] = true
-			current += d.Current
-			earlier += d.Earlier
+			current += f.Current
+			earlier += f.Earlier
 		}
 	}
 	return current, earlier
@@ -120,11 +119,11 @@ func Summary(source admin.Folders) string {
 	has := func(s admin.FolderState) bool {
 		return slices.ContainsFunc(folders, func(f admin.Folder) bool { return f.State == s })
 	}
-	holds := func(f admin.Folder) bool { return f.State == admin.FolderUpToDate && source.Details(f.Dir).Held != "" }
+	holds := func(f admin.Folder) bool { return f.State == admin.FolderUpToDate && f.Held != "" }
 	switch {
 	case len(folders) == 0:
 		return ""
-	case len(MassChanges(source, folders...)) > 0:
+	case len(MassChanges(folders...)) > 0:
 		return "Folders: many files deleted or overwritten"
 	case len(Problems(source)) > 0:
 		return "Folders: need attention"
@@ -142,15 +141,15 @@ func Summary(source admin.Folders) string {
 	return "Folders: up to date"
 }
 
-func describeState(f admin.Folder, d admin.FolderDetails) (string, fyne.ThemeColorName) {
+func describeState(f admin.Folder) (string, fyne.ThemeColorName) {
 	switch f.State {
 	case admin.FolderStarting:
 		return "Starting…", style.ColorMuted
 	case admin.FolderSyncing:
-		if d.BothWays {
+		if f.BothWays {
 			return "Sending and receiving", theme.ColorNamePrimary
 		}
-		if d.From != "" {
+		if f.From != "" {
 			return "Receiving", theme.ColorNamePrimary
 		}
 		if f.TotalBytes > 0 {
@@ -158,10 +157,10 @@ func describeState(f admin.Folder, d admin.FolderDetails) (string, fyne.ThemeCol
 		}
 		return "Syncing…", theme.ColorNamePrimary
 	case admin.FolderUpToDate:
-		if len(problem.OfFolder(f, d)) > 0 {
+		if len(problem.OfFolder(f)) > 0 {
 			return "Needs attention", theme.ColorNameWarning
 		}
-		if d.Held != "" {
+		if f.Held != "" {
 			return "Large files wait", theme.ColorNameWarning
 		}
 		return "Up to date", theme.ColorNameSuccess
@@ -178,19 +177,19 @@ func describeState(f admin.Folder, d admin.FolderDetails) (string, fyne.ThemeCol
 }
 
 // describeFacts returns the text that follows the state.
-func describeFacts(f admin.Folder, d admin.FolderDetails, now time.Time) (text string) {
+func describeFacts(f admin.Folder, now time.Time) (text string) {
 	switch {
 	case f.State == admin.FolderSyncing:
 		if f.Total > 1 {
 			text = "· " + format.Number(f.Done) + " of " + format.Number(f.Total) + " files "
 		}
-		if d.From != "" && !d.BothWays {
-			text += "from " + printable(d.From)
+		if f.From != "" && !f.BothWays {
+			text += "from " + printable(f.From)
 		}
 	case f.State == admin.FolderOffline && !f.LastSync.IsZero():
 		text = "· Synced " + format.Ago(f.LastSync, now)
-	case !d.Changed.IsZero():
-		text = "· " + size(d.Size) + " · Last change " + format.Ago(d.Changed, now) + " on " + printable(d.Computer)
+	case !f.Changed.IsZero():
+		text = "· " + size(f.Size) + " · Last change " + format.Ago(f.Changed, now) + " on " + printable(f.Computer)
 	}
 	return text
 }

@@ -40,7 +40,7 @@ func TestHeldFilesAreNotUpToDate(t *testing.T) {
 	s, m := openManaged(t, admin.Folder{Dir: "/photos", State: admin.FolderUpToDate})
 	m.Settings.HoldLarge = true
 	m.Away = true
-	m.Detail.Held = "2 large files wait"
+	m.Folders[0].Held = "2 large files wait"
 	s.Reload()
 
 	uitest.WantText(t, s.View.content, "Large files wait", "2 large files wait.", "Away from home")

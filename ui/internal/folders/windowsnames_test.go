@@ -9,7 +9,7 @@ import (
 
 func TestWindowsNameIsNoIssue(t *testing.T) {
 	s, m := openManaged(t, admin.Folder{Dir: "/photos", State: admin.FolderUpToDate})
-	m.Detail.Warning = `names with ":" are synced, but never reach Windows. If you use Windows, rename "d/a:b" and any like it`
+	m.Folders[0].Warning = `names with ":" are synced, but never reach Windows. If you use Windows, rename "d/a:b" and any like it`
 	s.Reload()
 
 	uitest.WantText(t, s.View.content, "Up to date", `Names with ":" are synced`)

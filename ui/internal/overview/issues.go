@@ -76,7 +76,7 @@ func (h Health) Problems() problem.List {
 // most severe first, and then the news that only a window has.
 func (h Health) Issues() []shell.Issue {
 	var list issues
-	massChanges := folders.MassChanges(h.Folders, folders.List(h.Folders)...)
+	massChanges := folders.MassChanges(folders.List(h.Folders)...)
 	for _, p := range h.Problems() {
 		if p.Code != problem.MassChange {
 			list = append(list, h.issueOf(p))

@@ -96,7 +96,7 @@ func wantOneLine(t *testing.T, cards ...*card) {
 func TestStorageShowsItsBarWithFolders(t *testing.T) {
 	h := screentest.New(t)
 	source := screentest.NewFakeFolders(admin.Folder{Dir: "/photos", State: admin.FolderUpToDate})
-	source.Detail.Current = 5000
+	source.Folders[0].Current = 5000
 	h.Env.Folders = source
 	s := openOverview(t, h)
 	uitest.WantText(t, s.View.storage.content, "Current files 5.0 kB")

@@ -65,7 +65,7 @@ func (m *Manager) runCleanup(ctx context.Context, dir string, plan foldersync.Pl
 		f.reportWeekly(0, nil)
 		if plan.EndsMassChanges { // the sync may not make another pass for a long time
 			last := plan.MassChanges[len(plan.MassChanges)-1].Number
-			f.update(func(d *admin.FolderDetails) {
+			f.update(func(d *admin.Folder) {
 				d.MassChanges = slices.DeleteFunc(slices.Clone(d.MassChanges), func(c admin.MassChange) bool { return c.Number <= last })
 			})
 		}

@@ -48,8 +48,8 @@ func (m *Manager) LeaveOff(ctx context.Context, dir string, r admin.LeaveOffRequ
 	var backup string
 	err := m.edit(dir, func(f *folder) error {
 		report := func(p admin.LeaveOffProgress) {
-			if status := *f.status.Load(); status.State != admin.FolderSyncing { // no worker would notice a change
-				f.publish(status, admin.FolderSyncing, "")
+			if f.snapshot().State != admin.FolderSyncing { // no worker would notice a change
+				f.publish(admin.FolderSyncing, "")
 			}
 			progress(p)
 		}
@@ -108,7 +108,7 @@ func (f *folder) loadLeftOff() {
 		slog.Debug("cannot read a folder's left-off directories", "folder", f.options.Dir, "error", err)
 		return
 	}
-	f.update(func(d *admin.FolderDetails) { d.LeftOff = dirs })
+	f.update(func(d *admin.Folder) { d.LeftOff = dirs })
 }
 
 func convertListing(dir string, l foldersync.Listing) admin.Listing {

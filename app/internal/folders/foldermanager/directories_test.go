@@ -21,13 +21,13 @@ func (f *fixture) addFilm() string {
 	name := filepath.Join(f.dir, "Videos", "film.mp4")
 	check(f.t, os.Mkdir(filepath.Dir(name), 0o700))
 	check(f.t, os.WriteFile(name, []byte(film), 0o600))
-	f.waitUntil(func() bool { return f.Details(f.dir).Size == int64(len("one"+film)) })
+	f.waitUntil(func() bool { return f.listed(f.dir).Size == int64(len("one"+film)) })
 	return name
 }
 
 func (f *fixture) waitForLeftOff(want ...string) {
 	f.t.Helper()
-	f.waitUntil(func() bool { return slices.Equal(f.Details(f.dir).LeftOff, want) })
+	f.waitUntil(func() bool { return slices.Equal(f.listed(f.dir).LeftOff, want) })
 }
 
 func exists(name string) bool {

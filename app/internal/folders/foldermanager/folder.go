@@ -37,15 +37,15 @@ type folder struct {
 	pause pauseState
 	stop  func() // ends the worker and waits for it
 
-	key    atomic.Pointer[[]byte]       // nil until loaded
-	status atomic.Pointer[admin.Folder] // written only by the worker while there is one
+	key atomic.Pointer[[]byte] // nil until loaded
 
 	mu       sync.Mutex
-	details  admin.FolderDetails // guarded by mu
-	transfer transfer            // guarded by mu
-	settled  transfer            // as of the last pass that changed a file; guarded by mu
+	status   admin.Folder // guarded by mu
+	copies   []string     // the paths behind status.Conflicts; guarded by mu
+	transfer transfer     // guarded by mu
+	settled  transfer     // as of the last pass that changed a file; guarded by mu
 
-	measured      atomic.Bool // the summary in details is current
+	measured      atomic.Bool // the summary in status is current
 	leftOffLoaded atomic.Bool // and so are its left-off directories
 	position      uint64      // in the stream; used only by the worker while there is one
 
@@ -67,10 +67,10 @@ func (m *Manager) newFolder(s savedFolder) *folder {
 		Relay: folderrelay.LocalRelay(m.data, f.state), Computer: folderrelay.DeviceName(m.data), OnMoveRepeated: f.reportRepeatedMove,
 		OnCopy: f.reportCopy,
 	}
-	f.status.Store(&admin.Folder{Dir: s.Dir, Stream: s.Stream})
+	f.status = admin.Folder{Dir: s.Dir, Stream: s.Stream}
 	for _, p := range savedProblems(f.state) {
 		if p.Code == problem.FilesDropped { // the folder may not open
-			f.details.Dropped = p.Advice
+			f.status.Dropped = p.Advice
 		}
 	}
 	return f
@@ -85,10 +85,10 @@ func (m *Manager) restart(f *folder, r request) {
 	f.leftOffLoaded.Store(false)
 	f.endTransfer()
 	m.adoptStream(f)
-	f.update(func(d *admin.FolderDetails) { d.PausedByAll = f.pause == pausedByAll })
+	f.update(func(d *admin.Folder) { d.PausedByAll = f.pause == pausedByAll })
 	if f.pause != notPaused {
 		recordPause(f.state)
-		f.publish(*f.status.Load(), admin.FolderPaused, "")
+		f.publish(admin.FolderPaused, "")
 		return
 	}
 
@@ -96,7 +96,7 @@ func (m *Manager) restart(f *folder, r request) {
 		CollectEarly()
 	}
 
-	f.publish(*f.status.Load(), admin.FolderStarting, "")
+	f.publish(admin.FolderStarting, "")
 	ctx, cancel := context.WithCancel(m.ctx)
 	var worker sync.WaitGroup
 	worker.Go(func() { f.run(ctx, r) })
@@ -199,7 +199,7 @@ func (f *folder) withSecrets(ctx context.Context, passphrase string) (o foldersy
 	return o, err
 }
 
-func (f *folder) stream() string { return f.status.Load().Stream }
+func (f *folder) stream() string { return f.snapshot().Stream }
 
 // saveKey stores key if it is known and has changed.
 func (f *folder) saveKey(ctx context.Context, key []byte) error {
@@ -217,28 +217,26 @@ func (f *folder) report(s foldersync.Status) {
 		f.measured.Store(false)
 	}
 
-	next := *f.status.Load()
-	next.Recovered = s.Recovered
+	f.update(func(d *admin.Folder) { d.Recovered = s.Recovered })
 	if s.Downloaded {
 		f.leftOffLoaded.Store(false) // the user may have edited the rules
-		if s.Sent+s.Received > 0 || !slices.Equal(s.Conflicts, next.Conflicts) {
+		if s.Sent+s.Received > 0 || !slices.Equal(s.Conflicts, f.conflictCopies()) {
 			f.loadConflicts(s.Conflicts)
 		}
-		f.update(func(d *admin.FolderDetails) {
+		f.update(func(d *admin.Folder) {
 			d.MassChanges = s.MassChanges
 			d.Revision += s.Sent + s.Received
 		})
-		next.Conflicts = s.Conflicts
 	}
 
 	// A pass can end while large files still move. A failed pass lists no problems.
 	if s.Phase == foldersync.Idle || s.Phase == foldersync.Syncing && s.Downloaded {
-		next.Problems = convertProblems(s.Problems)
 		var held string
 		if i := slices.IndexFunc(s.Problems, func(p foldersync.Problem) bool { return p.Held }); i >= 0 {
 			held = s.Problems[i].Message
 		}
-		f.update(func(d *admin.FolderDetails) {
+		f.update(func(d *admin.Folder) {
+			d.Problems = convertProblems(s.Problems)
 			d.Held = held
 			d.Warning = s.Warning
 			d.Dropped = s.Dropped
@@ -248,13 +246,12 @@ func (f *folder) report(s foldersync.Status) {
 	switch s.Phase {
 	case foldersync.Syncing:
 		f.track(s, time.Now())
-		f.publish(next, next.State, next.Message) // List shows a transfer that lasts
+		wake.Signal(f.changed) // List shows a transfer that lasts
 	case foldersync.Idle:
 		f.track(s, time.Now())
-		next.LastSync = s.LastSync
-		f.publish(next, admin.FolderUpToDate, "")
+		f.update(func(d *admin.Folder) { d.LastSync = s.LastSync })
+		f.publish(admin.FolderUpToDate, "")
 	case foldersync.Retrying:
-		f.status.Store(&next)
 		f.fail(s.Err)
 	}
 }
@@ -262,7 +259,7 @@ func (f *folder) report(s foldersync.Status) {
 // reportCopy implements [foldersync.Options.OnCopy].
 func (f *folder) reportCopy(notice string) {
 	slog.Warn(`a folder was replaced by a copy; "hearth history" lists the changes`, "folder", f.options.Dir, "notice", notice)
-	f.update(func(d *admin.FolderDetails) {
+	f.update(func(d *admin.Folder) {
 		d.Copy = notice
 		d.CopyFound = time.Now()
 	})
@@ -270,7 +267,7 @@ func (f *folder) reportCopy(notice string) {
 
 func convertProblems(problems []foldersync.Problem) (list []admin.FileProblem) {
 	for _, p := range problems {
-		if p.Held { // see admin.FolderDetails
+		if p.Held { // see admin.Folder.Held
 			continue
 		}
 		list = append(list, admin.FileProblem{
@@ -284,18 +281,32 @@ func (f *folder) loadConflicts(copies []string) {
 	conflicts, err := foldersync.Conflicts(f.options.Data, f.options.Dir, copies)
 	if err != nil {
 		slog.Warn("cannot read a folder's conflicts", "folder", f.options.Dir, "error", err)
-		conflicts = nil
-		for _, name := range copies {
-			conflicts = append(conflicts, admin.Conflict{Copy: admin.FileVersion{Path: name}})
-		}
+		conflicts = namedConflicts(copies)
 	}
-	f.update(func(d *admin.FolderDetails) { d.Conflicts = conflicts })
+	f.update(func(d *admin.Folder) {
+		d.Conflicts = conflicts
+		f.copies = copies
+	})
 }
 
-func (f *folder) update(change func(*admin.FolderDetails)) {
+// namedConflicts returns conflicts that have only the paths of their copies.
+func namedConflicts(copies []string) (list []admin.Conflict) {
+	for _, name := range copies {
+		list = append(list, admin.Conflict{Copy: admin.FileVersion{Path: name}})
+	}
+	return list
+}
+
+func (f *folder) conflictCopies() []string {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	change(&f.details)
+	return f.copies
+}
+
+func (f *folder) update(change func(*admin.Folder)) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	change(&f.status)
 	wake.Signal(f.changed)
 }
 
@@ -310,7 +321,7 @@ func (f *folder) reportWeekly(_ int64, err error) {
 
 func (f *folder) fail(err error) {
 	f.endTransfer()
-	f.update(func(d *admin.FolderDetails) { d.NeedsSpace = needsSpace(err) })
+	f.update(func(d *admin.Folder) { d.NeedsSpace = needsSpace(err) })
 
 	state, message := admin.FolderFailed, reword(err).Error()
 	switch moved, isMoved := errors.AsType[*foldersync.MovedError](err); {
@@ -337,13 +348,21 @@ func (f *folder) fail(err error) {
 	case errors.Is(err, foldersync.ErrState), errors.Is(err, foldersync.ErrOtherStream):
 		message += ". To start over, remove the folder here and join it again, which needs its passphrase or the recovery file"
 	}
-	f.publish(*f.status.Load(), state, message)
+	f.publish(state, message)
 }
 
-func (f *folder) publish(next admin.Folder, state admin.FolderState, message string) {
-	next.State, next.Message = state, message
-	f.status.Store(&next)
-	wake.Signal(f.changed)
+func (f *folder) publish(state admin.FolderState, message string) {
+	f.update(func(d *admin.Folder) {
+		d.State = state
+		d.Message = message
+	})
+}
+
+// snapshot returns the status without the running transfer.
+func (f *folder) snapshot() admin.Folder {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return f.status
 }
 
 // needsSpace reports whether err comes from a full disk or quota, on this computer or on the relay.

@@ -60,21 +60,6 @@ func (m *Manager) Restore(ctx context.Context, dir string, v admin.FileVersion) 
 	return result.Kept, reword(err)
 }
 
-// Details implements [admin.Folders].
-func (m *Manager) Details(dir string) admin.FolderDetails {
-	f, err := m.find(dir)
-	if err != nil {
-		return admin.FolderDetails{}
-	}
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	d := f.details
-	d.From = f.transfer.from
-	d.BothWays = f.transfer.last.BothWays
-	d.Left = f.transfer.left(time.Now())
-	return d
-}
-
 // Changes implements [admin.Folders].
 func (m *Manager) Changes(dir string) ([]admin.FolderChange, error) {
 	return foldersync.Changes(m.data, dir)
@@ -100,7 +85,7 @@ func (m *Manager) Rewind(ctx context.Context, dir string, w admin.Rewind, progre
 	plan, err := foldersync.Rewind(m.limited(ctx), o, w, unsigned(progress))
 	complete := err == nil && w.Path == "." && len(plan.Expired) == 0
 	undone := func(c admin.MassChange) bool { return c.Number == w.Undo || w.Before > 0 && c.Number >= w.Before }
-	f.update(func(d *admin.FolderDetails) { // a paused folder has no worker that would
+	f.update(func(d *admin.Folder) { // a paused folder has no worker that would
 		d.Revision++
 		if complete {
 			d.MassChanges = slices.DeleteFunc(slices.Clone(d.MassChanges), undone)
@@ -143,10 +128,10 @@ func (m *Manager) DismissMassChanges(dir string) error {
 		if err := foldersync.DismissMassChanges(m.data, dir); err != nil {
 			return err
 		}
-		details := m.Details(dir)
-		details.MassChanges = nil
-		saveProblems(f.state, problem.OfFolder(*f.status.Load(), details))
-		f.update(func(d *admin.FolderDetails) { d.MassChanges = nil })
+		status := f.snapshot()
+		status.MassChanges = nil
+		saveProblems(f.state, problem.OfFolder(status))
+		f.update(func(d *admin.Folder) { d.MassChanges = nil })
 		return nil
 	})
 }
@@ -159,7 +144,7 @@ func (m *Manager) ResolveConflict(dir, path string, keepCopy bool) error {
 	}
 
 	err = foldersync.ResolveConflict(m.ctx, o, path, keepCopy)
-	f.loadConflicts(f.status.Load().Conflicts)
+	f.loadConflicts(f.conflictCopies())
 	return reword(err)
 }
 

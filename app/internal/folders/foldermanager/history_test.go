@@ -24,10 +24,10 @@ func TestUndoAndDismissWhilePaused(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
 	f.editFiles(func(name string) error { return os.WriteFile(name, []byte(name), 0o600) })
-	deleteAll := func() admin.FolderDetails {
+	deleteAll := func() admin.Folder {
 		f.editFiles(os.Remove)
 		check(t, f.Pause(f.dir))
-		d := f.Details(f.dir)
+		d := f.listed(f.dir)
 		if len(d.MassChanges) != 1 || d.MassChanges[0].Deleted != 6 {
 			t.Fatalf("details = %+v, want 6 deleted files", d)
 		}
@@ -36,13 +36,13 @@ func TestUndoAndDismissWhilePaused(t *testing.T) {
 
 	before := deleteAll()
 	plan, err := f.Rewind(t.Context(), f.dir, admin.Rewind{Path: ".", Undo: before.MassChanges[0].Number}, noProgress)
-	if d := f.Details(f.dir); err != nil || plan.Added != 6 || len(d.MassChanges) > 0 || d.Revision == before.Revision {
+	if d := f.listed(f.dir); err != nil || plan.Added != 6 || len(d.MassChanges) > 0 || d.Revision == before.Revision {
 		t.Fatalf("plan = %+v, %v; details = %+v", plan, err, d)
 	}
 
 	deleteAll()
 	check(t, f.DismissMassChanges(f.dir))
-	if d := f.Details(f.dir); len(d.MassChanges) > 0 {
+	if d := f.listed(f.dir); len(d.MassChanges) > 0 {
 		t.Errorf("details = %+v after dismissing", d)
 	}
 }
@@ -71,12 +71,12 @@ func TestConflictIsListedAndResolved(t *testing.T) {
 	f := newFixture(t)
 	const name = "todo (conflict from laptop 2026-03-14 09.26).md"
 	check(t, os.WriteFile(filepath.Join(f.dir, name), []byte("other"), 0o600))
-	apptest.Eventually(t, "the conflict is listed", func() bool { return len(f.Details(f.dir).Conflicts) == 1 })
+	apptest.Eventually(t, "the conflict is listed", func() bool { return len(f.listed(f.dir).Conflicts) == 1 })
 
 	check(t, f.Pause(f.dir))
 	check(t, f.ResolveConflict(f.dir, name, true))
-	if text, _ := os.ReadFile(f.file); string(text) != "other" || len(f.Details(f.dir).Conflicts) > 0 {
-		t.Errorf("the file holds %q; details = %+v", text, f.Details(f.dir))
+	if text, _ := os.ReadFile(f.file); string(text) != "other" || len(f.listed(f.dir).Conflicts) > 0 {
+		t.Errorf("the file holds %q; details = %+v", text, f.listed(f.dir))
 	}
 }
 
@@ -92,7 +92,7 @@ func TestHistoryAfterMove(t *testing.T) {
 		t.Errorf("History = %+v, %v", versions, err)
 	}
 
-	notices := f.Details(f.dir).MassChanges
+	notices := f.listed(f.dir).MassChanges
 	if len(notices) != 1 {
 		t.Fatalf("notices = %+v", notices)
 	}

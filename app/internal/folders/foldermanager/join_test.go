@@ -35,7 +35,7 @@ func TestJoinAfterRestore(t *testing.T) {
 		backup, err := source.BackUp(t.Context(), "", nil)
 		check(t, err)
 		check(t, os.WriteFile(f.file, []byte("four"), 0o600))
-		f.waitUntil(func() bool { return f.Details(f.dir).Size == 4 })
+		f.waitUntil(func() bool { return f.listed(f.dir).Size == 4 })
 
 		check(t, f.server.Close())
 		job, err := restore.Open(data, restore.Source{Request: admin.RestoreRequest{File: filepath.Join(relay.BackupFolder(data), backup.Name)}}, nil)

@@ -136,8 +136,11 @@ func (m *Manager) Close() {
 // List implements [admin.Folders].
 func (m *Manager) List() (list []admin.Folder) {
 	for _, f := range m.all() {
-		status := *f.status.Load()
 		f.mu.Lock()
+		status := f.status
+		status.From = f.transfer.from
+		status.BothWays = f.transfer.last.BothWays
+		status.Left = f.transfer.left(time.Now())
 		f.transfer.overlay(&status, time.Now())
 		f.mu.Unlock()
 		if failure := f.weeklyFailure.Load(); failure != nil && status.Message == "" {

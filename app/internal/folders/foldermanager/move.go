@@ -8,6 +8,7 @@ import (
 
 	"hearth/app/internal/folders/folderrelay"
 	"hearth/app/internal/folders/foldersync"
+	"hearth/relay/admin"
 	"hearth/relay/client"
 )
 
@@ -85,9 +86,7 @@ func (m *Manager) adoptStream(f *folder) {
 		return
 	}
 
-	status := *f.status.Load()
-	status.Stream = stream
-	f.status.Store(&status)
+	f.update(func(d *admin.Folder) { d.Stream = stream })
 	f.key.Store(nil) // the stored key is at least as new
 	if err := m.save(m.folders); err != nil {
 		slog.Warn("cannot save a folder's new stream", "folder", f.options.Dir, "error", err)

@@ -22,7 +22,7 @@ func (f *fixture) wantPauses(want string) {
 	var got string
 	for _, folder := range f.List() {
 		paused := folder.State == admin.FolderPaused
-		byAll := f.Details(folder.Dir).PausedByAll
+		byAll := folder.PausedByAll
 		switch {
 		case paused && byAll:
 			got += "A"

@@ -151,7 +151,7 @@ func TestFolderThatNeedsSpaceGetsNoAdviceToStartOver(t *testing.T) {
 		folder := f.folders[0]
 		folder.report(foldersync.Status{Phase: foldersync.Retrying, Err: err})
 		saved := savedProblems(folder.state)[0]
-		shown := problem.OfFolder(*folder.status.Load(), f.Details(f.dir))[0]
+		shown := problem.OfFolder(folder.snapshot())[0]
 		if strings.Contains(saved.Hint, "--forget") != want || shown.Hint != saved.Hint {
 			t.Errorf("%v: got the hints %q and %q", err, saved.Hint, shown.Hint)
 		}

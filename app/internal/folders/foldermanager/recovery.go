@@ -26,7 +26,7 @@ func (m *Manager) Coverage(ctx context.Context) (admin.Coverage, error) {
 			continue
 		}
 
-		if f.status.Load().State == admin.FolderLocked {
+		if f.snapshot().State == admin.FolderLocked {
 			c.Folders[i].State = admin.CoverageLocked
 			c.Folders[i].Reason = "enter the folder's passphrase"
 		}

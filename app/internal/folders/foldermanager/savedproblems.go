@@ -42,8 +42,8 @@ func RecordStatus(state, dir string, s foldersync.Status) {
 	case s.Phase == foldersync.Retrying:
 		RecordFailure(state, dir, s)
 	default:
-		f := admin.Folder{Dir: dir, Problems: convertProblems(s.Problems), Conflicts: s.Conflicts}
-		saveProblems(state, problem.OfFolder(f, admin.FolderDetails{MassChanges: s.MassChanges, Dropped: s.Dropped}))
+		f := admin.Folder{Dir: dir, Problems: convertProblems(s.Problems), Conflicts: namedConflicts(s.Conflicts), MassChanges: s.MassChanges, Dropped: s.Dropped}
+		saveProblems(state, problem.OfFolder(f))
 		clearOutage(state)
 	}
 }
@@ -80,8 +80,11 @@ func recordPause(state string) {
 
 // RecordFailure saves that s.Err has stopped the folder at dir, until a sync succeeds.
 func RecordFailure(state, dir string, s foldersync.Status) {
-	f := admin.Folder{Dir: dir, State: admin.FolderFailed, Message: s.Err.Error()}
-	list := problem.OfFolder(f, admin.FolderDetails{MassChanges: s.MassChanges, Dropped: s.Dropped, NeedsSpace: needsSpace(s.Err)})
+	f := admin.Folder{
+		Dir: dir, State: admin.FolderFailed, Message: s.Err.Error(),
+		MassChanges: s.MassChanges, Dropped: s.Dropped, NeedsSpace: needsSpace(s.Err),
+	}
+	list := problem.OfFolder(f)
 
 	// A failure says nothing about the files that were lost before.
 	var losses problem.List

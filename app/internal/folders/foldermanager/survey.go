@@ -49,7 +49,7 @@ func (m *Manager) joinable(streams []client.BlobStream) (list []admin.RelayFolde
 	for _, f := range m.List() {
 		if f.State != admin.FolderOtherRelay {
 			here[foldername.Base(f.Stream)] = true
-			former = append(former, m.Details(f.Dir).Former...)
+			former = append(former, f.Former...)
 		}
 	}
 
@@ -160,5 +160,5 @@ func (f *folder) measure() {
 	}
 
 	summary, _ := foldersync.Summarize(f.options.Data, f.options.Dir) // the worker reports the error
-	f.update(func(d *admin.FolderDetails) { d.FolderSummary = summary })
+	f.update(func(d *admin.Folder) { d.FolderSummary = summary })
 }

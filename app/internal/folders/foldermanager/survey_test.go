@@ -29,7 +29,7 @@ func (f *fixture) waitUntil(done func() bool) {
 	deadline := time.Now().Add(2 * apptest.Timeout) // unrelated changes signal too
 	for f.Joinable(); !done() && !f.t.Failed(); f.Joinable() {
 		if time.Now().After(deadline) {
-			f.t.Fatalf("timed out with the details %+v", f.Details(f.dir))
+			f.t.Fatalf("timed out with the details %+v", f.listed(f.dir))
 		}
 		apptest.WantSignal(f.t, f.Changed())
 	}
@@ -66,13 +66,13 @@ func TestJoinFromTheList(t *testing.T) {
 
 	check(t, other.Add(t.Context(), admin.FolderRequest{Dir: other.dir, Stream: listed.Stream, Passphrase: passphrase, Join: true}))
 	other.wantJoinable()
-	other.waitUntil(func() bool { return other.Details(other.dir).Size == 3 })
-	if d := other.Details(other.dir); d.Current != listed.Size || d.Earlier != 0 || d.Changed.IsZero() || d.Unlisted {
+	other.waitUntil(func() bool { return other.listed(other.dir).Size == 3 })
+	if d := other.listed(other.dir); d.Current != listed.Size || d.Earlier != 0 || d.Changed.IsZero() || d.Unlisted {
 		t.Errorf("summary = %+v; the relay stores %d bytes", d.FolderSummary, listed.Size)
 	}
 
 	check(t, os.Remove(f.file))
-	other.waitUntil(func() bool { return other.Details(other.dir).Earlier == listed.Size })
+	other.waitUntil(func() bool { return other.listed(other.dir).Earlier == listed.Size })
 	if refusals, err := f.server.Refusals(t.Context()); len(refusals) > 0 || err != nil {
 		t.Errorf("refusals = %+v, %v", refusals, err)
 	}
@@ -105,7 +105,7 @@ func TestMovedFolderIsListedOnce(t *testing.T) {
 	other.wantJoinable("Notes=notes--3")
 
 	f.moveTo("any-name", "fourth passphrase")
-	f.waitUntil(func() bool { return len(f.Details(f.dir).Former) == 3 })
+	f.waitUntil(func() bool { return len(f.listed(f.dir).Former) == 3 })
 	f.wantJoinable()
 }
 
@@ -130,8 +130,8 @@ func TestVersionsFollowTheRelaysName(t *testing.T) {
 	_, err := f.server.Change(t.Context(), admin.Change{Name: new("Küche")})
 	check(t, err)
 	check(t, os.WriteFile(f.file, []byte("four"), 0o600))
-	f.waitUntil(func() bool { return f.Details(f.dir).Size == 4 })
-	if got := f.Details(f.dir).Computer; got != "Küche" {
+	f.waitUntil(func() bool { return f.listed(f.dir).Size == 4 })
+	if got := f.listed(f.dir).Computer; got != "Küche" {
 		t.Errorf("computer = %q", got)
 	}
 }
@@ -144,7 +144,7 @@ func TestMassChangeShowsWhileUploadsAreRefused(t *testing.T) {
 	for want, downloaded := range []bool{false, true} {
 		s.Downloaded = downloaded
 		f.folders[0].report(s)
-		if got := f.Details(f.dir).MassChanges; len(got) != want {
+		if got := f.listed(f.dir).MassChanges; len(got) != want {
 			t.Errorf("downloaded = %v: got %v", downloaded, got)
 		}
 	}
@@ -220,9 +220,8 @@ func TestPassEndsDuringTransfer(t *testing.T) {
 	want := func(n int) {
 		t.Helper()
 		got := f.List()[0]
-		details := f.Details(f.dir)
-		if len(got.Problems) != n || len(got.Conflicts) != n || len(details.MassChanges) != n || len(details.Held) != n {
-			t.Errorf("got %+v and %+v, want %d of each notice", got, details, n)
+		if len(got.Problems) != n || len(got.Conflicts) != n || len(got.MassChanges) != n || len(got.Held) != n {
+			t.Errorf("got %+v, want %d of each notice", got, n)
 		}
 	}
 
@@ -316,4 +315,14 @@ func TestFolderOfCommandIsOnThisComputer(t *testing.T) {
 	if got := f.Joinable(); len(got) != 1 || got[0].Dir != f.dir {
 		t.Errorf("got %+v, want the folder at %s", got, f.dir)
 	}
+}
+
+// listed returns the folder at dir as List has it, or the zero value.
+func (f *fixture) listed(dir string) admin.Folder {
+	for _, folder := range f.List() {
+		if folder.Dir == dir {
+			return folder
+		}
+	}
+	return admin.Folder{}
 }

@@ -16,7 +16,6 @@ type FakeFolders struct {
 	Calls    []any // the main argument of each change
 	Err      error // returned by each change
 
-	Detail   admin.FolderDetails
 	OnRelay  []admin.RelayFolder
 	Timeline []admin.FolderChange
 	Plan     admin.RewindPlan
@@ -77,9 +76,6 @@ type unimplemented struct{ admin.Folders }
 func NewFakeFolders(f admin.Folder) *FakeFolders {
 	return &FakeFolders{Folders: []admin.Folder{f}}
 }
-
-// Details returns Detail.
-func (f *FakeFolders) Details(string) admin.FolderDetails { return f.Detail }
 
 // Joinable returns OnRelay.
 func (f *FakeFolders) Joinable() []admin.RelayFolder {
