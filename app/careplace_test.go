@@ -18,8 +18,7 @@ func TestReplaceCAOfOlderRelay(t *testing.T) {
 	client := adminhttp.NewClient(adminhttp.At(older.URL, ""))
 	defer client.Close()
 
-	owner := client
-	err := replaceCA(t.Context(), io.Discard, owner)
+	err := replaceCA(t.Context(), io.Discard, client)
 	if err == nil || !strings.Contains(err.Error(), "too old") {
 		t.Errorf("got %v, want an error about the relay's age", err)
 	}

@@ -40,8 +40,7 @@ func startBlobRelay(t *testing.T, dir string, o relay.Options) blobRelay {
 	srv.Append(t, "photos", 0, []byte("x"))
 	c := adminhttp.NewClient(adminhttp.At(srv.URL, srv.OwnerToken()))
 	t.Cleanup(func() { c.Close() })
-	owner := c
-	return blobRelay{srv, t, dir, "/blobs/v1/streams/photos/" + srv.Stream(t, "photos").Identity, owner}
+	return blobRelay{srv, t, dir, "/blobs/v1/streams/photos/" + srv.Stream(t, "photos").Identity, c}
 }
 
 func blobID(data string) protocol.BlobID { return sha256.Sum256([]byte(data)) }

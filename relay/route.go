@@ -145,8 +145,7 @@ func isMCP(req *http.Request) bool { return strings.TrimSuffix(req.URL.Path, "/"
 // [Relay.Console]; a program can wrap it to add settings and addresses.
 func (r *Relay) SetAdminConsole(c admin.Owner) {
 	r.adminConsole.Store(&c)
-	o, _ := admin.Adapt(c)
-	r.admin.Store(new(adminhttp.Handler(o, r.authorizeAdmin)))
+	r.admin.Store(new(adminhttp.Handler(c, r.authorizeAdmin)))
 }
 
 // serveAdmin serves /admin. Shutdown cancels the request, because the change feed never

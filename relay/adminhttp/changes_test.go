@@ -28,12 +28,12 @@ func awaitChange(t *testing.T, changed <-chan struct{}, what string) {
 
 // countingConsole counts the active subscriptions to Changes.
 type countingConsole struct {
-	admin.Relay
+	admin.Owner
 	following *atomic.Int32
 }
 
 func (c countingConsole) Changes() (<-chan struct{}, func()) {
-	changed, stop := c.Relay.Changes()
+	changed, stop := c.Owner.Changes()
 	c.following.Add(1)
 	return changed, func() { stop(); c.following.Add(-1) }
 }

@@ -63,20 +63,19 @@ func eachReader(t *testing.T, c admin.Reader, name string, test func(*testing.T,
 		"0.8":    serve(asEighthRelease(handler(c))),
 	} {
 		t.Run(way, func(t *testing.T) {
-			owner := c
-			r := browse.NewReader(owner, s)
+			r := browse.NewReader(c, s)
 			test(t, r)
-			if r.OldRelay() != (way == "old") {
+			if r.OldRelay() {
 				t.Errorf("OldRelay is %v", r.OldRelay())
 			}
 
 			other := s
 			other.Identity = "00"
-			if _, err := browse.NewReader(owner, other).Record(t.Context(), 1); !errors.Is(err, browse.ErrReplaced) {
+			if _, err := browse.NewReader(c, other).Record(t.Context(), 1); !errors.Is(err, browse.ErrReplaced) {
 				t.Errorf("replaced stream: %v", err)
 			}
 			other.Name = "missing"
-			if _, err := browse.NewReader(owner, other).Record(t.Context(), 1); !errors.Is(err, admin.ErrNotFound) {
+			if _, err := browse.NewReader(c, other).Record(t.Context(), 1); !errors.Is(err, admin.ErrNotFound) {
 				t.Errorf("missing stream: %v", err)
 			}
 		})

@@ -48,9 +48,8 @@ func TestAdministratorConsole(t *testing.T) {
 	defer cancel()
 	srv := startRelay(t, t.TempDir(), 0)
 	l := startLink(t, pairWith(t, srv), config.File{})
-	client := adminhttp.NewClient(adminhttp.At(l.State().URL, l.token))
-	defer client.Close()
-	owner := client
+	owner := adminhttp.NewClient(adminhttp.At(l.State().URL, l.token))
+	defer owner.Close()
 	wantError := func(err error, text string) {
 		t.Helper()
 		if err == nil || !strings.Contains(err.Error(), text) {

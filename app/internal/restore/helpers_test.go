@@ -184,10 +184,7 @@ func (h *home) backUp(p backup.Plan) admin.RestoreRequest {
 func (h *home) backUpOffsite(server *buckettest.Server) admin.RestoreRequest {
 	h.Helper()
 	b := admin.Bucket(server.Config("hearth"))
-	var owner any = h.relay.Console()
-	_, err := owner.(interface {
-		BackUpOffsite(context.Context, admin.Bucket) (admin.Backup, error)
-	}).BackUpOffsite(h.Context(), b)
+	_, err := h.relay.Console().BackUpOffsite(h.Context(), b)
 	h.must(err)
 	return admin.RestoreRequest{Bucket: b, RecoveryFile: h.key}
 }

@@ -238,9 +238,7 @@ func TestAdoptedBlobsOutliveDeletion(t *testing.T) {
 	aside := relaytest.Restore(t, relay.Restore{File: file, Force: true}, r.dir).Aside
 
 	srv := relaytest.Start(t, r.dir)
-	owner := srv.Console().(interface {
-		DeleteBlobs(context.Context, admin.BlobDeletion) (int64, error)
-	})
+	owner := srv.Console()
 	deletion := admin.BlobDeletion{
 		Space: "default", Stream: "photos", Retirement: srv.Cursor(t, "photos"), IDs: []protocol.BlobID{blobID("old"), blobID("newer")},
 	}

@@ -91,9 +91,7 @@ func (l ruleLayout) Layout(objects []fyne.CanvasObject, size fyne.Size) {
 // welcomePage explains rules and offers templates.
 func welcomePage(create func(*ruleeditor.Template), watchJob func()) fyne.CanvasObject {
 	lines := widgets.VBox(4)
-	if watchJob != nil {
-		lines.Add(templateLine(jobTitle, "Notifies you when a nightly backup or another job stays silent.", watchJob))
-	}
+	lines.Add(templateLine(jobTitle, "Notifies you when a nightly backup or another job stays silent.", watchJob))
 	for _, t := range ruleeditor.Templates {
 		lines.Add(templateLine(t.Title, t.Description, func() { create(&t) }))
 	}

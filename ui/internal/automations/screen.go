@@ -33,7 +33,7 @@ type Screen struct {
 	rules     *ruleList
 	runs      *allRuns
 	schedules *scheduleList
-	hooks     *hookList // nil if the console has no hooks
+	hooks     *hookList
 	views     []tabView // indexed by tab
 	current   int
 
@@ -81,11 +81,9 @@ func New(env *shell.Env) *Screen {
 		func(schedule admin.Schedule) { v.schedule.Edit(schedule); v.setBody(v.schedule.Content) },
 		v.create,
 	)
-	v.views = []tabView{tabRules: v.rules, tabRuns: v.runs, tabSchedules: v.schedules}
-	titles := []string{tabRules: "Rules", tabRuns: "Runs", tabSchedules: "Schedules"}
 	v.hooks = newHookList(env, v.newErrorSink(), v.CreateRuleFor)
-	v.views = append(v.views, v.hooks)
-	titles = append(titles, "Hooks")
+	v.views = []tabView{tabRules: v.rules, tabRuns: v.runs, tabSchedules: v.schedules, tabHooks: v.hooks}
+	titles := []string{tabRules: "Rules", tabRuns: "Runs", tabSchedules: "Schedules", tabHooks: "Hooks"}
 	line := widgets.HBox(2)
 	for i, title := range titles {
 		var more []fyne.CanvasObject
@@ -183,7 +181,6 @@ func (v *Screen) showTab(i int) {
 	}
 	v.rules.filter.Hidden = i != tabRules
 	v.runs.filter.Hidden = i != tabRuns
-	v.add.Hidden = v.hooks == nil && i != tabSchedules
 	switch i {
 	case tabSchedules:
 		v.add.SetText("New schedule…")

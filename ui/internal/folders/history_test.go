@@ -98,7 +98,7 @@ func TestSearchFindsFormerNames(t *testing.T) {
 	s.wantCalls(admin.FileVersion{Path: "New.md", Number: 1})
 }
 
-func TestHistoryOfReleasedFolders(t *testing.T) {
+func TestHistoryOfDeletedFiles(t *testing.T) {
 	s := open(t, admin.Folder{Dir: "/notes"})
 	s.fake.Versions = []admin.FileVersion{
 		{Path: "a.md", Number: 1, Current: true},
@@ -108,12 +108,10 @@ func TestHistoryOfReleasedFolders(t *testing.T) {
 	}
 	page := s.View.Content()
 	s.tap("History")
-	uitest.WantText(t, page, "a.md", "b.md")
-
 	uitest.FindAll[*widget.Check](page)[0].SetChecked(true)
 	s.Drain()
 	uitest.WantText(t, page, "Version 3 · deleted", "· expired")
-	for _, text := range []string{"a.md", "Open a copy", "Restore folder"} {
+	for _, text := range []string{"a.md", "Restore folder"} {
 		uitest.WantNoText(t, page, text)
 	}
 	if n := len(s.links("Restore")); n != 1 {

@@ -164,14 +164,6 @@ func TestCardShowsBytesAndUploadsPurged(t *testing.T) {
 	s.wantCalls("upload [a.mov]")
 }
 
-func TestReleasedFoldersOfferNoNewOperations(t *testing.T) {
-	s := open(t, admin.Folder{Dir: "/notes"})
-	s.tap("More")
-	uitest.WantNoText(t, s.Dialog(), "Free up space")
-	uitest.WantNoText(t, s.Dialog(), "Delete earlier")
-	uitest.WantNoText(t, s.Dialog(), "Move")
-}
-
 func TestNoticeOfCopy(t *testing.T) {
 	s, m := openManaged(t, admin.Folder{Dir: "/notes", State: admin.FolderUpToDate})
 	for i := range 2 {

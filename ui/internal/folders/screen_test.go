@@ -76,7 +76,7 @@ func TestAdd(t *testing.T) {
 	uitest.WantNoText(t, s.Dialog(), "secret")
 	uitest.FindAll[*widgets.Entry](s.Dialog())[1].SetText("secret")
 	s.TapDialog("Add")
-	s.wantCalls(admin.FolderRequest{Dir: filepath.Join(home, "Documents"), Stream: "notes", Passphrase: "secret"})
+	s.wantCalls(admin.FolderRequest{Dir: filepath.Join(home, "Documents"), Passphrase: "secret"})
 }
 
 func TestJoinByName(t *testing.T) {

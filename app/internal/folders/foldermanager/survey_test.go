@@ -216,6 +216,7 @@ func TestPassEndsDuringTransfer(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
 	check(t, f.Pause(f.dir))
+	check(t, os.WriteFile(filepath.Join(f.dir, "copy"), nil, 0o600))
 	folder := f.folders[0]
 	want := func(n int) {
 		t.Helper()

@@ -77,6 +77,11 @@ func NewFakeFolders(f admin.Folder) *FakeFolders {
 	return &FakeFolders{Folders: []admin.Folder{f}}
 }
 
+// Directories returns an empty listing.
+func (f *FakeFolders) Directories(string) (admin.Listing, error) {
+	return admin.Listing{Due: func([]string) int64 { return 0 }}, nil
+}
+
 // Joinable returns OnRelay.
 func (f *FakeFolders) Joinable() []admin.RelayFolder {
 	f.Surveys++
