@@ -165,7 +165,7 @@ func (c statusCommand) printLink(ctx context.Context, out io.Writer, folder stri
 	if s.Report.Admin && connected {
 		relay, _ = c.read(ctx, folder) // the relay's report is enough
 	}
-	list := problem.OfReport(s.Report.Problems, connected)
+	list := problem.OfReport(s.Report, connected)
 	if relay != nil {
 		list = relay.Details
 	}

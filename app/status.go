@@ -228,7 +228,7 @@ func printStatus(out io.Writer, state *statusJSON, list problem.List) error {
 	if o.Blobs > 0 {
 		line("blobs", "%s, %s", terminal.Plural(o.Blobs, "blob", "blobs"), terminal.FormatSize(o.BlobBytes))
 	}
-	line("disk", "%s used, %s free", terminal.FormatSize(o.DiskUsed+o.BlobBytes), terminal.FormatSize(admin.DiskFree(o)))
+	line("disk", "%s used, %s free", terminal.FormatSize(o.DiskUsed+o.BlobBytes), terminal.FormatSize(o.DiskFree))
 	if o.AdoptedBytes > 0 {
 		line("adopted", "%s of blobs from before a restore, which a clean-up keeps while the before-restore folders exist", terminal.FormatSize(o.AdoptedBytes))
 	}

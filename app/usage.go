@@ -58,6 +58,7 @@ func suggestCommand(parser *kong.Kong, args []string, err error) error {
 	})
 
 	trace, traceErr := kong.Trace(parser, args)
+	// Kong has no error type for an unexpected argument.
 	if traceErr == nil && trace.Error != nil && strings.HasPrefix(trace.Error.Error(), err.Error()) {
 		return trace.Error
 	}

@@ -345,6 +345,7 @@ func (r *responder) status() Status {
 	case len(s.Announced) > 0:
 	case len(r.registrations) == 0 && r.monitor.err != nil:
 		s.Quiet = escape.ErrorSentence(r.monitor.err)
+		s.PortTaken = errors.Is(r.monitor.err, ErrPortTaken)
 	case len(problems) > 0:
 		s.Quiet = slices.Min(problems) // the same in any order of the map
 	case notListening == len(r.registrations):

@@ -65,6 +65,7 @@ type Status struct {
 	Announced []Announcement // sorted by interface
 	Unused    []Unused       // sorted by interface
 	Quiet     string         // a sentence that explains why Announced is empty; otherwise ""
+	PortTaken bool           // the cause of Quiet is [ErrPortTaken]
 }
 
 // Announcement describes the service on one interface.

@@ -38,7 +38,8 @@ func (r *Relay) serveDevice(w http.ResponseWriter, req *http.Request) error {
 	switch req.Method {
 	case http.MethodGet:
 		if name := req.URL.Query().Get(admin.RefusedUserParam); name != "" {
-			r.streams.Record(req, &access.UnauthorizedError{Reason: fmt.Sprintf("user %.64q %s", name, cause.LinkedUser)})
+			reason := fmt.Sprintf("user %.64q of the linked computer needs an access key, or an entry in local_users there", name)
+			r.streams.Record(req, cause.With(cause.LinkedUser, &access.UnauthorizedError{Reason: reason}))
 		}
 
 		w.Header().Set("Content-Type", "application/json")
@@ -60,10 +61,11 @@ func (r *Relay) serveDevice(w http.ResponseWriter, req *http.Request) error {
 }
 
 func (r *Relay) deviceStatus(ctx context.Context, key admin.Key) admin.DeviceStatus {
+	report := r.recentProblems().Report()
 	s := admin.DeviceStatus{
 		Time: time.Now(), KeyID: key.ID, Device: key.Name, Admin: key.Admin, Relay: r.sharing.RelayName(),
 		Addresses: []string{}, ServesPages: true,
-		Problems: r.recentProblems().Report(),
+		Problems: report.Problems, Codes: report.Codes,
 	}
 	if addresses := r.addresses.Load(); addresses != nil {
 		s.Addresses = append(s.Addresses, *addresses...)

@@ -312,7 +312,7 @@ func TestDeviceLearnsTheWindowsHealth(t *testing.T) {
 	f := newFetchTest(t)
 	f.get(f.header(), "/v1/streams/notes/entries?after=9."+strings.Repeat("1", 32)+"."+strings.Repeat("0", 64))
 
-	status := admin.DeviceStatus{Problems: []string{problem.Summary(problem.NoBackup).Title}}
+	status := admin.DeviceStatus{Codes: []string{problem.NoBackup}}
 	f.AdminService().AddWindowHealth(t.Context(), &status)
 	if !status.OnTrial || !status.RefusesDevice {
 		t.Errorf("got %+v", status)

@@ -4,11 +4,11 @@ import (
 	"errors"
 	"net/http"
 
-	"hearth/internal/base/cause"
+	"hearth/internal/connect/localuser"
 	"hearth/relay/guard"
 )
 
-var errProxiedUser = errors.New(cause.UnknownUser + ": the request came through a proxy")
+var errProxiedUser = localuser.UnknownUser(errors.New("the request came through a proxy"))
 
 // checkLocalUser returns why the account behind a loopback request needs a key, or nil. Any account
 // can connect to a proxy, so the proxy's own account does not count.

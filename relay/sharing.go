@@ -11,6 +11,7 @@ import (
 	"hearth/internal/base/cause"
 	"hearth/internal/connect/pairing"
 	"hearth/relay/access"
+	"hearth/relay/admin"
 	"hearth/relay/internal/datadir"
 	"hearth/relay/internal/httpkit"
 	"hearth/relay/internal/sharing"
@@ -36,7 +37,7 @@ func (r *Relay) newSharing() *sharing.Service {
 
 func (r *Relay) onUnfinishedPairing(from netip.Addr) {
 	if !r.closing.Load() {
-		r.observer.RefusedEarly(from, cause.PairingUnfinished, "the device sent digits, but asked for no key", nil)
+		r.observer.RefusedEarly(from, admin.Refusal{Code: cause.PairingUnfinished, Message: "the device sent digits, but asked for no key"}, nil)
 	}
 }
 
@@ -45,8 +46,8 @@ func (r *Relay) onUnusedConnection(h httpkit.Handshake) {
 	if r.closing.Load() {
 		return
 	}
-	if reason := r.certificates.Diagnose(h); reason != "" {
-		r.observer.RefusedEarly(h.Client, cause.TLSFailed, reason, h.Err)
+	if code, reason := r.certificates.Diagnose(h); reason != "" {
+		r.observer.RefusedEarly(h.Client, admin.Refusal{Code: cause.TLSFailed, Cause: code, Message: reason}, h.Err)
 	}
 }
 

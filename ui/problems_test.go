@@ -34,7 +34,7 @@ type troubled struct {
 
 func (r *troubled) Overview(ctx context.Context) (admin.Overview, error) {
 	o, err := r.Owner.Overview(ctx)
-	o.DiskFree = 0 // the test's own disk may be low
+	o.DiskFree, o.DiskSize = 0, 0 // the test's own disk may be low
 	o.Problem = ""
 	o.Warnings = append(o.Warnings, r.warnings...)
 	return o, err

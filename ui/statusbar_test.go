@@ -8,7 +8,6 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/test"
 
-	"hearth/internal/base/cause"
 	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
 	"hearth/ui/internal/overview"
@@ -28,7 +27,7 @@ func TestStatusBar(t *testing.T) {
 	if got := fyne.CurrentApp().Clipboard().Content(); got != "http://127.0.0.1:2451" {
 		t.Errorf("copied %q", got)
 	}
-	show(admin.Overview{Open: true, Problem: cause.PublicClient + "192.0.2.1 connected."})
+	show(admin.Overview{Open: true, Warnings: []admin.Warning{{Code: "exposed", Advice: "192.0.2.1 connected."}}})
 	uitest.WantText(t, h.content, "Something is wrong", "192.0.2.1 connected.", "Open to this network")
 	test.Tap(uitest.FindButton(t, h.content, "Settings"))
 	if s.window.currentScreen() != s.window.settings {

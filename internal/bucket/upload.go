@@ -65,6 +65,7 @@ func (c *Client) Stream(ctx context.Context, name string, body io.Reader, size i
 	return c.once(ctx, func() error {
 		_, err := c.core.PutObject(ctx, c.name, c.prefix+name, c.limit(ctx, body), size, "", hex.EncodeToString(sum[:]), options)
 		r := minio.ToErrorResponse(err)
+		// Servers have no code for a header that they do not know.
 		if (r.Code == minio.InvalidArgument || r.Code == minio.NotImplemented) && strings.Contains(r.Message, header) {
 			c.noChecksum.Store(true)
 		}

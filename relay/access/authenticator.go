@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/connect/certs"
 	"hearth/relay/protocol"
 )
@@ -173,7 +174,7 @@ func (d *Authenticator) admitLocal(v Client, r *http.Request) (Client, error) {
 	case hasMisplacedKey(r):
 		return v, errMisplacedKey
 	}
-	return v, &UnauthorizedError{err.Error()}
+	return v, cause.With(cause.Of(err), &UnauthorizedError{err.Error()})
 }
 
 // admitOpen admits a network client of an open relay.

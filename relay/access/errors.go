@@ -9,6 +9,9 @@ import (
 // Challenge is the WWW-Authenticate value of a 401 response (RFC 6750, section 3).
 const Challenge = `Bearer realm="hearth"`
 
+// PageNeedsKey is the message for a web page that sends no key.
+const PageNeedsKey = `a web page needs an access key: create one with "hearth keys add"`
+
 // UnauthorizedError reports a missing, unknown, expired or revoked key.
 type UnauthorizedError struct {
 	Reason string
@@ -18,10 +21,10 @@ func (e *UnauthorizedError) Error() string { return e.Reason }
 
 var (
 	// ErrRevoked is the refusal of a revoked key.
-	ErrRevoked error = &UnauthorizedError{cause.Revoked + ": pair the device again, or ask the relay's owner for a new key"}
+	ErrRevoked = cause.With(cause.Revoked, &UnauthorizedError{"this key was revoked: pair the device again, or ask the relay's owner for a new key"})
 
 	// ErrReadOnly is the refusal of a write with a read-only key.
-	ErrReadOnly error = &ForbiddenError{cause.ReadOnly + ": ask the relay's owner for a key with write access"}
+	ErrReadOnly = cause.With(cause.ReadOnly, &ForbiddenError{"this key is read-only: ask the relay's owner for a key with write access"})
 
 	errExpired    = &UnauthorizedError{"this key has expired: pair the device again, or ask the relay's owner for a new key"}
 	errUnknownKey = &UnauthorizedError{"unknown key: correct it, or ask the relay's owner for a new key"}
@@ -31,7 +34,7 @@ var (
 	errLocalOnly  = &ForbiddenError{"this relay accepts local clients only: its owner can share it with the network"}
 
 	errMisplacedKey = &UnauthorizedError{`the key is in the wrong place: send it in the header "Authorization: Bearer KEY"`}
-	errForeignNoKey = &UnauthorizedError{cause.PageNeedsKey}
+	errForeignNoKey = &UnauthorizedError{PageNeedsKey}
 )
 
 // HTTPSRequiredError reports that a network client used plain HTTP.

@@ -1,6 +1,10 @@
 package admin
 
-import "time"
+import (
+	"time"
+
+	"hearth/internal/base/cause"
+)
 
 // Backups describes the backup plan, the running backup and the existing backups.
 type Backups struct {
@@ -22,7 +26,8 @@ type Backups struct {
 
 	// Failed explains why the last backup failed or is incomplete, and what to do. It is
 	// empty otherwise.
-	Failed string `json:"failed,omitempty"`
+	Failed      string     `json:"failed,omitempty"`
+	FailedCause cause.Code `json:"failed_cause,omitempty"`
 
 	// Running reports whether a backup is in progress. Done and Total are in bytes.
 	Running bool   `json:"running"`

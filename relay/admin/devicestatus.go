@@ -38,6 +38,9 @@ type DeviceStatus struct {
 	Problems  []string  `json:"problems"`           // one sentence each; empty if the relay is healthy
 	BackedUp  time.Time `json:"backed_up,omitzero"` // zero for never
 
+	// Codes has the code of each of the Problems.
+	Codes []string `json:"problem_codes,omitempty"`
+
 	// Only windows use these, so that they agree with the relay's window.
 	OnTrial       bool `json:"on_trial,omitempty"`       // a missing backup is still a next step
 	RefusesDevice bool `json:"refuses_device,omitempty"` // some valid key has a lasting refusal

@@ -67,7 +67,7 @@ func Explain(r Refusal) Explanation {
 // for that, so each sends its code for an invalid request.
 func isDropout(r Refusal) bool {
 	invalid := r.Code == "bad_request" || r.Code == "validation_failed"
-	return invalid && strings.Contains(r.Message, cause.IncompleteBody)
+	return invalid && cause.OfMessage(r.Message) == cause.Dropout
 }
 
 // knowsStream reports whether the request for a missing stream has named its identity, as a cursor and a

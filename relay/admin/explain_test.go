@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"hearth/internal/base/cause"
 	"hearth/relay/admin"
 	"hearth/relay/protocol"
 	"hearth/relay/reflex"
@@ -64,7 +65,7 @@ func TestExplanationsIncludeDetails(t *testing.T) {
 		{admin.Refusal{Code: "stream_replaced", Message: "now has identity 0123"}, []string{"identity 0123"}},
 		{admin.Refusal{Code: "too_large", Limit: 16 << 20}, []string{"16 MiB"}},
 		{admin.Refusal{Code: "quota_exceeded", Space: "notes", Limit: 5_000_000_000}, []string{"5.0 GB", "“notes”"}},
-		{admin.Refusal{Code: "forbidden", Key: "a1b2c3d4", Message: "this key is read-only"}, []string{"write access"}},
+		{admin.Refusal{Code: "forbidden", Key: "a1b2c3d4", Cause: cause.ReadOnly}, []string{"write access"}},
 		{admin.Refusal{Code: "forbidden", Key: "a1b2c3d4", Message: "only local"}, []string{"only local", "fix the cause"}},
 		{admin.Refusal{Code: "unauthorized", Path: "/hook/hook_…"}, []string{"Correct the URL"}},
 		{admin.Refusal{Code: "unauthorized", Path: "/reflex/v1/rules/webhook_door"}, []string{"without a valid key"}},
@@ -108,8 +109,8 @@ func TestRoutineRefusals(t *testing.T) {
 		{admin.Refusal{Code: "stream_not_found", Action: admin.ActionRead, Position: 4}, "does not have it", false},
 		{admin.Refusal{Code: "busy"}, "busy", true},
 		{admin.Refusal{Code: "busy", Hook: "nightly"}, "hook “nightly”", false},
-		{admin.Refusal{Code: "not_found", Key: "a1b2c3d4", Message: "path not found"}, "unknown URL", false},
-		{admin.Refusal{Code: "not_found", Message: "path not found"}, "unknown URL", false},
+		{admin.Refusal{Code: "not_found", Key: "a1b2c3d4", Cause: cause.UnknownPath}, "unknown URL", false},
+		{admin.Refusal{Code: "not_found", Cause: cause.UnknownPath}, "unknown URL", false},
 		{admin.Refusal{Code: "not_found", Key: "a1b2c3d4", Message: `no rule "bell"`}, "does not have", false},
 		{admin.Refusal{Code: "unauthorized", Key: "a1b2c3d4", Message: "this key has expired"}, "key was refused", false},
 	} {

@@ -1,10 +1,6 @@
 package admin
 
-import (
-	"strings"
-
-	"hearth/internal/base/cause"
-)
+import "hearth/internal/base/cause"
 
 // Hints shared by several templates.
 const (
@@ -23,23 +19,21 @@ var connectionTemplates = []template{
 	},
 	{
 		code:  cause.TLSFailed,
-		when:  saying(cause.NoCertificate),
+		when:  causedBy(cause.NoCertificate),
 		title: "The relay could not start a secure connection.",
 		cause: "The client is not at fault.{reason}",
 		hint:  "Fix the cause given in the reason. Linked computers are not affected.",
 	},
 	{
 		code:  cause.TLSFailed,
-		when:  saying(cause.Incompatible),
+		when:  causedBy(cause.Incompatible),
 		title: "A client's TLS does not fit the relay's.",
 		cause: "The relay needs TLS 1.2 or later and HTTP/1.1. Its CA also needs a cipher with ECDHE and ECDSA.{reason}",
 		hint:  "Update the device, or turn these on in its TLS settings. If it cannot do so, give it a hook that allows plain HTTP.",
 	},
 	{
-		code: cause.TLSFailed,
-		when: func(r Refusal) bool {
-			return strings.Contains(r.Message, cause.Closed) && strings.Contains(r.Message, cause.OtherName)
-		},
+		code:    cause.TLSFailed,
+		when:    causedBy(cause.ClosedOtherName),
 		title:   "A client connected under another name, and sent no request.",
 		cause:   "A network scan does this, and so does an app that checks the certificate's name.{reason}",
 		hint:    "No action needed unless an app fails. Then make the app use the certificate's name, and trust its issuer. " + hintIssuer,
@@ -47,7 +41,7 @@ var connectionTemplates = []template{
 	},
 	{
 		code:    cause.TLSFailed,
-		when:    saying(cause.Closed),
+		when:    causedBy(cause.Closed),
 		title:   "A client left during the TLS handshake.",
 		cause:   "A network scan or a weak connection does this, and so do some apps that do not trust the certificate.",
 		hint:    "No action needed unless an app fails. Then make the app trust the certificate's issuer. " + hintIssuer,
@@ -56,7 +50,7 @@ var connectionTemplates = []template{
 	{
 		// Any website can cause this, so it must raise no warning.
 		code:    cause.TLSFailed,
-		when:    saying(cause.Browser),
+		when:    causedBy(cause.Browser),
 		title:   "A browser does not trust the relay's certificate.",
 		cause:   "It does this even after its warning was accepted, and when a website tries to reach the relay.{reason}",
 		hint:    "No action needed unless your page fails. Then use the certificate's name in its URL, and make the browser trust its issuer. " + hintIssuer,
@@ -64,28 +58,28 @@ var connectionTemplates = []template{
 	},
 	{
 		code:  cause.TLSFailed,
-		when:  saying(cause.OldCA),
+		when:  causedBy(cause.OldCA),
 		title: "A client rejected the relay's certificate.",
 		cause: "It probably lacks the relay's CA, has a wrong clock, uses another name, or has Mbed TLS, as an ESP32 does.{reason}",
 		hint:  "Check the device's clock, make it use the relay's .local name, and " + hintCA + ". Only for Mbed TLS, first run “hearth ca --replace”.",
 	},
 	{
 		code:  cause.TLSFailed,
-		when:  saying(cause.CertificateAge),
+		when:  causedBy(cause.CertificateAge),
 		title: "A client finds the relay's certificate expired.",
 		cause: "Its clock is probably wrong.{reason}",
 		hint:  "Set the clocks of the device and of the relay's computer. If you use your own certificate, check that it is current.",
 	},
 	{
 		code:  cause.TLSFailed,
-		when:  saying(cause.OtherName),
+		when:  causedBy(cause.OtherName),
 		title: "A client rejected the relay's certificate.",
 		cause: "It probably uses an IP address or another name. Otherwise it lacks the CA, or its clock is not set.{reason}",
 		hint:  "Use the certificate's name in the app's URL, or as its TLS server name. The app must also trust the issuer. " + hintIssuer,
 	},
 	{
 		code:  cause.TLSFailed,
-		when:  saying(cause.OwnCertificate),
+		when:  causedBy(cause.OwnCertificate),
 		title: "A client rejected your certificate.",
 		cause: "It probably does not trust the issuer, or its clock is not set.{reason}",
 		hint:  "Set the device's clock, install the issuer's CA on it, and check that the file in “tls_cert” holds the whole chain.",

@@ -31,7 +31,7 @@ var pathTemplates = []template{
 }
 
 func isUnknownPath(r Refusal) bool {
-	return r.Code == "not_found" && strings.Contains(r.Message, cause.UnknownPath)
+	return r.Code == "not_found" && r.Cause == cause.UnknownPath
 }
 
 // missesHook reports whether r was refused because a hook's token is in the wrong part of its path.

@@ -40,9 +40,9 @@ var folderCauses = map[string]string{
 	"stream_replaced":  causeRestored,
 }
 
-// saying matches the refusals whose message contains a constant of package cause.
-func saying(text string) func(Refusal) bool {
-	return func(r Refusal) bool { return strings.Contains(r.Message, text) }
+// causedBy matches the refusals with the given cause.
+func causedBy(code cause.Code) func(Refusal) bool {
+	return func(r Refusal) bool { return r.Cause == code }
 }
 
 // requestTemplates explains the codes of both protocols.
@@ -89,7 +89,7 @@ var requestTemplates = []template{
 	},
 	{
 		code:  "not_found",
-		when:  saying(cause.UnknownHook),
+		when:  causedBy(cause.UnknownHook),
 		title: "A sender used a wrong hook URL.",
 		cause: "The URL is mistyped, or its hook was deleted. Nothing was published.",
 		hint:  "Correct the URL in the sender's settings, or create a new hook in Automations or with “hearth hooks add”.",
@@ -217,14 +217,14 @@ var requestTemplates = []template{
 	},
 	{
 		code:  "forbidden",
-		when:  saying(cause.Erased),
+		when:  causedBy(cause.Erased),
 		title: "A client tried to write to {stream}, which was erased.",
 		cause: "The name is blocked, so that apps do not upload their data again.",
 		hint:  "Remove the folder or stream from that app, or release the name in Streams or with “{release}”.",
 	},
 	{
 		code:    "forbidden",
-		when:    saying(cause.NotAdmin),
+		when:    causedBy(cause.NotAdmin),
 		title:   "A computer that is no administrator tried to manage the relay.",
 		cause:   "It ran a command that needs the permission, or its window had not learned that the permission has ended.",
 		hint:    "No action needed. To allow it, turn on Administrator on the Devices screen, or run “hearth keys admin”.",
@@ -232,7 +232,7 @@ var requestTemplates = []template{
 	},
 	{
 		code:  "forbidden",
-		when:  saying(cause.ReadOnly),
+		when:  causedBy(cause.ReadOnly),
 		title: "A device may only read.",
 		cause: "Its key does not allow it to {action}.",
 		hint:  "To allow this, give the device a key with write access. Otherwise no action is needed.",
@@ -245,7 +245,7 @@ var requestTemplates = []template{
 	},
 	{
 		code:  "https_required",
-		when:  saying(cause.PairingName),
+		when:  causedBy(cause.PairingName),
 		title: "An app tried to pair through the wrong connection.",
 		cause: "It got no key.{reason}",
 		hint:  "Pair with “hearth link”, or make the app send that server name to the relay's own port.",
@@ -258,7 +258,7 @@ var requestTemplates = []template{
 	},
 	{
 		code:    "unauthorized",
-		when:    saying(cause.WrongCode),
+		when:    causedBy(cause.WrongCode),
 		title:   "A computer entered a wrong pairing code.",
 		cause:   "The code was mistyped, expired or already used. The computer got no access.",
 		hint:    "If the computer is yours, enter a new code from Add device or “hearth pair”. Otherwise no action is needed.",
@@ -266,7 +266,7 @@ var requestTemplates = []template{
 	},
 	{
 		code:    "unauthorized",
-		when:    saying(cause.Revoked),
+		when:    causedBy(cause.Revoked),
 		title:   "A revoked device tried to connect.",
 		cause:   "It tried to {action}, and was told that its access has ended.",
 		hint:    "No action needed. If the device should have access, add it again.",
@@ -274,21 +274,21 @@ var requestTemplates = []template{
 	},
 	{
 		code:  "unauthorized",
-		when:  saying(cause.OtherUser),
+		when:  causedBy(cause.OtherUser),
 		title: "Another account of this computer was refused.",
 		cause: "It tried to {action}.{reason}",
 		hint:  "Give its app a key from “hearth keys add”. Or, to let the account read and write every space, add it to local_users in settings.json and restart Hearth.",
 	},
 	{
 		code:  "unauthorized",
-		when:  saying(cause.LinkedUser),
+		when:  causedBy(cause.LinkedUser),
 		title: "A linked computer refused another of its accounts.",
 		cause: "The account's app sent no key.{reason}",
 		hint:  "Give its app a key from “hearth keys add”. Or, to let the account use that computer's key, add it to local_users in settings.json there, and restart Hearth there.",
 	},
 	{
 		code:    "unauthorized",
-		when:    saying(cause.NoSocket),
+		when:    causedBy(cause.NoSocket),
 		title:   "Hearth could not tell a local app's account.",
 		cause:   "The app tried to {action} without a key. It has disconnected at once, or runs in a virtual machine.",
 		hint:    "If the app does not work, make it wait for the response, or give it a key from “hearth keys add”.",
@@ -296,7 +296,7 @@ var requestTemplates = []template{
 	},
 	{
 		code:  "unauthorized",
-		when:  saying(cause.UnknownUser),
+		when:  causedBy(cause.UnknownUser),
 		title: "An unknown account of this computer was refused.",
 		cause: "It tried to {action}.{reason}",
 		hint:  "Give its app a key from “hearth keys add”. Or, to let all accounts read and write every space, add \"*\" to local_users in settings.json and restart Hearth.",

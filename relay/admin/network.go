@@ -82,7 +82,18 @@ type Check struct {
 	Detail  string  `json:"detail"`            // the finding
 	Advice  string  `json:"todo,omitempty"`    // suggested fix, if any
 	Command string  `json:"command,omitempty"` // shell command for the fix, if any
+
+	Kind CheckKind `json:"kind,omitempty"`
 }
+
+// CheckKind marks the checks that pairing treats specially. It is empty for the others.
+type CheckKind string
+
+// Check kinds.
+const (
+	CheckAnnounced CheckKind = "announced"
+	CheckFirewall  CheckKind = "firewall" // only if one was found
+)
 
 // Outcome is the result of a Check.
 type Outcome string

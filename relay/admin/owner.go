@@ -176,14 +176,6 @@ func AllStreams(ctx context.Context, r Reader) iter.Seq2[Stream, error] {
 	}
 }
 
-// DiskFree returns the free bytes to display. The released field has 1 for a full disk.
-func DiskFree(o Overview) uint64 {
-	if o.DiskFree == 1 {
-		return 0
-	}
-	return o.DiskFree
-}
-
 // HeadCursor returns the text form of the cursor at the head of s.
 func HeadCursor(s Stream) string {
 	return fmt.Sprintf("%d.%s.%s", s.Head, s.Identity, s.Link)

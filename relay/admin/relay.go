@@ -76,14 +76,14 @@ type Settings interface {
 
 // Overview holds a relay's status and totals.
 type Overview struct {
-	// Problem explains what is wrong and what to do. It is empty if the relay is healthy.
+	// Problem describes a full disk, a public client, or both. It is only for scripts.
 	Problem string `json:"problem,omitempty"`
 
-	// Warnings lists other conditions that need the owner's attention.
+	// Warnings lists the conditions that need the owner's attention.
 	Warnings []Warning `json:"warnings,omitempty"`
 
-	// Notices lists conditions that the owner may have chosen. They are separate from Warnings,
-	// because an earlier release takes each unknown code there for a warning.
+	// Notices lists conditions that the owner may have chosen. Unlike a warning,
+	// none of them fails "hearth status --check".
 	Notices []Warning `json:"notices,omitempty"`
 
 	Name    string    `json:"name"`    // name announced on the network
@@ -100,12 +100,16 @@ type Overview struct {
 	// Shared reports whether the relay accepts network clients with a key over TLS.
 	Shared bool `json:"shared,omitempty"`
 
-	Waiting  int    `json:"waiting"`   // active long polls
-	Streams  int    `json:"streams"`   // streams in all spaces
-	Entries  uint64 `json:"entries"`   // entries in all streams
-	Bytes    uint64 `json:"bytes"`     // total size of entry data
-	DiskUsed uint64 `json:"disk_used"` // database size in bytes
-	DiskFree uint64 `json:"disk_free"` // free bytes on the database's disk; 0 if unknown, and 1 if the disk is full
+	Waiting  int    `json:"waiting"`             // active long polls
+	Streams  int    `json:"streams"`             // streams in all spaces
+	Entries  uint64 `json:"entries"`             // entries in all streams
+	Bytes    uint64 `json:"bytes"`               // total size of entry data
+	DiskUsed uint64 `json:"disk_used"`           // database size in bytes
+	DiskFree uint64 `json:"disk_free"`           // free bytes on the database's disk
+	DiskSize uint64 `json:"disk_size,omitempty"` // size of that disk in bytes; 0 if unknown
+
+	// Incomplete reports that the database cannot be read, so the totals are missing.
+	Incomplete bool `json:"incomplete,omitempty"`
 
 	Blobs     uint64 `json:"blobs,omitempty"`      // intact blobs in all streams
 	BlobBytes uint64 `json:"blob_bytes,omitempty"` // their total size

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strings"
 )
 
 // Repairer replaces the lost blobs of a running or stopped relay.
@@ -64,12 +63,6 @@ type RepairSource struct {
 	Location string `json:"location"`
 	Repaired int    `json:"repaired"`
 	Problem  string `json:"problem,omitempty"` // why it was not searched in full
-}
-
-// IsBlobFault reports whether a fault of a [Verification] is about lost blobs, which a
-// repair may replace. The released type has no field for that.
-func IsBlobFault(fault string) bool {
-	return strings.Contains(fault, `" has missing or corrupt blobs: `)
 }
 
 var repairBlobs = declare(Route{Pattern: "POST /blobs/repair", Slow: true}, Owner.RepairBlobs)

@@ -1,6 +1,9 @@
 package admin
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // Verification is the result of verifying stored data.
 type Verification struct {
@@ -22,6 +25,18 @@ type Verification struct {
 
 	// Faults describes problems outside the streams' entries, in complete sentences.
 	Faults []string `json:"faults"`
+
+	// BlobFaults lists the Faults about lost blobs, which a repair may replace. OutageFault is
+	// the one that says why other blobs were not checked, if any. The rest are about the database.
+	BlobFaults  []string `json:"blob_faults,omitempty"`
+	OutageFault string   `json:"outage_fault,omitempty"`
+}
+
+// WithoutBlobFaults returns v as it is once its lost blobs are replaced.
+func (v Verification) WithoutBlobFaults() Verification {
+	v.Faults = slices.DeleteFunc(slices.Clone(v.Faults), func(f string) bool { return slices.Contains(v.BlobFaults, f) })
+	v.BlobFaults = nil
+	return v
 }
 
 // Sound reports whether no problem was found.

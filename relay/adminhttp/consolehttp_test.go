@@ -97,8 +97,8 @@ func TestClientMatchesLocal(t *testing.T) {
 	local, remote, ctx := r.Console(), client(t, r, url), t.Context()
 	checkSame(t, "Overview", func(c admin.Relay) (any, error) {
 		o, err := c.Overview(ctx)
-		o.Started = o.Started.Round(0).UTC() // JSON keeps neither the monotonic clock nor a zone's name
-		o.DiskFree, o.DiskUsed = 0, 0        // other processes use the disk
+		o.Started = o.Started.Round(0).UTC()         // JSON keeps neither the monotonic clock nor a zone's name
+		o.DiskFree, o.DiskSize, o.DiskUsed = 0, 0, 0 // other processes use the disk
 		o.Checked = o.Checked.Round(0).UTC()
 		return o, err
 	}, local, remote)

@@ -11,6 +11,7 @@ import (
 	"net/url"
 	"time"
 
+	"hearth/internal/base/cause"
 	"hearth/relay/admin"
 )
 
@@ -105,7 +106,7 @@ func (h jobHandler[T]) run(ctx context.Context, updates chan WorkLine[T]) WorkLi
 	case errors.Is(err, admin.ErrNotFound):
 		return WorkLine[T]{Refusal: errStreamNotFound}
 	default:
-		return WorkLine[T]{Refusal: &Refusal{Code: "internal", Message: err.Error()}}
+		return WorkLine[T]{Refusal: &Refusal{Code: "internal", Message: err.Error(), Cause: cause.Of(err)}}
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"strconv"
 
+	"hearth/internal/base/cause"
 	"hearth/relay/admin"
 )
 
@@ -17,10 +18,14 @@ type Refusal struct {
 	Message string `json:"message"`
 	Advice  string `json:"todo,omitempty"` // how the user can fix the error
 
+	Cause    cause.Code      `json:"cause,omitempty"`
 	Mistakes []admin.Mistake `json:"mistakes,omitempty"` // errors in submitted source text
 }
 
 func (r *Refusal) Error() string { return r.Message }
+
+// CauseCode returns the cause that the error had in the relay, or "".
+func (r *Refusal) CauseCode() cause.Code { return r.Cause }
 
 // Hint returns advice for the user, or "" if there is none.
 func (r *Refusal) Hint() string { return r.Advice }
@@ -33,7 +38,7 @@ func refusalOf(err error) *Refusal {
 	if refusal, ok := errors.AsType[*Refusal](err); ok {
 		return refusal
 	}
-	return &Refusal{Status: http.StatusInternalServerError, Code: "internal", Message: err.Error()}
+	return &Refusal{Status: http.StatusInternalServerError, Code: "internal", Message: err.Error(), Cause: cause.Of(err)}
 }
 
 // Refuse writes an error response.

@@ -17,6 +17,7 @@ import (
 	"hearth/internal/base/cause"
 	"hearth/internal/bucket"
 	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 	"hearth/relay/backup"
 	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/transfer"
@@ -29,7 +30,8 @@ func (sv StoreView) Backups(context.Context) (admin.Backups, error) {
 
 func toBackups(s backup.State) admin.Backups {
 	b := admin.Backups{
-		Folder: s.Folder, Every: s.Every, Keep: s.Keep, Recipient: s.Recipient, Next: s.Next, Failed: backupProblem(s),
+		Folder: s.Folder, Every: s.Every, Keep: s.Keep, Recipient: s.Recipient, Next: s.Next,
+		Failed: backupProblem(s), FailedCause: cause.Of(s.Failed),
 		Running: s.Running, Done: s.Done, Total: s.Total, Kept: toBackupList(s.Kept), Others: toBackupList(s.Others),
 		At: s.At, KeepWeekly: s.KeepWeekly, KeepMonthly: s.KeepMonthly, Uncounted: toBackupList(slices.Concat(s.Damaged, s.Unrecorded)),
 		KeyMissing: s.KeyMissing,
@@ -86,7 +88,7 @@ func backupProblem(s backup.State) string {
 		return w.Title + " " + w.Advice
 	case s.Failed != nil:
 		text := s.Failed.Error()
-		return cause.BackupFailed + strings.TrimSuffix(text, ".") + "."
+		return problem.BackupFailedPrefix + strings.TrimSuffix(text, ".") + "."
 	case len(s.Kept) > 0 && len(s.Kept[0].Lacking) > 0 && s.Bucket.URL != "": // a bucket has no names
 		return "The latest backup omits corrupt data. All older backups are being kept. Run hearth verify --repair, and then back up again."
 	case len(s.Kept) > 0 && len(s.Kept[0].Lacking) > 0:
@@ -172,7 +174,7 @@ func readAdopted(dir string) func() []transfer.AdoptedBlobs {
 
 // addAdopted adds the blobs that are left from before a restore to o.
 func (sv StoreView) addAdopted(ctx context.Context, o *admin.Overview, current []blobstore.Usage) {
-	adopted := (*sv.adopted)()
+	adopted := sv.adopted()
 	if len(adopted) == 0 {
 		return
 	}

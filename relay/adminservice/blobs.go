@@ -9,10 +9,10 @@ import (
 	"strings"
 
 	"hearth/internal/bucket"
+	"hearth/internal/data/diskspace"
 	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
 	"hearth/relay/internal/blobstore"
-	"hearth/relay/internal/datadir"
 	"hearth/relay/internal/keyring"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
@@ -89,7 +89,8 @@ func (sv StoreView) addBlobStatus(ctx context.Context, o *admin.Overview, list [
 	switch {
 	case err == nil && blobstore.PropertiesOf(sv.blobs.Store).OnDisk:
 		dir := sv.blobs.Path("")
-		for _, p := range problem.OfBlobDisk(dir, datadir.FreeBytes(dir), o.DiskFree) {
+		free, size := diskspace.Of(dir)
+		for _, p := range problem.OfBlobDisk(dir, free, size, *o) {
 			o.Warnings = append(o.Warnings, p.Warning())
 		}
 	case !errors.Is(err, blobstore.ErrOffline):

@@ -145,7 +145,7 @@ func (svc *Service) AddWindowHealth(ctx context.Context, s *admin.DeviceStatus) 
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
 
-	if problem.OfReport(s.Problems, true).Has(problem.NoBackup) {
+	if slices.Contains(s.Codes, problem.NoBackup) {
 		s.OnTrial = !problem.ReadTrialEnd(ctx, svc, time.Now()).IsZero()
 	}
 	if len(svc.fetches.Refusals(store.Ref{})) > 0 {

@@ -17,7 +17,7 @@ func TestHealthCache(t *testing.T) {
 		want := func(problems ...string) {
 			t.Helper()
 			start := time.Now()
-			got := c.Get(func() problem.List { return <-results }).Report()
+			got := c.Get(func() problem.List { return <-results }).Report().Problems
 			if got == nil || !slices.Equal(got, problems) || time.Since(start) > healthWait {
 				t.Errorf("got %q after %v, want %q", got, time.Since(start), problems)
 			}

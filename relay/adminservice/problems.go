@@ -61,7 +61,7 @@ func (svc *Service) storageWarnings(o admin.Overview, readErr error) (warnings [
 	}
 	for _, p := range failing(failure) {
 		if readErr != nil {
-			p.Title = cause.Unreadable
+			p.Title = "The relay cannot read its database."
 		}
 		warnings = append(warnings, p.Warning())
 	}

@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/data/diskspace"
 	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
@@ -138,7 +139,13 @@ func (svc *Service) Overview(ctx context.Context) (admin.Overview, error) {
 	AddBackupStatus(svc.StoreView, &o)
 	o.Warnings = append(o.Warnings, svc.overdueWarnings(ctx)...)
 	o.Warnings = append(o.Warnings, svc.relay.Clock.Warnings(ctx)...)
-	o.Problem = strings.TrimSpace(diskProblem(o) + " " + svc.relay.Observer.Exposure())
+	o.Incomplete = err != nil && !cause.Has[*store.FullError](err)
+
+	exposure := svc.relay.Observer.Exposure()
+	o.Problem = strings.TrimSpace(diskProblem(o) + " " + exposure)
+	if exposure != "" {
+		o.Warnings = append(o.Warnings, problem.New(problem.Exposed, "", exposure).Warning())
+	}
 	if svc.relay.Observer.SawForwarder() && !svc.relay.RequiresKeys() {
 		o.Warnings = append(o.Warnings, forwarderWarning)
 	}
@@ -159,7 +166,7 @@ var forwarderWarning = admin.Warning{
 
 // diskProblem returns a warning if disk space is low, or "".
 func diskProblem(o admin.Overview) string {
-	if o.DiskFree > 0 && o.DiskFree < diskspace.Reserve {
+	if o.DiskSize > 0 && o.DiskFree < diskspace.Reserve {
 		return "The disk is nearly full or full, and writes can fail. Free some space; stored data is safe."
 	}
 	return ""

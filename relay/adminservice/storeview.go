@@ -56,8 +56,8 @@ type StoreView struct {
 	blobs       *transfer.LiveBlobs
 	backups     *backup.Manager
 	offsite     *backup.Manager
-	fetches     *fetches.Table                  // nil for a stopped relay
-	adopted     *func() []transfer.AdoptedBlobs // a pointer keeps the released relay.Stopped comparable
+	fetches     *fetches.Table // nil for a stopped relay
+	adopted     func() []transfer.AdoptedBlobs
 }
 
 // NewStoreView returns a view of the stopped relay with the given ID and data
@@ -65,7 +65,7 @@ type StoreView struct {
 func NewStoreView(id, dir string, r Reader, blobs *transfer.LiveBlobs, backups, offsite *backup.Manager) StoreView {
 	return StoreView{
 		id: id, dir: dir, store: r, workers: runtime.GOMAXPROCS(0),
-		blobs: blobs, backups: backups, offsite: offsite, adopted: new(readAdopted(dir)),
+		blobs: blobs, backups: backups, offsite: offsite, adopted: readAdopted(dir),
 	}
 }
 
@@ -174,9 +174,10 @@ func (sv StoreView) Overview(ctx context.Context) (admin.Overview, error) {
 	}
 	o := admin.Overview{
 		ID: sv.id, Version: sv.version,
-		Streams: t.Streams, Entries: t.Entries, Bytes: t.Bytes, DiskUsed: t.Disk, DiskFree: datadir.DatabaseFreeBytes(sv.dir),
+		Streams: t.Streams, Entries: t.Entries, Bytes: t.Bytes, DiskUsed: t.Disk,
 		Damaged: toDamage(sv.store.Damaged()), Warnings: sv.identityWarnings(),
 	}
+	o.DiskFree, o.DiskSize = datadir.DatabaseDisk(sv.dir)
 	list, err := sv.store.BlobStreams(ctx)
 	if err != nil {
 		return o, err
@@ -262,13 +263,15 @@ func (sv StoreView) verify(ctx context.Context, only admin.StreamRef, progress f
 	}
 	v.Blobs = result.Blobs
 	v.BlobBytes = result.Bytes
-	v.Faults = slices.Concat(v.Faults, blobFaults(result))
+	v.BlobFaults = blobFaults(result)
+	v.Faults = slices.Concat(v.Faults, v.BlobFaults)
 	v.Took = time.Since(start)
 	if err != nil && v.Sound() { // corruption matters more than an outage
 		return v, fmt.Errorf("the entries are intact, but the blobs cannot be checked: %w", err)
 	}
 	if err != nil && len(result.Lost) > 0 { // repairing those must not make the result look sound
-		v.Faults = append(v.Faults, cause.UncheckedBlobs+err.Error()+".")
+		v.OutageFault = "Some blobs cannot be checked: " + err.Error() + "."
+		v.Faults = append(v.Faults, v.OutageFault)
 	}
 	return v, ctx.Err()
 }

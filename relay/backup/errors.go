@@ -92,13 +92,18 @@ func (e *NoSpaceError) Error() string {
 	if e.hasReserve {
 		free += " besides the relay's reserve"
 	}
-	return fmt.Sprintf("a backup needs %s, but %s has %s: "+cause.NoSpace, need, e.Folder, free)
+	return fmt.Sprintf("a backup needs %s, but %s has %s: free some space", need, e.Folder, free)
 }
+
+// CauseCode returns [cause.NoSpace].
+func (*NoSpaceError) CauseCode() cause.Code { return cause.NoSpace }
 
 // fullError is the error of a write to a full disk. It matches ENOSPC on every system.
 type fullError struct{ err error }
 
-func (e fullError) Error() string { return e.err.Error() + ": " + cause.NoSpace }
+func (e fullError) Error() string { return e.err.Error() + ": free some space" }
+
+func (fullError) CauseCode() cause.Code { return cause.NoSpace }
 
 func (e fullError) Unwrap() []error { return []error{e.err, syscall.ENOSPC} }
 

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io/fs"
 	"net/http"
-	"strings"
 	"time"
 
 	"hearth/internal/base/cause"
@@ -125,7 +124,7 @@ func isTemporary(status int, p protocol.Problem) bool {
 	case http.StatusTooManyRequests, http.StatusRequestTimeout:
 		return true
 	case http.StatusBadRequest:
-		return strings.Contains(p.Message, cause.IncompleteBody)
+		return cause.OfMessage(p.Message) == cause.Dropout
 	}
 	return status >= http.StatusInternalServerError
 }
@@ -138,6 +137,8 @@ func (e *refusalError) Error() string {
 }
 
 func (e *refusalError) Unwrap() error { return e.kind }
+
+func (e *refusalError) CauseCode() cause.Code { return cause.OfMessage(e.message) }
 
 func corruptEntry(seq uint64, err error) error {
 	return fmt.Errorf("%w: entry %d: %w", ErrCorrupt, seq, err)

@@ -79,10 +79,15 @@ type Rejection struct {
 	Depth   int           `json:"depth,omitempty"`  // for depth_exceeded: the event's depth
 	Limit   int64         `json:"limit,omitempty"`  // for depth_exceeded, quota_exceeded and too_large: the exceeded limit
 	Retry   int           `json:"retry,omitempty"`  // for busy and rate_limited: seconds to wait before retrying
+
+	Cause cause.Code `json:"-"` // for the owner's list of refusals
 }
 
 // Error implements error.
 func (r *Rejection) Error() string { return r.Message }
+
+// CauseCode returns r.Cause.
+func (r *Rejection) CauseCode() cause.Code { return r.Cause }
 
 // FieldError describes one invalid field of a request.
 type FieldError struct {
@@ -114,6 +119,7 @@ func Reject(err error) *Rejection {
 			if r.Message == "" {
 				r.Message = err.Error()
 			}
+			r.Cause = cause.Of(err)
 			return &r
 		}
 	}

@@ -109,6 +109,9 @@ func (e *CorruptError) Error() string {
 		e.Name, e.Seq, e.Reason)
 }
 
+// CauseCode returns [cause.CorruptStream].
+func (*CorruptError) CauseCode() cause.Code { return cause.CorruptStream }
+
 // FullError reports that the disk is full or a storage limit is reached.
 type FullError struct {
 	Err error
@@ -120,14 +123,20 @@ func (e *FullError) Error() string {
 
 func (e *FullError) Unwrap() error { return e.Err }
 
+// CauseCode returns [cause.NoSpace].
+func (*FullError) CauseCode() cause.Code { return cause.NoSpace }
+
 // ErasedError reports a write to the name of an erased stream.
 type ErasedError struct {
 	Ref
 }
 
 func (e *ErasedError) Error() string {
-	return fmt.Sprintf(`the stream %q %s until the relay's owner releases it (%q)`, e.Name, cause.Erased, cause.ReleaseCommand(e.Space, e.Name))
+	return fmt.Sprintf(`the stream %q %s until the relay's owner releases it (%q)`, e.Name, cause.ErasedName, cause.ReleaseCommand(e.Space, e.Name))
 }
+
+// CauseCode returns [cause.Erased].
+func (*ErasedError) CauseCode() cause.Code { return cause.Erased }
 
 // QuotaError reports that a write would exceed the quota of its space.
 type QuotaError struct {

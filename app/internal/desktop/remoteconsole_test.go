@@ -56,8 +56,8 @@ func TestRemoteConsoleMatchesLocal(t *testing.T) {
 			check(t, err)
 		}
 		if diff := cmp.Diff(want, got, cmpopts.EquateEmpty(), cmpopts.EquateApproxTime(0),
-			cmpopts.IgnoreFields(admin.Overview{}, "DiskFree", "DiskUsed"), // other processes use the disk
-			cmpopts.IgnoreFields(admin.Neighbourhood{}, "Found"),           // depends on the network
+			cmpopts.IgnoreFields(admin.Overview{}, "DiskFree", "DiskSize", "DiskUsed"), // other processes use the disk
+			cmpopts.IgnoreFields(admin.Neighbourhood{}, "Found"),                       // depends on the network
 		); diff != "" {
 			t.Errorf("%s (-local +remote):\n%s", name, diff)
 		}

@@ -10,7 +10,6 @@ import (
 
 	"github.com/coder/websocket"
 
-	"hearth/internal/base/cause"
 	"hearth/internal/connect/certs"
 	"hearth/internal/connect/netkit"
 	"hearth/relay/access"
@@ -61,7 +60,7 @@ func (l *Link) serveForeign(w http.ResponseWriter, r *http.Request) {
 // which no token has. The relay checks the key.
 func (l *Link) admitForeign(key string) (*status, *protocol.Problem) {
 	if _, ok := access.DigestOf(key); !ok {
-		return nil, &protocol.Problem{Code: protocol.Unauthorized, Message: cause.PageNeedsKey}
+		return nil, &protocol.Problem{Code: protocol.Unauthorized, Message: access.PageNeedsKey}
 	}
 
 	<-l.checked

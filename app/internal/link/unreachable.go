@@ -8,7 +8,6 @@ import (
 	"net/netip"
 	"os"
 	"slices"
-	"strings"
 	"syscall"
 
 	"hearth/discovery"
@@ -56,10 +55,6 @@ func needsUser(goos string, err error) bool {
 	return hasCopy || errors.Is(err, certs.ErrWrongRelay) || localNetworkDenied(goos, err)
 }
 
-// IsUnreachable reports whether a link refused a request because its relay is unreachable. The
-// cause arrives as text.
-func IsUnreachable(err error) bool { return strings.Contains(err.Error(), `"`+cause.Unreachable) }
-
 // unreachable returns the message for a connection error on the operating system goos.
 func unreachable(goos string, state admin.LinkState, err error) string {
 	reason := err.Error()
@@ -82,5 +77,5 @@ func unreachable(goos string, state admin.LinkState, err error) string {
 	case localNetworkDenied(goos, err):
 		advice = macos.LocalNetworkAdvice + "; otherwise " + advice
 	}
-	return fmt.Sprintf("the relay %s"+cause.Unreachable+"%s (%s); %s", escape.Quote(state.Relay), state.Address, reason, advice)
+	return fmt.Sprintf("the relay %s"+cause.UnreachableAt+"%s (%s); %s", escape.Quote(state.Relay), state.Address, reason, advice)
 }

@@ -1,7 +1,6 @@
 package link
 
 import (
-	"errors"
 	"fmt"
 	"net"
 	"os"
@@ -10,6 +9,7 @@ import (
 	"testing"
 
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/internal/connect/certs"
 	"hearth/internal/connect/locate"
 	"hearth/internal/testutil/porttest"
@@ -52,9 +52,9 @@ func TestOutage(t *testing.T) {
 		}
 	}
 
-	refusal := errors.New(unreachable("linux", admin.LinkState{Relay: "Shelf"}, syscall.ENETUNREACH))
-	if !IsUnreachable(refusal) || IsUnreachable(errors.New("the bucket is unreachable")) {
-		t.Error("IsUnreachable does not recognize the link's message alone")
+	refusal := unreachable("linux", admin.LinkState{Relay: "Shelf"}, syscall.ENETUNREACH)
+	if cause.OfMessage(refusal) != cause.Unreachable || cause.OfMessage("the bucket is unreachable at its address") != "" {
+		t.Error("OfMessage does not recognize the link's message alone")
 	}
 }
 

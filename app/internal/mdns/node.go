@@ -176,13 +176,16 @@ type Snapshot struct {
 	Status   admin.Neighbourhood // without discovered relays
 	OldAddrs []string            // most recent first
 	Options  discovery.Options
+
+	PortTaken bool // see [discovery.Status]
 }
 
 // Snapshot returns the current state without starting to browse.
 func (n *Node) Snapshot() Snapshot {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	return Snapshot{n.announced(), n.history.addresses(), n.options()}
+	portTaken := n.announcer != nil && n.announcer.Status().PortTaken
+	return Snapshot{n.announced(), n.history.addresses(), n.options(), portTaken}
 }
 
 // announced returns the announcement status. The caller must hold n.mu.

@@ -32,6 +32,7 @@ type Source struct {
 
 	// Unreachable has a sentence for each other place of the recovery file that could not be read.
 	Unreachable []string
+	LacksKey    bool // that place is a bucket whose key is missing
 
 	// Damaged lists the newer backups that were passed over, because they are known to be damaged.
 	Damaged []string
@@ -193,6 +194,7 @@ func locateInPlaces(ctx context.Context, folder string, r admin.RestoreRequest, 
 	s := found[0]
 	for _, err := range failures {
 		s.Unreachable = append(s.Unreachable, err.Error())
+		s.LacksKey = errors.Is(err, admin.ErrNoBucketKey)
 	}
 	return s, nil
 }

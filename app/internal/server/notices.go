@@ -83,7 +83,7 @@ func (srv *Server) notices() []admin.Warning {
 	if failure == "" {
 		return nil
 	}
-	advice := notAnnouncedAdvice(runtime.GOOS, failure, lan)
+	advice := notAnnouncedAdvice(runtime.GOOS, failure, lan, srv.node.Snapshot().PortTaken)
 	return []admin.Warning{problem.New(problem.NotAnnounced, "", advice).Warning()}
 }
 
@@ -106,9 +106,9 @@ func (srv *Server) skippedNotice() []admin.Warning {
 }
 
 // notAnnouncedAdvice returns the cause and the cure for a relay with the LAN address lan.
-func notAnnouncedAdvice(goos, failure, lan string) string {
+func notAnnouncedAdvice(goos, failure, lan string, portTaken bool) string {
 	cure := multicastAdvice(goos)
-	if strings.Contains(failure, discovery.ErrPortTaken.Error()) {
+	if portTaken {
 		cure = "Stop that program, or configure it to share the port."
 	}
 	return failure + " " + cure + " Until then, enter the address " + lan + " on the other device."

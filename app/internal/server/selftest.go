@@ -17,7 +17,6 @@ import (
 	"hearth/app/internal/mdns"
 	"hearth/app/internal/terminal"
 	"hearth/discovery"
-	"hearth/internal/base/cause"
 	"hearth/internal/base/escape"
 	"hearth/internal/connect/certs"
 	"hearth/internal/connect/netkit"
@@ -127,7 +126,7 @@ func multicastChecks(results []discovery.MulticastCheck, probeErr error) (checks
 
 // announcedCheck reports where the relay is announced.
 func announcedCheck(status admin.Neighbourhood) admin.Check {
-	check := admin.Check{Title: cause.AnnouncedCheck, Outcome: outcome(len(status.Announced) > 0)}
+	check := admin.Check{Kind: admin.CheckAnnounced, Title: "Announced on the network", Outcome: outcome(len(status.Announced) > 0)}
 	if len(status.Announced) == 0 {
 		check.Detail = status.Quiet
 		check.Advice = "Check the unused interfaces in Settings > Network. Use --interface NAME to announce on one anyway."
@@ -207,9 +206,10 @@ func addressChangeCheck(before []string) admin.Check {
 // privileges, so only a connection from a remote client proves that it does not. That proof
 // covers only the relay's port, so the rule is shown in either case.
 func firewallCheck(system string, in Inbound, client string) admin.Check {
-	check := admin.Check{Title: cause.FirewallCheck, Outcome: admin.OutcomeUnknown}
+	check := admin.Check{Title: "Firewall", Outcome: admin.OutcomeUnknown}
 	f, ok := detectFirewall(system, os.DirFS("/"))
 	if ok {
+		check.Kind = admin.CheckFirewall
 		check.Advice, check.Command = f.admit(in)
 	}
 
@@ -222,7 +222,7 @@ func firewallCheck(system string, in Inbound, client string) admin.Check {
 	case ok:
 		check.Detail = "This computer uses " + f.name + ". Hearth cannot tell whether it allows incoming connections."
 	default:
-		check.Detail = cause.NoFirewall + " on this computer, but no other device has connected yet."
+		check.Detail = "No firewall was found on this computer, but no other device has connected yet."
 		check.Advice = "To check, connect another device, and test again. If it cannot connect, allow " + in.portList() + " in any firewall."
 	}
 	return check

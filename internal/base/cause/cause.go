@@ -1,38 +1,39 @@
-// Package cause recognizes the cause of an error: by its type within a process, and by a fixed
-// phrase if the error reaches another process only as text.
-//
-// Each constant is a part of the message, which is all that the protocol and the saved
-// refusals carry. Other releases send and expect the same text, so it must not change.
+// Package cause recognizes the cause of an error: by its type within a process, and by a [Code]
+// between processes. Only [OfMessage] and [OfStored] look at words, for refusals that have no code.
 package cause
 
-// The causes.
+import "errors"
+
+// A Code names a cause. It travels between processes, so its value never changes.
+type Code string
+
+// Causes of failed operations.
 const (
-	IncompleteBody = "body is incomplete"
-	UnknownHook    = "no hook has this URL"
-	UnknownPath    = "path not found"
-	Erased         = "was erased, and its name is blocked"
-	NotAdmin       = "is not an administrator"
-	WrongCode      = "the pairing code is wrong"
-	PairingName    = "pairing requires a direct TLS connection with the server name "
-	ReadOnly       = "this key is read-only"
-	Revoked        = "this key was revoked"
-	PageNeedsKey   = `a web page needs an access key: create one with "hearth keys add"`
-	Unreachable    = " is unreachable at "
-	NoSpace        = "free some space"
-	Unreadable     = "The relay cannot read its database."
-	BackupFailed   = "Backup failed: "
-	PublicClient   = "A client at the public address "
-	CorruptPage    = "database disk image is malformed" // from SQLite
-	CorruptStream  = " is corrupt at position "
-	UncheckedBlobs = "Some blobs cannot be checked: "
+	CorruptDatabase Code = "corrupt_database"
+	CorruptStream   Code = "corrupt_stream"
+	NoSpace         Code = "no_space"
+	Unreachable     Code = "unreachable" // a link cannot reach its relay
+)
+
+// Causes of refused requests.
+const (
+	Dropout     Code = "dropout" // the body was cut off, or has stalled
+	Erased      Code = "erased"
+	NotAdmin    Code = "not_admin"
+	PairingName Code = "pairing_name"
+	ReadOnly    Code = "read_only"
+	Revoked     Code = "revoked"
+	UnknownHook Code = "unknown_hook"
+	UnknownPath Code = "unknown_path"
+	WrongCode   Code = "wrong_code"
 )
 
 // Causes for which a loopback client without a key is refused.
 const (
-	OtherUser   = "of this computer needs an access key, or an entry in local_users"
-	LinkedUser  = "of the linked computer needs an access key, or an entry in local_users there"
-	UnknownUser = "an unknown user of this computer needs an access key"
-	NoSocket    = "its socket is closed, or in another system"
+	OtherUser   Code = "other_user"
+	LinkedUser  Code = "linked_user"
+	UnknownUser Code = "unknown_user"
+	NoSocket    Code = "no_socket"
 )
 
 // Codes of the refusals that precede a request. No client receives them.
@@ -43,20 +44,44 @@ const (
 
 // Causes of [TLSFailed].
 const (
-	Closed         = "closed the connection"
-	OtherName      = "the certificate is valid only for"
-	CertificateAge = "not valid at the client's time"
-	Untrusted      = "rejected the certificate"
-	Browser        = "a browser"
-	OldCA          = "the relay's CA is too old for Mbed TLS"
-	OwnCertificate = "from tls_cert"
-	NoCertificate  = "the relay has no certificate"
-	Incompatible   = "offered no supported"
+	Browser         Code = "browser"
+	CertificateAge  Code = "certificate_age"
+	Closed          Code = "closed"
+	ClosedOtherName Code = "closed_other_name"
+	Incompatible    Code = "incompatible"
+	NoCertificate   Code = "no_certificate"
+	OldCA           Code = "old_ca"
+	OtherName       Code = "other_name"
+	OwnCertificate  Code = "own_certificate"
 )
 
-// Phrases of the network test, by which pairing selects its results.
-const (
-	AnnouncedCheck = "Announced on the network" // a title
-	FirewallCheck  = "Firewall"                 // a title
-	NoFirewall     = "No firewall was found"    // begins the detail
-)
+type coded interface {
+	error
+	CauseCode() Code
+}
+
+// Of returns the code of the first error in err's tree that has a CauseCode method, or "".
+func Of(err error) Code {
+	if e, ok := errors.AsType[coded](err); ok {
+		return e.CauseCode()
+	}
+	return ""
+}
+
+// With adds a code to err, and keeps its text.
+func With(code Code, err error) error { return &codedError{err, code} }
+
+type codedError struct {
+	error
+	code Code
+}
+
+func (e *codedError) CauseCode() Code { return e.code }
+
+func (e *codedError) Unwrap() error { return e.error }
+
+// Has reports whether err or one of its causes has the type E.
+func Has[E error](err error) bool {
+	_, ok := errors.AsType[E](err)
+	return ok
+}

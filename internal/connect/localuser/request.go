@@ -1,6 +1,7 @@
 package localuser
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -19,14 +20,19 @@ const refusalLifetime = 2 * time.Second
 
 // errNoSocket is the failure of a lookup for a client that has closed its socket, or whose socket
 // is in another system, such as a virtual machine.
-var errNoSocket = errors.New(cause.NoSocket)
+var errNoSocket = cause.With(cause.NoSocket, errors.New("its socket is closed, or in another system"))
 
 // RefusedError reports an account that a [Policy] does not admit.
 type RefusedError struct {
 	Name string // of the account, or else its ID
 }
 
-func (e *RefusedError) Error() string { return "user " + e.Name + " " + cause.OtherUser }
+func (e *RefusedError) Error() string {
+	return "user " + e.Name + " of this computer needs an access key, or an entry in local_users"
+}
+
+// CauseCode returns [cause.OtherUser].
+func (*RefusedError) CauseCode() cause.Code { return cause.OtherUser }
 
 // A verdict caches the result of [Policy.Check] for one connection.
 type verdict struct {
@@ -71,12 +77,12 @@ func (p *Policy) check(r *http.Request) error {
 	}
 	client, err := netip.ParseAddrPort(r.RemoteAddr)
 	if err != nil {
-		return unknownUser(err)
+		return UnknownUser(err)
 	}
 
 	id, err := lookUp(unmap(client), unmap(server.AddrPort()))
 	if err != nil {
-		return unknownUser(err)
+		return UnknownUser(err)
 	}
 	if !p.admits(id) {
 		return &RefusedError{Name: nameOf(id)}
@@ -84,7 +90,11 @@ func (p *Policy) check(r *http.Request) error {
 	return nil
 }
 
-func unknownUser(err error) error { return fmt.Errorf("%s: %w", cause.UnknownUser, err) }
+// UnknownUser returns the refusal of a client whose account is unknown because of err.
+func UnknownUser(err error) error {
+	code := cmp.Or(cause.Of(err), cause.UnknownUser)
+	return cause.With(code, fmt.Errorf("an unknown user of this computer needs an access key: %w", err))
+}
 
 // unmap returns an address in the form that the lookups compare.
 func unmap(a netip.AddrPort) netip.AddrPort {

@@ -11,8 +11,6 @@ import (
 	"strings"
 
 	"golang.org/x/crypto/chacha20poly1305"
-
-	"hearth/internal/base/cause"
 )
 
 const (
@@ -31,7 +29,7 @@ const (
 var nonce [chacha20poly1305.NonceSize]byte
 
 // ErrWrongCode means that a relay answered, but did not issue the code.
-var ErrWrongCode = errors.New(cause.WrongCode)
+var ErrWrongCode = errors.New("the pairing code is wrong")
 
 // ShortCode is eight digits with which a device fetches a [Code] from the relay.
 type ShortCode struct {

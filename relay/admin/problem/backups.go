@@ -3,15 +3,17 @@ package problem
 import (
 	"strings"
 
-	"hearth/internal/base/cause"
 	"hearth/relay/admin"
 	"hearth/relay/admin/render"
 )
 
+// BackupFailedPrefix begins the sentence about a failed backup. Below the problem's title, it is left out.
+const BackupFailedPrefix = "Backup failed: "
+
 func (l *List) addBackups(f Facts) {
 	const noBackup = "Your data has no backup."
 	if f.Overview.BackupFailed != "" {
-		l.add(BackupFailed, "", sentence(strings.TrimPrefix(f.Overview.BackupFailed, cause.BackupFailed)))
+		l.add(BackupFailed, "", sentence(strings.TrimPrefix(f.Overview.BackupFailed, BackupFailedPrefix)))
 	}
 	explained := l.Has(BackupFailed, admin.WarningOffsiteFailed, admin.WarningBackupOverdue, admin.WarningTakeover, DatabaseFailing)
 

@@ -79,7 +79,7 @@ type Kind struct {
 	Severity Severity
 	Surfaces Surfaces
 	Title    string // of a message or notification
-	Summary  string // a sentence that names nothing; [OfReport] recognizes it, so it must not change
+	Summary  string // a sentence that names nothing; stored reports without codes are recognized by it
 	Advice   string // empty if it depends on the cause
 }
 

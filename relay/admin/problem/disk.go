@@ -27,13 +27,13 @@ func largestEventStream(ctx context.Context, owner admin.Owner) (largest admin.S
 }
 
 func (l *List) addDisk(o admin.Overview, largest admin.Stream) {
-	code := diskCode(o.DiskFree)
+	code := diskCode(o.DiskFree, o.DiskSize)
 	if code == "" || l.Has(DiskFull) {
 		return
 	}
 
 	p := l.add(code, "", "")
-	if admin.DiskFree(o) > 0 {
+	if o.DiskFree > 0 {
 		p.Title = "Only " + humanize.Bytes(o.DiskFree) + " of disk space left."
 	}
 	if largest.Bytes < minNamedStream(o.DiskFree) {
@@ -46,10 +46,10 @@ func (l *List) addDisk(o admin.Overview, largest admin.Stream) {
 	p.Hint = fmt.Sprintf(`Stop the relay, and run "hearth export %[1]s FILE" and "hearth erase %[1]s".`, cause.StreamArgs(largest.Space, largest.Name))
 }
 
-// diskCode returns the code for a value like [admin.Overview.DiskFree], or "" if there is no problem.
-func diskCode(free uint64) string {
+// diskCode returns the code for a disk, or "" if it has no problem. Both values are 0 if they are unknown.
+func diskCode(free, size uint64) string {
 	switch {
-	case free == 0, free >= diskspace.Low:
+	case free == 0 && size == 0, free >= diskspace.Low:
 		return ""
 	case free < diskspace.Reserve:
 		return DiskFull
@@ -58,9 +58,9 @@ func diskCode(free uint64) string {
 }
 
 // OfBlobDisk returns the problem of the disk that holds the blobs in dir, unless the database's
-// disk has the same problem. Usually they are one disk.
-func OfBlobDisk(dir string, free, databaseFree uint64) (l List) {
-	if code := diskCode(free); code != "" && code != diskCode(databaseFree) {
+// disk in o has the same problem. Usually they are one disk.
+func OfBlobDisk(dir string, free, size uint64, o admin.Overview) (l List) {
+	if code := diskCode(free, size); code != "" && code != diskCode(o.DiskFree, o.DiskSize) {
 		l.add(code, "Only "+humanize.Bytes(free)+" of disk space left for the stored files in "+dir+".", "")
 	}
 	return l

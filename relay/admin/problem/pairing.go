@@ -3,7 +3,6 @@ package problem
 import (
 	"strings"
 
-	"hearth/internal/base/cause"
 	"hearth/relay/admin"
 )
 
@@ -28,11 +27,11 @@ func Obstacles(o admin.Overview, checks []admin.Check) (list []Obstacle) {
 	aboutRelay := strings.NewReplacer("this computer", "the relay's computer", "This computer", "The relay's computer")
 	for _, c := range checks {
 		text := aboutRelay.Replace(c.Detail + " " + c.Advice)
-		explained := hasNotice || c.Title == cause.AnnouncedCheck && len(list) > 0
+		explained := hasNotice || c.Kind == admin.CheckAnnounced && len(list) > 0
 		switch {
 		case c.Outcome == admin.OutcomeBad && !explained:
 			list = append(list, Obstacle{Text: "The check “" + c.Title + "” failed. " + text, Command: c.Command, Certain: true})
-		case c.Title == cause.FirewallCheck && c.Advice != "" && !strings.HasPrefix(c.Detail, cause.NoFirewall):
+		case c.Kind == admin.CheckFirewall && c.Advice != "":
 			list = append(list, Obstacle{Text: text, Command: c.Command})
 		}
 	}

@@ -5,17 +5,16 @@ import (
 	"strings"
 	"testing"
 
-	"hearth/internal/base/cause"
 	"hearth/relay/admin"
 )
 
 func TestObstacles(t *testing.T) {
 	notice := []admin.Warning{{Code: NotAnnounced, Title: "Notice."}}
 	multicast := admin.Check{Title: "Multicast on eth0", Outcome: admin.OutcomeBad}
-	announced := admin.Check{Title: cause.AnnouncedCheck, Outcome: admin.OutcomeBad}
+	announced := admin.Check{Kind: admin.CheckAnnounced, Title: "Announced", Outcome: admin.OutcomeBad}
 	alone := admin.Check{Title: "Other devices respond", Outcome: admin.OutcomeUnknown, Advice: "x"}
-	firewall := admin.Check{Title: cause.FirewallCheck, Detail: "This computer uses ufw.", Advice: "x"}
-	noFirewall := admin.Check{Title: cause.FirewallCheck, Detail: cause.NoFirewall, Advice: "x"}
+	firewall := admin.Check{Kind: admin.CheckFirewall, Detail: "This computer uses ufw.", Advice: "x"}
+	noFirewall := admin.Check{Title: "Firewall", Advice: "x"}
 
 	for name, c := range map[string]struct {
 		notices []admin.Warning
@@ -23,7 +22,7 @@ func TestObstacles(t *testing.T) {
 		want    []string
 	}{
 		"healthy":     {checks: []admin.Check{alone, noFirewall}},
-		"visited":     {checks: []admin.Check{{Title: cause.FirewallCheck, Outcome: admin.OutcomeGood}}},
+		"visited":     {checks: []admin.Check{{Kind: admin.CheckFirewall, Outcome: admin.OutcomeGood}}},
 		"blocked":     {checks: []admin.Check{multicast, announced}, want: []string{"Multicast"}},
 		"unannounced": {checks: []admin.Check{announced}, want: []string{"Announced"}},
 		"known":       {notices: notice, checks: []admin.Check{multicast, announced, firewall}, want: []string{"Notice.", "The relay's computer uses ufw."}},
@@ -38,7 +37,7 @@ func TestObstacles(t *testing.T) {
 func TestNoticesOfRelay(t *testing.T) {
 	o := admin.Overview{Shared: true, Notices: []admin.Warning{{Code: NoLANAddress}, {Code: NotAnnounced}, {Code: "later"}}}
 	list := Facts{Overview: o}.Problems()
-	if codes(list) != "no_lan_address not_announced" || list.Check() != nil || len(list.Report()) > 0 {
-		t.Errorf("got %v, the check %v and the report %q", list, list.Check(), list.Report())
+	if codes(list) != "no_lan_address not_announced" || list.Check() != nil || len(list.Report().Problems) > 0 {
+		t.Errorf("got %v, the check %v and the report %v", list, list.Check(), list.Report())
 	}
 }

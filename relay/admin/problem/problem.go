@@ -91,29 +91,35 @@ func (l List) Summaries() (summaries List) {
 	return summaries
 }
 
-// Report returns the sentences that any device may read. It is never nil.
-func (l List) Report() []string {
-	sentences := []string{}
+// Report returns what any device may read of l. Its Problems are never nil.
+func (l List) Report() admin.DeviceStatus {
+	s := admin.DeviceStatus{Problems: []string{}}
 	for _, p := range l.Summaries() {
 		if p.On(Devices) {
-			sentences = append(sentences, p.Title)
+			s.Problems = append(s.Problems, p.Title)
+			s.Codes = append(s.Codes, p.Code)
 		}
 	}
-	return sentences
+	return s
 }
 
-// OfReport converts the [List.Report] of a relay of any version.
-func OfReport(sentences []string, connected bool) (l List) {
+// OfReport converts a [List.Report]. A stored report may lack the codes, which then follow from the sentences.
+func OfReport(s admin.DeviceStatus, connected bool) (l List) {
 	advice := "Ask an administrator to check the relay."
 	if !connected {
 		advice = "The relay reported this before it went out of reach."
 	}
-	for _, s := range sentences {
-		code := other
-		if i := slices.IndexFunc(Catalog, func(k Kind) bool { return k.Summary == s }); i >= 0 {
-			code = Catalog[i].Code
+	for i, title := range s.Problems {
+		matches := func(k Kind) bool { return k.Summary == title }
+		if i < len(s.Codes) {
+			matches = func(k Kind) bool { return k.Code == s.Codes[i] }
 		}
-		l.add(code, s, advice)
+
+		code := other
+		if k := slices.IndexFunc(Catalog, matches); k >= 0 {
+			code = Catalog[k].Code
+		}
+		l.add(code, title, advice)
 	}
 	return l
 }

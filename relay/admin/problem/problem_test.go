@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"hearth/internal/base/cause"
 	"hearth/internal/data/diskspace"
 	"hearth/relay/admin"
 	"hearth/relay/admin/jobs"
@@ -29,8 +28,8 @@ func TestRelayProblems(t *testing.T) {
 	}{
 		{Facts{Overview: admin.Overview{DiskFree: diskspace.Low}, HasData: true, Protection: &admin.Protection{Protected: true}}, ""},
 		{Facts{Overview: admin.Overview{DiskFree: 419e6}}, "disk_low"},
-		{Facts{Overview: admin.Overview{DiskFree: 1, Problem: "It is full."}}, "disk_full"},
-		{Facts{Overview: admin.Overview{DiskFree: 1, Problem: "It is full. " + cause.PublicClient}}, "disk_full exposed"},
+		{Facts{Overview: admin.Overview{DiskSize: 1e9}}, "disk_full"},
+		{Facts{Overview: admin.Overview{DiskSize: 1e9, Warnings: []admin.Warning{{Code: Exposed}}}}, "disk_full exposed"},
 		{Facts{Overview: admin.Overview{BackupFailed: "x", Damaged: make([]admin.Damage, 1), Open: true}}, "corrupt backup_failed open"},
 		{Facts{Overview: admin.Overview{Shared: true, URLs: []string{"http://127.0.0.1:1"}}}, "no_lan_address"},
 		{Facts{Overview: admin.Overview{Warnings: []admin.Warning{{Code: "later"}}}}, "later"},
@@ -46,7 +45,7 @@ func TestRelayProblems(t *testing.T) {
 		{Facts{HeldRuns: 1, Channels: []admin.Channel{{Warning: "x"}, {}}}, "channel_broken held_runs"},
 	} {
 		list := c.facts.Problems()
-		if codes(list) != c.want || strings.Contains(fmt.Sprint(list), "1 B") {
+		if codes(list) != c.want || strings.Contains(fmt.Sprint(list), "0 B") {
 			t.Errorf("got %q (%v), want %q", codes(list), list, c.want)
 		}
 	}
@@ -72,6 +71,23 @@ func TestErasureIsAdvisedOnlyIfItMatters(t *testing.T) {
 	}
 }
 
+func TestReportIgnoresWords(t *testing.T) {
+	report := List{New(BackupFailed, "", ""), New(DiskFull, "", "")}.Report()
+	stored := admin.DeviceStatus{Problems: report.Problems}
+	report.Problems = []string{"Other words.", "More words."}
+	for _, s := range []admin.DeviceStatus{report, stored} {
+		if got := codes(OfReport(s, true)); got != "backup_failed disk_full" {
+			t.Errorf("%q: got %q", s.Problems, got)
+		}
+	}
+}
+
+func TestFullBlobDisk(t *testing.T) {
+	if got := codes(OfBlobDisk("blobs", 0, 1e9, admin.Overview{})); got != DiskFull {
+		t.Errorf("got %q", got)
+	}
+}
+
 func TestBlobDisk(t *testing.T) {
 	for _, c := range []struct {
 		blobs, database uint64
@@ -83,7 +99,7 @@ func TestBlobDisk(t *testing.T) {
 		{1e9, diskspace.Low, DiskLow},
 		{1e6, 1e9, DiskFull},
 	} {
-		if got := codes(OfBlobDisk("blobs", c.blobs, c.database)); got != c.want {
+		if got := codes(OfBlobDisk("blobs", c.blobs, 0, admin.Overview{DiskFree: c.database})); got != c.want {
 			t.Errorf("%+v: got %q", c, got)
 		}
 	}

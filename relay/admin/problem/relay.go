@@ -8,7 +8,6 @@ import (
 
 	"github.com/dustin/go-humanize/english"
 
-	"hearth/internal/base/cause"
 	"hearth/internal/data/foldername"
 	"hearth/relay/admin"
 	"hearth/relay/admin/jobs"
@@ -52,13 +51,13 @@ func Read(ctx context.Context, owner admin.Owner, o admin.Overview, q admin.Prot
 	held, err := owner.RuleRuns(ctx, HeldQuery(maxHeld))
 	f.HeldRuns = len(held.Runs)
 	f.held = held.Runs
-	if slices.ContainsFunc(o.Warnings, func(w admin.Warning) bool { return w.Title == cause.Unreadable }) {
+	if o.Incomplete {
 		f.ReadErr = errors.New("the relay cannot read its database: check the disk and the log, then run hearth verify --repair")
 	} else if !o.Started.IsZero() {
 		f.ReadErr = err
 	}
 
-	if diskCode(o.DiskFree) != "" {
+	if diskCode(o.DiskFree, o.DiskSize) != "" {
 		f.largest = largestEventStream(ctx, owner)
 	}
 

@@ -3,7 +3,7 @@ package refusal
 import "strings"
 
 // ownerPhrases rewords each phrase that refers a device to the relay's owner.
-// Saved refusals and older relays still have the phrases of earlier releases, so those stay.
+// It only changes what is shown. Stored refusals have the phrases of earlier releases, so those stay.
 var ownerPhrases = strings.NewReplacer(
 	// The remedy of these refusals says how to issue a key.
 	": pair the device again, or ask the relay's owner for a new key", "",

@@ -7,8 +7,8 @@ import (
 	"hearth/relay/durable"
 )
 
-// FreeBytes returns the disk space available to this user in dir, or 0 if it is unknown. It
-// returns 1 for a full disk, because the released API uses 0 for an unknown size.
+// FreeBytes returns the disk space available to this user in dir, or 0 if it is unknown. A
+// full disk therefore counts as 1 byte; [diskspace.Of] has the exact value.
 func FreeBytes(dir string) uint64 { return knownFree(diskspace.Of(dir)) }
 
 // DatabaseFreeBytes is [FreeBytes] for the database in dir.

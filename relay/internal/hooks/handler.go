@@ -24,8 +24,8 @@ import (
 const allowedMethods = "GET, HEAD, POST, PUT"
 
 var errUnknown = &reflex.Rejection{
-	Type: reflex.NotFound, Entity: "hook",
-	Message: cause.UnknownHook + ": it is mistyped, or the hook was deleted",
+	Type: reflex.NotFound, Entity: "hook", Cause: cause.UnknownHook,
+	Message: "no hook has this URL: it is mistyped, or the hook was deleted",
 }
 
 // Options configure a Handler. All fields are required.

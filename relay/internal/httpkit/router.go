@@ -14,7 +14,7 @@ import (
 
 // Errors of [Router.Match].
 var (
-	ErrNotFound = errors.New(cause.UnknownPath)
+	ErrNotFound = cause.With(cause.UnknownPath, errors.New("path not found"))
 	ErrBadPath  = errors.New("the path must be percent-encoded UTF-8")
 )
 

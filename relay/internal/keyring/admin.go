@@ -44,9 +44,9 @@ func (k *Keyring) grantAdmin(e *entry) {
 }
 
 func (e *entry) endAdmin() {
-	e.adminGrant.End(&access.ForbiddenError{
-		Reason: "this computer " + cause.NotAdmin + `: on the relay, turn that on in Devices or run "hearth keys admin ` + e.id + `"`,
-	})
+	e.adminGrant.End(cause.With(cause.NotAdmin, &access.ForbiddenError{
+		Reason: `this computer is not an administrator: on the relay, turn that on in Devices or run "hearth keys admin ` + e.id + `"`,
+	}))
 }
 
 // SetAdmin implements [admin.Editor]. Like RevokeKey, it takes rights away before it writes

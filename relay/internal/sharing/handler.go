@@ -22,7 +22,7 @@ import (
 )
 
 var (
-	errWrongCode = refusal(protocol.Unauthorized, cause.WrongCode+", expired or already used: check it, or create a new one on the relay")
+	errWrongCode = cause.With(cause.WrongCode, refusal(protocol.Unauthorized, "the pairing code is wrong, expired or already used: check it, or create a new one on the relay"))
 	errNeedsLink = refusal(protocol.Forbidden, "this code is for an administrator, which only a current version of Hearth can be: update Hearth, or use an ordinary code")
 	errTooMany   = refusal(protocol.RateLimited, fmt.Sprintf("too many wrong pairing codes: try again in %.0f seconds", failureWindow.Seconds()))
 )
@@ -89,7 +89,7 @@ func (s *Service) readBody(w http.ResponseWriter, r *http.Request) ([]byte, erro
 	case !s.options.Enabled():
 		return nil, refusal(protocol.Forbidden, errNotShared.Error())
 	case r.TLS == nil || r.TLS.ServerName != certs.IdentityName:
-		return nil, refusal(protocol.HTTPSRequired, cause.PairingName+certs.IdentityName)
+		return nil, cause.With(cause.PairingName, refusal(protocol.HTTPSRequired, "pairing requires a direct TLS connection with the server name "+certs.IdentityName))
 	case r.Method != http.MethodPost:
 		w.Header().Set("Allow", http.MethodPost)
 		return nil, refusal(protocol.MethodNotAllowed, "pairing requires POST")

@@ -63,7 +63,8 @@ func TestDiagnoseKnowsTheCertificate(t *testing.T) {
 	} {
 		test.certificates.host = host
 		test.handshake.Err = &net.OpError{Op: "remote error", Err: errors.New("tls: bad certificate")}
-		e := admin.Explain(admin.Refusal{Code: cause.TLSFailed, Message: test.certificates.Diagnose(test.handshake)})
+		code, _ := test.certificates.Diagnose(test.handshake)
+		e := admin.Explain(admin.Refusal{Code: cause.TLSFailed, Cause: code})
 		if !strings.Contains(e.Advice, test.advice) || e.Routine != test.routine {
 			t.Errorf("%+v: got %+v, want %q and routine %t", test.handshake, e, test.advice, test.routine)
 		}

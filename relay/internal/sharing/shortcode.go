@@ -19,8 +19,8 @@ const codeLifetime = 10 * time.Minute
 // from a right one, so every request counts. Ten guesses succeed with odds of one in ten million.
 const maxAttempts = 10
 
-var errShortCodeEnded = refusal(protocol.Unauthorized,
-	cause.WrongCode+", or its digits were replaced or tried too often: enter the long code, or create a new code on the relay")
+var errShortCodeEnded = cause.With(cause.WrongCode, refusal(protocol.Unauthorized,
+	"the pairing code is wrong, or its digits were replaced or tried too often: enter the long code, or create a new code on the relay"))
 
 func (s *Service) serveShortCode(w http.ResponseWriter, r *http.Request) error {
 	body, err := s.readBody(w, r)

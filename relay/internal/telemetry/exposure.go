@@ -1,15 +1,11 @@
 package telemetry
 
-import (
-	"net/netip"
-
-	"hearth/internal/base/cause"
-)
+import "net/netip"
 
 // ReportPublicClient records a keyless client on the internet. Only the first one is
 // logged, so that scanners cannot flood the log.
 func (o *Observer) ReportPublicClient(addr netip.Addr) {
-	warning := cause.PublicClient + addr.String() + " connected without a key. " +
+	warning := "A client at the public address " + addr.String() + " connected without a key. " +
 		"Block internet access in the router, firewall or proxy, then restart Hearth."
 	if o.exposure.CompareAndSwap(nil, &warning) {
 		o.logger.Warn("a client connected from a public address without a key: block internet access to the relay", "client", addr)

@@ -1,6 +1,7 @@
 package telemetry
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"net/netip"
@@ -29,8 +30,8 @@ var escapedQuery = lazyregexp.New(`(%3[fF]).+`)
 
 // RefusedEarly records the failure of a client that has sent no request. The code is
 // [cause.TLSFailed] or [cause.PairingUnfinished]. Only the log gets err, which may be nil.
-func (o *Observer) RefusedEarly(from netip.Addr, code, message string, err error) {
-	r := admin.Refusal{Code: code, Message: message, Action: admin.ActionOther}
+func (o *Observer) RefusedEarly(from netip.Addr, r admin.Refusal, err error) {
+	r.Action = admin.ActionOther
 	o.recordRefusal(context.Background(), access.Client{Remote: from}, r, err)
 }
 
@@ -57,6 +58,7 @@ func (o *Observer) recordRefusal(ctx context.Context, v access.Client, r admin.R
 	now := time.Now()
 	r.Space, r.Client, r.Key = v.Space, clientAddr(v), v.Key
 	r.First, r.Last, r.Times = now, now, 1
+	r.Cause = cmp.Or(r.Cause, cause.Of(err))
 
 	detail := r.Message
 	if err != nil {

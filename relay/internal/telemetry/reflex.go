@@ -120,7 +120,7 @@ var eventActions = map[reflexhttp.Action]admin.Action{
 // Refused implements [reflexhttp.Observer].
 func (o reflexObserver) Refused(ctx context.Context, r reflexhttp.Refusal) {
 	out := admin.Refusal{
-		Code: string(r.Rejection.Type), Status: r.Rejection.Type.Status(), Message: r.Rejection.Message,
+		Code: string(r.Rejection.Type), Status: r.Rejection.Type.Status(), Message: r.Rejection.Message, Cause: r.Rejection.Cause,
 		Action: eventActions[r.Action], Stream: r.Stream, Hook: r.Hook, Limit: uint64(r.Rejection.Limit),
 		Method: r.Method, Path: r.Path,
 	}

@@ -1,11 +1,13 @@
 package telemetry
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"log/slog"
 	"time"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/base/wake"
 	"hearth/internal/data/appstate"
 	"hearth/relay/admin"
@@ -25,6 +27,7 @@ type savedRefusal struct {
 	Code      string       `json:"Code"`
 	Status    int          `json:"Status"`
 	Message   string       `json:"Message"`
+	Cause     cause.Code   `json:"Cause,omitempty"`
 	Action    admin.Action `json:"Action"`
 	Space     string       `json:"Space"`
 	Stream    string       `json:"Stream"`
@@ -51,6 +54,7 @@ func SavedRefusals(dir string, logger *slog.Logger) []admin.Refusal {
 	var list []admin.Refusal
 	for _, saved := range appstate.ReadOptional[[]savedRefusal](dir, refusalFileName, logger) {
 		if saved.Code != "" {
+			saved.Cause = cmp.Or(saved.Cause, cause.OfStored(saved.Message))
 			list = append(list, admin.Refusal(saved))
 		}
 	}

@@ -67,6 +67,26 @@ func TestRoutineRefusalHidesNoOther(t *testing.T) {
 	}
 }
 
+// Version 0.11 stored no causes.
+func TestStoredRefusalsKeepTheirExplanation(t *testing.T) {
+	dir := t.TempDir()
+	const stored = `[{"Code":"unauthorized","Message":"this key was revoked: pair the device again"},
+		{"Code":"unauthorized","Message":"other words","Cause":"revoked"}]`
+	if err := os.WriteFile(filepath.Join(dir, refusalFileName), []byte(stored), 0o600); err != nil {
+		t.Fatal(err)
+	}
+
+	list := SavedRefusals(dir, nil)
+	if len(list) != 2 {
+		t.Fatalf("got %+v, want two refusals", list)
+	}
+	for _, r := range list {
+		if e := admin.Explain(r); !strings.Contains(e.Title, "revoked") {
+			t.Errorf("%q has the title %q", r.Message, e.Title)
+		}
+	}
+}
+
 // Version 0.11 wrote the file.
 func TestStoredRefusalsKeepTheirKeys(t *testing.T) {
 	first := time.Date(2026, time.December, 1, 8, 0, 0, 0, time.UTC)

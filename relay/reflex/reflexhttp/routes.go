@@ -4,6 +4,7 @@ import (
 	"errors"
 	"net/http"
 
+	"hearth/internal/base/cause"
 	"hearth/relay/internal/httpkit"
 	"hearth/relay/reflex"
 )
@@ -56,7 +57,7 @@ func routeRejection(w http.ResponseWriter, err error) error {
 	case httpkit.SetAllow(w, err):
 		return &reflex.Rejection{Type: reflex.MethodNotAllowed, Message: err.Error()}
 	case errors.Is(err, httpkit.ErrNotFound), errors.Is(err, httpkit.ErrBadPath):
-		return &reflex.Rejection{Type: reflex.NotFound, Message: err.Error(), Entity: "path"}
+		return &reflex.Rejection{Type: reflex.NotFound, Message: err.Error(), Entity: "path", Cause: cause.Of(err)}
 	}
 	return err
 }

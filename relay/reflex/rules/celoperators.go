@@ -147,6 +147,7 @@ func (o *operation) calculate(frame *interpreter.ExecutionFrame) ref.Val {
 	} else {
 		result = o.compare(frame, a, b)
 	}
+	// CEL has no error type for a missing overload.
 	if err, failed := result.(*types.Err); result == nil || failed && err.Error() == "no such overload" {
 		result = o.refuse(a, b)
 	}

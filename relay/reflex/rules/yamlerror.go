@@ -73,7 +73,7 @@ func yamlSyntaxError(err error, text []byte) *TextError {
 	return fallback
 }
 
-// splitLine converts an error whose message may start with a line number.
+// splitLine converts an error whose message may start with a line number. The library has no field for it.
 func splitLine(err error) *TextError {
 	text := strings.TrimPrefix(err.Error(), "yaml: ")
 	if rest, ok := strings.CutPrefix(text, "line "); ok {

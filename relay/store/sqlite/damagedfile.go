@@ -237,7 +237,7 @@ func (f *damagedFile) seekPast(rows string, last int64, starts []int64) (next, p
 func rowID(row *sqlite.Stmt) int64 { return row.ColumnInt64(row.ColumnCount() - 1) }
 
 // checkPages reports whether the pages of a table and its indexes are sound. A damaged page can
-// hide rows without failing a scan.
+// hide rows without failing a scan. SQLite reports its findings only as text.
 func (f *damagedFile) checkPages(table string) (sound bool, err error) {
 	sound = true
 	whole, err := f.query("PRAGMA integrity_check("+table+")", func(row *sqlite.Stmt) error {

@@ -119,7 +119,7 @@ func wrapError(action string, err error) error {
 	case sqlite.ResultFull:
 		return &store.FullError{Err: err}
 	case sqlite.ResultCorrupt:
-		return badPageError{fmt.Errorf("%s: %w", action, err)}
+		return cause.With(cause.CorruptDatabase, badPageError{fmt.Errorf("%s: %w", action, err)})
 	default:
 		return fmt.Errorf("%s: %w", action, err)
 	}

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
-	"strings"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/container"
@@ -288,9 +287,8 @@ func (v *Screen) refresh() {
 	v.home.refresh(writing)
 	v.offsite.refresh(v.upload.Running())
 
-	// Errors arrive as text from another process.
-	diskFull := strings.Contains(v.home.problem(), cause.NoSpace)
-	v.incremental.Hidden = writing || !diskFull || v.state.values.BackupIncremental.Value
+	_, failure := v.home.problem()
+	v.incremental.Hidden = writing || failure != cause.NoSpace || v.state.values.BackupIncremental.Value
 	v.changeFolder.Hidden = writing || !v.form.inDataFolder || !v.incremental.Hidden
 	v.schedule.Hidden = writing || v.form.inDataFolder || v.state.values.BackupEvery.Value > 0 || !v.incremental.Hidden
 

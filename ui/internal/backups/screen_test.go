@@ -2,6 +2,7 @@ package backups
 
 import (
 	"context"
+	"errors"
 	"os"
 	"path/filepath"
 	"testing"
@@ -112,6 +113,9 @@ func TestFailureNamesRemedy(t *testing.T) {
 
 	fail(&backup.MissingError{Folder: "/nas"})
 	uitest.WantText(t, v.content, "Backup failed. Backup folder /nas is not available: mount")
+	uitest.WantNoText(t, v.content, incrementalLabel)
+
+	fail(errors.New("free some space"))
 	uitest.WantNoText(t, v.content, incrementalLabel)
 
 	fail(&backup.NoSpaceError{Folder: "/nas", Need: 2, Free: 1})

@@ -11,6 +11,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/base/escape"
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
@@ -33,6 +34,7 @@ type statusRow struct {
 	result      string
 	resultColor fyne.ThemeColorName
 	resultTime  time.Time
+	resultCause cause.Code // of a failure
 
 	times, message *widgets.Paragraph
 	lines          *fyne.Container
@@ -85,27 +87,28 @@ func (r *statusRow) setFailure(err error) {
 		return
 	}
 	r.setResult("backup failed: "+err.Error(), theme.ColorNameError)
+	r.resultCause = cause.Of(err)
 }
 
-// problem returns the text of the current failure, or "".
-func (r *statusRow) problem() string {
+// problem returns the text and the cause of the current failure, if there is one.
+func (r *statusRow) problem() (string, cause.Code) {
 	failed := r.result != "" && r.resultColor == theme.ColorNameError
 	switch {
 	case r.foreign && failed:
-		return "Not backed up: this relay needs the takeover above first."
+		return "Not backed up: this relay needs the takeover above first.", ""
 	case failed:
-		return r.result
+		return r.result, r.resultCause
 	case r.foreign:
-		return ""
+		return "", ""
 	default:
-		return format.Plain(r.state.Failed)
+		return format.Plain(r.state.Failed), r.state.FailedCause
 	}
 }
 
 // refresh shows one message: the progress of a manual backup, a problem, or the last result.
 func (r *statusRow) refresh(manual bool) {
 	message, color := r.result, r.resultColor
-	if problem := r.problem(); problem != "" && !manual {
+	if problem, _ := r.problem(); problem != "" && !manual {
 		message, color = escape.Sentence(problem), theme.ColorNameError
 	}
 	message = format.ShortenMiddle(message, maxMessageLen)

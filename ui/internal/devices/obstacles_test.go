@@ -5,7 +5,6 @@ import (
 
 	"fyne.io/fyne/v2"
 
-	"hearth/internal/base/cause"
 	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
 	"hearth/ui/internal/uitest"
@@ -14,7 +13,7 @@ import (
 func TestCodePageShowsObstacles(t *testing.T) {
 	h, d := openDialog(t, shared)
 	const command = "sudo ufw allow 2451"
-	firewall := admin.Check{Title: cause.FirewallCheck, Advice: "Open the ports.", Command: command}
+	firewall := admin.Check{Kind: admin.CheckFirewall, Advice: "Open the ports.", Command: command}
 	h.Checks = []admin.Check{{Title: "Multicast on eth0", Outcome: admin.OutcomeBad}, firewall}
 	h.Drain()
 	uitest.WantText(t, h.Dialog(), "Valid once", "Multicast on eth0", command)

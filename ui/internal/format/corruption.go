@@ -1,15 +1,11 @@
 package format
 
-import (
-	"regexp"
+import "regexp"
 
-	"hearth/internal/base/cause"
-)
-
-// The errors of a relay can arrive as text, and from any release.
+// These patterns only shorten what is shown. The words of the second are SQLite's.
 var (
-	corruptStream = regexp.MustCompile(`(` + cause.CorruptStream + `\d+): .* until you run hearth verify --repair`)
-	corruptPage   = regexp.MustCompile(`sqlite: .*` + cause.CorruptPage + `(; .* hearth verify --repair)?`)
+	corruptStream = regexp.MustCompile(`( is corrupt at position \d+): .* until you run hearth verify --repair`)
+	corruptPage   = regexp.MustCompile(`sqlite: .*database disk image is malformed(; .* hearth verify --repair)?`)
 )
 
 // Plain rewrites the reports of corruption in text. It omits SQLite's words, which the log has,

@@ -4,6 +4,7 @@ package format
 import (
 	"errors"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/base/escape"
 )
 
@@ -73,7 +74,7 @@ func Error(err error) string {
 // ErrorWithHint is like [Error], but adds the advice of a Hint method in err's tree.
 func ErrorWithHint(err error) string {
 	var hinted interface{ Hint() string }
-	if errors.As(err, &hinted) && !corruptPage.MatchString(err.Error()) { // see Plain
+	if errors.As(err, &hinted) && cause.Of(err) != cause.CorruptDatabase { // see Plain
 		return Error(err) + " " + escape.Sentence(hinted.Hint())
 	}
 	return Error(err)

@@ -54,7 +54,7 @@ func (h Health) Problems() problem.List {
 	h.Jobs = slices.DeleteFunc(slices.Clone(h.Jobs), h.Inbox.reportsFault) // the alert says more
 	list := h.Facts.Problems()
 	if h.Device != nil {
-		list = problem.OfReport(h.Device.Problems, !h.Offline)
+		list = problem.OfReport(*h.Device, !h.Offline)
 	}
 	if h.OnTrial {
 		list = slices.DeleteFunc(list, func(p problem.Problem) bool { return p.Code == problem.NoBackup })

@@ -37,7 +37,7 @@ func TestIssues(t *testing.T) {
 		want   []summary
 	}{
 		{"healthy", Health{Facts: problem.Facts{Overview: admin.Overview{DiskFree: 1e12}}}, nil},
-		{"a problem", Health{Facts: problem.Facts{Overview: admin.Overview{Problem: "It is broken."}}}, []summary{{"It is broken.", shell.Warning, shell.ToLog}}},
+		{"a problem", Health{Facts: problem.Facts{Overview: admin.Overview{Warnings: []admin.Warning{{Code: "other", Title: "It is broken."}}}}}, []summary{{"It is broken.", shell.Warning, shell.ToLog}}},
 		{
 			"full disk is reported once",
 			Health{Facts: problem.Facts{Overview: admin.Overview{Problem: "The disk is full.", DiskFree: 1000}}},

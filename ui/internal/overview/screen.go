@@ -242,8 +242,8 @@ func (v *Screen) showStorage() {
 	v.bar.forecast.SetOrHide(forecast)
 
 	note := format.ByteSize(o.DiskUsed+o.BlobBytes) + " used"
-	if o.DiskFree > 0 {
-		note += " · " + format.ByteSize(admin.DiskFree(o)) + " free"
+	if o.DiskFree > 0 || o.DiskSize > 0 {
+		note += " · " + format.ByteSize(o.DiskFree) + " free"
 	}
 
 	if current+earlier+unjoined == 0 && forecast == "" { // the bar would have one segment

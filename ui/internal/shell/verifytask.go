@@ -11,7 +11,6 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/base/cause"
 	"hearth/internal/base/escape"
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
@@ -94,6 +93,7 @@ func verifySummary(v admin.Verification, stream admin.StreamRef) (text string, c
 	}
 
 	// The log has the faults of the database, and the status bar has its Repair button.
+	isDatabaseFault := func(f string) bool { return f != v.OutageFault && !slices.Contains(v.BlobFaults, f) }
 	databaseFault := slices.ContainsFunc(v.Faults, isDatabaseFault)
 	if databaseFault && len(v.Damaged) == 0 {
 		parts = append(parts, "The database is corrupt.")
@@ -107,10 +107,6 @@ func verifySummary(v admin.Verification, stream admin.StreamRef) (text string, c
 		advice += " Choose Repair on Overview to take sound copies from the backups."
 	}
 	return strings.Join(append(parts, advice), " "), theme.ColorNameError
-}
-
-func isDatabaseFault(fault string) bool {
-	return !admin.IsBlobFault(fault) && !strings.HasPrefix(fault, cause.UncheckedBlobs)
 }
 
 // elapsedSuffix formats a duration for the summary. It is empty below one second.

@@ -19,8 +19,8 @@ func TestVerifySummary(t *testing.T) {
 		"1 stream is corrupt and marked in the stream list. Nothing was changed.": {
 			v: admin.Verification{Damaged: corrupt, Faults: []string{"SQLite reports corruption: Tree 7 page 460."}},
 		},
-		`Stream "a" has missing or corrupt blobs: 1. Nothing was changed. Choose Repair on Overview to take sound copies from the backups.`: {
-			v: admin.Verification{Faults: []string{`Stream "a" has missing or corrupt blobs: 1.`}},
+		`Lost. Offline. Nothing was changed. Choose Repair on Overview to take sound copies from the backups.`: {
+			v: admin.Verification{Faults: []string{"Lost.", "Offline."}, BlobFaults: []string{"Lost."}, OutageFault: "Offline."},
 		},
 		"The database is corrupt. Nothing was changed.": {
 			v: admin.Verification{Faults: []string{"The index is wrong."}},

@@ -3,7 +3,6 @@ package streamlog
 import (
 	"errors"
 	"fmt"
-	"strings"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
@@ -56,7 +55,7 @@ func (b *banner) render(v *View) {
 	case v.stream.Damage != "": // the status bar reports it, with the Repair button
 		b.hide()
 		return
-	case err != nil && strings.Contains(err.Error(), cause.CorruptStream):
+	case cause.Of(err) == cause.CorruptStream:
 		v.env.Reload() // this read has found the corruption, and the relay signals no change
 		b.hide()
 		return

@@ -8,7 +8,6 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"strings"
 	"time"
 
 	"hearth/app/internal/config"
@@ -95,7 +94,7 @@ func (c Backup) Run(ctx context.Context, out io.Writer) error {
 		}
 		return explainOldRelay(c.backUp(ctx, o, out))
 	})
-	if err != nil && strings.Contains(err.Error(), cause.CorruptPage) { // a running relay sends only the text
+	if cause.Of(err) == cause.CorruptDatabase {
 		return terminal.WithHint(err, repairHint)
 	}
 	return err

@@ -12,7 +12,6 @@ import (
 	"hearth/app/internal/remote"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
-	"hearth/internal/base/cause"
 	"hearth/internal/data/recovery"
 	"hearth/relay/admin"
 )
@@ -50,7 +49,7 @@ func (r *recoveryReport) askRelay(ctx context.Context, f config.FolderFlag) erro
 
 	linked := remote.FindLink(ctx, data)
 	if linked != nil && !linked.State.Report.Time.IsZero() && !linked.State.Report.Admin {
-		return errors.New("it " + cause.NotAdmin)
+		return errors.New("it is not an administrator")
 	}
 	return r.askOwner(ctx, f)
 }

@@ -9,7 +9,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 
 	"hearth/app/internal/config"
 	"hearth/app/internal/remote"
@@ -161,7 +160,7 @@ func (c Verify) repairBlobs(ctx context.Context, out io.Writer, o admin.Owner, i
 // missing blobs in any stream.
 func (c Verify) replaceBlobs(ctx context.Context, blobs admin.BlobRepairer, request admin.RepairRequest, rebuilt bool) (v admin.Verification, repair admin.Repair, err error) {
 	v, err = c.verify(ctx, blobs)
-	if err != nil || !rebuilt && !slices.ContainsFunc(v.Faults, admin.IsBlobFault) {
+	if err != nil || !rebuilt && len(v.BlobFaults) == 0 {
 		return v, repair, err
 	}
 	if rebuilt {
@@ -172,8 +171,7 @@ func (c Verify) replaceBlobs(ctx context.Context, blobs admin.BlobRepairer, requ
 	if err != nil {
 		return v, repair, explainRepairError(err)
 	}
-	v.Faults = slices.DeleteFunc(v.Faults, admin.IsBlobFault)
-	return v, repair, nil
+	return v.WithoutBlobFaults(), repair, nil
 }
 
 // readFrom reads the path of --from as the user who has named it. The paths in the settings belong

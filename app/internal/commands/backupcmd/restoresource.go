@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"runtime"
+	"slices"
 	"strings"
 	"time"
 
@@ -36,7 +37,7 @@ func locateBackup(ctx context.Context, folder string, request admin.RestoreReque
 	}
 
 	for _, note := range source.Notes() {
-		if strings.Contains(note, admin.ErrNoBucketKey.Error()) {
+		if source.LacksKey && slices.Contains(source.Unreachable, note) {
 			note += "; " + setKey
 		}
 		terminal.PrintWarning(os.Stderr, "there may be a newer backup: "+note)

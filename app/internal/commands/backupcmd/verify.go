@@ -7,7 +7,6 @@ import (
 	"io"
 	"os"
 	"runtime"
-	"slices"
 	"strings"
 	"time"
 
@@ -168,8 +167,8 @@ func (c Verify) printVerification(out io.Writer, v admin.Verification, repair ad
 	}
 	printRepair(t, repair)
 
-	lostBlobs := slices.ContainsFunc(v.Faults, admin.IsBlobFault)
-	v.Faults = slices.DeleteFunc(slices.Clone(v.Faults), admin.IsBlobFault)
+	lostBlobs := len(v.BlobFaults) > 0
+	v = v.WithoutBlobFaults()
 	switch {
 	case unfinished:
 		fmt.Fprintln(t, "result\tcorrupt: the repair is not complete")

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"strings"
 
 	"hearth/app/internal/config"
 	"hearth/app/internal/folders/folderkey"
@@ -134,7 +133,7 @@ var hints = []struct {
 }
 
 func withHint(err error) error {
-	if errors.Is(err, client.ErrForbidden) && strings.Contains(err.Error(), cause.Erased) {
+	if cause.Of(err) == cause.Erased {
 		return terminal.WithHint(err, `if the stream was erased after a move, follow it with "hearth sync DIR --move-to STREAM"`)
 	}
 

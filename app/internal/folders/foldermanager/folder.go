@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -15,7 +14,6 @@ import (
 	"hearth/app/internal/folders/folderkey"
 	"hearth/app/internal/folders/folderrelay"
 	"hearth/app/internal/folders/foldersync"
-	"hearth/app/internal/link"
 	"hearth/internal/base/cause"
 	"hearth/internal/base/wake"
 	"hearth/relay/admin"
@@ -328,11 +326,11 @@ func (f *folder) fail(err error) {
 	case isMoved:
 		state = admin.FolderLocked
 		f.movedTo.Store(&moved.Stream)
-	case errors.Is(err, client.ErrForbidden) && strings.Contains(err.Error(), cause.Erased):
+	case cause.Of(err) == cause.Erased:
 		message += ". If it has moved to a new passphrase, enter that under More > Move to a new passphrase, or remove it here and join it again"
 	case IsOffline(err):
 		state = admin.FolderOffline
-		if link.IsUnreachable(err) {
+		if cause.Of(err) == cause.Unreachable {
 			message = "" // the link's state has it
 		}
 	case errors.Is(err, folderkey.ErrNoKey), errors.Is(err, client.ErrWrongPassphrase):
