@@ -21,7 +21,7 @@ export GOFLAGS CGO_CPPFLAGS
 VERSION := $(shell scripts/app-info.sh Version)
 COMMIT := $(shell git rev-parse HEAD 2>/dev/null || echo unknown)
 DATE := $(shell git log -1 --format=%cI 2>/dev/null || echo unknown)
-LDFLAGS := -X main.version=$(VERSION) -X main.commit=$(COMMIT) -X main.date=$(DATE)
+LDFLAGS := -X hearth/internal/base/version.Current=$(VERSION) -X main.commit=$(COMMIT) -X main.date=$(DATE)
 
 # DEBUG=1 generates symbols and debug info for a debugger. Panics show line numbers without them.
 ifeq ($(filter-out 0,$(DEBUG)),)

@@ -12,6 +12,7 @@ import (
 	"hearth/app/internal/runas"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/version"
 	"hearth/relay"
 	"hearth/relay/access"
 	"hearth/relay/admin"
@@ -89,7 +90,7 @@ func (c importCommand) openImporter(ctx context.Context, folder string) (into ad
 	if err := server.PrepareFolder(ctx, c.FolderFlag); err != nil {
 		return nil, nil, err
 	}
-	r, err := relay.Open(ctx, folder, relay.Options{Version: version})
+	r, err := relay.Open(ctx, folder, relay.Options{Version: version.Current})
 	if err != nil {
 		return nil, nil, err
 	}

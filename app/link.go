@@ -14,6 +14,7 @@ import (
 	"hearth/app/internal/remote"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/internal/base/escape"
 	"hearth/internal/connect/locate"
 	"hearth/internal/connect/pairing"
@@ -165,11 +166,23 @@ func (c statusCommand) printLink(ctx context.Context, out io.Writer, folder stri
 	if s.Report.Admin && connected {
 		relay, _ = c.read(ctx, folder) // the relay's report is enough
 	}
+	relayVersion := s.Report.Version
+	var mismatch error
+	if relay != nil && cause.Has[*admin.MismatchError](relay.readErr) {
+		relayVersion = relay.Version
+		mismatch = relay.readErr
+		relay = nil
+	}
+
 	list := problem.OfReport(s.Report, connected)
 	if relay != nil {
 		list = relay.Details
 	}
 	list = list.With(own)
+
+	if mismatch != nil {
+		defer terminal.PrintWarning(os.Stderr, mismatch.Error())
+	}
 
 	if c.JSON {
 		return list, terminal.PrintJSON(out, struct {
@@ -197,6 +210,9 @@ func (c statusCommand) printLink(ctx context.Context, out io.Writer, folder stri
 		health := "ok"
 		if list.Check() != nil {
 			health = "needs attention"
+		}
+		if relay == nil { // the relay's status has the line
+			lines = append(lines, [2]string{"version", describeVersion(relayVersion)})
 		}
 		lines = append(lines, [2]string{"health", health}, [2]string{"backed up", backup})
 	}

@@ -8,9 +8,8 @@ import (
 
 // Set at build time with -ldflags -X.
 var (
-	version = "dev"
-	commit  = "unknown"
-	date    = "unknown"
+	commit = "unknown"
+	date   = "unknown"
 )
 
 func main() {

@@ -7,6 +7,7 @@ import (
 
 	"hearth/app/internal/commands/mcpproxy"
 	"hearth/app/internal/remote"
+	"hearth/internal/base/version"
 )
 
 type mcpCommand struct {
@@ -29,7 +30,7 @@ func (c mcpCommand) Run(ctx context.Context, out io.Writer) error {
 	}
 	relay := c.NewClient(folder)
 	defer relay.Close()
-	err = mcpproxy.Serve(ctx, relay, mcpproxy.Options{Version: version, EditRules: c.EditRules}, os.Stdin, out)
+	err = mcpproxy.Serve(ctx, relay, mcpproxy.Options{Version: version.Current, EditRules: c.EditRules}, os.Stdin, out)
 	if ctx.Err() != nil {
 		return nil // interrupted
 	}

@@ -15,6 +15,7 @@ import (
 	"hearth/app/internal/link"
 	"hearth/app/internal/remote"
 	"hearth/app/internal/server"
+	"hearth/internal/base/version"
 )
 
 type serveCommand struct {
@@ -44,7 +45,7 @@ func (c serveCommand) Run(ctx context.Context, command *kong.Context, out io.Wri
 	logs := server.NewLogBuffer(s.Values().LogLevel.Value)
 	log := logs.Logger(os.Stderr)
 	s.WarnUnknownKeys(log)
-	srv, err := server.Start(ctx, s, server.Options{Version: version, Logger: log, Logs: logs, Problems: foldermanager.Problems})
+	srv, err := server.Start(ctx, s, server.Options{Version: version.Current, Logger: log, Logs: logs, Problems: foldermanager.Problems})
 	if err != nil {
 		return remote.AlreadyRunning(s.Folder.Value, err)
 	}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -10,6 +11,7 @@ import (
 	"hearth/app/internal/apptest"
 	"hearth/app/internal/remote"
 	"hearth/internal/testutil/needtest"
+	"hearth/relay/adminhttp"
 )
 
 // A shared relay is announced, requires a key and TLS from another computer, and
@@ -36,7 +38,7 @@ func TestShareAcrossNetwork(t *testing.T) {
 	}
 	curl := []string{"curl", "-sS", "--noproxy", "*", "-w", "status %{http_code}"}
 	admin := func(path string, args ...string) string {
-		return output(home, slices.Concat(curl, args, []string{"--oauth2-bearer", run.Token, run.URL + "/admin/" + path})...)
+		return output(home, slices.Concat(curl, args, []string{"--oauth2-bearer", run.Token, fmt.Sprintf("%s/admin/%s?revision=%d", run.URL, path, adminhttp.Revision)})...)
 	}
 
 	want(admin("change", "--json", `{"share":true}`), "Devices with a key")

@@ -15,6 +15,8 @@ import (
 	"hearth/app/internal/remote"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
+	"hearth/internal/base/version"
 	"hearth/internal/data/datafolder"
 	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
@@ -31,7 +33,7 @@ type statusCommand struct {
 
 // Help returns the detailed help text.
 func (statusCommand) Help() string {
-	return `Shows whether a relay is running on the data folder, its addresses and problems, how much it stores, and whether a backup protects the data. That needs a recent, scheduled and complete backup outside the data folder. The data of a stopped relay is not modified.
+	return `Shows whether a relay is running on the data folder, its version, addresses and problems, how much it stores, and whether a backup protects the data. That needs a recent, scheduled and complete backup outside the data folder. The data of a stopped relay is not modified.
 
 If the data folder has only synced folders and phones, as beside the system service, the command shows their problems.
 
@@ -51,7 +53,7 @@ type statusJSON struct {
 	admin.Overview
 	problemsJSON
 
-	// Protection is nil for a relay of an earlier version.
+	// Protection is nil for a relay of another revision.
 	Protection *admin.Protection `json:"protection,omitempty"`
 
 	plans   []admin.Backups // the scheduled ones of a running relay
@@ -161,6 +163,9 @@ func (c statusCommand) read(ctx context.Context, folder string) (*statusJSON, er
 		switch {
 		case run == nil: // the relay may be stopping
 		case run.Link:
+			if cause.Has[*admin.MismatchError](state.readErr) {
+				return nil
+			}
 			var settings admin.Values
 			settings, err = owner.Settings(ctx)
 			state.Folder = settings.Folder.Value
@@ -193,6 +198,7 @@ func printStatus(out io.Writer, state *statusJSON, list problem.List) error {
 			since += fmt.Sprintf(" (process %d)", state.PID)
 		}
 		line("relay", "%s, running since %s", terminal.Printable(o.Name), since)
+		line("version", "%s", describeVersion(o.Version))
 		line("addresses", "%s", strings.Join(o.URLs, " "))
 		switch {
 		case o.Open:
@@ -243,9 +249,12 @@ func printStatus(out io.Writer, state *statusJSON, list problem.List) error {
 	return t.Flush()
 }
 
+// describeVersion returns the version that a relay has reported.
+func describeVersion(reported string) string { return cmp.Or(version.Clean(reported), "unknown") }
+
 // scheduledPlans returns the plans of the folder and the bucket, if they have a schedule.
 func scheduledPlans(ctx context.Context, o admin.Owner) []admin.Backups {
-	folder, _ := o.Backups(ctx)  // the rest of a status does not need it
-	offsite, _ := o.Offsite(ctx) // an earlier release has none
+	folder, _ := o.Backups(ctx) // the rest of a status needs neither
+	offsite, _ := o.Offsite(ctx)
 	return slices.DeleteFunc([]admin.Backups{folder, offsite.Backups}, func(b admin.Backups) bool { return b.Every == 0 })
 }

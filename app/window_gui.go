@@ -8,6 +8,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"hearth/app/internal/desktop"
+	"hearth/internal/base/version"
 )
 
 const (
@@ -17,5 +18,5 @@ const (
 
 // Run shows the window until the user quits or ctx is canceled.
 func (c windowCommand) Run(ctx context.Context, command *kong.Context) error {
-	return desktop.Launcher{Flags: c.RelayFlags, Minimized: c.Minimized, Version: version}.Run(ctx, command)
+	return desktop.Launcher{Flags: c.RelayFlags, Minimized: c.Minimized, Version: version.Current}.Run(ctx, command)
 }

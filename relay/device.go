@@ -11,6 +11,7 @@ import (
 	"hearth/internal/base/cause"
 	"hearth/relay/access"
 	"hearth/relay/admin"
+	"hearth/relay/adminhttp"
 	"hearth/relay/guard"
 	"hearth/relay/protocol"
 )
@@ -37,6 +38,7 @@ func (r *Relay) serveDevice(w http.ResponseWriter, req *http.Request) error {
 
 	switch req.Method {
 	case http.MethodGet:
+		r.keys.NoteVersion(c.Key, req.Header.Get(admin.VersionHeader))
 		if name := req.URL.Query().Get(admin.RefusedUserParam); name != "" {
 			reason := fmt.Sprintf("user %.64q of the linked computer needs an access key, or an entry in local_users there", name)
 			r.streams.Record(req, cause.With(cause.LinkedUser, &access.UnauthorizedError{Reason: reason}))
@@ -64,7 +66,7 @@ func (r *Relay) deviceStatus(ctx context.Context, key admin.Key) admin.DeviceSta
 	report := r.recentProblems().Report()
 	s := admin.DeviceStatus{
 		Time: time.Now(), KeyID: key.ID, Device: key.Name, Admin: key.Admin, Relay: r.sharing.RelayName(),
-		Addresses: []string{}, ServesPages: true,
+		Addresses: []string{}, ServesPages: true, Version: r.options.Version, Revision: adminhttp.Revision,
 		Problems: report.Problems, Codes: report.Codes,
 	}
 	if addresses := r.addresses.Load(); addresses != nil {

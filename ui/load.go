@@ -3,6 +3,7 @@ package ui
 import (
 	"cmp"
 	"context"
+	"errors"
 	"time"
 
 	"hearth/internal/base/wake"
@@ -99,6 +100,12 @@ func (v *mainWindow) loadRest(ctx context.Context) func() {
 // showLoadError shows why the current screen is not up to date, or hides the banner.
 func (v *mainWindow) showLoadError() {
 	err := cmp.Or(v.loadErrors.live, v.loadErrors.rest)
+	if mismatch, ok := errors.AsType[*admin.MismatchError](cmp.Or(v.facts.ReadErr, err)); ok {
+		err = mismatch // the cause of any other error
+	} else if v.env.Link != nil && v.env.Link.State().Mismatch != "" {
+		err = cmp.Or(err, errors.New(v.env.Link.State().Mismatch))
+	}
+
 	if err != nil && !v.statusBarExplains() {
 		v.showError(format.Error(err))
 	} else {

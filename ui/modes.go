@@ -6,6 +6,7 @@ import (
 
 	"fyne.io/fyne/v2"
 
+	"hearth/internal/base/cause"
 	"hearth/relay/admin"
 	"hearth/ui/internal/backups"
 	"hearth/ui/internal/devices"
@@ -80,10 +81,14 @@ func (m *modeSwitcher) suspend() {
 	m.mode = mode{}
 }
 
-// loadSettings returns the settings of c, or only the desktop settings if c is nil.
+// loadSettings returns the settings of c, or only the desktop settings if c is nil or has another
+// revision. The window must open then too, because it syncs the folders.
 func loadSettings(ctx context.Context, c admin.Owner, l admin.Link) (admin.Values, error) {
 	if c != nil {
-		return c.Settings(ctx)
+		values, err := c.Settings(ctx)
+		if l == nil || !cause.Has[*admin.MismatchError](err) {
+			return values, err
+		}
 	}
 	desktop, err := l.Desktop()
 	return admin.Values{Desktop: desktop}, err

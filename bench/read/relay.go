@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"hearth/bench/internal/measure"
+	"hearth/relay/adminhttp"
 )
 
 // relay is a relay process with its data in a temporary folder.
@@ -75,6 +76,7 @@ func (r *relay) request(ctx context.Context, method, path, body string, result a
 	if err != nil {
 		return err
 	}
+	adminhttp.SetRevision(request)
 	request.Header.Set("Authorization", "Bearer "+r.run.Token)
 	request.Header.Set("Content-Type", "application/json")
 

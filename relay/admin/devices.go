@@ -59,6 +59,7 @@ type Key struct {
 
 	LastSeen time.Time `json:"last_seen,omitzero"` // zero if the key was never used
 	Address  string    `json:"address,omitempty"`  // from which the key was last used; empty if unknown
+	Version  string    `json:"version,omitempty"`  // of a linked computer; empty if unknown
 	Waiting  int       `json:"waiting"`            // open long polls, sockets and MCP sessions
 	Traffic  uint64    `json:"traffic"`            // bytes written and read since the key was created
 

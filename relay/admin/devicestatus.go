@@ -10,8 +10,10 @@ const DevicePath = "/device"
 // has refused since its last request. The relay lists that among its refusals.
 const RefusedUserParam = "refused_user"
 
-// DeviceHeader is set in the response to /v1/limits by a relay that serves [DevicePath]. An older
-// relay would record a request for that route as a refusal.
+// VersionHeader holds the version of a device's link in a GET of [DevicePath].
+const VersionHeader = "Hearth-Version"
+
+// DeviceHeader is set in the response to /v1/limits by a relay that serves [DevicePath].
 const DeviceHeader = "Hearth-Device"
 
 // ProblemsPath is the route to which a program on the relay's computer posts the problems of its
@@ -27,7 +29,7 @@ const ProblemsInterval = 20 * time.Second
 
 // DeviceStatus is what a relay tells each paired device. It reveals nothing of other spaces or devices.
 type DeviceStatus struct {
-	Time time.Time `json:"time,omitzero"` // of the report; zero if there is none, as from an older relay
+	Time time.Time `json:"time,omitzero"` // of the report; zero if there is none
 
 	KeyID  string `json:"key_id"`
 	Device string `json:"device"` // the key's current name
@@ -40,6 +42,9 @@ type DeviceStatus struct {
 
 	// Codes has the code of each of the Problems.
 	Codes []string `json:"problem_codes,omitempty"`
+
+	Version  string `json:"version,omitempty"`  // the relay's; empty if it does not tell
+	Revision int    `json:"revision,omitempty"` // of the owner's routes
 
 	// Only windows use these, so that they agree with the relay's window.
 	OnTrial       bool `json:"on_trial,omitempty"`       // a missing backup is still a next step

@@ -54,6 +54,9 @@ type LinkState struct {
 	// Offline means that the relay is unreachable without a sign of a fault, as for a laptop away from home.
 	Offline bool `json:"offline,omitempty"`
 
+	// Mismatch says why an administrator cannot manage the relay; see [MismatchError]. It is empty otherwise.
+	Mismatch string `json:"-"`
+
 	Relay   string `json:"relay"`   // the relay's name
 	Address string `json:"address"` // the relay's last known HOST:PORT
 	URL     string `json:"url"`     // address for apps on this computer

@@ -2,6 +2,7 @@ package admin
 
 import (
 	"context"
+	"reflect"
 	"slices"
 )
 
@@ -42,6 +43,8 @@ type Route struct {
 type Endpoint struct {
 	Route
 
+	Request, Response reflect.Type
+
 	// Serve fills the request with decode, performs the operation on o and returns the
 	// response.
 	Serve func(ctx context.Context, o Owner, decode func(request any) error) (any, error)
@@ -74,7 +77,7 @@ type operation[In, Out any] struct{ pattern string }
 
 // declare adds an endpoint that calls serve, and returns its client side.
 func declare[In, Out any](r Route, serve func(Owner, context.Context, In) (Out, error)) operation[In, Out] {
-	e := Endpoint{Route: r}
+	e := Endpoint{Route: r, Request: reflect.TypeFor[In](), Response: reflect.TypeFor[Out]()}
 	e.Serve = func(ctx context.Context, o Owner, decode func(any) error) (any, error) {
 		var request In
 		if err := decode(&request); err != nil {

@@ -68,6 +68,7 @@ func TestChangesBounded(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		adminhttp.SetRevision(request)
 		request.Header.Set("Authorization", "Bearer "+r.OwnerToken())
 		response, err := http.DefaultClient.Do(request)
 		if err != nil {

@@ -44,6 +44,9 @@ type Client struct {
 	find Find
 	http http.Client
 
+	// Local means that the relay runs on this computer. Set it before the first request.
+	Local bool
+
 	streams  knownList[admin.Stream] // the first page
 	refusals knownList[admin.Refusal]
 }

@@ -330,6 +330,7 @@ func doRequest(t *testing.T, method, url, auth string) (*http.Response, []byte) 
 	if err != nil {
 		t.Fatal(err)
 	}
+	adminhttp.SetRevision(request)
 	if auth != "" {
 		request.Header.Set("Authorization", auth)
 	}

@@ -84,6 +84,10 @@ func (h *handler) dispatch(w http.ResponseWriter, r *http.Request) (any, error) 
 	if err := h.authorize(r); err != nil {
 		return nil, err
 	}
+	r, err := checkRevision(w, r)
+	if err != nil {
+		return nil, err
+	}
 	route, _, err := h.router.Match(r)
 	if r.URL.RawPath != "" { // only the literal spelling of a path is served
 		err = httpkit.ErrNotFound

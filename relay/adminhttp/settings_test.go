@@ -117,6 +117,7 @@ func TestChangeRefused(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		adminhttp.SetRevision(request)
 		request.Header.Set("Authorization", "Bearer "+r.OwnerToken())
 		request.Header.Set("Content-Type", "application/json")
 		response, err := http.DefaultClient.Do(request)
@@ -143,6 +144,7 @@ func TestCrossSiteChange(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		adminhttp.SetRevision(request)
 		request.Header.Set("Authorization", "Bearer "+r.OwnerToken())
 		request.Header.Set("Content-Type", "application/json")
 		request.Header.Set(name, value)

@@ -150,6 +150,7 @@ func (c *Client) sendWithHeader(ctx context.Context, method, path string, payloa
 	if err != nil {
 		return nil, err
 	}
+	SetRevision(request)
 	request.Header = header
 	request.Header.Set("Authorization", "Bearer "+token)
 	response, err := c.http.Do(request)
@@ -164,7 +165,7 @@ func (c *Client) sendWithHeader(ctx context.Context, method, path string, payloa
 	if err != nil {
 		return nil, err
 	}
-	return nil, decodeRefusal(response.StatusCode, body)
+	return nil, c.explainRefusal(ctx, response, decodeRefusal(response.StatusCode, body))
 }
 
 func decodeRefusal(status int, body []byte) error {

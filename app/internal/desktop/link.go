@@ -104,7 +104,10 @@ func (sw *switcher) DeviceStatus() admin.DeviceStatus {
 // Remote implements [admin.Link].
 func (sw *switcher) Remote() admin.Owner {
 	b := sw.current.Load()
-	if b.link == nil || !b.link.DeviceStatus().Admin || b.link.State().Status == admin.LinkRevoked {
+	if b.link == nil || !b.link.DeviceStatus().Admin {
+		return nil
+	}
+	if s := b.link.State(); s.Status == admin.LinkRevoked || s.Mismatch != "" {
 		return nil
 	}
 	return b.remote

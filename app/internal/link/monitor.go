@@ -12,6 +12,7 @@ import (
 	"hearth/internal/base/wake"
 	"hearth/internal/connect/certs"
 	"hearth/relay/admin"
+	"hearth/relay/adminhttp"
 )
 
 const (
@@ -77,6 +78,7 @@ func (l *Link) check(ctx context.Context) error {
 			next.report = u.report
 			next.Relay = u.report.Relay
 			next.Device = u.report.Device
+			next.Mismatch = describeMismatch(u.report)
 		}
 		l.remember(next)
 	case errors.Is(err, errKeyRefused):
@@ -103,6 +105,14 @@ func (l *Link) check(ctx context.Context) error {
 		l.log.Warn("not connected", "reason", next.Message)
 	}
 	return err
+}
+
+// describeMismatch returns the [admin.LinkState.Mismatch] for a report.
+func describeMismatch(report admin.DeviceStatus) string {
+	if !report.Admin || report.Revision == adminhttp.Revision {
+		return ""
+	}
+	return adminhttp.Mismatch(report.Version, report.Revision).Error()
 }
 
 // choose probes the current upstream, which may be nil, and returns it or its replacement.

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"hearth/app/internal/remote"
+	"hearth/internal/base/version"
 	"hearth/internal/base/wake"
 	"hearth/internal/connect/certs"
 	"hearth/internal/connect/localuser"
@@ -239,6 +240,9 @@ func rewrite(p *httputil.ProxyRequest, authorization []string) {
 		p.Out.Body = io.NopCloser(io.LimitReader(p.Out.Body, p.Out.ContentLength))
 	}
 	p.Out.Header["Authorization"] = authorization
+	if p.In.URL.Path == admin.DevicePath { // an app's request must not change what the relay shows
+		p.Out.Header.Set(admin.VersionHeader, version.Current)
+	}
 	// Browsers send the cookies of every other server on localhost.
 	for _, name := range []string{"Origin", "Sec-Fetch-Site", "Referer", "Cookie"} {
 		p.Out.Header.Del(name)

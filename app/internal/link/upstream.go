@@ -15,6 +15,7 @@ import (
 
 	"github.com/fxamacker/cbor/v2"
 
+	"hearth/internal/base/version"
 	"hearth/internal/connect/certs"
 	"hearth/internal/connect/locate"
 	"hearth/relay/admin"
@@ -134,6 +135,7 @@ func (u *upstream) probe(ctx context.Context, key string) error {
 	var report admin.DeviceStatus
 	if r.status == http.StatusOK && json.Unmarshal(r.body, &report) == nil {
 		report.Addresses = report.Addresses[:min(len(report.Addresses), maxReported)]
+		report.Version = version.Clean(report.Version)
 		u.report = report
 	}
 	return nil // apps handle a busy relay themselves
@@ -156,6 +158,7 @@ func (u *upstream) send(ctx context.Context, method, path, key string) (reply, e
 		return reply{}, err
 	}
 	req.Header.Set("Authorization", "Bearer "+key)
+	req.Header.Set(admin.VersionHeader, version.Current)
 	resp, err := u.probes.RoundTrip(req)
 	if err != nil {
 		return reply{}, err

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"hearth/app/internal/config"
 	"hearth/internal/base/cause"
 	"hearth/internal/data/appstate"
 	"hearth/internal/data/datafolder"
@@ -53,7 +54,7 @@ func AttachRunning(ctx context.Context, folder string) (*adminhttp.Client, *RunF
 // Track returns a client for the relay or link that runs on a data folder. It reads the run file for
 // each request, because a restart changes the token. While nothing runs, requests fail with notRunning.
 func Track(folder string, notRunning error) *adminhttp.Client {
-	return adminhttp.NewClient(func() (url, token string, err error) {
+	client := adminhttp.NewClient(func() (url, token string, err error) {
 		run, err := ReadRunFile(folder)
 		if err != nil {
 			return "", "", err
@@ -63,6 +64,8 @@ func Track(folder string, notRunning error) *adminhttp.Client {
 		}
 		return run.URL, run.Token, nil
 	})
+	client.Local = !config.HasLink(folder)
+	return client
 }
 
 // FindUnlocked returns a folder's run file if its process still answers, but does not hold the
@@ -93,6 +96,7 @@ func attach(ctx context.Context, run *RunFile) (*adminhttp.Client, *RunFile, err
 		return nil, nil, checkLink(ctx, run)
 	}
 	client := adminhttp.NewClient(adminhttp.At(run.URL, run.Token))
+	client.Local = true
 	probe, cancel := context.WithTimeout(ctx, attachTimeout)
 	defer cancel()
 	if _, err := client.Overview(probe); err != nil {

@@ -42,9 +42,10 @@ func backupSettings(ctx context.Context, folder string) (values admin.Values, b 
 	client, _ := remote.AttachIfOwner(ctx, folder)
 	if client != nil {
 		defer client.Close()
-		values, _ = client.Settings(ctx)
-		offsite, _ := client.Offsite(ctx)
-		return values, offsite.Bucket
+		if values, err := client.Settings(ctx); err == nil {
+			offsite, _ := client.Offsite(ctx)
+			return values, offsite.Bucket
+		}
 	}
 
 	if config.HasLink(folder) { // its settings are not the relay's

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"hearth/internal/testutil/needtest"
+	"hearth/relay/adminhttp"
 )
 
 const (
@@ -381,6 +382,9 @@ func (p *program) send(t *testing.T, token, method, path, body string) *http.Res
 	t.Helper()
 	req, err := http.NewRequest(method, p.url+path, strings.NewReader(body))
 	check(t, err)
+	if p.build == os.Getenv("HEARTH_CURRENT") {
+		adminhttp.SetRevision(req)
+	}
 	if token != "" {
 		req.Header.Set("Authorization", "Bearer "+token)
 	}

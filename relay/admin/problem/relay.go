@@ -22,7 +22,7 @@ const (
 // Facts is what the problems of a relay follow from.
 type Facts struct {
 	Overview    admin.Overview
-	Protection  *admin.Protection  // nil for an older relay
+	Protection  *admin.Protection  // nil if the relay has another revision
 	HasData     bool               // the relay holds more than system events
 	DeadLetters []admin.DeadLetter // the newest
 	HeldRuns    int
@@ -36,16 +36,19 @@ type Facts struct {
 	ReadErr error
 }
 
-// Read completes the overview o of a running or stopped relay. It uses only released operations,
-// so the relay can have any version. It leaves out what it cannot read: o reports a failing database.
+// Read completes the overview o of a running or stopped relay. It leaves out what it cannot
+// read: o reports a failing database.
 func Read(ctx context.Context, owner admin.Owner, o admin.Overview, q admin.ProtectionQuery) Facts {
 	f := Facts{Overview: o, HasData: hasData(ctx, owner, o.Streams)}
-	switch p, err := owner.Protection(ctx, q); {
-	case err == nil:
-		f.Protection = &p
-	case !errors.Is(err, admin.ErrUnsupported) && !errors.Is(err, admin.ErrNotFound):
-		f.Protection = &admin.Protection{State: admin.ProtectionUnavailable, Summary: unknownProtection(err)}
+	protection, err := owner.Protection(ctx, q)
+	if cause.Has[*admin.MismatchError](err) {
+		f.ReadErr = err
+		return f
 	}
+	if err != nil {
+		protection = admin.Protection{State: admin.ProtectionUnavailable, Summary: unknownProtection(err)}
+	}
+	f.Protection = &protection
 
 	f.DeadLetters, _ = owner.DeadLetters(ctx, 0, maxCounted)
 	held, err := owner.RuleRuns(ctx, HeldQuery(maxHeld))

@@ -14,6 +14,7 @@ import (
 	"hearth/internal/testutil/fasttest"
 	"hearth/relay"
 	"hearth/relay/admin"
+	"hearth/relay/adminhttp"
 	"hearth/relay/internal/relaytest"
 	"hearth/relay/protocol"
 )
@@ -97,6 +98,7 @@ func (f fixture) open(key, target string, body io.Reader, headers ...string) (*h
 	if err != nil {
 		return nil, err
 	}
+	adminhttp.SetRevision(r)
 	r.Header = header(key, append(headers, "Content-Type", "application/json", "Accept", "application/json, text/event-stream")...)
 	if strings.HasPrefix(path, "/v1") {
 		r.Header.Set("Content-Type", protocol.MediaType)

@@ -50,6 +50,7 @@ func (c Change) Withdraws() bool { return c == Revoked || c == Demoted }
 type Keyring struct {
 	store     Store
 	addresses *Addresses
+	versions  sync.Map // by key ID; see NoteVersion
 	changed   func(Change, admin.Key)
 	grants    sync.Map // access.Digest to *access.Grant; lookups must not wait for mu
 
@@ -123,6 +124,7 @@ func (k *Keyring) Keys(context.Context) ([]admin.Key, error) {
 		list[i] = Describe(e.key)
 		list[i].Waiting = waiting
 		list[i].Address = k.addresses.Of(e.id)
+		list[i].Version = k.versionOf(e.id)
 	}
 	return list, nil
 }

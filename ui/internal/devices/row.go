@@ -97,7 +97,7 @@ func (r *deviceRow) set(k admin.Key, own bool, now time.Time) {
 	r.cells.Set(state)
 }
 
-// setDetails shows the device's last address, and its states, which are sorted worst first.
+// setDetails shows the device's last address and version, and its states, which are sorted worst first.
 func (r *deviceRow) setDetails(fetches []admin.Fetch, now time.Time) {
 	color := style.ColorMuted
 	if len(fetches) > 0 && fetches[0].Behind() > 0 {
@@ -112,9 +112,25 @@ func (r *deviceRow) setDetails(fetches []admin.Fetch, now time.Time) {
 		r.details.Refresh()
 	}
 
-	r.address.Set(r.key.Address)
-	r.address.Hidden = r.key.Address == ""
+	r.address.Set(addressAndVersion(r.key))
+	r.address.Hidden = r.address.Text == ""
 	r.details.Hidden = len(fetches) == 0 && r.address.Hidden
+}
+
+// addressAndVersion returns a device's last address, and the version of a linked computer.
+func addressAndVersion(k admin.Key) string {
+	version := "Hearth " + k.Version
+	switch {
+	case k.Version == "" && !k.Linked:
+		return k.Address
+	case k.Version == "":
+		version = "version unknown"
+	}
+
+	if k.Address == "" {
+		return version
+	}
+	return k.Address + " · " + version
 }
 
 func (r *deviceRow) showAdmin() {

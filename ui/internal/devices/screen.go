@@ -33,6 +33,7 @@ const (
 
 	notAdminNote = "Not an administrator: this computer manages only its own phones. Other devices are managed on the relay's computer."
 	oldRelayNote = "To see which device is behind, update the relay to Hearth 0.6 or later."
+	mismatchNote = "Computers and apps can be managed again as soon as both sides run the same version."
 	offlineNote  = "Computers and apps can be managed again as soon as the relay can be reached."
 )
 
@@ -115,6 +116,8 @@ func (v *Screen) RefreshTimes() {
 // Load implements shell.Screen.
 func (v *Screen) Load(ctx context.Context) (func(), error) {
 	switch {
+	case v.env.Console == nil && v.env.Link.State().Mismatch != "":
+		return func() { v.setRelayNote(mismatchNote) }, nil
 	case v.env.Console == nil:
 		return func() { v.setRelayNote(notAdminNote) }, nil
 	case !v.env.Connected():

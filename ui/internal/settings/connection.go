@@ -67,6 +67,8 @@ func (p *connectionPage) show() {
 	switch {
 	case p.link.Remote() != nil:
 		access = escape.Sentence(format.Access(s.Access)) + " Administrator."
+	case s.Mismatch != "":
+		access = escape.Sentence(format.Access(s.Access)) + " Administrator, once both sides run the same version."
 	case s.Access == admin.AccessRead: // such a key cannot be promoted
 		access = "Read only. To browse streams and refusals here, pair again with a code for an administrator."
 	}

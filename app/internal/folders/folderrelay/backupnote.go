@@ -87,8 +87,10 @@ func BackUpMove(ctx context.Context, o foldersync.Options, relayData string, fol
 // obstacle says in sentences why this computer cannot start a backup, or returns "".
 func (b *backups) obstacle() string {
 	switch {
+	case b.mismatch != nil:
+		return "Hearth cannot check the backups: " + endSentence(b.mismatch)
 	case !b.reported:
-		return "The relay does not answer, or is too old to tell. " + checkTheirs
+		return "The relay does not tell. " + checkTheirs
 	case !b.report.FolderPlan && !b.report.BucketPlan:
 		return scheduleOne
 	case b.owner == nil:

@@ -10,6 +10,7 @@ import (
 
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/remote"
+	"hearth/internal/base/cause"
 	"hearth/relay/admin"
 	"hearth/relay/client"
 	"hearth/relay/protocol"
@@ -27,6 +28,8 @@ type backups struct {
 
 	report   protocol.StreamBackup
 	reported bool // otherwise report has at most the time that a link knows
+
+	mismatch error // the relay cannot be asked to check or make backups
 
 	foreignFolder, foreignBucket bool // it waits for a takeover; only an owner learns it
 
@@ -81,7 +84,12 @@ func (b *backups) read(ctx context.Context) {
 // recheck is like read, but an owner first has the relay look whether the backups still exist.
 func (b *backups) recheck(ctx context.Context) {
 	if b.owner != nil {
-		protection, _ := b.owner.Protection(ctx, admin.ProtectionQuery{Recheck: true}) // the report has the result
+		protection, err := b.owner.Protection(ctx, admin.ProtectionQuery{Recheck: true}) // the report has the result
+		if cause.Has[*admin.MismatchError](err) {                                        // the report could name a backup that is gone
+			b.mismatch = err
+			return
+		}
+
 		b.onlyRecoveryFile = protection.OnlyCopy
 		b.readForeign(ctx)
 	}
