@@ -35,9 +35,6 @@ func (c caCommand) replace(ctx context.Context, out io.Writer, folder string) er
 // replaceCA replaces a relay's CA and prints the next steps.
 func replaceCA(ctx context.Context, out io.Writer, relay admin.CAReplacer) error {
 	replaced, err := relay.ReplaceCA(ctx)
-	if errors.Is(err, admin.ErrNotFound) {
-		return terminal.WithHint(errors.New("the running relay is too old to replace its CA"), "restart the relay with this version of Hearth, and try again")
-	}
 	if err != nil {
 		return err
 	}

@@ -127,9 +127,6 @@ func (c jobsEditCommand) Run(ctx context.Context, out io.Writer) error {
 
 	return server.WithOwner(ctx, c.FolderFlag, server.Configure, func(o admin.Owner) error {
 		limit, err := o.EditJob(ctx, edit)
-		if errors.Is(err, admin.ErrNotFound) {
-			return errors.New("the running relay is too old to edit a job: upgrade it, and start it again")
-		}
 		if err != nil {
 			return err
 		}

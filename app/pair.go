@@ -82,7 +82,7 @@ func (c pairCommand) Run(ctx context.Context, out io.Writer) (err error) {
 	if err != nil {
 		return err
 	}
-	shortest := cmp.Or(p.ShortCode, p.Code) // a relay of an earlier release has no digits
+	shortest := cmp.Or(p.ShortCode, p.Code)
 	if _, err := fmt.Fprintf(out, pairingInstructions, p.Code, escape.Quote(status.Name), shortest, connectionAdvice(info.PageURL)); err != nil {
 		return err
 	}

@@ -74,9 +74,6 @@ func (c streamsCommand) list(ctx context.Context, r admin.Reader, out io.Writer)
 // printErased prints the blocked names.
 func (c streamsCommand) printErased(ctx context.Context, r admin.Reader, out io.Writer) error {
 	erased, err := r.ErasedStreams(ctx)
-	if errors.Is(err, admin.ErrNotFound) { // an older relay lacks the route
-		return nil
-	}
 	for _, s := range erased {
 		if c.Space == "" || s.Space == c.Space {
 			fmt.Fprintf(out, "Blocked name: %s in space %s, erased %s\n", s.Name, s.Space, terminal.FormatTime(s.Erased))
@@ -112,13 +109,12 @@ func (c streamsCommand) show(ctx context.Context, r admin.Reader, out io.Writer)
 	}
 
 	fetches, err := r.Fetches(ctx, ref)
-	oldRelay := errors.Is(err, admin.ErrUnsupported)
-	if err != nil && !oldRelay {
+	if err != nil {
 		return err
 	}
 
 	if !c.JSON {
-		return printStream(out, s, describeFetches(fetches, oldRelay), entries)
+		return printStream(out, s, describeFetches(fetches), entries)
 	}
 	return terminal.PrintJSON(out, streamJSON{Stream: withoutHour(s), Cursor: admin.HeadCursor(s), Latest: entries, Fetches: fetches})
 }
@@ -181,11 +177,7 @@ func printStreams(out io.Writer, streams []admin.Stream) error {
 }
 
 // describeFetches returns one line for each reader of a stream.
-func describeFetches(fetches []admin.Fetch, oldRelay bool) (lines []string) {
-	if oldRelay {
-		return []string{"unknown; the relay needs Hearth 0.6 or later"}
-	}
-
+func describeFetches(fetches []admin.Fetch) (lines []string) {
 	for _, f := range fetches {
 		line := f.Reader() + ": " + f.State()
 		if !f.Time.IsZero() {

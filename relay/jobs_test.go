@@ -1,7 +1,6 @@
 package relay
 
 import (
-	"context"
 	"encoding/json"
 	"strings"
 	"testing"
@@ -11,13 +10,6 @@ import (
 	"hearth/relay/admin/jobs"
 	"hearth/relay/store"
 )
-
-// olderRelay keeps no results of jobs.
-type olderRelay struct{ jobs.Relay }
-
-func (olderRelay) JobResults(context.Context) (map[string]string, error) {
-	return nil, admin.ErrUnsupported
-}
 
 func (c *clockTest) watchJob(limit time.Duration) admin.NewHook {
 	c.t.Helper()
@@ -35,15 +27,13 @@ func (c *clockTest) job() jobs.Job {
 	return list[0]
 }
 
-// wantJob checks the status of the only job, also without the relay's results.
+// wantJob checks the status of the only job.
 func (c *clockTest) wantJob(after, want string) {
 	c.t.Helper()
-	for _, r := range []jobs.Relay{c.console, olderRelay{c.console}} {
-		list, err := jobs.List(c.t.Context(), r)
-		c.must(err)
-		if len(list) != 1 || list[0].Status != want {
-			c.t.Errorf("after %s, %T has %+v, want the status %s", after, r, list, want)
-		}
+	list, err := jobs.List(c.t.Context(), c.console)
+	c.must(err)
+	if len(list) != 1 || list[0].Status != want {
+		c.t.Errorf("after %s, got %+v, want the status %s", after, list, want)
 	}
 }
 

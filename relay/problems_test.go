@@ -67,7 +67,7 @@ func TestReportedProblems(t *testing.T) {
 	withClock(t, func(c *clockTest) {
 		report := func(sender access.Client) error {
 			ctx := access.NewContext(c.t.Context(), sender)
-			req := httptest.NewRequestWithContext(ctx, http.MethodPost, "/problems?code=phone_refused&code=corrupt&code=text", http.NoBody)
+			req := httptest.NewRequestWithContext(ctx, http.MethodPost, "/problems?source=0123456789abcdef&code=phone_refused&code=corrupt&code=text", http.NoBody)
 			return c.serveProblems(httptest.NewRecorder(), req)
 		}
 		for _, sender := range []access.Client{{Owner: true}, {Loopback: true, Proxied: true}, {Loopback: true, Foreign: true}} {

@@ -47,9 +47,12 @@ func (c systemConsole) Streams(ctx context.Context, after admin.StreamRef, limit
 	return list, err
 }
 
-// Protection fails as that of an older relay does, so the window judges the streams itself.
-func (systemConsole) Protection(context.Context, admin.ProtectionQuery) (admin.Protection, error) {
-	return admin.Protection{}, admin.ErrNotFound
+// Protection does not count that stream either.
+func (c systemConsole) Protection(ctx context.Context, q admin.ProtectionQuery) (admin.Protection, error) {
+	if list, err := c.Streams(ctx, admin.StreamRef{}, 2); len(list) < 2 {
+		return admin.Protection{State: admin.ProtectionEmpty}, err
+	}
+	return c.Owner.Protection(ctx, q)
 }
 
 func TestSystemEventsAreNotUserData(t *testing.T) {

@@ -2,7 +2,6 @@ package ui
 
 import (
 	"context"
-	"errors"
 
 	"hearth/relay/admin"
 	"hearth/ui/internal/overview"
@@ -13,7 +12,7 @@ import (
 func (v *mainWindow) loadInbox(ctx context.Context) (show func(), err error) {
 	var status overview.Inbox
 	status.Alerts, err = v.env.Console.Alerts(ctx)
-	if err != nil && !errors.Is(err, admin.ErrUnsupported) {
+	if err != nil {
 		return nil, err
 	}
 

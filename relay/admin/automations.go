@@ -131,11 +131,11 @@ type Trial struct {
 
 	// Alert is the title and text of a notify action for the last firing, in one line. Without a
 	// firing, it is for a recent event that passes the filter. It is empty if there is no such
-	// event, and from an older relay.
+	// event.
 	Alert string `json:"alert,omitempty"`
 
 	// Summary says how many events reached each step of the rule. Each further line names a test
-	// that no event passed. It is empty from a relay before 0.9.
+	// that no event passed.
 	Summary string `json:"summary,omitempty"`
 }
 

@@ -2,7 +2,6 @@ package admin
 
 import (
 	"context"
-	"errors"
 )
 
 // BacklogQuery selects a rule that is about to be enabled.
@@ -28,11 +27,7 @@ var ruleBacklog = declare(Route{Pattern: "POST /rules/backlog", ReadOnly: true, 
 
 // RuleBacklog implements [Owner].
 func (c Client) RuleBacklog(ctx context.Context, q BacklogQuery) (Backlog, error) {
-	backlog, err := ruleBacklog.call(ctx, c, q)
-	if errors.Is(err, ErrNotFound) { // an older relay lacks the route
-		return Backlog{}, ErrUnsupported
-	}
-	return backlog, err
+	return ruleBacklog.call(ctx, c, q)
 }
 
 var skipBacklog = declareCommand(Route{Pattern: "POST /rules/backlog/skip"}, Owner.SkipBacklog)

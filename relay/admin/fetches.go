@@ -3,7 +3,6 @@ package admin
 import (
 	"cmp"
 	"context"
-	"errors"
 	"time"
 )
 
@@ -31,9 +30,5 @@ var listFetches = declare(Route{Pattern: "GET /fetches", Params: "space name"}, 
 
 // Fetches implements [Owner].
 func (c Client) Fetches(ctx context.Context, stream StreamRef) ([]Fetch, error) {
-	list, err := listFetches.call(ctx, c, stream)
-	if errors.Is(err, ErrNotFound) { // an older relay lacks the route
-		return nil, ErrUnsupported
-	}
-	return list, err
+	return listFetches.call(ctx, c, stream)
 }

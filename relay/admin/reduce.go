@@ -11,7 +11,7 @@ import (
 type Reducer interface {
 	// Reduce examines a bounded part from the start of the query's range, and reports where it stopped.
 	// It fails if an entry or a point of the result does not fit the hash chain. It returns
-	// ErrNotFound for a missing stream, and from a relay before 0.9.
+	// ErrNotFound for a missing stream.
 	Reduce(ctx context.Context, q ReduceQuery) (Reduction, error)
 }
 

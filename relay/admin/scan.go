@@ -2,12 +2,11 @@ package admin
 
 import (
 	"context"
-	"errors"
 	"time"
 )
 
 // Scanner searches the entries or events of a stream. Package browse iterates over its results.
-// Both operations return ErrNotFound for a missing stream, and from a relay before 0.6.
+// Both operations return ErrNotFound for a missing stream.
 type Scanner interface {
 	// Scan examines a bounded part of the query's range, and reports where it stopped.
 	// It fails if a match does not fit the hash chain.
@@ -34,9 +33,6 @@ type ScanQuery struct {
 	Until      time.Time `json:"until,omitzero"`        // inclusive
 	KeyEntries bool      `json:"key_entries,omitempty"` // only the entries that hold a stream key
 }
-
-// ErrOldScan means that a relay of 0.6 has refused a query because of its Search.
-var ErrOldScan = errors.New("the relay is too old for this search")
 
 // Filters reports whether the query can omit entries within its range.
 func (q ScanQuery) Filters() bool {

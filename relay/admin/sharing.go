@@ -30,7 +30,7 @@ type ShareInfo struct {
 	PageURL string `json:"page_url"` // HTTP address of the welcome page, to test a connection
 	CA      string `json:"ca"`       // the local CA's certificate as PEM
 
-	// Pin is the relay's identity key in the form of curl's --pinnedpubkey. It is empty from an older relay.
+	// Pin is the relay's identity key in the form of curl's --pinnedpubkey.
 	Pin string `json:"pin,omitempty"`
 }
 
@@ -57,7 +57,7 @@ type Pairing struct {
 	Browser string `json:"browser,omitempty"`
 
 	// ShortCode is eight digits, such as "1234-5678", that a device can enter instead of Code.
-	// It is empty once the digits have ended, and for a relay of an earlier release.
+	// It is empty once the digits have ended.
 	ShortCode string `json:"short_code,omitempty"`
 
 	// ShortCodeEnd says why ShortCode has ended while Code is still waiting.

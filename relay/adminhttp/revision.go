@@ -88,20 +88,32 @@ func (c *Client) explainRefusal(ctx context.Context, response *http.Response, re
 	}
 
 	// A failure replaces the refusal too, which could pass for a missing stream.
-	body, header, err := c.roundTrip(ctx, getTimeout, http.MethodGet, "overview", nil, make(http.Header))
-	overview, err := decodeJSON[struct {
-		Version string `json:"version"`
-	}](body, err)
+	relayVersion, revision, err := c.readVersion(ctx)
 	if err != nil {
 		return err
 	}
-	if revisionOf(header) == Revision {
+	if revision == Revision {
 		return &UnreachableError{URL: response.Request.URL.Scheme + "://" + response.Request.URL.Host, Err: errReplaced}
 	}
 
-	mismatch := Mismatch(overview.Version, revisionOf(header))
-	mismatch.Restart = c.Local && revisionOf(header) < Revision
+	mismatch := Mismatch(relayVersion, revision)
+	mismatch.Restart = c.Local && revision < Revision
 	return mismatch
+}
+
+// readVersion asks the relay for its version and revision.
+func (c *Client) readVersion(ctx context.Context) (relayVersion string, revision int, err error) {
+	ctx, cancel := context.WithTimeout(ctx, getTimeout)
+	defer cancel()
+
+	response, err := c.sendJSON(ctx, http.MethodGet, "overview", nil)
+	if err != nil {
+		return "", 0, err
+	}
+	defer response.Body.Close()
+
+	overview, err := decodeJSON[admin.Overview](readLimited(response.Body))
+	return overview.Version, revisionOf(response.Header), err
 }
 
 var errReplaced = errors.New("the relay has restarted with another version")

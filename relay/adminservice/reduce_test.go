@@ -264,7 +264,7 @@ func TestRelayAndReaderReduceAlike(t *testing.T) {
 	})
 }
 
-func TestSummaryWithEachRelay(t *testing.T) {
+func TestSummaryWithEachReader(t *testing.T) {
 	srv := relaytest.Start(t, t.TempDir())
 	srv.Append(t, "notes", 1, reports(60)...)
 
@@ -276,9 +276,6 @@ func TestSummaryWithEachRelay(t *testing.T) {
 			t.Errorf("%v\ngot  %v\nwant %v", err, got, want)
 		}
 
-		if way := filepath.Base(t.Name()); r.RelayCannotReduce() == (way == "direct" || way == "http") {
-			t.Errorf("RelayCannotReduce is %v", r.RelayCannotReduce())
-		}
 		if _, err := summarize(r, q, "", 61, 61); !errors.Is(err, browse.ErrReplaced) {
 			t.Errorf("a stream that has shrunk: %v", err)
 		}

@@ -30,7 +30,6 @@ type reportedProblems struct {
 
 	mu      sync.Mutex
 	sources map[string]receivedReport
-	unnamed map[string]time.Time     // by code, the expiry of reports without a source
 	saved   []problem.ComputerReport // the content of reportsFile
 }
 
@@ -42,7 +41,7 @@ type receivedReport struct {
 // loadReports continues with the saved reports. Each source has reportLifetime to report again, so a
 // restart neither begins nor ends a problem.
 func loadReports(dir string) *reportedProblems {
-	r := &reportedProblems{dir: dir, sources: make(map[string]receivedReport), unnamed: make(map[string]time.Time)}
+	r := &reportedProblems{dir: dir, sources: make(map[string]receivedReport)}
 	r.saved = appstate.ReadOptional[[]problem.ComputerReport](dir, reportsFile, nil) // a running sync reports again
 	for _, saved := range r.saved {
 		report, err := problem.ParseComputerReport(saved.Query())
@@ -64,7 +63,7 @@ func (svc *Service) NoteProblems(report problem.ComputerReport) error {
 func (svc *Service) DismissStoppedSyncs() { svc.reported.dismissStopped() }
 
 // massChanges returns an opaque ID for each current mass change on the relay's computer, sorted, and
-// at most [problem.MaxMassChanges]. A mass change that release 0.5 has found has no ID.
+// at most [problem.MaxMassChanges].
 func (svc *Service) massChanges() []string {
 	_, reported := svc.reported.current()
 	ids := slices.Concat(svc.relay.OwnMassChanges(), reported)
@@ -77,19 +76,11 @@ func (r *reportedProblems) note(report problem.ComputerReport) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
-	expires := time.Now().Add(reportLifetime)
-	if report.Source == "" {
-		for _, code := range report.Codes {
-			r.unnamed[code] = expires
-		}
-		return nil
-	}
-
 	r.expire()
 	if _, known := r.sources[report.Source]; !known && len(r.sources) >= maxSources {
 		return fmt.Errorf("at most %d data folders can report problems; run hearth status --dismiss-stopped on the relay", maxSources)
 	}
-	r.sources[report.Source] = receivedReport{report, expires}
+	r.sources[report.Source] = receivedReport{report, time.Now().Add(reportLifetime)}
 	r.expire()
 	r.save()
 	return nil
@@ -113,7 +104,6 @@ func (r *reportedProblems) current() (codes, massChanges []string) {
 	r.expire()
 	r.save()
 
-	codes = slices.Collect(maps.Keys(r.unnamed))
 	for _, report := range r.sources {
 		codes = append(codes, report.Codes...)
 		massChanges = append(massChanges, report.MassChanges...)
@@ -134,8 +124,6 @@ func (r *reportedProblems) warnings() (list []admin.Warning) {
 // expire applies the silence of each source, and drops the empty reports. The caller holds mu.
 func (r *reportedProblems) expire() {
 	now := time.Now()
-	maps.DeleteFunc(r.unnamed, func(_ string, expires time.Time) bool { return !now.Before(expires) })
-
 	for source, report := range r.sources {
 		if !now.Before(report.expires) {
 			report.Codes = report.IfSilent

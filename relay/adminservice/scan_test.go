@@ -24,15 +24,6 @@ import (
 	"hearth/relay/internal/relaytest"
 )
 
-// asEighthRelease makes a handler lack the route that reduces, as 0.8 does.
-func asEighthRelease(h http.Handler) http.Handler {
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		r = r.Clone(r.Context())
-		r.URL.Path = strings.Replace(r.URL.Path, "/reduce", "/unknown", 1)
-		h.ServeHTTP(w, r)
-	})
-}
-
 // readingOwner has only the operations of its Reader. The others panic.
 type readingOwner struct {
 	admin.Reader
@@ -42,7 +33,7 @@ type readingOwner struct {
 // unimplemented embeds Owner one level deeper, so that it supplies only the other methods.
 type unimplemented struct{ admin.Owner }
 
-// eachReader runs test in process, and over HTTP with the routes of the current relay and 0.8.
+// eachReader runs test in process, and over HTTP.
 func eachReader(t *testing.T, c admin.Reader, name string, test func(*testing.T, *browse.Reader)) {
 	handler := func(c admin.Reader) http.Handler {
 		return adminhttp.Handler(readingOwner{Reader: c}, func(*http.Request) error { return nil })
@@ -60,14 +51,10 @@ func eachReader(t *testing.T, c admin.Reader, name string, test func(*testing.T,
 	for way, c := range map[string]admin.Reader{
 		"direct": c,
 		"http":   serve(handler(c)),
-		"0.8":    serve(asEighthRelease(handler(c))),
 	} {
 		t.Run(way, func(t *testing.T) {
 			r := browse.NewReader(c, s)
 			test(t, r)
-			if r.OldRelay() {
-				t.Errorf("OldRelay is %v", r.OldRelay())
-			}
 
 			other := s
 			other.Identity = "00"

@@ -74,7 +74,7 @@ func (r *Reader) deviceNames(ctx context.Context) (map[string]string, error) {
 		return nil, nil
 	}
 	keys, err := owner.Keys(ctx)
-	if err != nil && !isMissing(err) {
+	if err != nil {
 		return nil, err
 	}
 

@@ -29,7 +29,7 @@
 //
 // A summary ([Summary]) holds the groups and the chart's lines of a query. It grows in rounds, each
 // of which reads two ranges of positions at once. A [Reducer] turns each scan of a range into counts,
-// points and a few rows. It runs in the relay, or in the reader if the relay is too old or lacks the key.
+// points and a few rows. It runs in the relay, or in the reader if the relay lacks the key or the source cannot reduce.
 //
 // The prefilter rules out most records by their bytes, without parsing them. A candidate is a
 // record that has passed the prefilter, and that the matcher tests in full.

@@ -213,11 +213,3 @@ func TestRowKeepsAccentsWithTheirLetters(t *testing.T) {
 		t.Errorf("the row %q does not find its entry, or has no highlight", row)
 	}
 }
-
-func TestOldRelayGetsNoEscapedCharacter(t *testing.T) {
-	for search, want := range map[string]string{`Users\temp`: "Users", "a/photos": "photos", "container.id 7": "container"} {
-		if got := longestPart(search); got != want {
-			t.Errorf("longestPart(%q) = %q, want %q", search, got, want)
-		}
-	}
-}

@@ -167,7 +167,7 @@ func (p *pager) scan(ctx context.Context) error {
 
 func (p *pager) nextResult(ctx context.Context) (admin.ScanResult, error) {
 	q := p.query
-	if !p.parallel || p.reader.OldRelay() {
+	if !p.parallel {
 		return p.scanOnce(ctx, q)
 	}
 
@@ -186,7 +186,7 @@ func (p *pager) nextResult(ctx context.Context) (admin.ScanResult, error) {
 
 // scanOnce runs a scan and checks its result.
 func (p *pager) scanOnce(ctx context.Context, q admin.ScanQuery) (admin.ScanResult, error) {
-	result, err := p.reader.scan(ctx, q)
+	result, err := p.reader.source.Scan(ctx, q)
 	if err != nil {
 		return result, err
 	}

@@ -66,24 +66,15 @@ func (t *rangeTask) run(ctx context.Context) (err error) {
 func (t *rangeTask) reduce(ctx context.Context, q admin.ReduceQuery) (admin.Reduction, error) {
 	r := t.pager.reader
 	relay, ok := r.source.(admin.Reducer)
-	if !ok || r.Unlocked() || r.RelayCannotReduce() {
+	if !ok || r.Unlocked() {
 		return t.reduceHere(ctx, q)
 	}
 
 	result, err := relay.Reduce(ctx, q)
-	if err == nil {
-		return result, t.check(q, result)
-	}
-	if !isMissing(err) {
+	if err != nil {
 		return result, err
 	}
-
-	// A missing route and a missing stream have the same error, but the latter fails again.
-	result, err = t.reduceHere(ctx, q)
-	if err == nil {
-		r.cannotReduce.Store(true)
-	}
-	return result, err
+	return result, t.check(q, result)
 }
 
 func (t *rangeTask) check(q admin.ReduceQuery, result admin.Reduction) error {

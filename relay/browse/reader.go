@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"iter"
-	"sync/atomic"
 	"time"
 
 	"hearth/internal/data/seal"
@@ -15,8 +14,7 @@ import (
 // ErrReplaced means that the stream is no longer the stream that the reader started with.
 var ErrReplaced = errors.New("the stream was replaced or restored; open it again")
 
-// Source is a relay. If it is a [admin.Relay] too, it may be older than its scan operations.
-// If it is an [admin.Reducer] too, a [Summary] leaves the matches in the relay.
+// Source is a relay. If it is an [admin.Reducer] too, a [Summary] leaves the matches in the relay.
 type Source interface {
 	admin.Scanner
 	EntryData(ctx context.Context, ref admin.StreamRef, position uint64) ([]byte, error)
@@ -28,19 +26,14 @@ type Reader struct {
 	ref       admin.StreamRef
 	identity  string
 	events    bool
-	entrySize uint64       // the average in bytes; 0 if unknown
-	key       *seal.Key    // nil unless the reader is unlocked
-	old       *atomic.Bool // the relay has no scan operations
-	wordsOnly *atomic.Bool // the relay's scan knows no terms
-
-	cannotReduce *atomic.Bool // the relay has no Reduce
+	entrySize uint64    // the average in bytes; 0 if unknown
+	key       *seal.Key // nil unless the reader is unlocked
 }
 
 // NewReader returns a reader for the stream with the name, kind and identity of s.
 func NewReader(source Source, s admin.Stream) *Reader {
 	return &Reader{
 		source: source, ref: s.StreamRef, identity: s.Identity, events: s.Kind == admin.KindEvents, entrySize: s.Bytes / max(s.Head, 1),
-		old: new(atomic.Bool), wordsOnly: new(atomic.Bool), cannotReduce: new(atomic.Bool),
 	}
 }
 
@@ -142,37 +135,5 @@ func (r *Reader) recordAt(ctx context.Context, position uint64, preview bool) (R
 
 // PositionAt returns the first position at or after t, or the head if all are older.
 func (r *Reader) PositionAt(ctx context.Context, t time.Time) (uint64, error) {
-	q := admin.TimeQuery{StreamRef: r.ref, Time: t.UTC()}
-	return withScanner(r, func(s admin.Scanner) (uint64, error) { return s.PositionAt(ctx, q) })
-}
-
-// OldRelay reports whether the reader has found that the relay has no scan operations.
-// Everything still works, but takes one request for each entry.
-func (r *Reader) OldRelay() bool { return r.old.Load() }
-
-// RelayCannotReduce reports whether the reader has found that the relay is older than 0.9.
-// A [Summary] then fetches every match.
-func (r *Reader) RelayCannotReduce() bool { return r.cannotReduce.Load() }
-
-// withScanner calls do with the source, or with a substitute if the relay is too old.
-func withScanner[T any](r *Reader, do func(admin.Scanner) (T, error)) (T, error) {
-	relay, canFallBack := r.source.(admin.Relay)
-	if !r.OldRelay() {
-		result, err := do(r.source)
-		if !isMissing(err) || !canFallBack {
-			return result, err
-		}
-	}
-
-	// A missing route and a missing stream have the same error, but the latter fails again.
-	result, err := do(oldRelay{relay})
-	if err == nil {
-		r.old.Store(true)
-	}
-	return result, err
-}
-
-// isMissing reports whether err can mean that the relay lacks an operation.
-func isMissing(err error) bool {
-	return errors.Is(err, admin.ErrNotFound) || errors.Is(err, admin.ErrUnsupported)
+	return r.source.PositionAt(ctx, admin.TimeQuery{StreamRef: r.ref, Time: t.UTC()})
 }

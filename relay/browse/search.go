@@ -10,7 +10,7 @@ import (
 )
 
 // partSeparator separates parts of a search that are parsed by themselves. No argument of a command
-// can contain it, and older relays take it for punctuation.
+// can contain it.
 const partSeparator = "\x00"
 
 // JoinSearches returns the search whose matches are in all searches.

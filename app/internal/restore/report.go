@@ -64,8 +64,8 @@ func (s Source) ReportRestore(ctx context.Context, folder string, result relay.R
 	return err
 }
 
-// report reports whether a running relay has taken the damage. It is best effort: the relay may be
-// too old, or this computer no administrator. A stopped relay finds the report in its data folder.
+// report reports whether a running relay has taken the damage. It is best effort: the relay may have
+// another revision, or this computer may be no administrator. A stopped relay finds the report in its data folder.
 func (s Source) report(ctx context.Context, folder string, blobs []protocol.BlobID) bool {
 	ctx, cancel := context.WithTimeout(ctx, reportTimeout)
 	defer cancel()

@@ -178,8 +178,6 @@ func (f finder) ask(relays []relay, short pairing.ShortCode, searched bool) (Tar
 				wrong = append(wrong, r.at(addr))
 			case refused:
 				failures = append(failures, fmt.Errorf("%s answered: %w%s", r.at(addr), err, otherRelayAdvice(searched)))
-			case errors.Is(err, pairing.ErrEarlierRelease):
-				failures = append(failures, fmt.Errorf("%s takes no digits, because %w", r.at(addr), err))
 			default:
 				failures = append(failures, err)
 			}

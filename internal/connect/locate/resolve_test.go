@@ -26,7 +26,7 @@ func TestResolve(t *testing.T) {
 	other := newRelay(2, "Other\x1b")
 	own := newRelay(3, "Own")
 	idle := newRelay(4, "Idle")
-	earlier := newRelay(5, "Earlier")
+	spare := newRelay(5, "Spare")
 	blocked := relay{id: home.id, err: errors.New("blocked")}
 	copied := home
 	copied.hasCopy = true
@@ -46,10 +46,9 @@ func TestResolve(t *testing.T) {
 		"digits, copy":         {digits, "", []relay{copied}, 2, "<nil>"},
 		"digits, typo":         {"1234-5679", "", []relay{own, home}, 1, `code is wrong for the relay "Home"`},
 		"digits, no offer":     {digits, "", []relay{idle}, 1, `"Idle" at 192.0.2.4:1 answered: expired; if you mean another relay`},
-		"digits, earlier":      {digits, "", []relay{earlier}, 1, "enter the long code"},
 		"digits, no relay":     {digits, "", []relay{own}, 0, "cannot find the relay"},
 		"digits, firewall":     {digits, "", []relay{other, blocked}, 1, "may be for another relay: blocked"},
-		"digits, five relays":  {digits, "", []relay{other, idle, earlier, copied}, 0, `give the address of your relay, or enter the long code; found the relay "Other`},
+		"digits, five relays":  {digits, "", []relay{other, idle, spare, copied}, 0, `give the address of your relay, or enter the long code; found the relay "Other`},
 		"digits, own":          {"0000-0000", "", []relay{own, home}, 0, "own relay"},
 		"long":                 {long, "", []relay{other, home}, 0, "<nil>"},
 		"long, chosen":         {long, chosen(home), []relay{other, home}, 0, "<nil>"},
@@ -70,8 +69,6 @@ func TestResolve(t *testing.T) {
 				switch {
 				case addr == idle.addrs[0]:
 					return pairing.Code{}, &pairing.RefusedError{Message: "expired"}
-				case addr == earlier.addrs[0]:
-					return pairing.Code{}, pairing.ErrEarlierRelease
 				case addr == home.addrs[0] && short.String() == digits:
 					return code, nil
 				}

@@ -22,9 +22,6 @@ const timeout = 15 * time.Second
 // maxRefusalBytes limits the text of a refusal, which any server can send.
 const maxRefusalBytes = 300
 
-// ErrEarlierRelease means that the relay has no short codes.
-var ErrEarlierRelease = errors.New("it runs an earlier release of Hearth: enter the long code that it shows")
-
 // Pair redeems code at addr (HOST:PORT). It adds the code's secret to request, and sends it only
 // after the server has proved the identity in the code, so it is safe to try untrusted
 // addresses. Errors include [certs.ErrWrongRelay] and [*RefusedError].
@@ -56,7 +53,7 @@ func Pair(ctx context.Context, addr string, code Code, request Request) (Grant, 
 
 // Fetch exchanges short for the long code of the relay at addr (HOST:PORT). The relay's ID must
 // start with pin, unless pin is empty. Each call gives the server one guess at the digits, so
-// the caller must limit them. Errors include [ErrWrongCode], [ErrEarlierRelease],
+// the caller must limit them. Errors include [ErrWrongCode],
 // [certs.ErrWrongRelay] and [*RefusedError].
 func Fetch(ctx context.Context, addr, pin string, short ShortCode) (Code, error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
@@ -78,10 +75,6 @@ func Fetch(ctx context.Context, addr, pin string, short ShortCode) (Code, error)
 	}
 	defer resp.Body.Close()
 
-	// A relay without the route refuses in the format of /v1.
-	if resp.Header.Get("Content-Type") == "application/cbor" {
-		return Code{}, ErrEarlierRelease
-	}
 	var response ShortResponse
 	if err := readResponse(resp, &response); err != nil {
 		return Code{}, err

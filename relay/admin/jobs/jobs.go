@@ -19,9 +19,7 @@ const day = 24 * time.Hour
 type Relay interface {
 	admin.Hooks
 	admin.Automations
-	admin.EventLog
 
-	EntryData(ctx context.Context, ref admin.StreamRef, position uint64) ([]byte, error)
 	JobResults(ctx context.Context) (map[string]string, error)
 }
 
@@ -180,8 +178,7 @@ func List(ctx context.Context, r Relay) ([]Job, error) {
 
 	// The search for the results also finds the last reports that a crash has lost, so it comes first.
 	results, err := r.JobResults(ctx)
-	keepsNone := errors.Is(err, admin.ErrUnsupported) || errors.Is(err, admin.ErrNotFound)
-	if err != nil && !keepsNone {
+	if err != nil {
 		return nil, err
 	}
 
@@ -192,11 +189,7 @@ func List(ctx context.Context, r Relay) ([]Job, error) {
 
 	list := []Job{}
 	for _, hook := range slices.DeleteFunc(hooks, func(hook admin.Hook) bool { return !Is(hook) }) {
-		result := results[hook.Name]
-		if keepsNone {
-			result = searchResult(ctx, r, hook)
-		}
-		list = append(list, describe(hook, rulesOf(hook, all), result))
+		list = append(list, describe(hook, rulesOf(hook, all), results[hook.Name]))
 	}
 	return list, ctx.Err()
 }

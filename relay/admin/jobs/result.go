@@ -1,7 +1,6 @@
 package jobs
 
 import (
-	"context"
 	"slices"
 	"strings"
 
@@ -17,9 +16,6 @@ const (
 	resultOK     = "ok"
 	resultFailed = "failed"
 )
-
-// maxRemoteScan limits a search in an older relay, in events. Each refresh of the window repeats it.
-const maxRemoteScan = 10_000
 
 // ResultTypes returns the types of the events that report a success or a failure of a job.
 func ResultTypes(hook admin.Hook) []string { return []string{hook.Type, failureType(hook)} }
@@ -61,18 +57,4 @@ func hasFailedStatus(value jsontext.Value) bool {
 	}
 	err := json.Unmarshal(value, &object)
 	return err == nil && isFailed().MatchString(object.Status)
-}
-
-// searchResult returns the newest result of a job, or "" if it cannot find or read one.
-func searchResult(ctx context.Context, r Relay, hook admin.Hook) string {
-	list, err := r.Events(ctx, hook.Ref(), admin.EventQuery{Types: ResultTypes(hook), Limit: 1, Scan: maxRemoteScan})
-	if err != nil || len(list.Events) == 0 || list.Events[0].At.Before(hook.Created) {
-		return ""
-	}
-
-	envelope, err := r.EntryData(ctx, hook.Ref(), list.Events[0].Position)
-	if err != nil {
-		return ""
-	}
-	return Result(hook, envelope)
 }

@@ -11,7 +11,6 @@ import (
 const BackupFailedPrefix = "Backup failed: "
 
 func (l *List) addBackups(f Facts) {
-	const noBackup = "Your data has no backup."
 	if f.Overview.BackupFailed != "" {
 		l.add(BackupFailed, "", sentence(strings.TrimPrefix(f.Overview.BackupFailed, BackupFailedPrefix)))
 	}
@@ -19,16 +18,13 @@ func (l *List) addBackups(f Facts) {
 
 	p := f.Protection
 	if p == nil {
-		if f.HasData && f.Overview.BackedUp.IsZero() && !explained { // a bucket may hold unlisted backups
-			l.add(NoBackup, noBackup, "")
-		}
 		return
 	}
 
 	switch {
 	case !p.NeedsAttention(), p.OnlyAbsent(), p.State == admin.ProtectionKeyOnRelay:
 	case p.State == admin.ProtectionNoBackup:
-		l.add(NoBackup, noBackup, "")
+		l.add(NoBackup, "Your data has no backup.", "")
 	case p.State == admin.ProtectionInsideData, p.State == admin.ProtectionUnscheduled:
 		l.add(Unscheduled, p.Summary, p.Advice)
 	case p.Loss, p.State == admin.ProtectionKeyPending, !explained:

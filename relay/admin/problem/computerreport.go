@@ -38,7 +38,7 @@ func (l List) MassChanges() (ids []string) {
 }
 
 // ComputerReport tells a relay about the folders and phones of another data folder on its
-// computer. It names nothing. Release 0.5 sends and reads only Codes.
+// computer. It names nothing.
 //
 // A report uses the folder's access key, and needs write access. If the relay refuses that key,
 // it refuses the report too, and does not learn of the problem.
@@ -58,10 +58,6 @@ func (r ComputerReport) Query() url.Values {
 // so that no text of the sender reaches the owner.
 func ParseComputerReport(query url.Values) (ComputerReport, error) {
 	r := ComputerReport{Source: query.Get("source"), Codes: computerCodesIn(query["code"])}
-	if r.Source == "" {
-		return r, nil
-	}
-
 	r.IfSilent = computerCodesIn(query["if_silent"])
 	r.MassChanges = query["mass_change"]
 	if len(r.MassChanges) > MaxMassChanges {

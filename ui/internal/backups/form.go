@@ -125,7 +125,7 @@ func (f *form) showSchedule() {
 	if v.BackupKeepMonthly.Origin == admin.OriginDefault {
 		plan.KeepMonthly = max(plan.KeepMonthly, f.state.KeepMonthly)
 	}
-	f.schedule.show(plan, supportsPeriods(v))
+	f.schedule.show(plan)
 }
 
 // hasPlan reports whether the user has ever set up backups at home.

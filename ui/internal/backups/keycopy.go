@@ -73,9 +73,6 @@ func (r *keyResult) recordCopy(ctx context.Context, env *shell.Env) error {
 	}
 
 	err := env.Console.RecordRecoveryCopy(ctx, file)
-	if errors.Is(err, admin.ErrNotFound) || errors.Is(err, admin.ErrUnsupported) { // an earlier relay does not warn
-		return nil
-	}
 	if err != nil {
 		return fmt.Errorf("the file is saved, but the relay has not learned where, so choose it again under Backups: %w", err)
 	}

@@ -61,7 +61,7 @@ func adoptKey(ctx context.Context, env *shell.Env, c keyChoice, cover bool) (r k
 // checkRelay finds the uncovered folders of other computers, and ends the relay's reminders of
 // those that the user has just declined to cover.
 func (r *keyResult) checkRelay(ctx context.Context, relay admin.Protector) {
-	protection, _ := relay.Protection(ctx, admin.ProtectionQuery{}) // an earlier relay lists none
+	protection, _ := relay.Protection(ctx, admin.ProtectionQuery{}) // Overview reports a failure
 
 	var local []admin.UncoveredFolder
 	for _, u := range protection.Uncovered {

@@ -14,8 +14,7 @@ import (
 // manyBackups returns 25 backups in each destination.
 func manyBackups(now time.Time) screenState {
 	return screenState{
-		hasOffsite: true,
-		home:       admin.Backups{Folder: "/nas", Keep: 30, Kept: dailyBackups(now, 25)},
+		home: admin.Backups{Folder: "/nas", Keep: 30, Kept: dailyBackups(now, 25)},
 		offsite: admin.Offsite{
 			Bucket:  admin.Bucket{URL: "s3://home/x"},
 			Backups: admin.Backups{Folder: "s3://home/x", Keep: 30, Kept: dailyBackups(now.Add(time.Hour), 25)},

@@ -2,7 +2,6 @@ package backups
 
 import (
 	"context"
-	"errors"
 
 	"hearth/relay/admin"
 )
@@ -10,8 +9,7 @@ import (
 // A new plan gets its retention after its destination is saved. The destination may hold the
 // backups of an earlier plan, and remember to keep them longer.
 
-// readDestinations makes the relay read what its destinations remember. An earlier relay returns
-// [admin.ErrNotFound].
+// readDestinations makes the relay read what its destinations remember.
 func readDestinations(ctx context.Context, relay admin.Owner) error {
 	_, err := relay.Protection(ctx, admin.ProtectionQuery{Recheck: true})
 	return err
@@ -34,11 +32,7 @@ func saveBucket(ctx context.Context, relay admin.Owner, change admin.OffsiteChan
 		return err
 	}
 
-	err := readDestinations(ctx, relay)
-	if errors.Is(err, admin.ErrNotFound) { // the relay keeps only a number of backups
-		return nil
-	}
-	if err != nil {
+	if err := readDestinations(ctx, relay); err != nil {
 		return err
 	}
 

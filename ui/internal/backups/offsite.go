@@ -2,8 +2,6 @@ package backups
 
 import (
 	"context"
-	"errors"
-	"fmt"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
@@ -14,18 +12,6 @@ import (
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
 )
-
-// LoadOffsite returns the state of the off-site backups, or nil if the relay is too old for them.
-func LoadOffsite(ctx context.Context, c admin.Buckets) (state *admin.Offsite, err error) {
-	o, err := c.Offsite(ctx)
-	switch {
-	case err == nil:
-		state = &o
-	case !errors.Is(err, admin.ErrUnsupported) && !errors.Is(err, admin.ErrNotFound):
-		return nil, fmt.Errorf("cannot list off-site backups: %w", err)
-	}
-	return state, nil
-}
 
 // offsiteForm edits the plan of the off-site backups.
 type offsiteForm struct {
@@ -63,13 +49,13 @@ func newOffsiteForm(env *shell.Env, w fyne.Window, onRemove func()) *offsiteForm
 
 func (f *offsiteForm) editBucket() { openBucketDialog(f.env, f.window, f.state) }
 
-func (f *offsiteForm) show(o admin.Offsite, periods bool) {
+func (f *offsiteForm) show(o admin.Offsite) {
 	f.state = o
 	f.plan.Hidden = o.Bucket.URL == ""
 	f.offer.Hidden = !f.plan.Hidden
 
 	f.address.Set(o.Bucket.URL)
-	f.schedule.show(o.Backups, periods)
+	f.schedule.show(o.Backups)
 	f.limit.show(o.Limit, format.SpeedLimit)
 }
 

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"maps"
 	"net/http"
-	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"slices"
@@ -21,7 +20,6 @@ import (
 	"hearth/internal/bucket/buckettest"
 	"hearth/internal/retention"
 	"hearth/relay/admin"
-	"hearth/relay/adminhttp"
 	"hearth/relay/backup"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/uitest"
@@ -228,7 +226,7 @@ func TestBucketAloneLeavesDataFolderEmpty(t *testing.T) {
 
 func TestScheduledUploadShowsProgress(t *testing.T) {
 	_, v := openBackups(t)
-	v.show(screenState{hasOffsite: true, offsite: admin.Offsite{
+	v.show(screenState{offsite: admin.Offsite{
 		Bucket: admin.Bucket{URL: "s3://home/x"}, Note: "The bucket keeps versions.",
 		Backups: admin.Backups{Keep: 7, Running: true, Done: 30e6, Total: 80e6},
 	}})
@@ -290,30 +288,4 @@ func TestTakeOverWithoutPlan(t *testing.T) {
 	s.TapDialog("Take over")
 	uitest.WantText(t, s.Dialog(), "The bucket lacks blobs.")
 	uitest.WantText(t, v.content, "s3://home/content", "Take over…")
-}
-
-// olderRelay asks a server that lacks the route.
-type olderRelay struct {
-	admin.Owner
-	client admin.Client
-}
-
-func (r olderRelay) Offsite(ctx context.Context) (admin.Offsite, error) { return r.client.Offsite(ctx) }
-
-func TestOlderRelayHasNoOffsiteCard(t *testing.T) {
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		adminhttp.Refuse(w, &adminhttp.Refusal{Status: http.StatusNotFound, Code: "not_found", Message: "no such route"})
-	}))
-	defer server.Close()
-	client := adminhttp.NewClient(func() (url, token string, err error) { return server.URL, "", nil })
-	defer client.Close()
-
-	h := screentest.New(t)
-	h.Env.Console = olderRelay{h.Env.Console, admin.NewClient(client)}
-	s := screentest.Open(h, New(h.Env, h.Frame))
-	s.Reload()
-	uitest.WantText(t, s.View.content, "Last backup: never.")
-	uitest.WantNoText(t, s.View.content, "Off-site")
-	uitest.TapText(t, s.View.content, "Backup settings")
-	uitest.WantNoText(t, s.View.content, "Off-site")
 }

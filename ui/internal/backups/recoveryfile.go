@@ -57,12 +57,9 @@ func loadKeyState(ctx context.Context, env *shell.Env) (s keyState, err error) {
 	}
 	s.local = slices.Concat(local.Kept, local.Others)
 
-	offsite, err := LoadOffsite(ctx, env.Console)
+	offsite, err := env.Console.Offsite(ctx)
 	if err != nil {
 		return s, err
-	}
-	if offsite == nil {
-		offsite = new(admin.Offsite)
 	}
 	s.remote = slices.Concat(offsite.Backups.Kept, offsite.Backups.Others)
 	s.places = recovery.PlacesOf(values, offsite.Bucket)

@@ -37,8 +37,7 @@ type scheduleForm struct {
 	window fyne.Window
 	save   func(admin.OffsiteChange)
 
-	plan    admin.Backups
-	periods bool // see supportsPeriods
+	plan admin.Backups
 
 	every   *presetList[time.Duration]
 	at      *presetList[string]
@@ -47,10 +46,6 @@ type scheduleForm struct {
 	about   *widgets.Paragraph
 	content fyne.CanvasObject
 }
-
-// supportsPeriods reports whether the relay knows times of day, and weekly and monthly backups.
-// Earlier versions would ignore them, and prune by count.
-func supportsPeriods(v admin.BackupValues) bool { return v.BackupKeepWeekly.Origin != "" }
 
 // newScheduleForm returns a form that passes changes of the schedule and the retention to save.
 func newScheduleForm(env *shell.Env, w fyne.Window, save func(admin.OffsiteChange)) *scheduleForm {
@@ -92,19 +87,14 @@ func describePolicy(p retention.Policy) string {
 	return "A mistake that is older than these cannot be undone."
 }
 
-// show displays a plan. periods is the result of supportsPeriods.
-func (f *scheduleForm) show(plan admin.Backups, periods bool) {
+// show displays a plan.
+func (f *scheduleForm) show(plan admin.Backups) {
 	f.plan = plan
-	f.periods = periods
 	f.reset()
 }
 
 // reset discards a choice that was not saved.
 func (f *scheduleForm) reset() {
-	if !f.periods {
-		f.keep.options = slices.DeleteFunc(f.keep.options, func(o widgets.Option[retention.Policy]) bool { return o.Value.Periodic() })
-	}
-
 	policy := admin.RetentionOf(f.plan)
 	f.every.show(f.plan.Every, everyLabel)
 	f.at.show(f.plan.At, atLabel)
@@ -112,16 +102,12 @@ func (f *scheduleForm) reset() {
 	f.about.Set(describePolicy(policy))
 
 	wholeDays := f.plan.Every > 0 && f.plan.Every%format.Day == 0
-	f.atSlot.Hidden = !f.periods || !wholeDays
+	f.atSlot.Hidden = !wholeDays
 }
 
 // changePolicy asks first if p deletes backups that the current policy keeps.
 func (f *scheduleForm) changePolicy(p retention.Policy) {
-	change := admin.OffsiteChange{Keep: &p.Keep}
-	if f.periods {
-		change.KeepWeekly = &p.Weekly
-		change.KeepMonthly = &p.Monthly
-	}
+	change := admin.OffsiteChange{Keep: &p.Keep, KeepWeekly: &p.Weekly, KeepMonthly: &p.Monthly}
 
 	loss := admin.DescribeLoss(p, f.plan, f.env.Now(), format.Date)
 	if loss == "" {

@@ -44,7 +44,6 @@ func TestNewPlan(t *testing.T) {
 	}{
 		"first":            {func(*admin.Values) {}, changes{daily, recommended}},
 		"chosen retention": {func(v *admin.Values) { v.BackupKeep.Origin = admin.OriginFile }, changes{daily}},
-		"earlier relay":    {func(v *admin.Values) { v.BackupKeepWeekly.Origin = "" }, changes{daily}},
 		"existing plan":    {func(v *admin.Values) { v.BackupFolder.Origin = admin.OriginFile }, changes{{BackupEvery: new(format.Day)}}},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -50,10 +50,9 @@ type Screen struct {
 
 // screenState is the result of a reload.
 type screenState struct {
-	values     admin.BackupValues
-	home       admin.Backups
-	offsite    admin.Offsite
-	hasOffsite bool // the relay supports off-site backups
+	values  admin.BackupValues
+	home    admin.Backups
+	offsite admin.Offsite
 }
 
 // New returns the Backups screen.
@@ -218,15 +217,12 @@ func (v *Screen) Load(ctx context.Context) (func(), error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot list backups: %w", err)
 	}
-	offsite, err := LoadOffsite(ctx, v.env.Console)
+	offsite, err := v.env.Console.Offsite(ctx)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("cannot list off-site backups: %w", err)
 	}
 
-	state := screenState{values: values.BackupValues, home: home, hasOffsite: offsite != nil}
-	if offsite != nil {
-		state.offsite = *offsite
-	}
+	state := screenState{values: values.BackupValues, home: home, offsite: offsite}
 	offerLogin := len(state.offsite.Foreign) > 0 && offersLogin(v.env, values)
 	return func() {
 		v.takeover.offersLogin = offerLogin
@@ -252,10 +248,7 @@ func (v *Screen) show(s screenState) {
 	v.home.show(s.home, foreignFolder)
 	v.offsite.show(s.offsite.Backups, foreignBucket)
 	v.list.show(listBackups(s.home, s.offsite, s.values.BackupRecipient.Value))
-
-	if s.hasOffsite {
-		v.offsiteForm.show(s.offsite, supportsPeriods(s.values))
-	}
+	v.offsiteForm.show(s.offsite)
 
 	v.RefreshTimes()
 	v.refresh()

@@ -118,22 +118,19 @@ func (p *codePage) showCode(pairing admin.Pairing) {
 	}
 
 	code, toggle := pairing.Code, "Show digits"
-	note, color := "", theme.ColorNameWarning
+	note := ""
 	switch {
 	case pairing.ShortCodeEnd == admin.ShortCodeExhausted:
 		note = "The eight digits no longer work, after too many attempts. If the attempts were not yours, someone on this network is guessing. This long code still works."
 	case pairing.ShortCodeEnd != "":
 		note = "The eight digits no longer work, because a newer code was created. This long code still works."
-	case pairing.ShortCode == "":
-	case p.wantLong:
-		note, color = "Hearth 0.4 and earlier need this long code.", style.ColorMuted
-	default:
+	case pairing.ShortCode != "" && !p.wantLong:
 		code, toggle = pairing.ShortCode, "Show long code"
 	}
 
 	p.code.Set(code)
 	p.note.SetOrHide(note)
-	p.note.SetColored(note, color)
+	p.note.SetColored(note, theme.ColorNameWarning)
 	p.toggle.SetText(toggle)
 	p.toggle.Hidden = pairing.ShortCode == ""
 }

@@ -3,7 +3,6 @@ package devices
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -32,7 +31,6 @@ const (
 	ownAdvice = " To undo this, you need the relay's computer or another administrator."
 
 	notAdminNote = "Not an administrator: this computer manages only its own phones. Other devices are managed on the relay's computer."
-	oldRelayNote = "To see which device is behind, update the relay to Hearth 0.6 or later."
 	mismatchNote = "Computers and apps can be managed again as soon as both sides run the same version."
 	offlineNote  = "Computers and apps can be managed again as soon as the relay can be reached."
 )
@@ -151,9 +149,6 @@ func (v *Screen) Load(ctx context.Context) (func(), error) {
 // loadFetches returns the fetches by key ID, or a note. A failure must not keep the owner from revoking a device.
 func (v *Screen) loadFetches(ctx context.Context) (byKey map[string][]admin.Fetch, note string) {
 	fetches, err := v.env.Console.Fetches(ctx, admin.StreamRef{})
-	if errors.Is(err, admin.ErrUnsupported) {
-		return nil, oldRelayNote
-	}
 	if err != nil {
 		return nil, "Cannot show which device is behind. " + format.Error(err)
 	}

@@ -89,7 +89,7 @@ func loadUncovered(ctx context.Context, manager admin.Folders, owner admin.Owner
 
 	p, err := owner.Protection(ctx, admin.ProtectionQuery{})
 	if err != nil {
-		return list, nil //nolint:nilerr // an earlier relay knows nothing of declined folders
+		return list, nil //nolint:nilerr // this computer's part of the list is still right
 	}
 	for i, f := range list {
 		if j := slices.IndexFunc(p.Uncovered, func(u admin.UncoveredFolder) bool { return u.Name == f.Stream }); j >= 0 {

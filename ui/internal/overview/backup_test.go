@@ -58,12 +58,6 @@ func TestOffsiteRow(t *testing.T) {
 	s.View.render()
 	uitest.WantText(t, card, "Next: now")
 	uitest.WantNoText(t, card, "Automatic backups are off")
-
-	s.View.offsite = nil // an older relay
-	s.View.plan.Last = s.Now
-	s.View.render()
-	uitest.WantText(t, card, "At home Just now")
-	uitest.WantNoText(t, card, "Off-site")
 }
 
 func TestBucketWarningsLeadToBackups(t *testing.T) {

@@ -35,8 +35,8 @@ type Screen struct {
 
 	health      Health
 	plan        admin.Backups
-	offsite     *admin.Offsite // nil for an older relay
-	phones      []admin.Phone  // of this computer
+	offsite     admin.Offsite
+	phones      []admin.Phone // of this computer
 	listing     atomic.Pointer[listing]
 	loaded      bool
 	headsLoaded bool
@@ -118,9 +118,9 @@ func (v *Screen) Load(ctx context.Context) (func(), error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot list backups: %w", err)
 	}
-	offsite, err := backups.LoadOffsite(ctx, v.env.Console)
+	offsite, err := v.env.Console.Offsite(ctx)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("cannot list off-site backups: %w", err)
 	}
 	showRestored := func() {}
 	if v.env.Link == nil { // the note is about this computer's own relay
@@ -264,10 +264,7 @@ func (v *Screen) showProtection() {
 
 func (v *Screen) showBackup() {
 	home := v.plan
-	var offsite admin.Backups
-	if v.offsite != nil {
-		offsite = v.offsite.Backups
-	}
+	offsite := v.offsite.Backups
 	next := home.Next
 	if next.IsZero() || !offsite.Next.IsZero() && offsite.Next.Before(next) {
 		next = offsite.Next
@@ -283,7 +280,7 @@ func (v *Screen) showBackup() {
 			return
 		}
 		if report.Time.IsZero() {
-			v.backup.show(nil, "The relay has not reported its health or backups yet. An older version of Hearth never does.")
+			v.backup.show(nil, "The relay has not reported its health or backups yet.")
 			return
 		}
 		name = "Newest" // the report covers both destinations
@@ -307,7 +304,7 @@ func (v *Screen) showBackup() {
 	}
 
 	lines := []line{v.backupLine(name, home)}
-	if v.offsite != nil && v.health.Device == nil {
+	if v.health.Device == nil {
 		lines = append(lines, v.backupLine("Off-site", offsite))
 	}
 	v.backup.show(lines, message)

@@ -2,7 +2,6 @@ package ruleeditor
 
 import (
 	"context"
-	"errors"
 
 	"fyne.io/fyne/v2"
 
@@ -18,7 +17,7 @@ func ConfirmBacklog(env *shell.Env, w fyne.Window, q admin.BacklogQuery, enable 
 	env.RunAsync(func(ctx context.Context) (func(), error) {
 		backlog, err := env.Console.RuleBacklog(ctx, q)
 		empty := backlog.Events == 0 && !backlog.Partial
-		if errors.Is(err, admin.ErrUnsupported) || err == nil && empty {
+		if err == nil && empty {
 			return enable, nil
 		}
 		return func() { askAboutBacklog(env, w, backlog, enable, abort) }, err

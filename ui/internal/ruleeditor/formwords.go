@@ -8,7 +8,7 @@ import (
 )
 
 // formWords replaces the terms and cures of a rule file with those of the form. It works on the
-// relay's sentences, so that it also covers an earlier relay. An unknown sentence stays as it is.
+// relay's sentences. An unknown sentence stays as it is.
 var formWords = []struct {
 	pattern func() *regexp.Regexp
 	words   string

@@ -172,7 +172,7 @@ func (v *Rule) allowAddresses(rule string, onError func(error), next func()) {
 		if _, invalid := errors.AsType[*admin.TextError](err); invalid {
 			return nil, err
 		}
-		if len(blocked) == 0 { // also with an older service, which enforces its settings anyway
+		if len(blocked) == 0 {
 			return next, nil
 		}
 		list := strings.Join(blocked, ", ")

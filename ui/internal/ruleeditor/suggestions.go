@@ -36,7 +36,7 @@ type source struct {
 func loadSources(env *shell.Env, onLoaded func([]source)) {
 	env.RunAsync(func(ctx context.Context) (func(), error) {
 		var list []source
-		hooks, _ := env.Console.ListHooks(ctx) // an older service has none
+		hooks, _ := env.Console.ListHooks(ctx) // suggestions are optional
 		for _, h := range hooks {
 			list = append(list, source{label: h.Name + " (hook)", stream: h.Ref(), eventType: cmp.Or(h.LastEvent.Type, h.Type)})
 		}

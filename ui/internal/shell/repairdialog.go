@@ -2,7 +2,6 @@ package shell
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"strings"
 
@@ -44,9 +43,6 @@ func ShowRepair(env *Env, w fyne.Window) {
 	}
 	job.Start(env, func(ctx context.Context) (func(), error) {
 		r, err := env.Console.RepairBlobs(ctx, admin.RepairRequest{})
-		if errors.Is(err, admin.ErrNotFound) {
-			err = errors.New("the relay needs a newer version of Hearth")
-		}
 		return func() { finish(repairSummary(r)) }, err
 	}, func(err error) { finish(escape.Sentence("cannot repair: " + err.Error())) }, bar.Stop)
 }

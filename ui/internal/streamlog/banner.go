@@ -14,8 +14,6 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
-const oldRelayNote = "Searching, saving and charts are slow until the relay is updated to Hearth 0.6."
-
 // banner shows one error or note above the rows.
 type banner struct {
 	note    string // about the last "Go to" or choice from a menu
@@ -74,22 +72,9 @@ func (b *banner) render(v *View) {
 		b.message.SetColored("The search has stopped at its limit of "+format.Number(maxMatches)+" matches. Add a term or a period to see the others.", theme.ColorNameWarning)
 	case v.columns.crowdedOut > 0:
 		b.message.SetColored("Widen the window to see "+format.Plural(v.columns.crowdedOut, "more column.", "more columns."), style.ColorMuted)
-	case v.reader.OldRelay() && (search != nil || v.chart.pass != nil):
-		b.message.SetColored(oldRelayNote, style.ColorMuted)
-	case v.fetchesAllMatches():
-		b.message.SetColored("Groups and charts download every match until the relay is updated to Hearth 0.9.", style.ColorMuted)
 	default:
 		b.hide()
 		return
 	}
 	b.content.Hidden = false
-}
-
-// fetchesAllMatches reports whether a pass is slow because of the relay's version.
-func (v *View) fetchesAllMatches() bool {
-	p := v.chart.pass
-	if v.listing.groups != nil {
-		p = v.listing.search
-	}
-	return p != nil && !p.complete() && v.reader.RelayCannotReduce()
 }

@@ -9,7 +9,6 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/test"
 
-	"hearth/relay/admin"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 )
@@ -53,32 +52,24 @@ func TestUntickedLineStaysOff(t *testing.T) {
 }
 
 func TestSwapALine(t *testing.T) {
-	for _, relay := range []string{"current", "earlier"} {
-		t.Run(relay, func(t *testing.T) {
-			s, dir := chartLetters(t, "jijabcdefgh")
-			if relay == "earlier" {
-				s.Env.Console = &reduceGate{Owner: s.Env.Console, upTo: 100, err: admin.ErrUnsupported}
-				s = s.restarted(dir)
-			}
+	s, dir := chartLetters(t, "jijabcdefgh")
 
-			s.clickLegend()
-			s.TapMenu("j")
-			uitest.WantText(t, s.Dialog(), "8 groups are ticked already. Untick one first.")
-			s.wantColors("abcdefgh")
+	s.clickLegend()
+	s.TapMenu("j")
+	uitest.WantText(t, s.Dialog(), "8 groups are ticked already. Untick one first.")
+	s.wantColors("abcdefgh")
 
-			s.TapMenu("c")
-			uitest.WantNoText(t, s.Dialog(), "The limit")
-			s.wantColors("ab.defgh")
-			s.TapMenu("j")
-			s.press(fyne.KeyEscape)
-			s.wantLines(map[string]int{"a": 1, "b": 1, "j": 2, "d": 1, "e": 1, "f": 1, "g": 1, "h": 1})
+	s.TapMenu("c")
+	uitest.WantNoText(t, s.Dialog(), "The limit")
+	s.wantColors("ab.defgh")
+	s.TapMenu("j")
+	s.press(fyne.KeyEscape)
+	s.wantLines(map[string]int{"a": 1, "b": 1, "j": 2, "d": 1, "e": 1, "f": 1, "g": 1, "h": 1})
 
-			s = s.restarted(dir)
-			s.wantColors("abjdefgh")
-			s.search("type!=a type!=b")
-			s.wantColors("i.jdefgh") // c borrows no place
-		})
-	}
+	s = s.restarted(dir)
+	s.wantColors("abjdefgh")
+	s.search("type!=a type!=b")
+	s.wantColors("i.jdefgh") // c borrows no place
 }
 
 func TestTickLeavesPausedRows(t *testing.T) {

@@ -135,19 +135,6 @@ func TestFailedRoundKeepsEarlierMatches(t *testing.T) {
 	uitest.WantText(t, s.Content, "2,000 matches in 4,000")
 }
 
-func TestGroupsOfAnEarlierRelay(t *testing.T) {
-	h := writeReadings(t)
-	h.Env.Console = &reduceGate{Owner: h.Env.Console, upTo: readings, err: admin.ErrUnsupported}
-	s := openLog(h)
-	s.choose("Chart", "c")
-	uitest.WantText(t, s.Content, "Draw one line per room")
-
-	s.groupBy.choose("room")
-	s.afterFirstStep(func() { uitest.WantText(t, s.Content, "until the relay is updated") })
-	s.wantLines(map[string]int{"attic": 2000, "hall": 2000})
-	uitest.WantNoText(t, s.Content, "until the relay is updated")
-}
-
 func TestChartPassesTheLimitOfItsSearch(t *testing.T) {
 	s := openLog(writeReadings(t))
 	s.choose("Chart", "c")

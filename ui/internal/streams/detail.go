@@ -2,7 +2,6 @@ package streams
 
 import (
 	"context"
-	"errors"
 	"strings"
 
 	"fyne.io/fyne/v2"
@@ -221,10 +220,7 @@ func (d *detail) showStates(fetches []admin.Fetch) {
 }
 
 func (d *detail) onFetchesDone(err error) {
-	switch {
-	case errors.Is(err, admin.ErrUnsupported):
-		d.properties.readers.Set("Listing the readers needs Hearth 0.6 or later on the relay.")
-	case err != nil:
+	if err != nil {
 		d.showStates(nil)
 		d.properties.readers.Set(format.Error(err))
 	}

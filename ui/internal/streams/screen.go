@@ -220,7 +220,7 @@ func (v *Screen) Load(ctx context.Context) (func(), error) {
 		return v.activity.load(ctx)
 	}
 
-	erased, _ := v.env.Console.ErasedStreams(ctx) // an older relay lacks the route
+	erased, _ := v.env.Console.ErasedStreams(ctx) // the list of streams does not need it
 	return func() {
 		v.showErased(erased)
 		v.detail.refreshTimes() // also names the writers, whose keys may have arrived after the log

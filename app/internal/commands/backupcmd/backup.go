@@ -90,9 +90,9 @@ func (c Backup) Run(ctx context.Context, out io.Writer) error {
 		case c.DeleteOthers:
 			return c.deleteOthers(ctx, o, out)
 		case bucket.IsURL(c.Folder):
-			return explainOldRelay(c.backUpOffsite(ctx, o, out))
+			return c.backUpOffsite(ctx, o, out)
 		}
-		return explainOldRelay(c.backUp(ctx, o, out))
+		return c.backUp(ctx, o, out)
 	})
 	if cause.Of(err) == cause.CorruptDatabase {
 		return terminal.WithHint(err, repairHint)
@@ -202,12 +202,7 @@ func (c Backup) requestReread(ctx context.Context, o admin.Owner) error {
 	if !c.Reread {
 		return nil
 	}
-
-	err := o.RereadCopies(ctx, admin.Reread{Offsite: bucket.IsURL(c.Folder)})
-	if errors.Is(err, admin.ErrNotFound) {
-		return errors.New("the running relay is too old for --reread: update Hearth there, and restart it")
-	}
-	return err
+	return o.RereadCopies(ctx, admin.Reread{Offsite: bucket.IsURL(c.Folder)})
 }
 
 // checkComplete fails for a backup that cannot bring everything back.

@@ -53,7 +53,7 @@ func (c Backup) confirmRetention(ctx context.Context, o admin.Owner, to string) 
 		return nil
 	}
 
-	offsite, _ := o.Offsite(ctx) // an earlier release does not tell
+	offsite, _ := o.Offsite(ctx) // it only adds to the warning
 	if slices.Contains(offsite.Foreign, cmp.Or(to, plan.Folder)) {
 		loss = "Another copy of this relay owns these backups, so the following applies only after a takeover. " + loss
 	}
@@ -62,7 +62,7 @@ func (c Backup) confirmRetention(ctx context.Context, o admin.Owner, to string) 
 
 // currentPlan returns the plan of the folder or the bucket, after listing its backups again.
 func currentPlan(ctx context.Context, o admin.Owner, offsite bool) (admin.Backups, error) {
-	_, _ = o.Protection(ctx, admin.ProtectionQuery{Recheck: true}) // an earlier relay has only its last list
+	_, _ = o.Protection(ctx, admin.ProtectionQuery{Recheck: true}) // after a failure, the last list applies
 	if !offsite {
 		return o.Backups(ctx)
 	}

@@ -2,7 +2,6 @@ package backupcmd
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"strings"
@@ -11,17 +10,7 @@ import (
 	"hearth/app/internal/terminal"
 	"hearth/internal/retention"
 	"hearth/relay/admin"
-	"hearth/relay/adminhttp"
 )
-
-// explainOldRelay adds a hint if a relay has refused a setting that it does not know.
-func explainOldRelay(err error) error {
-	refusal, ok := errors.AsType[*adminhttp.Refusal](err)
-	if !ok || !strings.Contains(refusal.Message, "unknown field") {
-		return err
-	}
-	return terminal.WithHint(err, "the running relay is too old for --at, --keep-weekly and --keep-monthly: update Hearth there, and restart it")
-}
 
 // PrintSchedule prints a plan, and why its backups are kept.
 func PrintSchedule(t io.Writer, all admin.Backups) {

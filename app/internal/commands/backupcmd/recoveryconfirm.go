@@ -2,7 +2,6 @@ package backupcmd
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -33,7 +32,7 @@ Examples:
 func (c recoveryConfirmCommand) Run(ctx context.Context, out io.Writer) error {
 	return server.WithOwner(ctx, c.FolderFlag, server.Configure, func(o admin.Owner) error {
 		p, err := o.Protection(ctx, admin.ProtectionQuery{})
-		if err != nil && !errors.Is(err, admin.ErrNotFound) { // an earlier relay does not warn
+		if err != nil {
 			return err
 		}
 		if p.OnlyCopy == nil {
@@ -80,9 +79,5 @@ func recordCopy(ctx context.Context, f config.FolderFlag, path, publicKey string
 		return err
 	}
 
-	err = server.WithOwner(ctx, f, server.Configure, func(o admin.Owner) error { return o.RecordRecoveryCopy(ctx, file) })
-	if errors.Is(err, admin.ErrNotFound) { // an earlier relay does not warn
-		return nil
-	}
-	return err
+	return server.WithOwner(ctx, f, server.Configure, func(o admin.Owner) error { return o.RecordRecoveryCopy(ctx, file) })
 }

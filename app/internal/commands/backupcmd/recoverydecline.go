@@ -2,7 +2,6 @@ package backupcmd
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"path/filepath"
@@ -34,9 +33,6 @@ Examples:
 func (c recoveryDeclineCommand) Run(ctx context.Context, out io.Writer) error {
 	return server.WithOwner(ctx, c.FolderFlag, server.Configure, func(o admin.Owner) error {
 		p, err := o.Protection(ctx, admin.ProtectionQuery{})
-		if errors.Is(err, admin.ErrNotFound) {
-			return errors.New("the relay names no folders, because it runs an earlier version of Hearth")
-		}
 		if err != nil {
 			return err
 		}

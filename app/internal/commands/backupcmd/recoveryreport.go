@@ -79,7 +79,7 @@ func (r *recoveryReport) askOwner(ctx context.Context, f config.FolderFlag) erro
 		r.places = recovery.PlacesOf(values, offsite.Bucket)
 		r.Earlier = countEarlier(r.Recipient, local, offsite.Backups)
 
-		protection, _ := o.Protection(ctx, admin.ProtectionQuery{}) // an earlier relay lists no folders
+		protection, _ := o.Protection(ctx, admin.ProtectionQuery{}) // the rest of the report does not need it
 		r.OnlyCopy = protection.OnlyCopy
 		r.Elsewhere = slices.DeleteFunc(protection.Uncovered, func(u admin.UncoveredFolder) bool {
 			return slices.ContainsFunc(r.Folders, func(f admin.FolderCoverage) bool { return f.Stream == u.Name })
@@ -127,9 +127,6 @@ func listBackups(ctx context.Context, o admin.Owner) (local admin.Backups, offsi
 	}
 
 	offsite, err = o.Offsite(ctx)
-	if errors.Is(err, admin.ErrNotFound) { // an earlier relay has no buckets
-		err = nil
-	}
 	return local, offsite, err
 }
 

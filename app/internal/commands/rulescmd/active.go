@@ -42,8 +42,7 @@ func (r *client) statuses(ctx context.Context, rule rules.Rule, cache statusCach
 	return found, nil
 }
 
-// describeActive describes the active scopes of a rule in all its streams, or returns "". A relay
-// before 0.8 reports none.
+// describeActive describes the active scopes of a rule in all its streams, or returns "".
 func describeActive(statuses []streamRuleStatus) string {
 	var parts []string
 	for _, s := range statuses {

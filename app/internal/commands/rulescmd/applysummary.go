@@ -78,7 +78,7 @@ func (r *client) testRule(ctx context.Context, summaries, warnings io.Writer, de
 	return true
 }
 
-// printSummary prints the summary of a dry run below a heading. A relay before 0.9 sends none.
+// printSummary prints the summary of a dry run below a heading.
 func printSummary(out io.Writer, result dryRunResult) {
 	if len(result.Summary) == 0 {
 		return

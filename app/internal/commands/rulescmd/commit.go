@@ -70,9 +70,6 @@ func (r *client) commit(ctx context.Context, plan []*planStep) error {
 
 // commitError maps a rejection to the lines of the definitions that caused it.
 func commitError(rejection *reflex.Rejection, sent map[[2]string]*planStep) error {
-	if rejection.Entity == "path" {
-		return errors.New("the running relay is older than this command: restart it")
-	}
 	var list terminal.ErrorList
 	for _, e := range rejection.Errors {
 		var element [2]string

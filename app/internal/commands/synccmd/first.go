@@ -48,7 +48,7 @@ func (c *Sync) openFirst(ctx context.Context, s *session, out io.Writer) (*folde
 
 	fmt.Fprintf(out, "Creating the stream %q. Keep its passphrase: without it, you need a recovery file or a computer that still syncs the folder.\n", s.Stream)
 	if relay, err := s.Relay(); err == nil {
-		streams, _ := client.BlobStreams(ctx, relay) // an earlier relay cannot list them
+		streams, _ := client.BlobStreams(ctx, relay) // the list is only advice
 		var names []string
 		for _, stream := range streams {
 			names = append(names, stream.Name)

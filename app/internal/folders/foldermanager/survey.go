@@ -29,7 +29,7 @@ const (
 
 	listTimeout = 5 * time.Second
 
-	// refusalPause spares a relay that has refused the list, such as an earlier release.
+	// refusalPause spares a relay that has refused the list.
 	refusalPause = time.Hour
 )
 

@@ -99,11 +99,7 @@ func (l localOwner) LostBlobs(ctx context.Context, stream string) ([]client.Blob
 }
 
 func (l localOwner) ProtectedBlobs(ctx context.Context, stream string) ([]client.BlobID, error) {
-	ids, err := l.owner.ProtectedBlobs(ctx, admin.StreamRef{Space: l.space, Name: stream})
-	if refusal, ok := errors.AsType[*adminhttp.Refusal](err); ok && refusal.Status == http.StatusNotFound {
-		return nil, nil // an earlier release does not tell
-	}
-	return ids, err
+	return l.owner.ProtectedBlobs(ctx, admin.StreamRef{Space: l.space, Name: stream})
 }
 
 func (l localOwner) BackupExpiry(ctx context.Context) string {

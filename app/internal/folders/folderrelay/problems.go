@@ -55,7 +55,7 @@ func (r *Reporter) Send(ctx context.Context) {
 }
 
 func (r *Reporter) post(ctx context.Context, relay client.Relay, report problem.ComputerReport) {
-	// An older relay, or the relay behind a link, would record each report as a refusal.
+	// The relay behind a link would record each report as a refusal.
 	_, header := send(ctx, relay, http.MethodGet, "/v1/limits")
 	if header.Get(admin.ProblemsHeader) == "" {
 		return
@@ -75,7 +75,7 @@ func DismissReports(ctx context.Context, data string) error {
 
 	status, _ := send(ctx, relay, http.MethodDelete, admin.ProblemsPath)
 	switch status {
-	case http.StatusNoContent, http.StatusMethodNotAllowed, http.StatusNotFound: // an older relay keeps no reports
+	case http.StatusNoContent:
 		return nil
 	case 0:
 		return fmt.Errorf("%s: %w", failed, client.ErrUnavailable)

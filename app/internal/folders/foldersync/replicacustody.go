@@ -21,7 +21,7 @@ const (
 
 // evidence is what the relay has answered. It is valid for one round.
 type evidence struct {
-	blobs  map[client.BlobID]protocol.BlobCondition // 0 if the relay is too old to tell
+	blobs  map[client.BlobID]protocol.BlobCondition
 	chunks map[hash]custody
 }
 
@@ -77,7 +77,7 @@ func dropped(old, next record) (hashes []hash) {
 }
 
 // examine adds the custody of chunks to the evidence. The relay hashes their blobs, which spares
-// the line. A piece is read back only if its blob is corrupt, or the relay is too old.
+// the line. A piece is read back only if its blob is corrupt.
 func (r *replica) examine(ctx context.Context, hashes []hash) error {
 	places := make(map[hash][]place)
 	unplaced := make(map[hash][]client.BlobID)

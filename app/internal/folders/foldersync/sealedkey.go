@@ -243,7 +243,7 @@ func (k SealedKey) describe(ctx context.Context, relay client.Relay) (s SealedFo
 		s.Created = time.UnixMilli(origin.Created)
 	}
 
-	streams, _ := client.BlobStreams(ctx, relay) // an earlier relay cannot list them
+	streams, _ := client.BlobStreams(ctx, relay) // a relay without blobs has no list
 	if i := slices.IndexFunc(streams, func(b client.BlobStream) bool { return b.Name == k.Stream }); i >= 0 {
 		s.Size = streams[i].Size
 	}
