@@ -47,7 +47,7 @@ func (c *streamCounter) Streams(_ context.Context, _ admin.StreamRef, limit int)
 func TestTrialEndReadsNoPartialList(t *testing.T) {
 	for streams, wantLists := range map[int]int{maxTrialStreams: 1, maxTrialStreams + 1: 0, 1000: 0} {
 		owner := &streamCounter{streams: streams}
-		facts := Facts{Overview: admin.Overview{Streams: streams}, HasData: true}
+		facts := Facts{Overview: admin.Overview{Streams: streams}, Protection: &admin.Protection{State: admin.ProtectionNoBackup}}
 		onTrial := !TrialEnd(t.Context(), owner, facts, time.Now()).IsZero()
 		if owner.lists != wantLists || onTrial != (wantLists == 1) {
 			t.Errorf("%d streams: read %d lists, want %d; on trial: %t", streams, owner.lists, wantLists, onTrial)

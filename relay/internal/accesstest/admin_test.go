@@ -14,6 +14,7 @@ import (
 	"hearth/internal/connect/pairing"
 	"hearth/relay"
 	"hearth/relay/admin"
+	"hearth/relay/adminhttp"
 	"hearth/relay/internal/relaytest"
 	"hearth/relay/store/sqlite"
 )
@@ -91,6 +92,7 @@ func TestSecondKeyNeedsPinnedConnection(t *testing.T) {
 		} {
 			for _, path := range []string{"/admin/keys", "/v1/limits", "/reflex/v1/rules"} {
 				r := httptest.NewRequest(http.MethodGet, "http://localhost"+path, http.NoBody)
+				adminhttp.SetRevision(r)
 				r.RemoteAddr, r.TLS, r.Header = tt.peer+":1", tt.tls, header(laptop.AdminKey, tt.headers...)
 				w := httptest.NewRecorder()
 				f.ServeHTTP(w, r)
@@ -159,6 +161,7 @@ func TestDemotionDuringUpload(t *testing.T) {
 		demote := onRead(func() { f.check(f.setAdmin(laptop.id, false)) })
 		method, path, _ := strings.Cut(target, " ")
 		r := httptest.NewRequest(method, "http://localhost"+path, io.MultiReader(demote, strings.NewReader(body)))
+		adminhttp.SetRevision(r)
 		r.TLS = &tls.ConnectionState{ServerName: certs.IdentityName}
 		r.Header = header(laptop.AdminKey, "Content-Type", "application/json")
 		w := httptest.NewRecorder()

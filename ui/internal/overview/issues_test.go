@@ -71,7 +71,7 @@ func TestIssues(t *testing.T) {
 		{
 			"an alert stands between critical problems and advice",
 			Health{
-				Facts: problem.Facts{Overview: admin.Overview{DiskFree: 1000, Entries: 1}, HasData: true},
+				Facts: problem.Facts{Overview: admin.Overview{DiskFree: 1000, Entries: 1}, Protection: &admin.Protection{State: admin.ProtectionNoBackup}},
 				Inbox: Inbox{Alerts: []admin.Alert{{Title: "Water leak"}}},
 			},
 			[]summary{
@@ -109,16 +109,17 @@ func TestIssues(t *testing.T) {
 
 func TestNoBackupIssue(t *testing.T) {
 	for _, c := range []struct {
-		overview admin.Overview
-		want     []string
+		overview   admin.Overview
+		protection admin.Protection
+		want       []string
 	}{
-		{admin.Overview{}, nil},
-		{admin.Overview{Entries: 1}, []string{"Your data has no backup."}},
-		{admin.Overview{Entries: 1, BackedUp: time.Now()}, nil},
-		{admin.Overview{Entries: 1, BackupFailed: "no space"}, []string{"The last backup failed."}},
+		{admin.Overview{}, admin.Protection{State: admin.ProtectionEmpty}, nil},
+		{admin.Overview{Entries: 1}, admin.Protection{State: admin.ProtectionNoBackup}, []string{"Your data has no backup."}},
+		{admin.Overview{Entries: 1, BackedUp: time.Now()}, admin.Protection{Protected: true}, nil},
+		{admin.Overview{Entries: 1, BackupFailed: "no space"}, admin.Protection{State: admin.ProtectionUnavailable}, []string{"The last backup failed."}},
 	} {
 		var got []string
-		for _, issue := range (Health{Facts: problem.Facts{Overview: c.overview, HasData: c.overview.Entries > 0}}).Issues() {
+		for _, issue := range (Health{Facts: problem.Facts{Overview: c.overview, Protection: &c.protection}}).Issues() {
 			got = append(got, issue.Title)
 		}
 		if !cmp.Equal(got, c.want) {

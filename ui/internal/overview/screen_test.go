@@ -182,7 +182,7 @@ func TestStreamsAndRefusalsAreAboveTheFold(t *testing.T) {
 	alert.Rule = "job"
 	alert.Text = "No report since Thursday."
 	health := v.health
-	health.HasData = true
+	health.Protection = &admin.Protection{State: admin.ProtectionNoBackup}
 	health.Overview.Open = true
 	health.DeadLetters = make([]admin.DeadLetter, 1)
 	health.Inbox.Alerts = []admin.Alert{alert}
