@@ -2,7 +2,6 @@ package backups
 
 import (
 	"errors"
-	"slices"
 	"testing"
 	"time"
 
@@ -58,22 +57,6 @@ func TestNewPlan(t *testing.T) {
 			wantChanges(t, s.Harness, c.want...)
 		})
 	}
-}
-
-func TestEarlierRelayGetsOnlyCounts(t *testing.T) {
-	s, v := openSettings(t)
-	s.Values.BackupEvery.Value = format.Day
-	s.Values.BackupKeepWeekly.Origin = ""
-	s.Reload()
-	uitest.WantNoText(t, v.content, "At any time")
-
-	keep := v.form.schedule.keep
-	if want := []string{"Keep the last 30", "Keep the last 7", "Keep the last 3", "Keep the last 1"}; !slices.Equal(keep.Options, want) {
-		t.Errorf("options = %q, want %q", keep.Options, want)
-	}
-	keep.SetSelected("Keep the last 30")
-	s.Drain()
-	wantChanges(t, s.Harness, admin.BackupChange{BackupKeep: new(30)})
 }
 
 // dailyBackups returns n backups, the newest from a day before now.

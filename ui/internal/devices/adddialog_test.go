@@ -173,7 +173,7 @@ func TestBothCodes(t *testing.T) {
 
 	wantCode(p.ShortCode)
 	h.TapDialog("Show long code")
-	wantCode(p.Code, "0.4 and earlier")
+	wantCode(p.Code)
 	h.TapDialog("Show digits")
 	h.TapDialog("Test the network")
 	wantCode(p.ShortCode)

@@ -45,13 +45,11 @@ func TestRevoke(t *testing.T) {
 	uitest.WantNoText(t, s.View.table, "Phone")
 }
 
-// relayWithoutFetches answers like a relay that lacks the route.
+// relayWithoutFetches fails to list the fetches.
 type relayWithoutFetches struct{ admin.Owner }
 
-func (relayWithoutFetches) Call(context.Context, string, any, any) error { return admin.ErrNotFound }
-
-func (r relayWithoutFetches) Fetches(ctx context.Context, stream admin.StreamRef) ([]admin.Fetch, error) {
-	return admin.NewClient(r).Fetches(ctx, stream)
+func (relayWithoutFetches) Fetches(context.Context, admin.StreamRef) ([]admin.Fetch, error) {
+	return nil, errors.New("disk error")
 }
 
 func TestDeviceThatIsBehind(t *testing.T) {
@@ -71,7 +69,7 @@ func TestDeviceThatIsBehind(t *testing.T) {
 
 	s.Env.Console = relayWithoutFetches{s.Env.Console}
 	s.Reload()
-	uitest.WantText(t, s.View.table, "Desktop", "update the relay")
+	uitest.WantText(t, s.View.table, "Desktop", "Cannot show which device is behind")
 	uitest.WantNoText(t, s.View.table, "notes")
 }
 
