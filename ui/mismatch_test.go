@@ -15,12 +15,12 @@ const mismatchText = "The relay runs Hearth v1 and this program is v2"
 
 func TestAdministratorWaitsForTheSameVersion(t *testing.T) {
 	h, l := screentest.New(t), newFakeLink()
-	l.released.Current.Mismatch = mismatch.Error()
+	l.Current.Mismatch = mismatch.Error()
 	m, reload := newModes(h, l)
 	reload()
 	uitest.WantText(t, h.Frame.Content(), mismatchText, "Connected to shelf")
 
-	l.released.Current.Mismatch = ""
+	l.Current.Mismatch = ""
 	l.remote = h.Env.Console
 	m.followLink()
 	reload()

@@ -17,6 +17,3 @@ var ErrCursor = protocol.ErrCursor
 
 // ErrBackingUp is returned while another backup is running.
 var ErrBackingUp = errors.New("another backup is running; wait until it finishes")
-
-// ErrUnsupported is returned for an operation that the relay lacks.
-var ErrUnsupported = errors.New("this relay does not support the operation")

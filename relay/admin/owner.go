@@ -51,8 +51,7 @@ type Service interface {
 	// position. It creates a missing stream. Its errors are suitable for users.
 	PublishEvent(ctx context.Context, stream StreamRef, event string) (position uint64, err error)
 
-	// RuleBacklog counts the waiting events. An enabled, unknown or invalid rule has none. A relay
-	// before 0.7 yields ErrUnsupported.
+	// RuleBacklog counts the waiting events. An enabled, unknown or invalid rule has none.
 	RuleBacklog(ctx context.Context, q BacklogQuery) (Backlog, error)
 
 	// SkipBacklog makes a rule pass its waiting events without firing. It does not enable the rule.
@@ -126,7 +125,7 @@ type Reader interface {
 	Export(ctx context.Context, to io.Writer, streams []StreamRef) error
 
 	// Fetches lists the readers of a stream, or of all streams for the zero name: the refused, and
-	// then the furthest behind first. It omits revoked and expired keys. A relay before 0.6 yields ErrUnsupported.
+	// then the furthest behind first. It omits revoked and expired keys.
 	Fetches(ctx context.Context, stream StreamRef) ([]Fetch, error)
 
 	// PreviewErasure returns ErrNotFound if the name has no stream and no blobs.

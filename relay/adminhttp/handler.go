@@ -32,8 +32,6 @@ func Handler(o admin.Owner, authorize Authorize) http.Handler {
 	return &handler{authorize, httpkit.NewRouter(Prefix, newRoutes(o))}
 }
 
-var errNoRoute = &Refusal{Status: http.StatusNotFound, Code: "not_found", Message: httpkit.ErrNotFound.Error()}
-
 type handler struct {
 	authorize Authorize
 	router    *httpkit.Router[route]

@@ -62,8 +62,6 @@ func serveOperation(r *request, o admin.Owner, e admin.Endpoint) (any, error) {
 		return response, nil
 	case invalid != nil:
 		return nil, invalid
-	case errors.Is(err, admin.ErrUnsupported):
-		return nil, errNoRoute
 	case errors.Is(err, admin.ErrNotFound):
 		return nil, &Refusal{Status: http.StatusNotFound, Code: "not_found", Message: cmp.Or(e.NotFound, "not found")}
 	case !isPost:

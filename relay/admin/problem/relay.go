@@ -8,6 +8,7 @@ import (
 
 	"github.com/dustin/go-humanize/english"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/data/foldername"
 	"hearth/relay/admin"
 	"hearth/relay/admin/jobs"
