@@ -3,6 +3,7 @@ package widgets
 import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/container"
+	"fyne.io/fyne/v2/widget"
 
 	"hearth/ui/internal/style"
 )
@@ -65,6 +66,24 @@ func (s *recoverRenderer) Refresh() { recoverDraw(s.WidgetRenderer.Refresh) }
 func refreshAll(objects []fyne.CanvasObject) {
 	for _, o := range objects {
 		recoverDraw(o.Refresh)
+		redrawIcons(o)
+	}
+}
+
+// redrawIcons draws the icons in o again. An Icon ignores Refresh unless its resource has changed.
+func redrawIcons(o fyne.CanvasObject) {
+	switch o := o.(type) {
+	case *widget.Icon:
+		resource := o.Resource
+		o.SetResource(nil)
+		o.SetResource(resource)
+	case *fyne.Container:
+		if _, wrapped := o.Layout.(*recoverLayout); wrapped {
+			return // it catches up by itself
+		}
+		for _, child := range o.Objects {
+			redrawIcons(child)
+		}
 	}
 }
 
