@@ -1,13 +1,13 @@
 package platform
 
 import (
+	"cmp"
 	"runtime"
 	"strings"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/driver/desktop"
 
-	"hearth/internal/connect/netkit"
 	"hearth/relay/admin"
 	"hearth/relay/admin/render"
 	"hearth/ui/internal/format"
@@ -52,7 +52,6 @@ type trayState struct {
 	status    trayStatus
 	name      string
 	url       string // for apps on this computer
-	lan       string // HOST:PORT for other devices; may be empty
 	linked    bool
 	onNetwork bool
 	fixed     bool // a flag or environment variable sets network access
@@ -105,7 +104,6 @@ func NewTray(desk desktop.App, actions TrayActions, isService bool) *Tray {
 func (t *Tray) Update(o admin.Overview, fixed bool) {
 	s := trayState{status: statusOf(o), name: o.Name, onNetwork: o.Open || o.Shared, fixed: fixed, trayNotes: t.state.trayNotes}
 	s.url = format.LocalURL(o.URLs)
-	s.lan = netkit.LANAddress(o.URLs)
 	t.set(s)
 }
 
@@ -193,7 +191,7 @@ func (t *Tray) items() []*fyne.MenuItem {
 	}
 	items = append(items, fyne.NewMenuItemSeparator(), window)
 	items = append(items, t.pauseItems()...)
-	items = append(items, s.copyItems()...)
+	items = append(items, s.copyItem())
 	return append(items, network, fyne.NewMenuItemSeparator(), quit)
 }
 
@@ -217,21 +215,10 @@ func (t *Tray) pauseItems() []*fyne.MenuItem {
 	}
 }
 
-// copyItems returns the menu items that copy the relay's addresses.
-func (s trayState) copyItems() []*fyne.MenuItem {
-	item := func(label, text string) *fyne.MenuItem {
-		return widgets.NewMenuItem("Copy "+label, func() { fyne.CurrentApp().Clipboard().SetContent(text) })
-	}
-
-	local := strings.TrimPrefix(s.url, "http://")
-	switch {
-	case s.url == "":
-		placeholder := item("address", "")
-		placeholder.Disabled = true
-		return []*fyne.MenuItem{placeholder}
-	case s.lan == "":
-		return []*fyne.MenuItem{item(local, s.url)}
-	default:
-		return []*fyne.MenuItem{item(s.lan+" (for other devices)", s.lan), item(local+" (for apps on this computer)", s.url)}
-	}
+// copyItem returns the menu item that copies the address for apps on this computer.
+func (s trayState) copyItem() *fyne.MenuItem {
+	label := "Copy " + cmp.Or(strings.TrimPrefix(s.url, "http://"), "address")
+	item := widgets.NewMenuItem(label, func() { fyne.CurrentApp().Clipboard().SetContent(s.url) })
+	item.Disabled = s.url == ""
+	return item
 }

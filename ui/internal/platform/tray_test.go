@@ -33,7 +33,7 @@ func TestTrayMenu(t *testing.T) {
 		Quit:      func() { calls = append(calls, "quit") },
 	}, false)
 	o := admin.Overview{Name: "Shelf", URLs: []string{"http://127.0.0.1:2451"}}
-	const copyLAN, copyLocal = "Copy 192.168.1.20:2451 (for other devices)", "Copy 127.0.0.1:2451 (for apps on this computer)"
+	const copyLocal = "Copy 127.0.0.1:2451"
 	open := func() {
 		o.Open = true
 		o.URLs = []string{"http://192.168.1.20:2451", "http://127.0.0.1:2451"}
@@ -45,9 +45,9 @@ func TestTrayMenu(t *testing.T) {
 		labels []string
 	}{
 		{func() {}, false, []string{"Shelf: this computer only", "Open Hearth", "Copy 127.0.0.1:2451", "Share on this network", "Quit Hearth"}},
-		{open, false, []string{"Shelf: open to this network", "Open Hearth", copyLAN, copyLocal, "Turn off network access", "Quit Hearth"}},
-		{func() { tr.UpdateIssues([]string{"a"}) }, true, []string{"Shelf: open to this network", "a", "Open Hearth", copyLAN, copyLocal, "Turn off network access", "Quit Hearth"}},
-		{func() { tr.UpdateIssues([]string{"a", "b", "c", "d", "e"}) }, true, []string{"Shelf: open to this network", "a", "b", "c", "2 more issues", "Open Hearth", copyLAN, copyLocal, "Turn off network access", "Quit Hearth"}},
+		{open, false, []string{"Shelf: open to this network", "Open Hearth", copyLocal, "Turn off network access", "Quit Hearth"}},
+		{func() { tr.UpdateIssues([]string{"a"}) }, true, []string{"Shelf: open to this network", "a", "Open Hearth", copyLocal, "Turn off network access", "Quit Hearth"}},
+		{func() { tr.UpdateIssues([]string{"a", "b", "c", "d", "e"}) }, true, []string{"Shelf: open to this network", "a", "b", "c", "2 more issues", "Open Hearth", copyLocal, "Turn off network access", "Quit Hearth"}},
 		{func() { o.URLs, o.Open = nil, false; tr.UpdateIssues(nil) }, false, []string{"Shelf: this computer only", "Open Hearth", "Copy address", "Share on this network", "Quit Hearth"}},
 	} {
 		step.change()
@@ -70,7 +70,7 @@ func TestTrayMenu(t *testing.T) {
 			if item.Action != nil && !item.Disabled {
 				item.Action()
 			}
-			if got := fyne.CurrentApp().Clipboard().Content(); item.Label == copyLAN && got != "192.168.1.20:2451" {
+			if got := fyne.CurrentApp().Clipboard().Content(); item.Label == copyLocal && got != "http://127.0.0.1:2451" {
 				t.Errorf("%q copied %q", item.Label, got)
 			}
 		}
