@@ -217,6 +217,7 @@ func (d *detail) showStates(fetches []admin.Fetch) {
 	d.behind.Set(format.Behind(fetches, d.env.Now()))
 	d.refused.Set(format.Refused(fetches))
 	d.refusedLink.Hidden = d.refused.Text == ""
+	d.properties.showRefused(fetches)
 }
 
 func (d *detail) onFetchesDone(err error) {

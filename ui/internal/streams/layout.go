@@ -10,6 +10,9 @@ import (
 // minLogHeight fits the controls of the log and a few rows.
 const minLogHeight = 260
 
+// minPropertiesHeight fits a few readers and properties. The others are a scroll away.
+const minPropertiesHeight = 200
+
 // detailLayout stacks a stream's title, its properties and its log. In a short window, the
 // properties replace the log.
 type detailLayout struct{}
@@ -23,8 +26,12 @@ func (detailLayout) MinSize(objects []fyne.CanvasObject) fyne.Size {
 func (detailLayout) Layout(objects []fyne.CanvasObject, size fyne.Size) {
 	title, properties, log := objects[0].(*fyne.Container), objects[1].(*container.Scroll), objects[2].(*fyne.Container)
 	y := widgets.PlaceRow(title, 0, size.Width, widgets.WrappedHeight(title, size.Width))
-	y = widgets.PlaceRow(properties, y, size.Width, min(properties.Content.MinSize().Height, size.Height-y))
 
-	log.Hidden = properties.Visible() && size.Height-y < minLogHeight
+	room := size.Height - y
+	log.Hidden = properties.Visible() && room < minPropertiesHeight+minLogHeight
+	if !log.Hidden {
+		room -= minLogHeight
+	}
+	y = widgets.PlaceRow(properties, y, size.Width, min(properties.Content.MinSize().Height, room))
 	widgets.PlaceRow(log, y, size.Width, size.Height-y)
 }

@@ -5,7 +5,9 @@ import (
 	"testing"
 
 	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/theme"
 
+	"hearth/ui/internal/shell"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/widgets"
 )
@@ -59,6 +61,28 @@ func TestLongHeaderWraps(t *testing.T) {
 				t.Errorf("width %v: %q is cut", width, label.Text)
 			}
 		}
+	}
+}
+
+func TestDetailsWithManyReaders(t *testing.T) {
+	s := newFixture(t)
+	s.Write("notes", "milk")
+	for _, name := range []string{"desktop", "kiosk", "phone", "tablet", "laptop"} {
+		s.Key = s.AddKey(name).Secret
+		s.Fetch("notes")
+	}
+	s.ReadAfter("notes", "9."+strings.Repeat("1", 32)+"."+strings.Repeat("0", 64))
+	d := openDetail(s)
+	s.Frame.Resize(fyne.NewSize(1180, 700))
+	d.details.Tapped(nil)
+	uitest.WantText(t, d.content, "laptop: refused at position 9", "tablet: up to date", "milk")
+
+	if got := d.properties.refused.Style.ColorName; got != theme.ColorNameWarning {
+		t.Errorf("the refused reader has the color %s", got)
+	}
+	d.properties.refusedLink.Tapped(nil)
+	if len(s.Links) != 1 || s.Links[0].To != shell.ToLastingRefusals || s.Links[0].Stream != d.stream.StreamRef {
+		t.Errorf("links = %+v, want the stream's refusals", s.Links)
 	}
 }
 

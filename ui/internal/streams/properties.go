@@ -25,7 +25,8 @@ type properties struct {
 	created, written     *widgets.Label
 	hour                 *widgets.Label
 	hourBars             *widgets.BarChart
-	readers              *widgets.Paragraph
+	readers, refused     *widgets.Paragraph
+	refusedLink          *widgets.Clickable // holds refused
 	epochs               *epochs
 
 	rawNameRow, blobsRow *fyne.Container
@@ -48,17 +49,21 @@ func newProperties(env *shell.Env) *properties {
 		hour:     plain(),
 		hourBars: widgets.NewBarChart(fyne.NewSize(60, widgets.ChartHeight)),
 		readers:  widgets.NewParagraph("", theme.ColorNameForeground),
+		refused:  widgets.NewParagraph("", theme.ColorNameWarning),
 		epochs:   newEpochs(env),
 	}
 	for _, label := range []*widgets.Label{p.link, p.created, p.written, p.hour, p.blobs} {
 		label.Truncate = true
 	}
 
+	p.refusedLink = widgets.NewClickable(p.refused, func() {
+		env.Navigate(shell.Link{To: shell.ToLastingRefusals, Stream: p.stream.StreamRef})
+	})
 	copyLink := widgets.NewCopyButton("", func() string { return p.stream.Link })
 	p.rawNameRow = widgets.InfoRow("Name", 0, widgets.Copyable(p.rawName))
 	p.blobsRow = widgets.InfoRow("Blobs", 0, p.blobs)
 	p.content = container.NewVScroll(widgets.Padded(widgets.VBox(0,
-		widgets.Padded(widgets.Field("Readers", p.readers), 0, 4),
+		widgets.Padded(widgets.Field("Readers", widgets.VBox(0, p.refusedLink, p.readers)), 0, 4),
 		p.rawNameRow,
 		widgets.InfoRow("Identity", 0, widgets.Copyable(p.identity)),
 		widgets.InfoRow("Head", 1, p.head, p.link, copyLink.Button),
@@ -99,13 +104,28 @@ func (p *properties) show(s admin.Stream) {
 	p.content.Content.Refresh()
 }
 
-// showReaders lists how far each device has fetched the stream.
+// showRefused lists the refused readers, which lead to their refusals.
+func (p *properties) showRefused(fetches []admin.Fetch) {
+	var lines []string
+	for _, f := range fetches {
+		if f.Refusal != nil {
+			lines = append(lines, format.Fetch(f, p.env.Now()))
+		}
+	}
+	p.refused.Set(strings.Join(lines, "\n"))
+	p.refusedLink.Hidden = len(lines) == 0
+	p.readers.Hidden = len(lines) > 0 && len(lines) == len(fetches)
+}
+
+// showReaders lists how far each of the other devices has fetched the stream.
 func (p *properties) showReaders(fetches []admin.Fetch) {
 	var lines []string
 	for _, f := range fetches {
-		lines = append(lines, format.Fetch(f, p.env.Now()))
+		if f.Refusal == nil {
+			lines = append(lines, format.Fetch(f, p.env.Now()))
+		}
 	}
-	if len(lines) == 0 {
+	if len(fetches) == 0 {
 		lines = append(lines, "The relay has recorded no fetch of this stream.")
 	}
 	p.readers.Set(strings.Join(lines, "\n"))
