@@ -17,7 +17,7 @@ import (
 
 const administratorAdvice = "To browse streams and refusals, and to manage devices, backups and automations here, " +
 	"turn on Administrator for this computer under Devices on the relay. " +
-	"If the relay has no window, run “hearth pair --admin” on it, and pair again."
+	"If the relay has no window, run “hearth keys admin NAME” on it, with the name of this computer."
 
 // connectionPage is the Connection tab of a linked computer. It sends no request to the relay.
 type connectionPage struct {

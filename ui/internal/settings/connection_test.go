@@ -33,7 +33,7 @@ func TestConnection(t *testing.T) {
 	s, l := openLinked(t, false)
 	v := s.View
 	uitest.WantText(t, v.body, "Connected to “shelf”", "http://127.0.0.1:2451", "192.0.2.20:2451", "Laptop",
-		"Read and write. Not an administrator.", "None yet", "The relay's settings need an administrator.")
+		"Read and write. Not an administrator.", "hearth keys admin NAME", "None yet", "The relay's settings need an administrator.")
 	uitest.WantNoText(t, v.body, AdvancedTab)
 
 	l.Current.Access = admin.AccessRead
