@@ -94,7 +94,7 @@ func (e Erasure) expiry() string {
 	if len(e.Backups)+len(e.OffsiteBackups) > 0 || e.BackupExpiry == noBackupListed {
 		return e.BackupExpiry
 	}
-	return "No backup is known to hold this stream, so do not count on one. In case a backup does hold it: " + e.BackupExpiry
+	return "No backup is known to hold this stream, so do not count on one. An older or unlisted backup may still have a copy. " + e.BackupExpiry
 }
 
 // LostStatesAdvice names the state rules of an erased stream in a sentence.

@@ -61,7 +61,7 @@ func TestErasureClaimsOnlyKnownBackups(t *testing.T) {
 		{Erasure{BackupExpiry: expiry, Backups: []string{"a"}}, expiry},
 		{Erasure{BackupExpiry: expiry, OffsiteBackups: []string{"a"}}, expiry},
 		{Erasure{BackupExpiry: noBackupListed}, noBackupListed},
-		{Erasure{BackupExpiry: expiry}, "No backup is known to hold this stream, so do not count on one. In case a backup does hold it: " + expiry},
+		{Erasure{BackupExpiry: expiry}, "No backup is known to hold this stream, so do not count on one. An older or unlisted backup may still have a copy. " + expiry},
 	} {
 		lines := test.erasure.Consequences(func(uint64) string { return "0 B" })
 		if got := lines[len(lines)-2]; got != test.want {
