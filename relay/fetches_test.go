@@ -302,7 +302,7 @@ func TestRefusedEpochLastsUntilAnAppend(t *testing.T) {
 	f.Append(t, "notes", 2, []byte("new"))
 	f.Append(t, "notes", 1, []byte("old"))
 	f.get(nil, "/v1/streams/notes/entries")
-	f.wantState("a read", "refused at position 5 (epoch_behind) in notes")
+	f.wantState("a read", "refused for an epoch below 2 (epoch_behind) in notes")
 
 	f.Append(t, "notes", 2, []byte("updated"))
 	f.wantState("an append", "1 behind in notes")
@@ -314,7 +314,13 @@ func TestDeviceLearnsTheWindowsHealth(t *testing.T) {
 
 	status := admin.DeviceStatus{Codes: []string{problem.NoBackup}}
 	f.AdminService().AddWindowHealth(t.Context(), &status)
-	if !status.OnTrial || !status.RefusesDevice {
-		t.Errorf("got %+v", status)
+	if !status.OnTrial || !status.RefusesDevice || status.Refused != nil {
+		t.Errorf("another device got %+v", status)
+	}
+
+	status = admin.DeviceStatus{KeyID: f.key.ID}
+	f.AdminService().AddWindowHealth(t.Context(), &status)
+	if own := status.Refused; own == nil || own.Name != "notes" || own.Refusal.Position != 9 {
+		t.Errorf("the refused device got %+v", own)
 	}
 }

@@ -50,5 +50,7 @@ type DeviceStatus struct {
 	OnTrial       bool `json:"on_trial,omitempty"`       // a missing backup is still a next step
 	RefusesDevice bool `json:"refuses_device,omitempty"` // some valid key has a lasting refusal
 
+	Refused *Fetch `json:"refused,omitempty"` // a lasting refusal of this device's own key, if any
+
 	ServesPages bool `json:"serves_pages,omitempty"` // the relay confines a foreign origin to its key
 }

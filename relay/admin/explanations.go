@@ -9,7 +9,7 @@ import (
 // Hints shared by several explanations.
 const (
 	hintReplaced = "If you recreated the stream on purpose, reset the app's sync. Otherwise find the relay or backup that has the original stream."
-	hintAhead    = "Restore a newer backup if you have one. Otherwise the app decides what to resend."
+	hintAhead    = "Restore a newer backup if you have one. Otherwise make the app sync from the start."
 	hintDiverged = "Make the app read the stream again from the start. If the app has entries that the relay lacks, it must send them again."
 	hintCopy     = "Stop any app that writes to the stream, then start the copy again. It resumes where it stopped."
 	hintMissing  = "No action needed if it was removed on purpose. Otherwise check the app's settings."

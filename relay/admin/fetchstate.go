@@ -1,7 +1,6 @@
 package admin
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"math/big"
@@ -30,7 +29,7 @@ func (f Fetch) ID() FetchID { return FetchID{StreamRef: f.StreamRef, KeyID: f.Ke
 func (f Fetch) UpToDate() bool { return f.Refusal == nil && f.Behind() == 0 }
 
 // State returns "up to date", "40 behind" or "refused at position 12 (cursor_ahead)". Every screen
-// and command shows this text. A refused append has no cursor, so its position is the fetched one, if any.
+// and command shows this text. An outdated app has no position, so the text names the epoch.
 func (f Fetch) State() string {
 	if f.UpToDate() {
 		return "up to date"
@@ -39,7 +38,10 @@ func (f Fetch) State() string {
 		return formatCount(f.Behind()) + " behind"
 	}
 
-	position := cmp.Or(f.Refusal.Position, f.Position)
+	if f.Refusal.Code == "epoch_behind" {
+		return fmt.Sprintf("refused for an epoch below %d (%s)", f.Refusal.Epoch, f.Refusal.Code)
+	}
+	position := f.Refusal.Position
 	if position == 0 {
 		return fmt.Sprintf("refused (%s)", f.Refusal.Code)
 	}

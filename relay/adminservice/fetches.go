@@ -150,6 +150,11 @@ func (svc *Service) AddWindowHealth(ctx context.Context, s *admin.DeviceStatus) 
 	}
 	if len(svc.fetches.Refusals(store.Ref{})) > 0 {
 		list, _ := svc.Fetches(ctx, admin.StreamRef{})
-		s.RefusesDevice = len(admin.RefusedDevices(list)) > 0
+		for _, f := range admin.RefusedDevices(list) {
+			s.RefusesDevice = true
+			if f.KeyID == s.KeyID {
+				s.Refused = &f
+			}
+		}
 	}
 }
