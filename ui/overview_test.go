@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"testing"
 
+	"fyne.io/fyne/v2"
+
 	"hearth/relay"
 	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
@@ -110,7 +112,7 @@ func TestStuckDeviceAfterRestore(t *testing.T) {
 
 	uitest.TapText(t, s.window.content, "View refusal")
 	s.Drain()
-	uitest.WantText(t, s.Dialog(), "Laptop is refused at position 12 (cursor_ahead)", "Restore a newer backup")
+	uitest.WantText(t, s.Dialog(), "Laptop is refused at position 12 (cursor_ahead)", "Restore a newer backup", "make the app sync from the start")
 	s.TapDialog("Close")
 
 	s.window.showTitle(devicesTitle)
@@ -124,6 +126,7 @@ func TestStuckDeviceAfterRestore(t *testing.T) {
 	s.Reload()
 	uitest.TapText(t, s.window.content, "2 devices are refused")
 	s.Drain()
+	uitest.WantText(t, s.Dialog(), "Laptop is refused at position 12", "a client without a key is refused at position 12")
 	s.TapDialog("Dismiss")
 	s.Reload()
 	uitest.WantNoText(t, s.window.content, "refused")
@@ -140,7 +143,31 @@ func TestLinkedComputerAgreesWithTheRelay(t *testing.T) {
 	s.Reload()
 	uitest.WantText(t, s.window.statusBar.content, "Running normally")
 
+	s.window.showScreen(s.window.overview)
+	s.Reload()
+	uitest.WantText(t, s.window.content, "Last backup No backup yet")
+
 	l.Report.RefusesDevice = true
 	s.Reload()
 	uitest.WantText(t, s.window.statusBar.content, "1 issue needs attention")
+
+	l.Report.Refused = &admin.Fetch{
+		StreamRef: admin.StreamRef{Space: "default", Name: "notes"}, KeyID: "self", Device: "Laptop",
+		Refusal: &admin.Refusal{Code: "cursor_ahead", Position: 12},
+	}
+	s.Reload()
+	uitest.WantText(t, s.window.content, "1 issue needs attention", "Laptop cannot sync “notes”.", "(cursor_ahead)",
+		"sync from the start", "this computer Refused in notes")
+	uitest.WantNoText(t, s.window.content, "View refusal")
+}
+
+func TestNarrowOverviewKeepsLastWriteAndDevice(t *testing.T) {
+	s := newFixture(t)
+	s.Write("notes", "one")
+	s.Key = s.AddKey("Laptop").Secret
+	s.Post("tasks", []byte("no CBOR"))
+	s.window.showScreen(s.window.overview)
+	s.Frame.Resize(fyne.NewSize(680, 500))
+	s.Reload()
+	uitest.WantText(t, s.window.content, "Name Head Last write", "bad_request Laptop")
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -38,6 +39,9 @@ func TestOverviewKeepsIssueUntilProtected(t *testing.T) {
 	s.Write("tasks", "one")
 	backUp(backup.Plan{})
 	uitest.WantText(t, content, "1 issue needs attention", "Not protected: the backups are inside the data folder.", "Set up backups")
+	if n := strings.Count(uitest.VisibleText(content), "Not protected"); n != 1 {
+		t.Errorf("Overview says %d times that the data is not protected", n)
+	}
 
 	disk := t.TempDir()
 	backUp(backup.Plan{Folder: disk})

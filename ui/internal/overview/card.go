@@ -126,3 +126,16 @@ func moreNote(total int) string {
 	}
 	return format.Number(total-maxRows) + " more"
 }
+
+// moveFirst returns list with the urgent items first, and otherwise keeps its order.
+func moveFirst[T any](list []T, urgent func(T) bool) []T {
+	var first, rest []T
+	for _, item := range list {
+		if urgent(item) {
+			first = append(first, item)
+		} else {
+			rest = append(rest, item)
+		}
+	}
+	return append(first, rest...)
+}

@@ -18,7 +18,7 @@ import (
 var toConnection = shell.Link{To: shell.ToSettings, Tab: settings.ConnectionTab}
 
 // showDevices lists this computer, the relay, the other devices with the most recently seen first,
-// and this computer's phones.
+// and this computer's phones. Refused devices come before all others.
 func (v *Screen) showDevices() {
 	toDevices := shell.Link{To: shell.ToDevices}
 	lines, self := []line{statusLine(v.health.Overview.Name, "this computer", "Online", theme.ColorNameSuccess, toDevices)}, ""
@@ -27,6 +27,10 @@ func (v *Screen) showDevices() {
 		lines, self = v.linkLines(), v.env.Link.DeviceStatus().KeyID
 		if self != "" {
 			lines[0] = withState(lines[0], fetches[self])
+		}
+		if own := v.health.ownRefusal(); own != nil {
+			lines[0] = withState(lines[0], own)
+			lines[0].link = toConnection // only an administrator can open the refusal
 		}
 	}
 
@@ -60,6 +64,7 @@ func (v *Screen) showDevices() {
 		v.devices.hide()
 		return
 	}
+	lines = moveFirst(lines, func(l line) bool { return l.link.To == shell.ToLastingRefusals })
 	v.devices.show(lines, "")
 	v.devices.note.Set(moreNote(len(lines)))
 }

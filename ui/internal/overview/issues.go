@@ -103,15 +103,34 @@ func (h Health) Issues() []shell.Issue {
 
 // refusedDevices returns one issue for each key with a lasting refusal.
 func (h Health) refusedDevices() (list issues) {
-	if h.Device != nil && h.Device.RefusesDevice && !h.Offline {
+	switch own := h.ownRefusal(); {
+	case own != nil:
+		list = append(list, refusalIssue(own[0])) // only an administrator can open it
+	case h.Device != nil && h.Device.RefusesDevice && !h.Offline:
 		list.add(shell.Warning, "The relay refuses an app on a device.", "An administrator can see the device and the remedy.", "", shell.Link{})
 	}
 	for _, f := range admin.RefusedDevices(h.Fetches) {
-		title := fmt.Sprintf("%s cannot sync “%s”.", f.Reader(), format.FullName(f.StreamRef))
-		advice := "It is " + f.State() + ". " + admin.Explain(*f.Refusal).Advice
-		list.add(shell.Warning, format.Plain(title), advice, "View refusal", shell.Link{To: shell.ToLastingRefusals, Key: f.KeyID})
+		issue := refusalIssue(f)
+		issue.Button = "View refusal"
+		issue.Link = shell.Link{To: shell.ToLastingRefusals, Key: f.KeyID}
+		list = append(list, issue)
 	}
 	return list
+}
+
+// ownRefusal returns the refused entry in the relay's report to this computer, if any.
+func (h Health) ownRefusal() []admin.Fetch {
+	if h.Device == nil || h.Device.Refused == nil || h.Offline {
+		return nil
+	}
+	return admin.RefusedDevices([]admin.Fetch{*h.Device.Refused})
+}
+
+// refusalIssue names the device, the stream, the code and the remedy of a lasting refusal.
+func refusalIssue(f admin.Fetch) shell.Issue {
+	title := fmt.Sprintf("%s cannot sync “%s”.", f.Reader(), format.FullName(f.StreamRef))
+	advice := "It is " + f.State() + ". " + admin.Explain(*f.Refusal).Advice
+	return shell.Issue{Severity: shell.Warning, Title: format.Plain(title), Advice: advice}
 }
 
 var severities = map[problem.Severity]shell.Severity{problem.Critical: shell.Critical, problem.Warning: shell.Warning, problem.Notice: shell.Notice}

@@ -21,21 +21,23 @@ import (
 var refusalColumns = widgets.Columns{
 	MinFlexWidth: 70,
 	List:         []widgets.Column{{Color: theme.ColorNameForeground}},
-	SecondLine: &widgets.Columns{MinFlexWidth: 70, List: []widgets.Column{
+	SecondLine: &widgets.Columns{MinFlexWidth: 96, List: []widgets.Column{
 		{Width: 120, Grow: 0.1},
+		{Width: 70, Grow: 0.55, Color: style.ColorMuted, TruncateMiddle: true, HidePriority: 1},
 		{Color: style.ColorMuted, TruncateMiddle: true},
-		{Width: 96, Grow: 0.35, Color: style.ColorMuted, TruncateMiddle: true, HidePriority: 1},
 		{Width: 78, Align: fyne.TextAlignTrailing, Color: style.ColorMuted, HidePriority: 2},
 	}},
 }
 
-// showRefusals lists the latest refusals, and highlights the codes that the sidebar counts.
+// showRefusals lists the latest refusals, starting with those that the sidebar counts, which it highlights.
 func (v *Screen) showRefusals() {
 	all := slices.DeleteFunc(slices.Clone(v.health.Refusals), func(r admin.Refusal) bool { return v.precededCreation(r) || v.isIssue(r) })
 	if len(all) == 0 {
 		v.refusals.hide()
 		return
 	}
+
+	all = distinct(moveFirst(all, v.env.State.IsUnseen))
 
 	var lines []line
 	for _, r := range all[:min(len(all), maxRows)] {
@@ -59,6 +61,17 @@ func (v *Screen) showRefusals() {
 	}
 	v.refusals.show(lines, "")
 	v.refusals.note.Set(moreNote(len(all)))
+}
+
+// distinct keeps the first refusal of each code, stream and device.
+func distinct(list []admin.Refusal) []admin.Refusal {
+	seen := make(map[[4]string]bool)
+	return slices.DeleteFunc(list, func(r admin.Refusal) bool {
+		id := [...]string{r.Code, r.Space, r.Stream, cmp.Or(r.Key, r.Client)}
+		repeated := seen[id]
+		seen[id] = true
+		return repeated
+	})
 }
 
 // isIssue reports whether r is the lasting refusal of a key, which the issues already show.

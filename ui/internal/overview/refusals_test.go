@@ -2,7 +2,9 @@ package overview
 
 import (
 	"reflect"
+	"slices"
 	"testing"
+	"time"
 
 	"fyne.io/fyne/v2/theme"
 
@@ -72,4 +74,33 @@ func TestReadBeforeCreationIsNotListed(t *testing.T) {
 	s.Reload()
 	s.View.SetStatus(health, nil)
 	uitest.WantNoText(t, s.View.Content(), "Latest refusals")
+}
+
+func TestUnseenRefusalsComeFirstAndNoneRepeats(t *testing.T) {
+	s := openOverview(t, screentest.New(t))
+	routine := admin.Refusal{Code: "stream_not_found", Stream: "photos", Key: "1", Folder: true, Last: s.Now}
+	unseen := admin.Refusal{Code: "bad_request", Stream: "notes", Key: "1", Last: s.Now.Add(-time.Minute)}
+	s.View.SetStatus(Health{Refusals: append(slices.Repeat([]admin.Refusal{routine}, 6), unseen)}, nil)
+
+	var codes []string
+	for _, l := range s.View.refusals.lines {
+		codes = append(codes, l.cells[1])
+	}
+	if want := []string{unseen.Code, routine.Code}; !slices.Equal(codes, want) {
+		t.Errorf("codes = %q, want %q", codes, want)
+	}
+	uitest.WantNoText(t, s.View.refusals.content, "more")
+}
+
+func TestRefusedDeviceComesFirst(t *testing.T) {
+	s := openOverview(t, screentest.New(t))
+	for _, name := range []string{"a", "b", "c", "d", "e", "Tablet"} {
+		s.Env.Keys = append(s.Env.Keys, admin.Key{ID: name, Name: name})
+	}
+	refused := admin.Fetch{
+		StreamRef: admin.StreamRef{Space: "default", Name: "notes"}, KeyID: "Tablet",
+		Refusal: &admin.Refusal{Code: "cursor_ahead"},
+	}
+	s.View.SetStatus(Health{Fetches: []admin.Fetch{refused}}, nil)
+	uitest.WantText(t, s.View.devices.content, "2 more Tablet Refused in notes")
 }

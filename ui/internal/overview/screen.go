@@ -256,7 +256,8 @@ func (v *Screen) showStorage() {
 
 func (v *Screen) showProtection() {
 	p := v.health.Protection
-	v.protectionRow.Hidden = p == nil
+	isIssue := func(i shell.Issue) bool { return i.Title == format.Plain(p.Summary) }
+	v.protectionRow.Hidden = p == nil || slices.ContainsFunc(v.issues.last, isIssue)
 	if p != nil {
 		v.protection.SetColored(format.Plain(p.Summary), protectionColor(*p))
 	}
@@ -281,6 +282,10 @@ func (v *Screen) showBackup() {
 		}
 		if report.Time.IsZero() {
 			v.backup.show(nil, "The relay has not reported its health or backups yet.")
+			return
+		}
+		if report.BackedUp.IsZero() && !v.stale(report) && (v.health.OnTrial || len(report.Problems) == 0) {
+			v.backup.collapse("No backup yet")
 			return
 		}
 		name = "Newest" // the report covers both destinations

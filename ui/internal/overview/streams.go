@@ -25,9 +25,9 @@ const (
 	shortLinkLen = 8
 )
 
-var streamColumns = widgets.Columns{MinFlexWidth: 90, List: []widgets.Column{
+var streamColumns = widgets.Columns{MinFlexWidth: 72, List: []widgets.Column{
 	{Title: "Name", Color: theme.ColorNameForeground, TruncateMiddle: true},
-	{Title: "Head", Width: 64, Grow: 0.1, Align: fyne.TextAlignTrailing, Color: theme.ColorNameForeground},
+	{Title: "Head", Width: 56, Grow: 0.15, Align: fyne.TextAlignTrailing, Color: theme.ColorNameForeground},
 	{Title: "Chain link", Width: 66, Style: fyne.TextStyle{Monospace: true}, Color: style.ColorMuted, HidePriority: 2},
 	{Title: "Last write", Width: 78, Grow: 0.1, Align: fyne.TextAlignTrailing, Color: style.ColorMuted, HidePriority: 1},
 }}

@@ -9,6 +9,7 @@ import (
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
+	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
 )
 
@@ -37,6 +38,11 @@ func showDialog(env *shell.Env, w fyne.Window, list []admin.Fetch) {
 			env.Navigate(l)
 		})
 		row.set(*f.Refusal, false, env)
+		if len(list) > 1 { // otherwise the title says it
+			heading := widgets.Bold(format.Refused([]admin.Fetch{f}))
+			heading.Truncate = true
+			rows.Add(widgets.Padded(heading, style.Gap, 0))
+		}
 		rows.Add(row.content)
 		ids = append(ids, f.ID())
 	}
