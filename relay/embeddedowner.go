@@ -10,8 +10,8 @@ import (
 
 // errEmbedded is a refusal, so that it does not count as a failure of the relay.
 var errEmbedded = &adminhttp.Refusal{
-	Status:  http.StatusNotImplemented,
-	Code:    "not_implemented",
+	Status:  http.StatusConflict,
+	Code:    "embedded",
 	Message: "this relay is embedded in another program, which manages its settings and its network",
 }
 

@@ -93,7 +93,7 @@ func (c *Client) explainRefusal(ctx context.Context, response *http.Response, re
 		return err
 	}
 	if revision == Revision {
-		return &UnreachableError{URL: response.Request.URL.Scheme + "://" + response.Request.URL.Host, Err: errReplaced}
+		return errIntercepted
 	}
 
 	mismatch := Mismatch(relayVersion, revision)
@@ -116,7 +116,8 @@ func (c *Client) readVersion(ctx context.Context) (relayVersion string, revision
 	return overview.Version, revisionOf(response.Header), err
 }
 
-var errReplaced = errors.New("the relay has restarted with another version")
+// errIntercepted is no [UnreachableError], because a command would retry a proxy's refusal for ever.
+var errIntercepted = errors.New("the request was refused by a proxy, or by another version of the relay before a restart")
 
 // revisionOf returns the revision in the header of a response, or 0.
 func revisionOf(header http.Header) int {
