@@ -94,7 +94,7 @@ func (c importCommand) openImporter(ctx context.Context, folder string) (into ad
 	if err != nil {
 		return nil, nil, err
 	}
-	return r.Console(), func() error { return r.Shutdown(context.WithoutCancel(ctx)) }, nil
+	return r.Owner(), func() error { return r.Shutdown(context.WithoutCancel(ctx)) }, nil
 }
 
 func printImported(out io.Writer, streams []admin.Imported) error {

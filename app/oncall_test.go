@@ -49,7 +49,7 @@ func (p *pager) recover() {
 
 // TestOnCall runs docs/examples/oncall end to end. Service errors fire a rule whose
 // webhook fails until the run is dead-lettered. The dead letter survives a kill, is
-// retried from the console and is delivered once. A silent service raises a notice. An
+// retried from the owner and is delivered once. A silent service raises a notice. An
 // MCP agent observes each step.
 func TestOnCall(t *testing.T) {
 	data := t.TempDir()

@@ -21,7 +21,7 @@ func (c *clockTest) unplugDisk() (plugIn func()) {
 // wantDiskStatus checks the problems that "hearth status" finds.
 func (c *clockTest) wantDiskStatus(want string) {
 	c.t.Helper()
-	_, err := c.console.Protection(c.t.Context(), admin.ProtectionQuery{Recheck: true})
+	_, err := c.service.Protection(c.t.Context(), admin.ProtectionQuery{Recheck: true})
 	c.must(err)
 
 	var codes []string
@@ -47,7 +47,7 @@ func (c *clockTest) wantBackupSoon() {
 	c.t.Helper()
 	const soon = 2*time.Minute + time.Second
 	c.sleep(soon)
-	if age := time.Since(c.console.LastBackup()); age > soon {
+	if age := time.Since(c.service.LastBackup()); age > soon {
 		c.t.Errorf("the last backup is %v old", age)
 	}
 	c.wantDiskStatus("")

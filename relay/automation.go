@@ -75,8 +75,8 @@ func (r *Relay) initAutomation(pages guard.Room) {
 	})
 	a.problems = systemevents.NewProblemReporter(systemevents.ProblemOptions{
 		Problems: r.problems, Settings: a.actionSettings, Push: a.actions.Push, Logger: r.options.Logger, Changed: r.hub.Nudge,
-		Messages: func(ctx context.Context, l problem.List) []systemevents.Message { return r.console.Messages(ctx, l) },
-		Awake:    func() time.Duration { return r.console.Awake() },
+		Messages: func(ctx context.Context, l problem.List) []systemevents.Message { return r.service.Messages(ctx, l) },
+		Awake:    func() time.Duration { return r.service.Awake() },
 		Dir:      r.dir,
 	})
 	for _, c := range a.actionSettings().Resources().Channels {
@@ -141,9 +141,9 @@ func (a *automation) retryChannels() {
 	a.runs.Wake()
 }
 
-// problems returns the current problems. The program's console can add some.
+// problems returns the current problems. The program's [admin.Owner] can add some.
 func (r *Relay) problems() problem.List {
-	return adminservice.Problems(r.ctx, *r.adminConsole.Load())
+	return adminservice.Problems(r.ctx, *r.owner.Load())
 }
 
 // recentProblems is like problems for callers that ask often and cannot wait.

@@ -51,7 +51,7 @@ func BenchmarkBackup(b *testing.B) {
 		done = make(chan struct{})
 		go func() {
 			defer close(done)
-			if _, err := r.Console().BackUp(b.Context(), folder, func(uint64, uint64) {
+			if _, err := r.Owner().BackUp(b.Context(), folder, func(uint64, uint64) {
 				if info, err := os.Stat(filepath.Join(dir, "hearth.db-wal")); err == nil {
 					walSize = max(walSize, info.Size())
 				}

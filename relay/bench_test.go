@@ -69,7 +69,7 @@ func BenchmarkAppend(b *testing.B) {
 
 // withNewKey adds a key to r and to a raw request.
 func withNewKey(b *testing.B, r *relay.Relay, request []byte) []byte {
-	key, err := r.Console().AddKey(b.Context(), admin.KeyRequest{Name: "bench"})
+	key, err := r.Owner().AddKey(b.Context(), admin.KeyRequest{Name: "bench"})
 	if err != nil {
 		b.Fatal(err)
 	}

@@ -100,7 +100,7 @@ func (r blobRelay) waitWarning(code, text string) {
 		return len(o.Warnings) == 1 && o.Warnings[0].Code == code && strings.Contains(o.Warnings[0].Title+o.Warnings[0].Advice, text)
 	})
 
-	list := adminservice.Problems(r.t.Context(), r.Console())
+	list := adminservice.Problems(r.t.Context(), r.Owner())
 	for _, p := range r.AdminService().Messages(r.t.Context(), list) {
 		if strings.Contains(p.Text, text) {
 			return
@@ -161,7 +161,7 @@ func (r bucketRelay) emptyBucket() {
 }
 
 func (r blobRelay) takeOver(force bool) error {
-	_, err := r.Console().TakeOver(r.t.Context(), admin.Takeover{Force: force})
+	_, err := r.Owner().TakeOver(r.t.Context(), admin.Takeover{Force: force})
 	return err
 }
 

@@ -335,7 +335,7 @@ func TestBlockedNameRefusesBlobs(t *testing.T) {
 		t.Errorf("%s was stored", file)
 	}
 
-	r.check(r.Console().ReleaseStream(t.Context(), admin.StreamRef(relaytest.Ref("photos"))))
+	r.check(r.Owner().ReleaseStream(t.Context(), admin.StreamRef(relaytest.Ref("photos"))))
 	r.put("new", "200")
 }
 
@@ -375,13 +375,13 @@ func TestStreamCutoff(t *testing.T) {
 func TestBlobKeyLimits(t *testing.T) {
 	t.Parallel()
 	r := startBlobRelay(t, t.TempDir(), relay.Options{})
-	limited, err := r.Console().AddKey(t.Context(), admin.KeyRequest{Name: "limited", Rate: 1})
+	limited, err := r.Owner().AddKey(t.Context(), admin.KeyRequest{Name: "limited", Rate: 1})
 	r.check(err)
 	r.put("a", "200", "Authorization", "Bearer "+limited.Secret)
 	r.put("b", "429 rate_limited", "Authorization", "Bearer "+limited.Secret)
 
 	// A key that is revoked during the upload stores nothing.
-	stolen, err := r.Console().AddKey(t.Context(), admin.KeyRequest{Name: "stolen"})
+	stolen, err := r.Owner().AddKey(t.Context(), admin.KeyRequest{Name: "stolen"})
 	r.check(err)
 	body, sender := io.Pipe()
 	go func() {
@@ -391,7 +391,7 @@ func TestBlobKeyLimits(t *testing.T) {
 			files, _ := os.ReadDir(filepath.Join(r.dir, "blobs", "tmp"))
 			return len(files) > 0
 		})
-		if err := r.Console().RevokeKey(t.Context(), stolen.ID); err != nil {
+		if err := r.Owner().RevokeKey(t.Context(), stolen.ID); err != nil {
 			t.Error(err)
 		}
 		sender.Write([]byte("second"))

@@ -46,7 +46,7 @@ func TestOffsiteBackupAtRisk(t *testing.T) {
 	backUp := func(hook buckettest.Hook, want bucket.Risk) {
 		t.Helper()
 		s3.Intercept(hook)
-		if b, err := r.Console().BackUpOffsite(t.Context(), admin.Bucket{}); err != nil || b.Risk != want.Advice() {
+		if b, err := r.Owner().BackUpOffsite(t.Context(), admin.Bucket{}); err != nil || b.Risk != want.Advice() {
 			t.Fatalf("got the risk %q, %v; want %q", b.Risk, err, want.Advice())
 		}
 	}

@@ -89,7 +89,7 @@ func (c *clockTest) backups() {
 // A jump adds at most one tick. Afterwards, schedules keep their pace across restarts.
 func (c *clockTest) schedules() {
 	for _, spec := range []string{`{"name":"cron","cron":"0 * * * *"}`, `{"name":"every","every":"PT1H"}`} {
-		_, err := c.console.PutSchedule(c.t.Context(), inSpace("home"), spec)
+		_, err := c.service.PutSchedule(c.t.Context(), inSpace("home"), spec)
 		c.must(err)
 	}
 	c.jump()
@@ -128,7 +128,7 @@ func (c *clockTest) absences() {
 	c.firesAfter("short", 6*time.Second, 100*time.Millisecond)
 
 	c.publish("b")
-	rule, err := c.console.Rule(c.t.Context(), admin.RuleRef{Space: "default", Name: "long"})
+	rule, err := c.service.Rule(c.t.Context(), admin.RuleRef{Space: "default", Name: "long"})
 	c.must(err)
 	if left := rule.Streams[0].Due.Sub(clock.Now()); (left - 3*time.Hour).Abs() > time.Second {
 		c.t.Errorf("the deadline is shown in %v, want 3h", left)
@@ -187,7 +187,7 @@ func (c *clockTest) newRules() {
 			"quiet": `"filter":{"kind":"on","types":["never"]},"pattern":{"kind":"absence","within":"PT10M","from_save":true}`,
 		} {
 			spec := fmt.Sprintf(`{"name":"%s-%s","streams":%s,"when":{%s},"then":%s}`, name, through, streams, when, succeeds)
-			_, err := c.console.PutRule(c.t.Context(), inSpace(through), spec)
+			_, err := c.service.PutRule(c.t.Context(), inSpace(through), spec)
 			c.must(err)
 		}
 		c.firesAfter("quiet-"+through, 10*time.Minute, 10*time.Second)
@@ -201,7 +201,7 @@ func (c *clockTest) newRules() {
 
 // The overview names exactly the streams whose events are dated in the future.
 func (c *clockTest) warning() {
-	_, err := c.console.PublishEvent(c.t.Context(), inSpace("idle"), `{"type":"a"}`)
+	_, err := c.service.PublishEvent(c.t.Context(), inSpace("idle"), `{"type":"a"}`)
 	c.must(err)
 	if title := c.clockWarning(); title != "" {
 		c.t.Errorf("before the jump: %s", title)
@@ -230,7 +230,7 @@ func (c *clockTest) warning() {
 func (c *clockTest) retries() {
 	spec := `{"name":"fails","when":{"filter":{"kind":"on","types":["a"]}},"then":{"action":"worker"},
 		"retry":{"max_attempts":10,"backoff":"PT10M","max_backoff":"PT10M"}}`
-	_, err := c.console.PutRule(c.t.Context(), inSpace("home"), spec)
+	_, err := c.service.PutRule(c.t.Context(), inSpace("home"), spec)
 	c.must(err)
 	c.publish("a")
 	claim := func() bool {
@@ -255,7 +255,7 @@ func (c *clockTest) alerts() {
 	}
 	c.reopen()
 	const spec = `{"name":"alert","when":{"filter":{"kind":"on","types":["a"]}},"then":{"action":"notify","params":{"title":"A","channels":["phone"]}}}`
-	_, err := c.console.PutRule(c.t.Context(), inSpace("home"), spec)
+	_, err := c.service.PutRule(c.t.Context(), inSpace("home"), spec)
 	c.must(err)
 	c.publish("a")
 	c.jump(func() { c.publish("a") })
@@ -268,7 +268,7 @@ func (c *clockTest) alerts() {
 	}
 
 	c.publish("a")
-	list, err := c.Console().Alerts(c.t.Context())
+	list, err := c.Owner().Alerts(c.t.Context())
 	c.must(err)
 	now := clock.Now()
 	if !slices.ContainsFunc(list, func(a admin.Alert) bool {

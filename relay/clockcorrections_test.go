@@ -92,7 +92,7 @@ func TestStaleClockAddsNoTicks(t *testing.T) {
 		for _, spec := range []string{`"every":"PT1H","catch_up":"all"`, `"cron":"0 * * * *","catch_up":"all"`, `"every":"P7D"`} {
 			t.Run(how+spec, func(t *testing.T) {
 				withClock(t, func(c *clockTest) {
-					_, err := c.console.PutSchedule(c.t.Context(), inSpace("home"), `{"name":"s",`+spec+`}`)
+					_, err := c.service.PutSchedule(c.t.Context(), inSpace("home"), `{"name":"s",`+spec+`}`)
 					c.must(err)
 					c.publish("noise")
 					c.sleep(3*time.Hour + 7*time.Minute)
@@ -103,7 +103,7 @@ func TestStaleClockAddsNoTicks(t *testing.T) {
 					case "restart":
 						c.reopen()
 					case "edit":
-						_, err := c.console.PutSchedule(c.t.Context(), inSpace("other"), `{"name":"t","every":"P1D"}`)
+						_, err := c.service.PutSchedule(c.t.Context(), inSpace("other"), `{"name":"t","every":"P1D"}`)
 						c.must(err)
 					}
 					setClock(0)
@@ -128,7 +128,7 @@ func TestNewRuleIgnoresEventsFromRepeatedTime(t *testing.T) {
 		for i := range 20 {
 			c.sleep(10 * time.Second)
 			name := fmt.Sprint("r", i)
-			_, err := c.console.PutRule(c.t.Context(), inSpace("other"), fmt.Sprintf(`{"name":%q,"streams":["other","home"],"when":{"filter":{"kind":"on","types":["a"]}},"then":{"action":"worker"}}`, name))
+			_, err := c.service.PutRule(c.t.Context(), inSpace("other"), fmt.Sprintf(`{"name":%q,"streams":["other","home"],"when":{"filter":{"kind":"on","types":["a"]}},"then":{"action":"worker"}}`, name))
 			c.must(err)
 			c.sleep(time.Millisecond)
 			if n := c.fired(name); n > 0 {
@@ -140,7 +140,7 @@ func TestNewRuleIgnoresEventsFromRepeatedTime(t *testing.T) {
 
 func TestAlertFromWrongClockHidesNoLaterOne(t *testing.T) {
 	withClock(t, func(c *clockTest) {
-		_, err := c.console.PutRule(c.t.Context(), inSpace("home"), `{"name":"q","when":{"filter":{"kind":"on","types":["a"]},"pattern":{"kind":"absence","within":"PT1H"}},"then":{"action":"notify","params":{"title":"Quiet"}}}`)
+		_, err := c.service.PutRule(c.t.Context(), inSpace("home"), `{"name":"q","when":{"filter":{"kind":"on","types":["a"]},"pattern":{"kind":"absence","within":"PT1H"}},"then":{"action":"notify","params":{"title":"Quiet"}}}`)
 		c.must(err)
 		c.publish("a")
 		setClock(year)
@@ -149,7 +149,7 @@ func TestAlertFromWrongClockHidesNoLaterOne(t *testing.T) {
 		c.sleep(time.Minute)
 		c.publish("a")
 		c.sleep(2 * time.Hour)
-		list, err := c.Console().Alerts(c.t.Context())
+		list, err := c.Owner().Alerts(c.t.Context())
 		c.must(err)
 		if len(list) != 1 || list[0].At.After(clock.Now()) {
 			c.t.Errorf("fired %d; inbox %+v", c.fired("q"), list)

@@ -90,14 +90,14 @@ const succeeds = `{"action":"publish","params":{"event":{"type":"done"}}}`
 
 func (c *clockTest) rule(name, when string) {
 	c.t.Helper()
-	_, err := c.console.PutRule(c.t.Context(), inSpace("home"), fmt.Sprintf(`{"name":%q,"when":{%s},"then":%s}`, name, when, succeeds))
+	_, err := c.service.PutRule(c.t.Context(), inSpace("home"), fmt.Sprintf(`{"name":%q,"when":{%s},"then":%s}`, name, when, succeeds))
 	c.must(err)
 	synctest.Wait()
 }
 
 func (c *clockTest) publish(eventType string) {
 	c.t.Helper()
-	_, err := c.console.PublishEvent(c.t.Context(), inSpace("home"), fmt.Sprintf(`{"type":%q}`, eventType))
+	_, err := c.service.PublishEvent(c.t.Context(), inSpace("home"), fmt.Sprintf(`{"type":%q}`, eventType))
 	c.must(err)
 	synctest.Wait()
 }
@@ -116,7 +116,7 @@ func (c *clockTest) request(key, path, body string) *httptest.ResponseRecorder {
 }
 
 func (c *clockTest) runs(rule string) []admin.Run {
-	list, err := c.console.RuleRuns(c.t.Context(), admin.RunQuery{In: inSpace("home"), Rule: rule, Limit: 100})
+	list, err := c.service.RuleRuns(c.t.Context(), admin.RunQuery{In: inSpace("home"), Rule: rule, Limit: 100})
 	c.must(err)
 	return list.Runs
 }
@@ -148,7 +148,7 @@ func (c *clockTest) count(text string) (n int) {
 
 // clockWarning returns the title of the clock warning, or "".
 func (c *clockTest) clockWarning() string {
-	o, err := c.console.Overview(c.t.Context())
+	o, err := c.service.Overview(c.t.Context())
 	c.must(err)
 	for _, w := range o.Warnings {
 		if w.Code == admin.WarningClock {

@@ -24,7 +24,7 @@ func (c *clockTest) suspend(d time.Duration) {
 
 func (c *clockTest) keptBackups() []admin.Backup {
 	c.t.Helper()
-	b, err := c.console.Backups(c.t.Context())
+	b, err := c.service.Backups(c.t.Context())
 	c.must(err)
 	if b.Failed != "" {
 		c.t.Fatal(b.Failed)
@@ -95,7 +95,7 @@ func TestYearsOfBackups(t *testing.T) {
 		}
 
 		for range 2 * nightlyPlan.Keep {
-			_, err := c.console.BackUp(t.Context(), "", nil)
+			_, err := c.service.BackUp(t.Context(), "", nil)
 			c.must(err)
 		}
 		c.wantKept(kept, "a burst")

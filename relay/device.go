@@ -72,7 +72,7 @@ func (r *Relay) deviceStatus(ctx context.Context, key admin.Key) admin.DeviceSta
 	if addresses := r.addresses.Load(); addresses != nil {
 		s.Addresses = append(s.Addresses, *addresses...)
 	}
-	s.BackedUp = r.console.LastBackup()
-	r.console.AddWindowHealth(ctx, &s)
+	s.BackedUp = r.service.LastBackup()
+	r.service.AddWindowHealth(ctx, &s)
 	return s
 }

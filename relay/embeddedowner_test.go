@@ -20,7 +20,7 @@ func TestEmbeddedRelayRefusesSettings(t *testing.T) {
 	client := adminhttp.NewClient(adminhttp.At(server.URL, r.OwnerToken()))
 	defer client.Close()
 
-	for way, owner := range map[string]admin.Owner{"direct": r.Console(), "http": client} {
+	for way, owner := range map[string]admin.Owner{"direct": r.Owner(), "http": client} {
 		_, readErr := owner.Settings(ctx)
 		_, changeErr := owner.Change(ctx, admin.Change{})
 		_, networkErr := owner.Neighbourhood(ctx)
@@ -32,7 +32,7 @@ func TestEmbeddedRelayRefusesSettings(t *testing.T) {
 		}
 	}
 
-	if list := adminservice.Problems(ctx, r.Console()); list.Has(problem.DatabaseFailing) {
+	if list := adminservice.Problems(ctx, r.Owner()); list.Has(problem.DatabaseFailing) {
 		t.Errorf("the refusals count as failures: %v", list)
 	}
 }

@@ -2,5 +2,5 @@ package relay
 
 import "hearth/relay/adminservice"
 
-// AdminService returns the service behind [Relay.Console].
-func (r *Relay) AdminService() *adminservice.Service { return r.console }
+// AdminService returns the service behind [Relay.Owner].
+func (r *Relay) AdminService() *adminservice.Service { return r.service }

@@ -36,7 +36,7 @@ func newFetchTest(t *testing.T) *fetchTest {
 	f.addNotes(4)
 
 	var err error
-	if f.key, err = f.Console().AddKey(t.Context(), admin.KeyRequest{Name: "desktop"}); err != nil {
+	if f.key, err = f.Owner().AddKey(t.Context(), admin.KeyRequest{Name: "desktop"}); err != nil {
 		t.Fatal(err)
 	}
 	return f
@@ -79,7 +79,7 @@ func (f *fetchTest) list(r admin.Reader) string {
 
 func (f *fetchTest) want(after, want string) {
 	f.t.Helper()
-	if got := f.list(f.Console()); got != want {
+	if got := f.list(f.Owner()); got != want {
 		f.t.Fatalf("after %s: got %q, want %q", after, got, want)
 	}
 }
@@ -121,7 +121,7 @@ func TestFetchesOfReadsAndPolls(t *testing.T) {
 	f.get(nil, entries)
 	f.want("a read without a key", "desktop:notes 4/44, :notes 44/44")
 
-	if err := f.Console().RevokeKey(t.Context(), f.key.ID); err != nil {
+	if err := f.Owner().RevokeKey(t.Context(), f.key.ID); err != nil {
 		t.Fatal(err)
 	}
 	f.want("revoking", ":notes 44/44")
@@ -185,7 +185,7 @@ func TestFetchesOfASocket(t *testing.T) {
 	for i, kind := range []string{"bell", "door"} {
 		f.Publish(t, "house", kind)
 		want := fmt.Sprintf("desktop:house %d/%[1]d", i+1)
-		relaytest.Eventually(t, want, func() bool { return f.list(f.Console()) == want })
+		relaytest.Eventually(t, want, func() bool { return f.list(f.Owner()) == want })
 	}
 }
 
@@ -233,7 +233,7 @@ func TestFetchesThatDoNotFitAreDropped(t *testing.T) {
 
 func (f *fetchTest) wantState(after, want string) {
 	f.t.Helper()
-	list, err := f.Console().Fetches(f.t.Context(), admin.StreamRef{})
+	list, err := f.Owner().Fetches(f.t.Context(), admin.StreamRef{})
 	if err != nil {
 		f.t.Fatal(err)
 	}
@@ -291,7 +291,7 @@ func TestRefusalsEndWithTheirStreamOrKey(t *testing.T) {
 	f.get(f.header(), "/v1/streams/notes"+foreign)
 	f.wantState("an erasure", missing)
 
-	if err := f.Console().RevokeKey(t.Context(), f.key.ID); err != nil {
+	if err := f.Owner().RevokeKey(t.Context(), f.key.ID); err != nil {
 		t.Fatal(err)
 	}
 	f.wantState("revoking", "")

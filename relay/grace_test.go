@@ -50,7 +50,7 @@ func TestJobReportsAfterDowntime(t *testing.T) {
 					t.Errorf("the absence without from_save fired %d times, want 1", n)
 				}
 
-				_, err := c.console.PutSchedule(c.t.Context(), inSpace("home"), `{"name":"s","every":"P1D"}`)
+				_, err := c.service.PutSchedule(c.t.Context(), inSpace("home"), `{"name":"s","every":"P1D"}`)
 				c.must(err)
 				for _, d := range []time.Duration{3 * day, 24*time.Hour + 50*time.Minute, 3 * day, 3 * day} {
 					down(c, d)

@@ -26,12 +26,12 @@ func TestHealthyHouseholdGetsNoMessage(t *testing.T) {
 
 	withPhone(t, func(c *clockTest, p *phone) {
 		laptop := c.addLaptop()
-		job, err := jobs.Add(c.t.Context(), c.console, jobs.Spec{Name: "borg", Limit: jobs.Limit(day), Channel: "phone"})
+		job, err := jobs.Add(c.t.Context(), c.service, jobs.Spec{Name: "borg", Limit: jobs.Limit(day), Channel: "phone"})
 		c.must(err)
 		c.backUpElsewhere(7 * day)
-		protection, err := c.console.Protection(c.t.Context(), admin.ProtectionQuery{})
+		protection, err := c.service.Protection(c.t.Context(), admin.ProtectionQuery{})
 		c.must(err)
-		c.must(c.console.DeclineRecovery(c.t.Context(), protection.Uncovered))
+		c.must(c.service.DeclineRecovery(c.t.Context(), protection.Uncovered))
 		plugIn := c.unplugDisk()
 
 		backUp := func() {

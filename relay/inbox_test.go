@@ -24,7 +24,7 @@ func newInboxFixture(t *testing.T, rules ...string) *inboxFixture {
 	f.open()
 	t.Cleanup(f.close)
 	for _, text := range rules {
-		_, err := f.relay.Console().PutRule(t.Context(), admin.StreamRef{Name: "jobs"}, text)
+		_, err := f.relay.Owner().PutRule(t.Context(), admin.StreamRef{Name: "jobs"}, text)
 		f.check(err)
 	}
 	synctest.Wait()
@@ -52,7 +52,7 @@ func (f *inboxFixture) restart() {
 }
 
 func (f *inboxFixture) report(job string) {
-	_, err := f.relay.Console().PublishEvent(f.t.Context(), admin.StreamRef{Name: "jobs"}, `{"type":"done","job":"`+job+`"}`)
+	_, err := f.relay.Owner().PublishEvent(f.t.Context(), admin.StreamRef{Name: "jobs"}, `{"type":"done","job":"`+job+`"}`)
 	f.check(err)
 	time.Sleep(time.Minute)
 }
@@ -60,7 +60,7 @@ func (f *inboxFixture) report(job string) {
 // want checks the sorted titles of the alerts.
 func (f *inboxFixture) want(titles string) {
 	f.t.Helper()
-	alerts, err := f.relay.Console().Alerts(f.t.Context())
+	alerts, err := f.relay.Owner().Alerts(f.t.Context())
 	f.check(err)
 
 	var got []string
@@ -105,7 +105,7 @@ func TestOnlyTheEventClearsAnAbsenceAlert(t *testing.T) {
 		time.Sleep(overdue)
 		f.want("silent")
 
-		_, err := f.relay.Console().PutRule(t.Context(), admin.StreamRef{Name: "jobs"}, strings.Replace(silent, "1h", "2h", 1))
+		_, err := f.relay.Owner().PutRule(t.Context(), admin.StreamRef{Name: "jobs"}, strings.Replace(silent, "1h", "2h", 1))
 		f.check(err)
 		time.Sleep(time.Minute)
 		f.want("silent")
@@ -115,7 +115,7 @@ func TestOnlyTheEventClearsAnAbsenceAlert(t *testing.T) {
 		f.want("each each")
 
 		// Archiving deletes the rule's state, which must not bring the alert back.
-		f.check(f.relay.Console().ArchiveRule(t.Context(), admin.RuleRef{Space: "default", Name: "silent"}))
+		f.check(f.relay.Owner().ArchiveRule(t.Context(), admin.RuleRef{Space: "default", Name: "silent"}))
 		f.restart()
 		f.want("each each")
 	})
@@ -130,7 +130,7 @@ func TestAbsenceAlertClearsAfterItsRunIsPruned(t *testing.T) {
 			f.report("photos")
 			time.Sleep(2 * overdue)
 		}
-		list, err := f.relay.Console().RuleRuns(t.Context(), admin.RunQuery{Limit: 3})
+		list, err := f.relay.Owner().RuleRuns(t.Context(), admin.RunQuery{Limit: 3})
 		if err != nil || len(list.Runs) != 1 {
 			t.Fatalf("got %d runs, %v; want 1", len(list.Runs), err)
 		}

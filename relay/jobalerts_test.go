@@ -16,19 +16,19 @@ import (
 func (c *clockTest) editJob(edit admin.JobEdit) {
 	c.t.Helper()
 	edit.Name = "borg"
-	_, err := c.console.EditJob(c.t.Context(), edit)
+	_, err := c.service.EditJob(c.t.Context(), edit)
 	c.must(err)
 }
 
 // wantNoRuleWarnings checks the status and the dry run of each rule.
 func (c *clockTest) wantNoRuleWarnings() {
 	c.t.Helper()
-	list, err := c.console.Rules(c.t.Context())
+	list, err := c.service.Rules(c.t.Context())
 	c.must(err)
 	for _, r := range list {
-		r, err := c.console.Rule(c.t.Context(), r.RuleRef)
+		r, err := c.service.Rule(c.t.Context(), r.RuleRef)
 		c.must(err)
-		trial, err := c.console.TryRule(c.t.Context(), admin.StreamRef{Space: r.Space}, r.Text)
+		trial, err := c.service.TryRule(c.t.Context(), admin.StreamRef{Space: r.Space}, r.Text)
 		c.must(err)
 		if s := r.Streams[0]; s.Warning != "" || s.Letters > 0 || trial.Warning != "" {
 			c.t.Errorf("%s has the status %+v, and its dry run warns %q", r.Name, s, trial.Warning)
@@ -64,7 +64,7 @@ func TestJobSendsOneMessageForEachChange(t *testing.T) {
 
 	for seed := range uint64(3) {
 		withPhone(t, func(c *clockTest, p *phone) {
-			hook, err := jobs.Add(c.t.Context(), c.console, jobs.Spec{Name: "borg", Limit: limit, Channel: "phone"})
+			hook, err := jobs.Add(c.t.Context(), c.service, jobs.Spec{Name: "borg", Limit: limit, Channel: "phone"})
 			c.must(err)
 
 			random := rand.New(rand.NewPCG(seed, 0))
@@ -116,7 +116,7 @@ func TestJobSendsOneMessageForEachChange(t *testing.T) {
 
 func TestJobMessagesKeepTheirOrderInBurst(t *testing.T) {
 	withPhone(t, func(c *clockTest, p *phone) {
-		hook, err := jobs.Add(c.t.Context(), c.console, jobs.Spec{Name: "borg", Limit: time.Hour, Channel: "phone"})
+		hook, err := jobs.Add(c.t.Context(), c.service, jobs.Spec{Name: "borg", Limit: time.Hour, Channel: "phone"})
 		c.must(err)
 
 		c.request("", hook.URL+"/1", "")
@@ -134,10 +134,10 @@ func TestJobMessagesKeepTheirOrderInBurst(t *testing.T) {
 // No worker claims the run of the changed rule, so it stays pending.
 func TestJobMessagePassesStuckRun(t *testing.T) {
 	withPhone(t, func(c *clockTest, p *phone) {
-		hook, err := jobs.Add(c.t.Context(), c.console, jobs.Spec{Name: "borg", Limit: time.Hour, Channel: "phone"})
+		hook, err := jobs.Add(c.t.Context(), c.service, jobs.Spec{Name: "borg", Limit: time.Hour, Channel: "phone"})
 		c.must(err)
 		const rule = `{"name":"borg works again","when":{"filter":{"kind":"on","types":["borg"]}},"then":{"action":"worker"}}`
-		_, err = c.console.PutRule(c.t.Context(), hook.Ref(), rule)
+		_, err = c.service.PutRule(c.t.Context(), hook.Ref(), rule)
 		c.must(err)
 		c.sleep(time.Second)
 
@@ -149,7 +149,7 @@ func TestJobMessagePassesStuckRun(t *testing.T) {
 
 func TestJobMessagesGiveTheirTime(t *testing.T) {
 	withPhone(t, func(c *clockTest, p *phone) {
-		hook, err := jobs.Add(c.t.Context(), c.console, jobs.Spec{Name: "borg", Limit: time.Hour, Channel: "phone"})
+		hook, err := jobs.Add(c.t.Context(), c.service, jobs.Spec{Name: "borg", Limit: time.Hour, Channel: "phone"})
 		c.must(err)
 		start := time.Now()
 		at := func(d time.Duration) string { return start.Add(d).Format("2006-01-02 15:04 MST") }
@@ -167,15 +167,15 @@ func TestJobIgnoresDeletedNamesake(t *testing.T) {
 	for _, name := range []string{"borg", "tick"} { // a hook renames the second type
 		withPhone(t, func(c *clockTest, p *phone) {
 			spec := jobs.Spec{Name: name, Limit: time.Hour, Channel: "phone"}
-			hook, err := jobs.Add(c.t.Context(), c.console, spec)
+			hook, err := jobs.Add(c.t.Context(), c.service, spec)
 			c.must(err)
 			c.request("", hook.URL, "")
 			c.request("", hook.URL+"/1", "")
 			p.want(c, "failed")
-			c.must(jobs.Delete(c.t.Context(), c.console, hook.Hook))
+			c.must(jobs.Delete(c.t.Context(), c.service, hook.Hook))
 			c.sleep(3 * time.Hour)
 
-			hook, err = jobs.Add(c.t.Context(), c.console, spec)
+			hook, err = jobs.Add(c.t.Context(), c.service, spec)
 			c.must(err)
 			p.want(c)
 			c.wantJob("adding it again", "waiting")
@@ -223,14 +223,14 @@ func TestEditJobMovesDeadline(t *testing.T) {
 // addReleasedJob adds a daily job with the rules that a release has stored.
 func (c *clockTest) addReleasedJob(release string) admin.NewHook {
 	c.t.Helper()
-	hook, err := c.console.AddHook(c.t.Context(), admin.HookSpec{Name: "borg", Stream: "job-reports"})
+	hook, err := c.service.AddHook(c.t.Context(), admin.HookSpec{Name: "borg", Stream: "job-reports"})
 	c.must(err)
 
 	texts, err := os.ReadFile("testdata/jobs/" + release + ".jsonl")
 	c.must(err)
 	withChannel := strings.NewReplacer(`"channels":[]`, `"channels":["phone"]`, `"params":{}`, `"params":{"channels":["phone"]}`)
 	for text := range strings.Lines(string(texts)) {
-		_, err := c.console.PutRule(c.t.Context(), hook.Ref(), withChannel.Replace(text))
+		_, err := c.service.PutRule(c.t.Context(), hook.Ref(), withChannel.Replace(text))
 		c.must(err)
 	}
 	c.sleep(time.Second)
@@ -251,12 +251,12 @@ func TestEditJobUpdatesReleasedRules(t *testing.T) {
 			c.wantNoRuleWarnings()
 
 			// The other job's deadline makes the relay record the downtime.
-			other, err := jobs.Add(c.t.Context(), c.console, jobs.Spec{Name: "other", Limit: time.Hour})
+			other, err := jobs.Add(c.t.Context(), c.service, jobs.Spec{Name: "other", Limit: time.Hour})
 			c.must(err)
 			c.sleep(time.Minute)
 			c.turnOff(time.Minute)
 			c.sleep(time.Minute)
-			c.must(jobs.Delete(c.t.Context(), c.console, other.Hook))
+			c.must(jobs.Delete(c.t.Context(), c.service, other.Hook))
 
 			c.editJob(admin.JobEdit{})
 			p.want(c)
@@ -277,22 +277,22 @@ func TestEditJobKeepsChangedRules(t *testing.T) {
 		c.watchJob(day)
 		ref := admin.RuleRef{Space: "default", Name: "borg failed"}
 		text := func() string {
-			rule, _ := c.console.Rule(c.t.Context(), ref) // it may be archived
+			rule, _ := c.service.Rule(c.t.Context(), ref) // it may be archived
 			return rule.Text
 		}
 		original := text()
 
 		for _, change := range []func() error{
-			func() error { return c.console.SwitchRule(c.t.Context(), ref, false) },
-			func() error { return c.console.ArchiveRule(c.t.Context(), ref) },
+			func() error { return c.service.SwitchRule(c.t.Context(), ref, false) },
+			func() error { return c.service.ArchiveRule(c.t.Context(), ref) },
 			func() error {
-				_, err := c.console.PutRule(c.t.Context(), inSpace("job-reports"), strings.Replace(original, `"high"`, `"urgent"`, 1))
+				_, err := c.service.PutRule(c.t.Context(), inSpace("job-reports"), strings.Replace(original, `"high"`, `"urgent"`, 1))
 				return err
 			},
 		} {
 			c.must(change())
 			changed := text()
-			_, err := c.console.EditJob(c.t.Context(), admin.JobEdit{Name: "borg", Limit: time.Hour})
+			_, err := c.service.EditJob(c.t.Context(), admin.JobEdit{Name: "borg", Limit: time.Hour})
 			if err == nil || !strings.Contains(err.Error(), `"borg failed" was edited`) || text() != changed {
 				c.t.Errorf("got %v and the rule %s", err, text())
 			}
@@ -329,7 +329,7 @@ func TestEditJobSkipsReportsOfDisabledRules(t *testing.T) {
 		hook := c.addReleasedJob("7879fb6c")
 		c.editJob(admin.JobEdit{})
 		for _, name := range []string{"borg failed", "borg works again"} {
-			c.must(c.console.SwitchRule(c.t.Context(), admin.RuleRef{Space: "default", Name: name}, false))
+			c.must(c.service.SwitchRule(c.t.Context(), admin.RuleRef{Space: "default", Name: name}, false))
 		}
 		c.sleep(time.Second)
 		for _, path := range []string{"/1", "/0", "/1"} {
@@ -364,9 +364,9 @@ func TestEditJobCorrectsNewestMessage(t *testing.T) {
 
 func TestEditJobRestoresArchivedRuleWithItsChannel(t *testing.T) {
 	withPhone(t, func(c *clockTest, p *phone) {
-		hook, err := jobs.Add(c.t.Context(), c.console, jobs.Spec{Name: "borg", Limit: time.Hour, Channel: "phone"})
+		hook, err := jobs.Add(c.t.Context(), c.service, jobs.Spec{Name: "borg", Limit: time.Hour, Channel: "phone"})
 		c.must(err)
-		c.must(c.console.ArchiveRule(c.t.Context(), jobs.Rule(hook.Hook)))
+		c.must(c.service.ArchiveRule(c.t.Context(), jobs.Rule(hook.Hook)))
 
 		c.editJob(admin.JobEdit{Force: true})
 		c.sleep(time.Hour)

@@ -13,7 +13,7 @@ import (
 
 func (c *clockTest) watchJob(limit time.Duration) admin.NewHook {
 	c.t.Helper()
-	hook, err := jobs.Add(c.t.Context(), c.console, jobs.Spec{Name: "borg", Limit: limit})
+	hook, err := jobs.Add(c.t.Context(), c.service, jobs.Spec{Name: "borg", Limit: limit})
 	c.must(err)
 	c.sleep(time.Second)
 	return hook
@@ -22,7 +22,7 @@ func (c *clockTest) watchJob(limit time.Duration) admin.NewHook {
 // job returns the only job.
 func (c *clockTest) job() jobs.Job {
 	c.t.Helper()
-	list, err := jobs.List(c.t.Context(), c.console)
+	list, err := jobs.List(c.t.Context(), c.service)
 	c.must(err)
 	return list[0]
 }
@@ -30,7 +30,7 @@ func (c *clockTest) job() jobs.Job {
 // wantJob checks the status of the only job.
 func (c *clockTest) wantJob(after, want string) {
 	c.t.Helper()
-	list, err := jobs.List(c.t.Context(), c.console)
+	list, err := jobs.List(c.t.Context(), c.service)
 	c.must(err)
 	if len(list) != 1 || list[0].Status != want {
 		c.t.Errorf("after %s, got %+v, want the status %s", after, list, want)
@@ -64,7 +64,7 @@ func TestJobStatusIsNewestResult(t *testing.T) {
 			c.wantJob(report.path+" "+report.body, report.want)
 		}
 
-		c.must(jobs.Delete(c.t.Context(), c.console, hook.Hook))
+		c.must(jobs.Delete(c.t.Context(), c.service, hook.Hook))
 		c.watchJob(day)
 		c.wantJob("adding the job again", "waiting")
 	})
@@ -81,7 +81,7 @@ func TestFailuresDoNotPostponeSilence(t *testing.T) {
 		c.sleep(3 * time.Minute)
 		c.wantJob("failures", "failed")
 
-		alerts, err := c.console.Alerts(c.t.Context())
+		alerts, err := c.service.Alerts(c.t.Context())
 		c.must(err)
 		if len(alerts) != 2 || !strings.HasPrefix(alerts[0].Text, "borg has not succeeded since ") {
 			c.t.Errorf("got %+v, want a failure and then the silence", alerts)

@@ -80,7 +80,7 @@ func TestRestoreLeavesLinkedBlobsToTheirOwner(t *testing.T) {
 	r, copied := copyWithLinkedBlobs(t, "photo", "deleted")
 	r = startBlobRelay(t, r.dir, relay.Options{})
 	folder := t.TempDir()
-	b, err := r.Console().BackUp(t.Context(), folder, nil)
+	b, err := r.Owner().BackUp(t.Context(), folder, nil)
 	r.check(err)
 	_, err = r.delete(r.Cursor(t, "photos"), "deleted")
 	r.check(err)

@@ -78,17 +78,17 @@ func withPhone(t *testing.T, f func(*clockTest, *phone)) {
 // breakRule gives a new rule a dead letter. Each further event with the rule's name adds another.
 func (c *clockTest) breakRule(name string) {
 	const rule = `{"name":%q,"when":{"filter":{"kind":"on","types":[%[1]q]}},"scope":{"fields":["door"]},"then":%s}`
-	_, err := c.console.PutRule(c.t.Context(), inSpace("home"), fmt.Sprintf(rule, name, succeeds))
+	_, err := c.service.PutRule(c.t.Context(), inSpace("home"), fmt.Sprintf(rule, name, succeeds))
 	c.must(err)
 	c.sleep(time.Second)
 	c.publish(name)
 }
 
 func (c *clockTest) acknowledgeAll() {
-	letters, err := c.console.DeadLetters(c.t.Context(), 0, 100)
+	letters, err := c.service.DeadLetters(c.t.Context(), 0, 100)
 	c.must(err)
 	for _, l := range letters {
-		c.must(c.console.Acknowledge(c.t.Context(), l.StreamRef, l.Number))
+		c.must(c.service.Acknowledge(c.t.Context(), l.StreamRef, l.Number))
 	}
 }
 
@@ -100,13 +100,13 @@ func (c *clockTest) wantCode(code string, want bool) {
 }
 
 func (c *clockTest) reportMassChange(number int) {
-	c.must(c.console.NoteProblems(problem.ComputerReport{
+	c.must(c.service.NoteProblems(problem.ComputerReport{
 		Source: problem.HashID("a"), Codes: []string{problem.MassChange}, MassChanges: []string{problem.HashID(number)},
 	}))
 }
 
 func (c *clockTest) reportHealthySync() {
-	c.must(c.console.NoteProblems(problem.ComputerReport{Source: problem.HashID("a"), IfSilent: []string{problem.FolderStopped}}))
+	c.must(c.service.NoteProblems(problem.ComputerReport{Source: problem.HashID("a"), IfSilent: []string{problem.FolderStopped}}))
 }
 
 func TestEachRuleIsAnIncident(t *testing.T) {
@@ -160,7 +160,7 @@ func TestWaitingEndIsReported(t *testing.T) {
 		for _, name := range []string{"heater", "pump"} {
 			const rule = `{"name":%q,"when":{"filter":{"kind":"on","types":["%[1]s.on","%[1]s.off"]},
 				"pattern":{"kind":"state","is":{"kind":"on","types":["%[1]s.on"]},"fire":"end"}},"then":{"action":"webhook","params":{"url":%q}}}`
-			_, err := c.console.PutRule(c.t.Context(), inSpace("home"), fmt.Sprintf(rule, name, device.URL))
+			_, err := c.service.PutRule(c.t.Context(), inSpace("home"), fmt.Sprintf(rule, name, device.URL))
 			c.must(err)
 			c.sleep(time.Second)
 			c.publish(name + ".on")
@@ -234,7 +234,7 @@ func TestTestOrRemovalOfChannelEndsWaiting(t *testing.T) {
 		c.breakRule("lamp")
 		p.want(c)
 		p.down.Store(false)
-		c.must(c.console.TestChannel(c.t.Context(), admin.ChannelRequest{Name: "phone", Type: admin.ChannelNtfy, URL: p.url}))
+		c.must(c.service.TestChannel(c.t.Context(), admin.ChannelRequest{Name: "phone", Type: admin.ChannelNtfy, URL: p.url}))
 		p.want(c, "This channel works.", "automation failed\n1 event")
 		c.wantCode(admin.WarningAlertsWaiting, false)
 
@@ -263,7 +263,7 @@ func TestSleepRestartsDelay(t *testing.T) {
 
 func (c *clockTest) backUpAndRestore() {
 	folder := c.t.TempDir()
-	b, err := c.console.BackUp(c.t.Context(), folder, nil)
+	b, err := c.service.BackUp(c.t.Context(), folder, nil)
 	c.must(err)
 	c.close()
 	_, err = Restore{File: filepath.Join(folder, b.Name)}.Run(c.t.Context(), c.dir)
@@ -273,7 +273,7 @@ func (c *clockTest) backUpAndRestore() {
 
 func TestJobIsProblemUntilItSucceeds(t *testing.T) {
 	withPhone(t, func(c *clockTest, p *phone) {
-		hook, err := jobs.Add(c.t.Context(), c.console, jobs.Spec{Name: "borg", Limit: 20 * time.Minute, Channel: "phone"})
+		hook, err := jobs.Add(c.t.Context(), c.service, jobs.Spec{Name: "borg", Limit: 20 * time.Minute, Channel: "phone"})
 		c.must(err)
 		p.want(c)
 		c.wantCode(problem.JobFailed, false)
@@ -306,7 +306,7 @@ func TestJobIsProblemUntilItSucceeds(t *testing.T) {
 
 func TestBackupHasLastReportOfJob(t *testing.T) {
 	withClock(t, func(c *clockTest) {
-		hook, err := jobs.Add(c.t.Context(), c.console, jobs.Spec{Name: "borg", Limit: day})
+		hook, err := jobs.Add(c.t.Context(), c.service, jobs.Spec{Name: "borg", Limit: day})
 		c.must(err)
 		c.request("", hook.URL+"/fail", "")
 		c.sleep(time.Hour)
@@ -322,7 +322,7 @@ func TestBackupHasLastReportOfJob(t *testing.T) {
 // Enabling a rule from now skips its backlog, so its sequence starts over.
 func TestJobRecoversAfterItsRuleStartsOver(t *testing.T) {
 	withClock(t, func(c *clockTest) {
-		hook, err := jobs.Add(c.t.Context(), c.console, jobs.Spec{Name: "borg", Limit: day})
+		hook, err := jobs.Add(c.t.Context(), c.service, jobs.Spec{Name: "borg", Limit: day})
 		c.must(err)
 		c.sleep(time.Minute)
 		c.request("", hook.URL+"/fail", "")

@@ -48,7 +48,7 @@ func (s *sensorRelay) must(err error) {
 func (s *sensorRelay) report(minutes int) {
 	s.Helper()
 	for range minutes {
-		_, err := s.Console().PublishEvent(s.Context(), relaytest.Ref("sensor"), `{"type":"reading"}`)
+		_, err := s.Owner().PublishEvent(s.Context(), relaytest.Ref("sensor"), `{"type":"reading"}`)
 		s.must(err)
 		s.readings++
 		time.Sleep(time.Minute + 1300*time.Microsecond) // offset from the relay's timers
@@ -59,7 +59,7 @@ func (s *sensorRelay) report(minutes int) {
 func (s *sensorRelay) moves() (list []reflex.StreamMoved) {
 	s.Helper()
 	for seq := uint64(1); ; seq++ {
-		data, err := s.Console().EntryData(s.Context(), relaytest.Ref(reflex.RelayStream), seq)
+		data, err := s.Owner().EntryData(s.Context(), relaytest.Ref(reflex.RelayStream), seq)
 		if err != nil {
 			return list
 		}
@@ -110,7 +110,7 @@ func (s *sensorRelay) get(query string) string {
 func (s *sensorRelay) putRule(members string) {
 	s.Helper()
 	rule := fmt.Sprintf(`{"name":"r",%s,"then":{"action":"notify","params":{"title":"t"}}}`, members)
-	_, err := s.Console().PutRule(s.Context(), relaytest.Ref(reflex.RelayStream), rule)
+	_, err := s.Owner().PutRule(s.Context(), relaytest.Ref(reflex.RelayStream), rule)
 	s.must(err)
 }
 
@@ -138,11 +138,11 @@ func TestReadersGetEveryMove(t *testing.T) {
 			}
 		},
 		"window's entries": func(s *sensorRelay) {
-			_, err := s.Console().Entries(s.Context(), ref, 0, 10)
+			_, err := s.Owner().Entries(s.Context(), ref, 0, 10)
 			s.must(err)
 		},
 		"window's events": func(s *sensorRelay) {
-			_, err := s.Console().Events(s.Context(), ref, admin.EventQuery{Limit: 10})
+			_, err := s.Owner().Events(s.Context(), ref, admin.EventQuery{Limit: 10})
 			s.must(err)
 		},
 	} {

@@ -180,8 +180,8 @@ func (r *Relay) openServices(ctx context.Context, requestGuard *guard.Guard) (er
 		}
 	}
 
-	r.console = r.newConsole()
-	r.SetAdminConsole(r.Console())
+	r.service = r.newService()
+	r.SetOwner(r.Owner())
 	r.observer.ExportProblems(r.recentProblems)
 	return nil
 }

@@ -31,7 +31,7 @@ func (c *clockTest) backUpElsewhere(every time.Duration) *overdueLog {
 	c.publish("a")
 	c.must(c.PlanBackups(c.options.Backups, true))
 
-	_, err := c.console.BackUp(c.t.Context(), "", nil)
+	_, err := c.service.BackUp(c.t.Context(), "", nil)
 	c.must(err)
 	return log
 }
@@ -39,13 +39,13 @@ func (c *clockTest) backUpElsewhere(every time.Duration) *overdueLog {
 // wantBackups checks the state of the protection and the title of the only problem, if any.
 func (c *clockTest) wantBackups(state, problem string) {
 	c.t.Helper()
-	p, err := c.console.Protection(c.t.Context(), admin.ProtectionQuery{})
+	p, err := c.service.Protection(c.t.Context(), admin.ProtectionQuery{})
 	c.must(err)
-	o, err := c.console.Overview(c.t.Context())
+	o, err := c.service.Overview(c.t.Context())
 	c.must(err)
 
 	var titles []string
-	for _, p := range c.console.Messages(c.t.Context(), c.problems()) {
+	for _, p := range c.service.Messages(c.t.Context(), c.problems()) {
 		titles = append(titles, strings.TrimPrefix(p.Title, "Hearth: "))
 	}
 	warned := len(o.Warnings) > 0 && o.Warnings[0].Code == admin.WarningBackupOverdue
@@ -72,7 +72,7 @@ func TestBrokenCronJob(t *testing.T) {
 			c.t.Errorf("got %q and %d log lines, want the age and one line", text, log.Load())
 		}
 
-		_, err := c.console.BackUp(c.t.Context(), "", nil)
+		_, err := c.service.BackUp(c.t.Context(), "", nil)
 		c.must(err)
 		c.wantBackups(admin.ProtectionUnscheduled, "")
 	})

@@ -43,7 +43,7 @@ func (r *Relay) serveProblems(w http.ResponseWriter, req *http.Request) error {
 func (r *Relay) noteProblems(req *http.Request) error {
 	report, err := problem.ParseComputerReport(req.URL.Query())
 	if err == nil {
-		err = r.console.NoteProblems(report)
+		err = r.service.NoteProblems(report)
 	}
 	if err != nil {
 		return &guard.RefusedError{Code: string(protocol.BadRequest), Message: err.Error()}
@@ -55,7 +55,7 @@ func (r *Relay) dismissStoppedSyncs(req *http.Request) error {
 	if c, _ := access.FromContext(req.Context()); !c.Owner {
 		return &access.ForbiddenError{Reason: "only the relay's owner can dismiss a stopped sync"}
 	}
-	r.console.DismissStoppedSyncs()
+	r.service.DismissStoppedSyncs()
 	return nil
 }
 

@@ -32,7 +32,7 @@ func TestRefusalsAreProblemsUntilCured(t *testing.T) {
 
 		refuse(http.ErrAbortHandler)
 		want(problem.DatabaseFailing, true)
-		_, err := c.console.Verify(c.t.Context(), admin.StreamRef{}, nil)
+		_, err := c.service.Verify(c.t.Context(), admin.StreamRef{}, nil)
 		c.must(err)
 		want(problem.DatabaseFailing, true) // reading proves nothing about writing
 		c.sleep(time.Hour)
@@ -50,13 +50,13 @@ func TestOverviewReportsDatabaseWithoutAnswer(t *testing.T) {
 		ctx, cancel := context.WithTimeout(c.t.Context(), 0)
 		defer cancel()
 
-		o, err := c.console.Overview(ctx)
+		o, err := c.service.Overview(ctx)
 		c.must(err)
 		if list := (problem.Facts{Overview: o}).Problems(); !list.Has(problem.DatabaseFailing) {
 			c.t.Errorf("got %v, want a failing database", list)
 		}
 
-		owner := c.Console()
+		owner := c.Owner()
 		if problem.Read(c.t.Context(), owner, o, admin.ProtectionQuery{}).ReadErr == nil {
 			c.t.Error("hearth status would exit with 0")
 		}

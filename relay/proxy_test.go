@@ -51,7 +51,7 @@ func TestPublicClientWarning(t *testing.T) {
 		r.RemoteAddr = step.client + ":1"
 		w := httptest.NewRecorder()
 		srv.ServeHTTP(w, r)
-		o, err := srv.Console().Overview(t.Context())
+		o, err := srv.Owner().Overview(t.Context())
 		if err != nil || (w.Code == http.StatusOK) != step.open || strings.Contains(o.Problem, "public address 203.0.113.9") != step.warned {
 			t.Errorf("%+v: got status %d, problem %q, error %v", step, w.Code, o.Problem, err)
 		}

@@ -186,7 +186,7 @@ func (r *recipeTest) apply(title string, edits ...string) {
 		return string(data)
 	}
 
-	owner := r.relay.Console()
+	owner := r.relay.Owner()
 	house := admin.StreamRef{Space: "default", Name: "house"}
 	for _, schedule := range lists.Schedules {
 		_, err := owner.PutSchedule(r.t.Context(), house, encode(schedule))

@@ -35,13 +35,13 @@ func (r *Relay) serveRecovery(w http.ResponseWriter, req *http.Request) error {
 			return err
 		}
 
-		answer.Backup, err = r.console.StreamBackup(req.Context(), ref)
+		answer.Backup, err = r.service.StreamBackup(req.Context(), ref)
 		if err != nil {
 			return err
 		}
 	}
 
-	backups, err := r.console.Backups(req.Context())
+	backups, err := r.service.Backups(req.Context())
 	if err != nil {
 		return err
 	}
@@ -56,7 +56,7 @@ func (r *Relay) serveRecovery(w http.ResponseWriter, req *http.Request) error {
 
 // streamOrigin returns who wrote the first entry of a stream, and when. A missing stream has no origin.
 func (r *Relay) streamOrigin(req *http.Request, ref admin.StreamRef) (protocol.Recovery, error) {
-	first, err := r.console.Entries(req.Context(), ref, 2, 1)
+	first, err := r.service.Entries(req.Context(), ref, 2, 1)
 	if errors.Is(err, admin.ErrNotFound) {
 		return protocol.Recovery{}, nil
 	}

@@ -46,7 +46,7 @@ func TestEventsAreCounted(t *testing.T) {
 			t.Errorf("metrics lack %s", want)
 		}
 	}
-	a, err := srv.Console().Activity(context.Background())
+	a, err := srv.Owner().Activity(context.Background())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -75,7 +75,7 @@ func TestEventsWakeWaits(t *testing.T) {
 		waited <- heads
 	}()
 	for waiting := 0; waiting == 0; {
-		o, err := srv.Console().Overview(t.Context())
+		o, err := srv.Owner().Overview(t.Context())
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -111,7 +111,7 @@ type Relay struct {
 	offsite        *backup.Manager
 	observer       *telemetry.Observer
 	fetches        *fetches.Table
-	console        *adminservice.Service
+	service        *adminservice.Service
 	activity       activity
 	clockMonitor   adminservice.ClockMonitor
 	syncMonitor    *adminservice.SyncMonitor
@@ -124,7 +124,7 @@ type Relay struct {
 	started        time.Time
 	authorizeAdmin adminhttp.Authorize
 	admin          atomic.Pointer[http.Handler] // serves /admin
-	adminConsole   atomic.Pointer[admin.Owner]  // the console behind it
+	owner          atomic.Pointer[admin.Owner]  // behind it
 	addresses      atomic.Pointer[[]string]
 	health         adminservice.HealthCache
 	open           atomic.Bool

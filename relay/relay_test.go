@@ -188,7 +188,7 @@ func TestWaitOutlivesItsListener(t *testing.T) {
 		answered <- heads
 	}()
 	for waiting := 0; waiting == 0; {
-		o, err := r.Console().Overview(t.Context())
+		o, err := r.Owner().Overview(t.Context())
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -240,7 +240,7 @@ func TestAdminRequiresOwnerToken(t *testing.T) {
 			t.Errorf("token %q: status %d, %v", token, response.StatusCode, response.Header)
 		}
 	}
-	refused, err := srv.Console().Refusals(t.Context())
+	refused, err := srv.Owner().Refusals(t.Context())
 	if err != nil || len(refused) != 2 { // separate items: only the keyless client was admitted to a space
 		t.Fatalf("Refusals = %+v, %v; want 2", refused, err)
 	}

@@ -117,7 +117,7 @@ func TestRepairBetweenBuckets(t *testing.T) {
 
 	offsite := bucketRelay{s3: buckettest.Start(t), blobRelay: r.blobRelay}
 	r.check(r.PlanOffsite(backup.Plan{Bucket: offsite.s3.Config("backups"), Recipient: key.Recipient().String()}, true))
-	_, err = r.Console().BackUpOffsite(t.Context(), admin.Bucket{})
+	_, err = r.Owner().BackUpOffsite(t.Context(), admin.Bucket{})
 	r.check(err)
 
 	offsite.s3.Put(offsite.key("only damaged"), []byte("only Damaged"))

@@ -141,10 +141,10 @@ func isReflex(req *http.Request) bool {
 
 func isMCP(req *http.Request) bool { return strings.TrimSuffix(req.URL.Path, "/") == reflexmcp.Path }
 
-// SetAdminConsole sets the console that is served under /admin. The default is
-// [Relay.Console]; a program can wrap it to add settings and addresses.
-func (r *Relay) SetAdminConsole(c admin.Owner) {
-	r.adminConsole.Store(&c)
+// SetOwner sets the operations that are served under /admin. The default is
+// [Relay.Owner]; a program can wrap it to add settings and addresses.
+func (r *Relay) SetOwner(c admin.Owner) {
+	r.owner.Store(&c)
 	r.admin.Store(new(adminhttp.Handler(c, r.authorizeAdmin)))
 }
 

@@ -40,19 +40,19 @@ func tlsClient(t *testing.T, srv *relaytest.Server, config *tls.Config) (*http.C
 func TestPairAndFollowOverTLS(t *testing.T) {
 	srv, ctx := relaytest.Start(t, t.TempDir()), t.Context()
 	srv.SetShared(true)
-	p, err := srv.Console().StartPairing(ctx, admin.PairingRequest{Access: admin.AccessRead})
+	p, err := srv.Owner().StartPairing(ctx, admin.PairingRequest{Access: admin.AccessRead})
 	if err != nil {
 		t.Fatal(err)
 	}
 	code, _ := pairing.ParseCode(p.Code)
 	addr := strings.TrimPrefix(srv.URL, "http://")
 	grant, err := pairing.Pair(ctx, addr, code, pairing.Request{Name: "laptop"})
-	info, _ := srv.Console().ShareInfo(ctx)
+	info, _ := srv.Owner().ShareInfo(ctx)
 	want := pairing.Grant{Key: grant.Key, Name: "laptop", Space: "default", Access: "read", RelayID: srv.ID(), RelayName: "Test", CA: info.CA}
 	if grant != want {
 		t.Fatalf("grant %+v, %v", grant, err)
 	}
-	if p, _ = srv.Console().Pairing(ctx, p.ID); p.State != admin.PairingDone || p.Device != "laptop" {
+	if p, _ = srv.Owner().Pairing(ctx, p.ID); p.State != admin.PairingDone || p.Device != "laptop" {
 		t.Errorf("pairing %+v", p)
 	}
 	_, err = pairing.Pair(ctx, addr, code, pairing.Request{Name: "second"})
@@ -77,8 +77,8 @@ func TestPairAndFollowOverTLS(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	keys, _ := srv.Console().Keys(ctx)
-	for err = srv.Console().RevokeKey(ctx, keys[0].ID); err == nil; {
+	keys, _ := srv.Owner().Keys(ctx)
+	for err = srv.Owner().RevokeKey(ctx, keys[0].ID); err == nil; {
 		_, _, err = ws.Read(ctx)
 	}
 	if websocket.CloseStatus(err) != 4401 {
@@ -106,7 +106,7 @@ func TestLongPollsOverTLS(t *testing.T) {
 		url, status := "https://"+certs.IdentityName+"/v1/wait?timeout=60&watch=notes:"+srv.Cursor(t, "notes"), make(chan int, 1)
 		go func() { status <- get(url) }()
 		relaytest.Eventually(t, "the poll waits", func() bool {
-			o, _ := srv.Console().Overview(t.Context())
+			o, _ := srv.Owner().Overview(t.Context())
 			return o.Waiting == 1
 		})
 		srv.Append(t, "notes", 1, []byte("next"))

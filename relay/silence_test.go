@@ -100,7 +100,7 @@ func (d computer) sync(name string) {
 // wantSilent checks the names in the overview's warnings about silent devices.
 func (c *clockTest) wantSilent(names ...string) {
 	c.t.Helper()
-	o, err := c.console.Overview(c.t.Context())
+	o, err := c.service.Overview(c.t.Context())
 	c.must(err)
 	var got []string
 	for _, w := range o.Warnings {
@@ -118,8 +118,8 @@ func (c *clockTest) pushes(result error) (n int) {
 	ctx, cancel := context.WithTimeout(c.t.Context(), 70*time.Second)
 	defer cancel()
 	systemevents.NewProblemReporter(systemevents.ProblemOptions{
-		Dir: c.t.TempDir(), Awake: c.console.Awake,
-		Problems: c.problems, Messages: c.console.Messages, Changed: func() {}, Logger: slog.New(slog.DiscardHandler),
+		Dir: c.t.TempDir(), Awake: c.service.Awake,
+		Problems: c.problems, Messages: c.service.Messages, Changed: func() {}, Logger: slog.New(slog.DiscardHandler),
 		Settings: func() actions.Settings {
 			return actions.Settings{Channels: map[string]actions.Channel{"phone": {Problems: true}}}
 		},
@@ -245,7 +245,7 @@ func TestRestoreRestartsSilence(t *testing.T) {
 		c.passDays(15)
 		c.wantSilent("laptop")
 		folder := c.t.TempDir()
-		made, err := c.console.BackUp(c.t.Context(), folder, nil)
+		made, err := c.service.BackUp(c.t.Context(), folder, nil)
 		c.must(err)
 		c.close()
 

@@ -46,7 +46,7 @@ func TestSystemEvents(t *testing.T) {
 			stream := relaytest.Ref(reflex.RelayStream)
 			expectNone := func() {
 				t.Helper()
-				if _, err := r.Console().Stream(t.Context(), stream); !errors.Is(err, admin.ErrNotFound) {
+				if _, err := r.Owner().Stream(t.Context(), stream); !errors.Is(err, admin.ErrNotFound) {
 					t.Errorf("%s: got %v, want ErrNotFound", stream.Name, err)
 				}
 			}
@@ -74,20 +74,20 @@ func TestSystemEvents(t *testing.T) {
 			request(remote, http.MethodGet, "/v1/streams/none/entries", nil, http.StatusNotFound)
 			time.Sleep(time.Minute)
 
-			if _, err := r.Console().BackUp(t.Context(), "", nil); err != nil {
+			if _, err := r.Owner().BackUp(t.Context(), "", nil); err != nil {
 				t.Fatal(err)
 			}
 			time.Sleep(time.Minute)
 			elsewhere := filepath.Join(t.TempDir(), "not", "there")
-			if _, err := r.Console().BackUp(t.Context(), elsewhere, nil); !relaytest.IsError[*backup.NoFolderError](err) {
+			if _, err := r.Owner().BackUp(t.Context(), elsewhere, nil); !relaytest.IsError[*backup.NoFolderError](err) {
 				t.Fatal(err)
 			}
 			time.Sleep(time.Minute)
-			if _, err := r.Console().Verify(t.Context(), admin.StreamRef{Space: "default", Name: "notes"}, nil); err != nil {
+			if _, err := r.Owner().Verify(t.Context(), admin.StreamRef{Space: "default", Name: "notes"}, nil); err != nil {
 				t.Fatal(err)
 			}
 			time.Sleep(time.Minute)
-			if _, err := r.Console().Verify(t.Context(), admin.StreamRef{}, nil); err != nil {
+			if _, err := r.Owner().Verify(t.Context(), admin.StreamRef{}, nil); err != nil {
 				t.Fatal(err)
 			}
 			time.Sleep(time.Minute)
@@ -120,7 +120,7 @@ func TestSystemEvents(t *testing.T) {
 func readSystemEvents(t *testing.T, r *relay.Relay) (events [][]byte) {
 	t.Helper()
 	for seq := uint64(1); ; seq++ {
-		data, err := r.Console().EntryData(t.Context(), relaytest.Ref(reflex.RelayStream), seq)
+		data, err := r.Owner().EntryData(t.Context(), relaytest.Ref(reflex.RelayStream), seq)
 		if errors.Is(err, admin.ErrNotFound) {
 			return events
 		}
@@ -154,15 +154,15 @@ func TestStreamMovedLoopEnds(t *testing.T) {
 
 		const rule = `{"name":"echo","when":{"filter":{"kind":"on","types":["stream_moved"]}},
 			"then":{"action":"publish","params":{"stream":"home","event":{"type":"echo"}}}}`
-		if _, err := r.Console().PutRule(t.Context(), relaytest.Ref(reflex.RelayStream), rule); err != nil {
+		if _, err := r.Owner().PutRule(t.Context(), relaytest.Ref(reflex.RelayStream), rule); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := r.Console().PublishEvent(t.Context(), relaytest.Ref("home"), `{"type":"start"}`); err != nil {
+		if _, err := r.Owner().PublishEvent(t.Context(), relaytest.Ref("home"), `{"type":"start"}`); err != nil {
 			t.Fatal(err)
 		}
 		time.Sleep(30*time.Minute + time.Millisecond)
 
-		s, err := r.Console().Stream(t.Context(), relaytest.Ref("home"))
+		s, err := r.Owner().Stream(t.Context(), relaytest.Ref("home"))
 		if err != nil || s.Head != 1+reflex.MaxDepth {
 			t.Errorf("home has %d events (%v), want the first and %d echoes", s.Head, err, reflex.MaxDepth)
 		}

@@ -62,7 +62,7 @@ func TestBackgroundVerification(t *testing.T) {
 
 func lastVerified(t *testing.T, r *relay.Relay) time.Time {
 	t.Helper()
-	o, err := r.Console().Overview(t.Context())
+	o, err := r.Owner().Overview(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}

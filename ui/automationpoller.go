@@ -13,7 +13,7 @@ import (
 // automationPoller reads notices on every reload, even while
 // the window is hidden. Only the refresh loop uses it.
 type automationPoller struct {
-	console admin.Automations
+	owner admin.Automations
 
 	// attached is set if the relay was running before the window opened. Notices from
 	// before the first poll are then dropped.
@@ -31,7 +31,7 @@ func (p *automationPoller) poll(ctx context.Context, started time.Time) (notices
 		after = 0
 	}
 	for {
-		list, err := p.console.Notices(ctx, after)
+		list, err := p.owner.Notices(ctx, after)
 		if err != nil {
 			return nil, err
 		}

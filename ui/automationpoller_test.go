@@ -40,8 +40,8 @@ func TestNoticesAreReportedOnce(t *testing.T) {
 	first, second := time.Now(), time.Now().Add(time.Minute) // relay start times
 	for _, attached := range []bool{false, true} {
 		s := newFixture(t)
-		rules := &fakeNotices{Automations: s.Relay.Console()}
-		w := automationPoller{console: rules, attached: attached}
+		rules := &fakeNotices{Automations: s.Relay.Owner()}
+		w := automationPoller{owner: rules, attached: attached}
 		for i, step := range []struct {
 			started time.Time
 			numbers []uint64 // available notices
@@ -139,11 +139,11 @@ func (h *fakeHeldRuns) OperateRun(_ context.Context, run admin.RunRef, op admin.
 // A run that fails to resume does not block the others.
 func TestHeldRunsAreResumed(t *testing.T) {
 	h := screentest.New(t)
-	held := &fakeHeldRuns{Owner: h.Env.Console}
+	held := &fakeHeldRuns{Owner: h.Env.Owner}
 	for _, id := range []string{"a", "b", "c"} {
 		held.runs = append(held.runs, admin.Run{RunRef: admin.RunRef{ID: id}, Status: admin.RunPending, Held: true, Number: uint64(9 - len(held.runs))})
 	}
-	h.Env.Console = held
+	h.Env.Owner = held
 	s := openWindow(t, h, Options{})
 	s.Reload()
 	s.window.showScreen(s.window.overview)

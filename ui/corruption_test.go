@@ -49,7 +49,7 @@ func TestCorruptPageIsReportedOnce(t *testing.T) {
 	wantOneMessage()
 	uitest.WantText(t, s.window.content, "The search has failed")
 
-	if _, err := s.Env.Console.Verify(t.Context(), admin.StreamRef{}, nil); err != nil {
+	if _, err := s.Env.Owner.Verify(t.Context(), admin.StreamRef{}, nil); err != nil {
 		t.Fatal(err)
 	}
 	s.window.showScreen(s.window.overview)

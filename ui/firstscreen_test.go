@@ -15,7 +15,7 @@ func TestFirstScreenOfLinkedWindow(t *testing.T) {
 	}{
 		"at once": {func(*modeSwitcher, *fakeLink, *screentest.Harness) {}, foldersTitle},
 		"after the rights arrive": {func(m *modeSwitcher, l *fakeLink, h *screentest.Harness) {
-			l.remote = h.Env.Console
+			l.remote = h.Env.Owner
 			m.followLink()
 		}, foldersTitle},
 		"after the user's choice": {func(m *modeSwitcher, _ *fakeLink, _ *screentest.Harness) {

@@ -34,10 +34,10 @@ func TestOverviewLeadsToFolders(t *testing.T) {
 	}
 }
 
-// systemConsole lists the stream "system" as the system stream, which clients cannot write.
-type systemConsole struct{ admin.Owner }
+// systemOwner lists the stream "system" as the system stream, which clients cannot write.
+type systemOwner struct{ admin.Owner }
 
-func (c systemConsole) Streams(ctx context.Context, after admin.StreamRef, limit int) ([]admin.Stream, error) {
+func (c systemOwner) Streams(ctx context.Context, after admin.StreamRef, limit int) ([]admin.Stream, error) {
 	list, err := c.Owner.Streams(ctx, after, limit)
 	for i := range list {
 		if list[i].Name == "system" {
@@ -48,7 +48,7 @@ func (c systemConsole) Streams(ctx context.Context, after admin.StreamRef, limit
 }
 
 // Protection does not count that stream either.
-func (c systemConsole) Protection(ctx context.Context, q admin.ProtectionQuery) (admin.Protection, error) {
+func (c systemOwner) Protection(ctx context.Context, q admin.ProtectionQuery) (admin.Protection, error) {
 	if list, err := c.Streams(ctx, admin.StreamRef{}, 2); len(list) < 2 {
 		return admin.Protection{State: admin.ProtectionEmpty}, err
 	}
@@ -57,7 +57,7 @@ func (c systemConsole) Protection(ctx context.Context, q admin.ProtectionQuery) 
 
 func TestSystemEventsAreNotUserData(t *testing.T) {
 	h := screentest.New(t)
-	h.Env.Console, h.Env.Folders = systemConsole{h.Env.Console}, &screentest.FakeFolders{}
+	h.Env.Owner, h.Env.Folders = systemOwner{h.Env.Owner}, &screentest.FakeFolders{}
 	s := openWindow(t, h, Options{})
 	s.window.showScreen(s.window.overview)
 	s.Write("system", "paired")
@@ -91,7 +91,7 @@ func TestMassChangeIsUndoneFromEachScreen(t *testing.T) {
 		h.Env.Folders = fake
 		tab, linked := strings.CutPrefix(screen, "linked ")
 		if linked {
-			h.Env.Console, h.Env.Link = nil, newFakeLink()
+			h.Env.Owner, h.Env.Link = nil, newFakeLink()
 		}
 		openWindow(t, h, Options{})
 		content := h.Frame.Content()

@@ -11,7 +11,7 @@ import (
 // loadInbox reads the alerts and returns a function that displays them.
 func (v *mainWindow) loadInbox(ctx context.Context) (show func(), err error) {
 	var status overview.Inbox
-	status.Alerts, err = v.env.Console.Alerts(ctx)
+	status.Alerts, err = v.env.Owner.Alerts(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -25,6 +25,6 @@ func (v *mainWindow) loadInbox(ctx context.Context) (show func(), err error) {
 }
 
 func (v *mainWindow) dismissAlerts(refs []admin.AlertRef) {
-	v.env.RunAsync(func(ctx context.Context) (func(), error) { return v.reload, v.env.Console.DismissAlerts(ctx, refs) },
+	v.env.RunAsync(func(ctx context.Context) (func(), error) { return v.reload, v.env.Owner.DismissAlerts(ctx, refs) },
 		func(err error) { widgets.ShowError(v.window, "Cannot dismiss the alert", err) })
 }

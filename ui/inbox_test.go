@@ -18,7 +18,7 @@ func TestAlertsStayOnOverview(t *testing.T) {
 	desktop.sendNotification = func(fyne.App, string, string, func()) error { return errors.New("no service") }
 	types := []string{"a", "b", "c", "d", "e", "f", "bell"}
 	for _, name := range types {
-		if _, err := s.Relay.Console().PutRule(t.Context(), admin.StreamRef{}, `{name: `+name+`, streams: [house], start: beginning,
+		if _, err := s.Relay.Owner().PutRule(t.Context(), admin.StreamRef{}, `{name: `+name+`, streams: [house], start: beginning,
   when: {filter: {kind: on, types: [`+name+`]}}, then: {action: notify, params: {title: "Visitor at {{event.door}}"}}}`); err != nil {
 			t.Fatal(err)
 		}
@@ -52,13 +52,13 @@ func TestAlertsStayOnOverview(t *testing.T) {
 func TestDismissRemovesOnlyShownAlerts(t *testing.T) {
 	s, desktop := newDesktopFixture(t, screentest.DefaultSettings)
 	desktop.sendNotification = func(fyne.App, string, string, func()) error { return nil }
-	if _, err := s.Relay.Console().PutRule(t.Context(), admin.StreamRef{}, `{name: doors, streams: [house], start: beginning,
+	if _, err := s.Relay.Owner().PutRule(t.Context(), admin.StreamRef{}, `{name: doors, streams: [house], start: beginning,
   when: {filter: {kind: on, types: [open]}}, then: {action: notify, params: {title: "The {{event.door}} is open", text: Close it.}}}`); err != nil {
 		t.Fatal(err)
 	}
 
 	count := func() int {
-		alerts, err := s.window.env.Console.Alerts(t.Context())
+		alerts, err := s.window.env.Owner.Alerts(t.Context())
 		if err != nil {
 			t.Fatal(err)
 		}

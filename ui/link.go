@@ -65,7 +65,7 @@ func (m *modeSwitcher) watchLink(ctx context.Context, v *mainWindow, shown mode)
 			v.reload()
 		}
 
-		if m.link.Remote() != shown.console {
+		if m.link.Remote() != shown.owner {
 			v.runner.Do(func() {
 				if v.addDialog != nil {
 					v.addDialog.Close() // its code has ended with the rights

@@ -90,7 +90,7 @@ func liveLoop(ctx context.Context, changed, requests <-chan struct{}, reload fun
 // loadLive reads the refusals and the current screen's heads at the same time, and returns a function
 // that displays them or the error.
 func (v *mainWindow) loadLive(ctx context.Context) (func(), error) {
-	if v.env.Console == nil || !v.env.Connected() {
+	if v.env.Owner == nil || !v.env.Connected() {
 		return func() {}, nil
 	}
 

@@ -83,8 +83,8 @@ func TestLiveLoopRetriesSoonAfterSuccess(t *testing.T) {
 	})
 }
 
-// listingConsole records the lists that a window reads. Its other operations panic until Owner is set.
-type listingConsole struct {
+// listingOwner records the lists that a window reads. Its other operations panic until Owner is set.
+type listingOwner struct {
 	admin.Owner
 	lists admin.Owner
 	err   error
@@ -93,31 +93,31 @@ type listingConsole struct {
 	calls []string
 }
 
-func (c *listingConsole) record(name string) {
+func (c *listingOwner) record(name string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.calls = append(c.calls, name)
 	slices.Sort(c.calls)
 }
 
-func (c *listingConsole) Streams(ctx context.Context, after admin.StreamRef, limit int) ([]admin.Stream, error) {
+func (c *listingOwner) Streams(ctx context.Context, after admin.StreamRef, limit int) ([]admin.Stream, error) {
 	c.record("streams")
 	list, err := c.lists.Streams(ctx, after, limit)
 	return list, errors.Join(err, c.err)
 }
 
-func (c *listingConsole) Refusals(ctx context.Context) ([]admin.Refusal, error) {
+func (c *listingOwner) Refusals(ctx context.Context) ([]admin.Refusal, error) {
 	c.record("refusals")
 	return c.lists.Refusals(ctx)
 }
 
 // openLinked opens an administrator's window, which has loaded nothing.
-func openLinked(t *testing.T) (*screentest.Harness, *mainWindow, *listingConsole) {
+func openLinked(t *testing.T) (*screentest.Harness, *mainWindow, *listingOwner) {
 	h := screentest.New(t)
-	c := &listingConsole{lists: h.Env.Console}
+	c := &listingOwner{lists: h.Env.Owner}
 	h.Write("notes", "one")
 	h.Post("diary", []byte("no CBOR"))
-	h.Env.Console = c
+	h.Env.Owner = c
 	h.Env.Link = newFakeLink()
 	h.Env.Folders = &screentest.FakeFolders{Unlisted: true}
 	return h, openWindow(t, h, Options{}).window, c

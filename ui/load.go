@@ -24,14 +24,14 @@ func (v *mainWindow) reload() {
 // runRefreshLoop keeps the window up to date until ctx is done.
 func (v *mainWindow) runRefreshLoop(ctx context.Context) {
 	var changed <-chan struct{}
-	if v.env.Console != nil {
+	if v.env.Owner != nil {
 		var stop func()
-		changed, stop = v.env.Console.Changes()
+		changed, stop = v.env.Owner.Changes()
 		defer stop()
 	}
 
 	load := v.load
-	if v.env.Console != nil && v.env.Link != nil {
+	if v.env.Owner != nil && v.env.Link != nil {
 		changed = v.startLiveLoop(changed)
 		load = v.loadRest
 	}
@@ -64,7 +64,7 @@ func (v *mainWindow) loadRest(ctx context.Context) func() {
 	hidden := v.hidden() // a hidden window updates only the tray and notifications
 	showRelay := func() {}
 	switch {
-	case v.env.Console == nil:
+	case v.env.Owner == nil:
 	case v.env.Connected():
 		showRelay = v.loadRelay(ctx)
 	default: // a request would hold up the window and the tray until it times out
@@ -125,11 +125,11 @@ func (v *mainWindow) statusBarExplains() bool {
 // loadRelay reads what every screen shows of the relay, and returns a function that displays it.
 func (v *mainWindow) loadRelay(ctx context.Context) func() {
 	facts, err := widgets.RecoverValue(func() (problem.Facts, error) {
-		o, err := v.env.Console.Overview(ctx)
+		o, err := v.env.Owner.Overview(ctx)
 		if err != nil {
 			return problem.Facts{}, err
 		}
-		return problem.Read(ctx, v.env.Console, o, admin.ProtectionQuery{}), nil
+		return problem.Read(ctx, v.env.Owner, o, admin.ProtectionQuery{}), nil
 	})
 	if err != nil {
 		return func() { v.showUnreachable(err) }
@@ -144,16 +144,16 @@ func (v *mainWindow) loadRelay(ctx context.Context) func() {
 		}
 	}
 	add(func(ctx context.Context) (func(), error) {
-		keys, err := v.env.Console.Keys(ctx) // several screens show their names
+		keys, err := v.env.Owner.Keys(ctx) // several screens show their names
 		unused := v.env.Link == nil && !facts.HasData && !v.hasSetup(ctx, keys)
 		return func() { v.env.Keys, v.unused = keys, unused }, err
 	})
 	add(func(ctx context.Context) (func(), error) {
-		end := problem.TrialEnd(ctx, v.env.Console, facts, v.env.Now())
+		end := problem.TrialEnd(ctx, v.env.Owner, facts, v.env.Now())
 		return func() { v.trialEnd = end }, nil
 	})
 	add(func(ctx context.Context) (func(), error) {
-		fetches, err := v.env.Console.Fetches(ctx, admin.StreamRef{})
+		fetches, err := v.env.Owner.Fetches(ctx, admin.StreamRef{})
 		return func() { v.fetches = fetches }, err
 	})
 	add(func(ctx context.Context) (func(), error) { return v.pollAutomations(ctx, facts) })

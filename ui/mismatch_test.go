@@ -21,7 +21,7 @@ func TestAdministratorWaitsForTheSameVersion(t *testing.T) {
 	uitest.WantText(t, h.Frame.Content(), mismatchText, "Connected to shelf")
 
 	l.Current.Mismatch = ""
-	l.remote = h.Env.Console
+	l.remote = h.Env.Owner
 	m.followLink()
 	reload()
 	uitest.WantNoText(t, h.Frame.Content(), mismatchText)
@@ -45,8 +45,8 @@ func (s *otherService) Protection(ctx context.Context, q admin.ProtectionQuery) 
 
 func TestWindowOpensBesideAnotherVersion(t *testing.T) {
 	h := screentest.New(t)
-	service := &otherService{Owner: h.Env.Console, err: mismatch}
-	h.Env.Console = service
+	service := &otherService{Owner: h.Env.Owner, err: mismatch}
+	h.Env.Owner = service
 	if _, err := loadSettings(t.Context(), service, newFakeLink()); err != nil {
 		t.Fatal(err)
 	}

@@ -39,8 +39,8 @@ type modeSwitcher struct {
 
 // mode is the relay that the window shows. The zero value is none.
 type mode struct {
-	console admin.Owner // nil on a linked computer that is no administrator
-	linked  bool
+	owner  admin.Owner // nil on a linked computer that is no administrator
+	linked bool
 }
 
 func newModeSwitcher(a fyne.App, w fyne.Window, runner *shell.TaskRunner, values admin.Values, o Options) *modeSwitcher {
@@ -97,14 +97,14 @@ func loadSettings(ctx context.Context, c admin.Owner, l admin.Link) (admin.Value
 // modeFor returns the mode for the relay on this computer, which is nil while it is linked.
 func (m *modeSwitcher) modeFor(local admin.Owner) mode {
 	if local != nil {
-		return mode{console: local}
+		return mode{owner: local}
 	}
-	return mode{console: m.link.Remote(), linked: true}
+	return mode{owner: m.link.Remote(), linked: true}
 }
 
-// followLink switches the mode if a link change or a restore has replaced the console.
+// followLink switches the mode if a link change or a restore has replaced the [admin.Owner].
 func (m *modeSwitcher) followLink() {
-	local := m.link.Console()
+	local := m.link.LocalRelay()
 	if m.modeFor(local) == m.mode {
 		return
 	}
@@ -163,7 +163,7 @@ func (m *modeSwitcher) enter(local admin.Owner) {
 }
 
 func (m *modeSwitcher) newEnv(mode mode, runner *shell.TaskRunner) *shell.Env {
-	env := newEnv(mode.console, runner)
+	env := newEnv(mode.owner, runner)
 	env.State = m.state
 	env.Folders = m.options.Folders
 	env.Phones = m.options.Phones

@@ -44,7 +44,7 @@ func newModesWithFolders(h *screentest.Harness, l admin.Link, folders admin.Fold
 	runner := shell.NewTaskRunner(ctx)
 	h.T.Cleanup(runner.Group.Wait)
 	m = newModeSwitcher(fyne.CurrentApp(), h.Frame, runner, screentest.DefaultSettings, Options{Link: l, Folders: folders})
-	m.enter(l.Console())
+	m.enter(l.LocalRelay())
 	return m, func() {
 		runner.Group.Wait()
 		m.main.load(h.T.Context())()
@@ -61,7 +61,7 @@ func TestModeSwitch(t *testing.T) {
 		t.Errorf("a linked window without folders starts on %s, want Overview", got)
 	}
 
-	l.Local = h.Env.Console
+	l.Local = h.Env.Owner
 	m.followLink()
 	reload()
 	uitest.WantText(t, h.Frame.Content(), "Not shared")
@@ -105,7 +105,7 @@ func TestAdministratorKeepsScreenAndTheme(t *testing.T) {
 		uitest.WantText(t, h.Frame.Content(), "turn on Administrator")
 	}
 
-	l.remote = h.Env.Console
+	l.remote = h.Env.Owner
 	m.followLink()
 	wantKeys("12345678FGDRQF1")
 	if got := m.main.currentScreen().Title(); got != settingsTitle {
@@ -207,7 +207,7 @@ func TestWelcome(t *testing.T) {
 		"device": func(h *screentest.Harness) { h.AddKey("Phone") },
 	} {
 		h := screentest.New(t)
-		m, reload := newModes(h, &screentest.FakeLink{Local: h.Env.Console})
+		m, reload := newModes(h, &screentest.FakeLink{Local: h.Env.Owner})
 		reload()
 		uitest.WantText(t, h.Frame.Content(), "Welcome to Hearth", "Connect to my Hearth")
 		uitest.WantNoText(t, h.Frame.Content(), "Overview")
@@ -233,7 +233,7 @@ func (d fullDisk) Overview(ctx context.Context) (admin.Overview, error) {
 
 func TestWelcomeWithFullDisk(t *testing.T) {
 	h := screentest.New(t)
-	_, reload := newModes(h, &screentest.FakeLink{Local: fullDisk{h.Env.Console}})
+	_, reload := newModes(h, &screentest.FakeLink{Local: fullDisk{h.Env.Owner}})
 	reload()
 	uitest.TapText(t, h.Frame.Content(), "Run the relay on this computer")
 	reload()
@@ -261,7 +261,7 @@ func TestRevocationNotifiesOnce(t *testing.T) {
 
 func TestHiddenAdministratorReloadsRarely(t *testing.T) {
 	h, l := screentest.New(t), newFakeLink()
-	l.remote = h.Env.Console
+	l.remote = h.Env.Owner
 	m, _ := newModes(h, l)
 	for hidden, want := range map[bool]time.Duration{false: minReloadInterval, true: trayReloadInterval} {
 		m.desktop.hidden.Store(hidden)
@@ -271,20 +271,20 @@ func TestHiddenAdministratorReloadsRarely(t *testing.T) {
 	}
 }
 
-// waitingConsole stands for a relay whose answer would take until a timeout.
-type waitingConsole struct {
+// waitingOwner stands for a relay whose answer would take until a timeout.
+type waitingOwner struct {
 	admin.Owner
 	t *testing.T
 }
 
-func (c waitingConsole) Overview(context.Context) (admin.Overview, error) {
+func (c waitingOwner) Overview(context.Context) (admin.Overview, error) {
 	c.t.Error("the window waits for an unreachable relay")
 	return admin.Overview{}, context.DeadlineExceeded
 }
 
 func TestUnreachableRelayIsNotAsked(t *testing.T) {
 	h, l := screentest.New(t), newFakeLink()
-	l.remote = waitingConsole{h.Env.Console, t}
+	l.remote = waitingOwner{h.Env.Owner, t}
 	l.Current.Status = admin.LinkUnreachable
 	_, reload := newModes(h, l)
 	reload()

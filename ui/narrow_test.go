@@ -43,7 +43,7 @@ func (r sharedRelay) Overview(ctx context.Context) (admin.Overview, error) {
 // newBusyHarness returns a relay with streams, refusals, devices and a folder, all with long names.
 func newBusyHarness(t *testing.T) *screentest.Harness {
 	h := screentest.New(t)
-	h.Env.Console = sharedRelay{h.Env.Console}
+	h.Env.Owner = sharedRelay{h.Env.Owner}
 	h.Env.ConnectToRelay = func() {}
 	h.Env.Disconnect = func() {}
 	h.Env.Restore = func(string) {}
@@ -118,7 +118,7 @@ func (s *fixture) visitScreens() {
 	}
 
 	tabs := []string{settings.GeneralTab}
-	if s.Env.Console != nil {
+	if s.Env.Owner != nil {
 		tabs = append(tabs, settings.NetworkTab, settings.AlertsTab, settings.AdvancedTab, settings.LogTab)
 	}
 	for _, tab := range tabs {
@@ -221,7 +221,7 @@ func TestAlertSettingsFitSmallWindow(t *testing.T) {
 
 func TestWelcomeFitsSmallWindow(t *testing.T) {
 	h := screentest.New(t)
-	m, reload := newModes(h, &screentest.FakeLink{Local: h.Env.Console})
+	m, reload := newModes(h, &screentest.FakeLink{Local: h.Env.Owner})
 	h.Show(m.main.content, reload)
 	s := &fixture{h, m.main}
 	s.fits("the welcome")
@@ -294,7 +294,7 @@ func TestEncryptedStreamWithAllButtonsFits(t *testing.T) {
 
 func TestFoldedListLeavesRowsBelowAChart(t *testing.T) {
 	h := screentest.New(t)
-	h.Env.Console = sharedRelay{h.Env.Console}
+	h.Env.Owner = sharedRelay{h.Env.Owner}
 	for _, letter := range "abcdefghij" {
 		h.Publish(`{"type":"` + strings.Repeat(string(letter), 40) + `","celsius":21}`)
 	}

@@ -82,7 +82,7 @@ func (v *mainWindow) navigate(l shell.Link) {
 
 // showOwnerScreen shows a screen that needs an administrator, or else how to become one.
 func (v *mainWindow) showOwnerScreen(title string) {
-	if v.env.Console == nil {
+	if v.env.Owner == nil {
 		v.navigate(toConnection)
 		return
 	}
@@ -92,7 +92,7 @@ func (v *mainWindow) showOwnerScreen(title string) {
 // showNetwork shows how the relay is reached.
 func (v *mainWindow) showNetwork() {
 	tab := settings.NetworkTab
-	if v.env.Console == nil {
+	if v.env.Owner == nil {
 		tab = settings.ConnectionTab
 	}
 	v.navigate(shell.Link{To: shell.ToSettings, Tab: tab})
@@ -101,7 +101,7 @@ func (v *mainWindow) showNetwork() {
 // addDevice opens the "Add device" dialog, or lists the addresses of a relay without keys.
 func (v *mainWindow) addDevice() {
 	switch {
-	case v.env.Console == nil || !v.env.Connected():
+	case v.env.Owner == nil || !v.env.Connected():
 		v.showOwnerScreen(devicesTitle) // it says why
 	case v.addDialog == nil:
 		v.showNetwork()

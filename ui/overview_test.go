@@ -27,7 +27,7 @@ func TestOverviewIsLive(t *testing.T) {
 		"notes 3":                           func() { s.Write("notes", "two", "three") },
 		"bad_request notes Laptop just now": func() { s.Post("notes", []byte("no CBOR")) },
 	} {
-		changed, stop := s.Env.Console.Changes()
+		changed, stop := s.Env.Owner.Changes()
 		request()
 		<-changed
 		stop()
@@ -66,7 +66,7 @@ func TestStuckDeviceAfterRestore(t *testing.T) {
 	laptop, tablet, desktop := h.AddKey("Laptop"), h.AddKey("Tablet"), h.AddKey("Desktop")
 	write := func(entries int) (cursor string) {
 		h.Write("notes", make([]string, entries)...)
-		notes, err := h.Env.Console.Stream(t.Context(), admin.StreamRef{Space: "default", Name: "notes"})
+		notes, err := h.Env.Owner.Stream(t.Context(), admin.StreamRef{Space: "default", Name: "notes"})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -75,7 +75,7 @@ func TestStuckDeviceAfterRestore(t *testing.T) {
 
 	atBackup := write(9)
 	folder := t.TempDir()
-	backup, err := h.Env.Console.BackUp(t.Context(), folder, nil)
+	backup, err := h.Env.Owner.BackUp(t.Context(), folder, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -26,7 +26,7 @@ func TestPhonesNeedNoRelay(t *testing.T) {
 	for want, prepare := range map[string]func(*screentest.Harness){
 		"Not an administrator": func(h *screentest.Harness) { h.Link(false) },
 		"can be managed again": func(h *screentest.Harness) { h.Link(true).Current.Status = admin.LinkUnreachable },
-		"Cannot list devices":  func(h *screentest.Harness) { h.Env.Console = stoppedService{h.Env.Console} },
+		"Cannot list devices":  func(h *screentest.Harness) { h.Env.Owner = stoppedService{h.Env.Owner} },
 	} {
 		h := screentest.New(t)
 		fake := h.ServePhones("/Photos")

@@ -96,7 +96,7 @@ func runTroubledRelay(t *testing.T) *relayOutput {
 	defer r.Shutdown(t.Context())
 
 	owner := new(troubled)
-	owner.Owner = r.Console()
+	owner.Owner = r.Owner()
 	var lastSent string
 	for _, k := range problem.Catalog {
 		owner.warnings = append(owner.warnings, admin.Warning{Code: k.Code, Title: detail(k)})
@@ -104,7 +104,7 @@ func runTroubledRelay(t *testing.T) *relayOutput {
 			lastSent = detail(k)
 		}
 	}
-	r.SetAdminConsole(owner)
+	r.SetOwner(owner)
 	r.SetActionSettings(actions.Settings{Channels: map[string]actions.Channel{
 		"phone": {Type: admin.ChannelNtfy, URL: channel.URL, Topic: "house", Problems: true},
 	}})
@@ -139,8 +139,8 @@ func TestProblemsReachTheirSurfaces(t *testing.T) {
 	out := runTroubledRelay(t)
 
 	s, desktop := newDesktopFixture(t, screentest.DefaultSettings)
-	owner := &troubled{Owner: s.Env.Console}
-	s.Env.Console = owner
+	owner := &troubled{Owner: s.Env.Owner}
+	s.Env.Owner = owner
 	tray := new(trayHost)
 	desktop.tray = platform.NewTray(tray, platform.TrayActions{}, false)
 	var notified transcript
@@ -214,7 +214,7 @@ func (r *troubled) AcceptIdentity(ctx context.Context) error {
 func TestAcceptChangedIdentity(t *testing.T) {
 	h := screentest.New(t)
 	changed := problem.New(problem.IdentityChanged, "", "")
-	h.Env.Console = &troubled{Owner: h.Env.Console, warnings: []admin.Warning{changed.Warning()}}
+	h.Env.Owner = &troubled{Owner: h.Env.Owner, warnings: []admin.Warning{changed.Warning()}}
 	s := openWindow(t, h, Options{})
 	s.window.showScreen(s.window.overview)
 	s.Reload()

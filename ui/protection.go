@@ -33,7 +33,7 @@ func (v *mainWindow) recheckIfDue() {
 
 // recheckBackups waits for the disk. The relay signals the result as a change.
 func (v *mainWindow) recheckBackups(ctx context.Context) (func(), error) {
-	_, err := v.env.Console.Protection(ctx, admin.ProtectionQuery{Recheck: true})
+	_, err := v.env.Owner.Protection(ctx, admin.ProtectionQuery{Recheck: true})
 	return func() {}, err
 }
 
@@ -48,7 +48,7 @@ func (v *mainWindow) declineRecovery() {
 		"Hearth will stop reminding you, except of new folders."
 	shell.Confirm(v.window, "Rely on passphrases?", text, "Don't cover", func() {
 		v.env.RunAsync(func(ctx context.Context) (func(), error) {
-			return v.reload, v.env.Console.DeclineRecovery(ctx, p.Uncovered)
+			return v.reload, v.env.Owner.DeclineRecovery(ctx, p.Uncovered)
 		},
 			func(err error) { widgets.ShowError(v.window, "Cannot save your choice", err) })
 	})
@@ -66,7 +66,7 @@ func (v *mainWindow) acceptIdentity() {
 	const text = "You must pair every device again. The backups with the earlier key will expire, and then that key cannot be brought back."
 	shell.Confirm(v.window, "Accept the new identity key?", text, "Accept new key", func() {
 		v.env.RunAsync(func(ctx context.Context) (func(), error) {
-			return v.reload, v.env.Console.AcceptIdentity(ctx)
+			return v.reload, v.env.Owner.AcceptIdentity(ctx)
 		},
 			func(err error) { widgets.ShowError(v.window, "Cannot accept the key", err) })
 	})

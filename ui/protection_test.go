@@ -24,7 +24,7 @@ func TestOverviewKeepsIssueUntilProtected(t *testing.T) {
 		if err := s.Relay.PlanBackups(p, true); err != nil {
 			t.Fatal(err)
 		}
-		b, err := s.Env.Console.BackUp(t.Context(), "", nil)
+		b, err := s.Env.Owner.BackUp(t.Context(), "", nil)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -64,29 +64,29 @@ func TestOverviewKeepsIssueUntilProtected(t *testing.T) {
 	uitest.WantText(t, content, "1 issue needs attention", "has no backup")
 }
 
-// uncoveredConsole is a protected relay with uncovered folders.
-type uncoveredConsole struct {
+// uncoveredOwner is a protected relay with uncovered folders.
+type uncoveredOwner struct {
 	admin.Owner
 	folders []admin.UncoveredFolder
 	gap     string
 }
 
-func (c *uncoveredConsole) Protection(context.Context, admin.ProtectionQuery) (admin.Protection, error) {
+func (c *uncoveredOwner) Protection(context.Context, admin.ProtectionQuery) (admin.Protection, error) {
 	return admin.Protection{
 		Protected: true, State: admin.ProtectionOK, Summary: "Protected: the last backup in /mnt/nas/hearth is 7 hours old.",
 		HasRecoveryKey: true, Uncovered: c.folders, Gap: c.gap, GapAdvice: "Back up there now.",
 	}, nil
 }
 
-func (c *uncoveredConsole) DeclineRecovery(_ context.Context, folders []admin.UncoveredFolder) error {
+func (c *uncoveredOwner) DeclineRecovery(_ context.Context, folders []admin.UncoveredFolder) error {
 	c.folders = c.folders[len(folders):]
 	return nil
 }
 
 func TestDeclineUncoveredFolders(t *testing.T) {
 	h := screentest.New(t)
-	relay := &uncoveredConsole{Owner: h.Env.Console, folders: []admin.UncoveredFolder{{Folder: "Photos"}, {Folder: "Notes"}}}
-	h.Env.Console = relay
+	relay := &uncoveredOwner{Owner: h.Env.Owner, folders: []admin.UncoveredFolder{{Folder: "Photos"}, {Folder: "Notes"}}}
+	h.Env.Owner = relay
 	h.Env.Folders = &screentest.FakeFolders{}
 	s := openWindow(t, h, Options{})
 	s.window.showScreen(s.window.overview)
@@ -106,7 +106,7 @@ func TestDeclineUncoveredFolders(t *testing.T) {
 func TestOverviewShowsGapOfOtherDestination(t *testing.T) {
 	const gap = "The last backup in s3://home/r needs the earlier recovery file."
 	h := screentest.New(t)
-	h.Env.Console = &uncoveredConsole{Owner: h.Env.Console, gap: gap}
+	h.Env.Owner = &uncoveredOwner{Owner: h.Env.Owner, gap: gap}
 	s := openWindow(t, h, Options{})
 	s.window.showScreen(s.window.overview)
 	s.Reload()

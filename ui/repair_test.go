@@ -20,7 +20,7 @@ func TestRepairFromOverview(t *testing.T) {
 	dir := t.TempDir()
 	s := openWindow(t, screentest.NewIn(t, dir), Options{})
 	s.Write("photos", "entry")
-	owner := s.window.env.Console
+	owner := s.window.env.Owner
 	check := func(err error) {
 		t.Helper()
 		if err != nil {

@@ -18,7 +18,7 @@ func TestRelayIsLost(t *testing.T) {
 	for _, isAdmin := range []bool{false, true} {
 		h, l := screentest.New(t), newFakeLink()
 		if isAdmin {
-			l.remote = h.Env.Console
+			l.remote = h.Env.Owner
 		}
 
 		ctx, cancel := context.WithCancel(t.Context())

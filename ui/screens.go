@@ -38,7 +38,7 @@ func (v *mainWindow) worksOffline(s shell.Screen) bool {
 // addScreens creates the screens in the order of the sidebar.
 func (v *mainWindow) addScreens(o Options) {
 	env := v.env
-	if env.Console != nil {
+	if env.Owner != nil {
 		v.addStreamScreens()
 	}
 	if env.Folders != nil {
@@ -46,7 +46,7 @@ func (v *mainWindow) addScreens(o Options) {
 		v.screens = append(v.screens, v.folders)
 	}
 
-	if env.Console != nil {
+	if env.Owner != nil {
 		v.addOwnerScreens(o)
 	} else if env.Phones != nil {
 		v.screens = append(v.screens, devices.New(env, v.window))
@@ -58,7 +58,7 @@ func (v *mainWindow) addScreens(o Options) {
 	v.screens = append(v.screens, v.settings)
 }
 
-// addStreamScreens creates Streams and Refusals, which need the relay's console.
+// addStreamScreens creates Streams and Refusals, which need the relay's [admin.Owner].
 func (v *mainWindow) addStreamScreens() {
 	v.streams = streams.New(v.env)
 	v.refusals = refusals.New(v.env, v.navigate, func(n int) {
@@ -68,13 +68,13 @@ func (v *mainWindow) addStreamScreens() {
 	v.screens = append(v.screens, v.streams, v.refusals)
 }
 
-// addOwnerScreens creates the other screens that need the relay's console.
+// addOwnerScreens creates the other screens that need the relay's [admin.Owner].
 func (v *mainWindow) addOwnerScreens(o Options) {
 	env := v.env
 	v.network = network.New(env)
 	v.devices = devices.New(env, v.window)
 	v.addDialog = devices.NewAddDialog(env, v.window, func() { network.ShowTest(env, v.window) })
 	v.automations = automations.New(env)
-	v.poller = automationPoller{console: env.Console, attached: o.Service != "" || env.Link != nil}
+	v.poller = automationPoller{owner: env.Owner, attached: o.Service != "" || env.Link != nil}
 	v.screens = append(v.screens, v.devices, v.automations, backups.New(env, v.window))
 }

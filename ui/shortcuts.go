@@ -35,7 +35,7 @@ func (v *mainWindow) shortcuts() []shortcut {
 		}
 		list = append(list, shortcut{withModifier(n), "Show " + screen.Title(), fyne.KeyName(n), show})
 	}
-	if v.env.Console != nil {
+	if v.env.Owner != nil {
 		list = append(list,
 			shortcut{withModifier("F"), "Go to the search or filter", fyne.KeyF, v.focusFilter},
 			shortcut{withModifier("G"), "Go to a position or time in a stream", fyne.KeyG, v.focusGoTo},

@@ -127,7 +127,7 @@ func TestNumberKeys(t *testing.T) {
 		h := screentest.New(t)
 		h.Env.Folders = &screentest.FakeFolders{}
 		if linked {
-			h.Env.Console, h.Env.Link = nil, newFakeLink()
+			h.Env.Owner, h.Env.Link = nil, newFakeLink()
 		}
 		s := openWindow(t, h, Options{})
 		var got []string

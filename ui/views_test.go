@@ -25,7 +25,7 @@ func startIn(h *screentest.Harness, dir string, l admin.Link) *modeSwitcher {
 
 	m := newModeSwitcher(fyne.CurrentApp(), h.Frame, runner, screentest.DefaultSettings, Options{Link: l, Folder: dir})
 	m.state.Welcomed = true
-	m.enter(l.Console())
+	m.enter(l.LocalRelay())
 	runner.Group.Wait()
 	return m
 }
@@ -34,7 +34,7 @@ func TestWindowReturnsToItsScreen(t *testing.T) {
 	h := screentest.New(t)
 	dir := t.TempDir()
 	local := newFakeLink()
-	local.Local = h.Env.Console
+	local.Local = h.Env.Owner
 	m := startIn(h, dir, local)
 	wantScreen := func(when, want string) {
 		t.Helper()
@@ -55,11 +55,11 @@ func TestWindowReturnsToItsScreen(t *testing.T) {
 	linked := newFakeLink()
 	m = startIn(h, dir, linked)
 	wantScreen("without rights", overviewTitle)
-	linked.remote = h.Env.Console
+	linked.remote = h.Env.Owner
 	m.followLink()
 	wantScreen("as an administrator", refusalsTitle)
 
-	linked.Local = h.Env.Console
+	linked.Local = h.Env.Owner
 	m.followLink()
 	wantScreen("with another relay", overviewTitle)
 }
@@ -110,8 +110,8 @@ func (c *scanCounter) Reduce(ctx context.Context, q admin.ReduceQuery) (admin.Re
 
 func TestNightInTheTray(t *testing.T) {
 	s, l := newDesktopFixture(t, screentest.DefaultSettings)
-	counter := &scanCounter{Owner: s.Env.Console}
-	s.Env.Console = counter
+	counter := &scanCounter{Owner: s.Env.Owner}
+	s.Env.Owner = counter
 	s.Now = time.Date(2026, 6, 15, 9, 0, 0, 0, time.Local)
 	s.Publish(`{"type":"climate","celsius":12}`)
 	s.Reload()

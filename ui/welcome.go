@@ -77,7 +77,7 @@ func (v *mainWindow) hasSetup(ctx context.Context, keys []admin.Key) bool {
 	if len(keys) > 0 {
 		return true
 	}
-	c := v.env.Console
+	c := v.env.Owner
 	rules, err := c.Rules(ctx)
 	if err != nil || len(rules) > 0 {
 		return true

@@ -15,7 +15,7 @@ import (
 // The first choice shares and starts at login. One change that fails does not prevent the other.
 func TestRunRelay(t *testing.T) {
 	h := screentest.New(t)
-	m, reload := newModes(h, &screentest.FakeLink{Local: h.Env.Console})
+	m, reload := newModes(h, &screentest.FakeLink{Local: h.Env.Owner})
 	m.main.env.RunAsync = h.Env.RunAsync
 	reload()
 	h.Drain()
@@ -37,7 +37,7 @@ func TestRunRelay(t *testing.T) {
 
 func TestWelcomeListsRelays(t *testing.T) {
 	h := screentest.New(t)
-	_, reload := newModes(h, &screentest.FakeLink{Local: h.Env.Console})
+	_, reload := newModes(h, &screentest.FakeLink{Local: h.Env.Owner})
 	reload()
 	h.Network.Found = []admin.FoundRelay{{Name: "Attic", ID: "0123abcd", Host: "hearth-0123abcd.local", URLs: []string{"http://192.0.2.7:2451"}}}
 	reload()
@@ -48,7 +48,7 @@ func TestWelcomeListsRelays(t *testing.T) {
 func TestPairingAppliesLoginTick(t *testing.T) {
 	for _, ticked := range []bool{true, false} {
 		h := screentest.New(t)
-		l := &screentest.FakeLink{Local: h.Env.Console}
+		l := &screentest.FakeLink{Local: h.Env.Owner}
 		m, reload := newModes(h, l)
 		reload()
 		findCheck(t, h, "Start Hearth when I log in").SetChecked(ticked) // of the other choice

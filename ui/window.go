@@ -52,7 +52,7 @@ type mainWindow struct {
 	settings  *settings.Screen
 	folders   *folders.Screen // nil without Env.Folders
 
-	// These are nil without Env.Console.
+	// These are nil without Env.Owner.
 	streams  *streams.Screen
 	refusals *refusals.Screen
 	network  *network.Screen
@@ -90,7 +90,7 @@ func newMainWindow(env *shell.Env, a *shell.TaskRunner, w fyne.Window, o Options
 	env.Navigate = v.navigate
 	env.SampleCommand = o.SampleCommand
 	env.OnSettingsChanged = func(admin.Values) {}
-	if env.Console != nil {
+	if env.Owner != nil {
 		env.AddDevice = v.addDevice
 	}
 
@@ -173,7 +173,7 @@ func (v *mainWindow) displayScreen(s shell.Screen) {
 // The screen keeps its unsaved input meanwhile.
 func (v *mainWindow) fillSlot() {
 	s := v.currentScreen()
-	usable := v.env.Connected() || v.env.Console == nil || v.worksOffline(s)
+	usable := v.env.Connected() || v.env.Owner == nil || v.worksOffline(s)
 	content := s.Content()
 	switch {
 	case usable:
@@ -242,7 +242,7 @@ func (v *mainWindow) refreshTimes() {
 		v.showError(escape.Sentence(err.Error()))
 	}
 	// A request can fail while the link stays connected, and then nothing signals its recovery.
-	failed := v.env.Link != nil && v.env.Console != nil && (!v.reachable || v.loadErrors.rest != nil)
+	failed := v.env.Link != nil && v.env.Owner != nil && (!v.reachable || v.loadErrors.rest != nil)
 	if failed || screen.NeedsPolling() || v.addDialog != nil && v.addDialog.NeedsPolling() {
 		v.reload()
 	}
@@ -250,7 +250,7 @@ func (v *mainWindow) refreshTimes() {
 
 // newEnv returns the environment for the relay c, which may be nil.
 func newEnv(c admin.Owner, a *shell.TaskRunner) *shell.Env {
-	return &shell.Env{Console: c, RunAsync: a.RunAsync, Now: time.Now, Reload: func() {}, KeepRendering: a.Throttle.KeepRendering}
+	return &shell.Env{Owner: c, RunAsync: a.RunAsync, Now: time.Now, Reload: func() {}, KeepRendering: a.Throttle.KeepRendering}
 }
 
 // updateIssues recomputes the issues for the status bar and the overview.

@@ -59,10 +59,10 @@ func TestSmallWindow(t *testing.T) {
 	}
 }
 
-// A nil console panics on every call. The window reports that and keeps working.
+// A nil owner panics on every call. The window reports that and keeps working.
 func TestConsolePanic(t *testing.T) {
 	h := screentest.New(t)
-	h.Env.Console = struct{ admin.Owner }{}
+	h.Env.Owner = struct{ admin.Owner }{}
 	s := openWindow(t, h, Options{})
 	for _, screen := range s.window.screens {
 		s.window.showScreen(screen)
@@ -108,7 +108,7 @@ func TestDeviceNames(t *testing.T) {
 	s.Reload()
 	uitest.FindAll[*widgets.RowList](s.window.content)[0].Select(0)
 	for _, name := range []string{"NAS", "TV"} {
-		if err := s.Relay.Console().RenameKey(t.Context(), key.ID, name); err != nil {
+		if err := s.Relay.Owner().RenameKey(t.Context(), key.ID, name); err != nil {
 			t.Fatal(err)
 		}
 		for _, screen := range []shell.Screen{s.window.devices, s.window.streams, s.window.refusals, s.window.overview} {

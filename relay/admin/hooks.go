@@ -77,7 +77,7 @@ type NewHook struct {
 	Hook
 
 	// URL is for senders on the network, or on this computer if the relay serves no others.
-	// It is only a path if the console does not know the listeners.
+	// It is only a path if the relay does not know the listeners.
 	URL      string   `json:"url"`
 	LocalURL string   `json:"local_url,omitempty"` // for senders on the relay's computer
 	Notes    []string `json:"notes,omitempty"`     // sentences about using the URL

@@ -5,9 +5,9 @@ import "context"
 // Link switches the program between running its own relay and serving another computer's
 // relay on localhost. Errors are user-facing.
 type Link interface {
-	// Console returns the local relay, or nil while the program is linked. The result
+	// LocalRelay returns the local relay, or nil while the program is linked. The result
 	// changes only during Connect and Disconnect, even if they fail.
-	Console() Owner
+	LocalRelay() Owner
 
 	// State returns the current state. It does not block.
 	State() LinkState

@@ -44,7 +44,7 @@ type Refusal struct {
 	Method string `json:"method,omitempty"`
 	Path   string `json:"path,omitempty"`
 
-	HasCursor bool `json:"has_cursor,omitempty"` // the client sent a cursor, possibly at position 0; older relays set only Position
+	HasCursor bool `json:"has_cursor,omitempty"` // the client sent a cursor, possibly at position 0
 
 	Position uint64 `json:"position,omitempty"` // position of the client's cursor
 	Head     uint64 `json:"head,omitempty"`     // the stream's head

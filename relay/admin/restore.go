@@ -19,7 +19,7 @@ type Restorer interface {
 	PreviewRestore(ctx context.Context, r RestoreRequest, progress func(done, total uint64)) (RestorePreview, error)
 
 	// Restore moves the current data aside and restores a backup. A running relay is
-	// restarted even if the restore fails or is canceled, so [Link.Console] changes.
+	// restarted even if the restore fails or is canceled, so [Link.LocalRelay] changes.
 	Restore(ctx context.Context, r RestoreRequest, progress func(done, total uint64)) error
 
 	// RestoreCommand returns the shell commands that restore a backup if the relay runs as

@@ -14,7 +14,7 @@ import (
 	"hearth/relay/adminhttp"
 )
 
-// fakeArchives is a console with scripted Export and Import.
+// fakeArchives is an owner with scripted Export and Import.
 type fakeArchives struct {
 	admin.Owner
 	export   func(to io.Writer, streams []admin.StreamRef) error

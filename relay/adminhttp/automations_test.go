@@ -13,17 +13,17 @@ import (
 	"hearth/relay/adminhttp"
 )
 
-func startFakeConsole(t *testing.T) (*fakeConsole, *adminhttp.Client) {
+func startFakeOwner(t *testing.T) (*fakeOwner, *adminhttp.Client) {
 	t.Helper()
 	r, url := start(t)
-	a := &fakeConsole{sampler: full}
-	r.SetAdminConsole(a)
+	a := &fakeOwner{sampler: full}
+	r.SetOwner(a)
 	return a, client(t, r, url)
 }
 
 // Every argument and result field survives the round trip.
 func TestAutomationsRoundTrip(t *testing.T) {
-	a, c := startFakeConsole(t)
+	a, c := startFakeOwner(t)
 	ctx := t.Context()
 	wantArgs := func(want ...any) {
 		t.Helper()
@@ -84,10 +84,10 @@ func TestAutomationsRoundTrip(t *testing.T) {
 	wantArgs(uint64(5))
 }
 
-// The client and the in-process console see the same rules and schedules.
+// The client and the in-process owner see the same rules and schedules.
 func TestAutomationsMatchLocal(t *testing.T) {
 	r, url := start(t)
-	local, remote, ctx := r.Console(), client(t, r, url), t.Context()
+	local, remote, ctx := r.Owner(), client(t, r, url), t.Context()
 	home := admin.StreamRef{Space: "default", Name: "home"}
 	rule, err := remote.PutRule(ctx, home, `{"name": "a", "when": {"filter": {"kind": "on", "types": ["x"]}}, "then": {"action": "notify", "params": {"title": "x"}}}`)
 	if err != nil {
@@ -120,7 +120,7 @@ func TestAutomationsMatchLocal(t *testing.T) {
 
 // Automation errors keep their type, locations and message over HTTP.
 func TestAutomationsRefused(t *testing.T) {
-	a, c := startFakeConsole(t)
+	a, c := startFakeOwner(t)
 	ctx := t.Context()
 	textErr := filled[admin.TextError]()
 	a.err = &textErr
@@ -146,7 +146,7 @@ func TestAutomationsRefused(t *testing.T) {
 	a.err = errors.New("the run has finished")
 	err := c.OperateRun(ctx, admin.RunRef{}, admin.RetryRun)
 	if refusal, ok := errors.AsType[*adminhttp.Refusal](err); !ok || refusal.Status != http.StatusConflict || err.Error() != a.err.Error() {
-		t.Errorf("got %v, want 409 with the console's message", err)
+		t.Errorf("got %v, want 409 with the owner's message", err)
 	}
 	a.args, a.err = nil, nil
 	_, err = c.PutRule(ctx, admin.StreamRef{}, strings.Repeat("x", 1<<20))

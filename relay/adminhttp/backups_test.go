@@ -10,7 +10,7 @@ import (
 	"hearth/relay/admin"
 )
 
-// fakeBackups is a console with scripted backups.
+// fakeBackups is an owner with scripted backups.
 type fakeBackups struct {
 	admin.Owner
 	backups admin.Backups

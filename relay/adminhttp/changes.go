@@ -31,8 +31,8 @@ const (
 // changesHandler streams change notifications. It sends the first one immediately, so
 // that a client misses no change between its last read and subscribing.
 type changesHandler struct {
-	console admin.Relay
-	slots   chan struct{}
+	owner admin.Relay
+	slots chan struct{}
 }
 
 func newChangesHandler(c admin.Relay) *changesHandler {
@@ -48,7 +48,7 @@ func (f *changesHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		refuse(w, busy("too many clients are watching for changes: close a window"))
 		return
 	}
-	changed, stop := f.console.Changes()
+	changed, stop := f.owner.Changes()
 	defer stop()
 	w.Header().Set("Content-Type", "application/x-ndjson")
 	if r.Method == http.MethodHead {

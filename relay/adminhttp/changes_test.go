@@ -26,13 +26,13 @@ func awaitChange(t *testing.T, changed <-chan struct{}, what string) {
 	}
 }
 
-// countingConsole counts the active subscriptions to Changes.
-type countingConsole struct {
+// countingOwner counts the active subscriptions to Changes.
+type countingOwner struct {
 	admin.Owner
 	following *atomic.Int32
 }
 
-func (c countingConsole) Changes() (<-chan struct{}, func()) {
+func (c countingOwner) Changes() (<-chan struct{}, func()) {
 	changed, stop := c.Owner.Changes()
 	c.following.Add(1)
 	return changed, func() { stop(); c.following.Add(-1) }
@@ -43,7 +43,7 @@ func (c countingConsole) Changes() (<-chan struct{}, func()) {
 func TestChanges(t *testing.T) {
 	r, url := start(t)
 	following := new(atomic.Int32)
-	r.SetAdminConsole(countingConsole{r.Console(), following})
+	r.SetOwner(countingOwner{r.Owner(), following})
 	c := client(t, r, url)
 	changed, stop := c.Changes()
 	awaitChange(t, changed, "the connection")

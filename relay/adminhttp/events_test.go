@@ -39,7 +39,7 @@ func TestEventsMatchLocal(t *testing.T) {
 	write(t, url, "notes", "one")
 	publish(t, url, "house",
 		`{"type":"a","message":"<first> \u202e"}`, `{"type":"b & c","n":1.50}`, `{"type":"a","text":"third"}`, `{"type":"d"}`)
-	local, remote, ctx := r.Console(), client(t, r, url), t.Context()
+	local, remote, ctx := r.Owner(), client(t, r, url), t.Context()
 	house := admin.StreamRef{Space: "default", Name: "house"}
 	for _, name := range []string{"house", "notes", "none"} {
 		ref := admin.StreamRef{Space: "default", Name: name}
@@ -78,7 +78,7 @@ func TestEventsMatchLocal(t *testing.T) {
 	}
 }
 
-// sentinel returns the console error that err wraps, or err.
+// sentinel returns the owner error that err wraps, or err.
 func sentinel(err error) error {
 	for _, kind := range []error{admin.ErrNoEvents, admin.ErrNotFound} {
 		if errors.Is(err, kind) {
@@ -90,7 +90,7 @@ func sentinel(err error) error {
 
 // Every field of the results about streams and backups survives the round trip.
 func TestResultsRoundTrip(t *testing.T) {
-	_, c := startFakeConsole(t)
+	_, c := startFakeOwner(t)
 	ctx, ref := t.Context(), filled[admin.StreamRef]()
 	wantFilled[admin.Overview](t)(c.Overview(ctx))
 	wantFilled[[]admin.Stream](t)(c.Streams(ctx, ref, 2))

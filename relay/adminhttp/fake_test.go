@@ -59,8 +59,8 @@ func sample[T any](s sampler) (value T) {
 // filled returns a T in which no field is zero.
 func filled[T any]() T { return sample[T](full) }
 
-// fakeConsole responds with sample values.
-type fakeConsole struct {
+// fakeOwner responds with sample values.
+type fakeOwner struct {
 	admin.Owner
 	sampler
 	err  error // returned by every method
@@ -69,127 +69,127 @@ type fakeConsole struct {
 
 type progress = func(done, total uint64)
 
-func (f *fakeConsole) record(args ...any) error {
+func (f *fakeOwner) record(args ...any) error {
 	f.args = args
 	return f.err
 }
 
-func (f *fakeConsole) Overview(context.Context) (admin.Overview, error) {
+func (f *fakeOwner) Overview(context.Context) (admin.Overview, error) {
 	return sample[admin.Overview](f.sampler), f.record()
 }
 
-func (f *fakeConsole) Streams(_ context.Context, after admin.StreamRef, limit int) ([]admin.Stream, error) {
+func (f *fakeOwner) Streams(_ context.Context, after admin.StreamRef, limit int) ([]admin.Stream, error) {
 	return sample[[]admin.Stream](f.sampler), f.record(after, limit)
 }
 
-func (f *fakeConsole) Stream(_ context.Context, ref admin.StreamRef) (admin.Stream, error) {
+func (f *fakeOwner) Stream(_ context.Context, ref admin.StreamRef) (admin.Stream, error) {
 	return sample[admin.Stream](f.sampler), f.record(ref)
 }
 
-func (f *fakeConsole) Entries(_ context.Context, ref admin.StreamRef, before uint64, limit int) ([]admin.Entry, error) {
+func (f *fakeOwner) Entries(_ context.Context, ref admin.StreamRef, before uint64, limit int) ([]admin.Entry, error) {
 	return sample[[]admin.Entry](f.sampler), f.record(ref, before, limit)
 }
 
-func (f *fakeConsole) Epochs(_ context.Context, ref admin.StreamRef, limit int) ([]admin.EpochStart, error) {
+func (f *fakeOwner) Epochs(_ context.Context, ref admin.StreamRef, limit int) ([]admin.EpochStart, error) {
 	return sample[[]admin.EpochStart](f.sampler), f.record(ref, limit)
 }
 
-func (f *fakeConsole) Check(_ context.Context, ref admin.StreamRef, cursor string) (admin.Verdict, error) {
+func (f *fakeOwner) Check(_ context.Context, ref admin.StreamRef, cursor string) (admin.Verdict, error) {
 	return sample[admin.Verdict](f.sampler), f.record(ref, cursor)
 }
 
-func (f *fakeConsole) Events(_ context.Context, ref admin.StreamRef, q admin.EventQuery) (admin.EventList, error) {
+func (f *fakeOwner) Events(_ context.Context, ref admin.StreamRef, q admin.EventQuery) (admin.EventList, error) {
 	return sample[admin.EventList](f.sampler), f.record(ref, q)
 }
 
-func (f *fakeConsole) Chain(_ context.Context, ref admin.StreamRef, position uint64, scan int) (admin.Chain, error) {
+func (f *fakeOwner) Chain(_ context.Context, ref admin.StreamRef, position uint64, scan int) (admin.Chain, error) {
 	return sample[admin.Chain](f.sampler), f.record(ref, position, scan)
 }
 
-func (f *fakeConsole) Verify(_ context.Context, ref admin.StreamRef, _ progress) (admin.Verification, error) {
+func (f *fakeOwner) Verify(_ context.Context, ref admin.StreamRef, _ progress) (admin.Verification, error) {
 	return sample[admin.Verification](f.sampler), f.record(ref)
 }
 
-func (f *fakeConsole) Backups(context.Context) (admin.Backups, error) {
+func (f *fakeOwner) Backups(context.Context) (admin.Backups, error) {
 	return sample[admin.Backups](f.sampler), f.record()
 }
 
-func (f *fakeConsole) BackUp(_ context.Context, folder string, _ progress) (admin.Backup, error) {
+func (f *fakeOwner) BackUp(_ context.Context, folder string, _ progress) (admin.Backup, error) {
 	return sample[admin.Backup](f.sampler), f.record(folder)
 }
 
-func (f *fakeConsole) Activity(context.Context) (admin.Activity, error) {
+func (f *fakeOwner) Activity(context.Context) (admin.Activity, error) {
 	return sample[admin.Activity](f.sampler), f.record()
 }
 
-func (f *fakeConsole) Refusals(context.Context) ([]admin.Refusal, error) {
+func (f *fakeOwner) Refusals(context.Context) ([]admin.Refusal, error) {
 	return sample[[]admin.Refusal](f.sampler), f.record()
 }
 
-func (f *fakeConsole) Import(_ context.Context, _ io.Reader) ([]admin.Imported, error) {
+func (f *fakeOwner) Import(_ context.Context, _ io.Reader) ([]admin.Imported, error) {
 	return sample[[]admin.Imported](f.sampler), f.record()
 }
 
-func (f *fakeConsole) Rules(context.Context) ([]admin.Rule, error) {
+func (f *fakeOwner) Rules(context.Context) ([]admin.Rule, error) {
 	return sample[[]admin.Rule](f.sampler), f.record()
 }
 
-func (f *fakeConsole) Rule(_ context.Context, ref admin.RuleRef) (admin.Rule, error) {
+func (f *fakeOwner) Rule(_ context.Context, ref admin.RuleRef) (admin.Rule, error) {
 	return sample[admin.Rule](f.sampler), f.record(ref)
 }
 
-func (f *fakeConsole) PutRule(_ context.Context, in admin.StreamRef, text string) (admin.Rule, error) {
+func (f *fakeOwner) PutRule(_ context.Context, in admin.StreamRef, text string) (admin.Rule, error) {
 	return sample[admin.Rule](f.sampler), f.record(in, text)
 }
 
-func (f *fakeConsole) TryRule(_ context.Context, in admin.StreamRef, text string) (admin.Trial, error) {
+func (f *fakeOwner) TryRule(_ context.Context, in admin.StreamRef, text string) (admin.Trial, error) {
 	return sample[admin.Trial](f.sampler), f.record(in, text)
 }
 
-func (f *fakeConsole) SwitchRule(_ context.Context, ref admin.RuleRef, on bool) error {
+func (f *fakeOwner) SwitchRule(_ context.Context, ref admin.RuleRef, on bool) error {
 	return f.record(ref, on)
 }
 
-func (f *fakeConsole) ArchiveRule(_ context.Context, ref admin.RuleRef) error {
+func (f *fakeOwner) ArchiveRule(_ context.Context, ref admin.RuleRef) error {
 	return f.record(ref)
 }
 
-func (f *fakeConsole) RuleRuns(_ context.Context, q admin.RunQuery) (admin.RunList, error) {
+func (f *fakeOwner) RuleRuns(_ context.Context, q admin.RunQuery) (admin.RunList, error) {
 	return sample[admin.RunList](f.sampler), f.record(q)
 }
 
-func (f *fakeConsole) RuleRun(_ context.Context, ref admin.RunRef) (admin.Run, error) {
+func (f *fakeOwner) RuleRun(_ context.Context, ref admin.RunRef) (admin.Run, error) {
 	return sample[admin.Run](f.sampler), f.record(ref)
 }
 
-func (f *fakeConsole) OperateRun(_ context.Context, ref admin.RunRef, op admin.RunOperation) error {
+func (f *fakeOwner) OperateRun(_ context.Context, ref admin.RunRef, op admin.RunOperation) error {
 	return f.record(ref, op)
 }
 
-func (f *fakeConsole) DeadLetters(_ context.Context, before uint64, limit int) ([]admin.DeadLetter, error) {
+func (f *fakeOwner) DeadLetters(_ context.Context, before uint64, limit int) ([]admin.DeadLetter, error) {
 	return sample[[]admin.DeadLetter](f.sampler), f.record(before, limit)
 }
 
-func (f *fakeConsole) Acknowledge(_ context.Context, in admin.StreamRef, number uint64) error {
+func (f *fakeOwner) Acknowledge(_ context.Context, in admin.StreamRef, number uint64) error {
 	return f.record(in, number)
 }
 
-func (f *fakeConsole) Schedules(context.Context) ([]admin.Schedule, error) {
+func (f *fakeOwner) Schedules(context.Context) ([]admin.Schedule, error) {
 	return sample[[]admin.Schedule](f.sampler), f.record()
 }
 
-func (f *fakeConsole) PutSchedule(_ context.Context, in admin.StreamRef, text string) (admin.Schedule, error) {
+func (f *fakeOwner) PutSchedule(_ context.Context, in admin.StreamRef, text string) (admin.Schedule, error) {
 	return sample[admin.Schedule](f.sampler), f.record(in, text)
 }
 
-func (f *fakeConsole) TrySchedule(_ context.Context, _, text string) ([]time.Time, error) {
+func (f *fakeOwner) TrySchedule(_ context.Context, _, text string) ([]time.Time, error) {
 	return sample[[]time.Time](f.sampler), f.record(text)
 }
 
-func (f *fakeConsole) DropSchedule(_ context.Context, space string, name string) error {
+func (f *fakeOwner) DropSchedule(_ context.Context, space string, name string) error {
 	return f.record(space, name)
 }
 
-func (f *fakeConsole) Notices(_ context.Context, after uint64) ([]admin.Notice, error) {
+func (f *fakeOwner) Notices(_ context.Context, after uint64) ([]admin.Notice, error) {
 	return sample[[]admin.Notice](f.sampler), f.record(after)
 }

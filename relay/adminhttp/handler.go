@@ -1,4 +1,4 @@
-// Package adminhttp exposes a relay's console over HTTP. [Handler] serves it to the
+// Package adminhttp exposes the relay's [admin.Owner] over HTTP. [Handler] serves it to the
 // owner as JSON under /admin, and [Client] uses it from another process, such as the
 // command line or a window.
 package adminhttp

@@ -58,7 +58,7 @@ func TestNetworkAndSettingsRoundTrip(t *testing.T) {
 		neighbourhood: filled[admin.Neighbourhood](), checks: filled[[]admin.Check](),
 		values: filled[admin.Values](), log: filled[[]admin.LogLine](),
 	}
-	r.SetAdminConsole(app)
+	r.SetOwner(app)
 	c, ctx := client(t, r, url), t.Context()
 	for _, empty := range []bool{false, true} {
 		if empty {
@@ -99,14 +99,14 @@ func wantSame(t *testing.T, want, got any, err error) {
 	}
 }
 
-// A refused change keeps its message. A malformed one never reaches the console.
+// A refused change keeps its message. A malformed one never reaches the owner.
 func TestChangeRefused(t *testing.T) {
 	r, url := start(t)
 	app := &fakeApp{err: errors.New("port must be between 1 and 65535")}
-	r.SetAdminConsole(app)
+	r.SetOwner(app)
 	_, err := client(t, r, url).Change(t.Context(), admin.Change{Port: new(70000)})
 	if refusal, ok := errors.AsType[*adminhttp.Refusal](err); !ok || refusal.Status != http.StatusConflict || err.Error() != app.err.Error() {
-		t.Errorf("got %v, want 409 with the console's message", err)
+		t.Errorf("got %v, want 409 with the owner's message", err)
 	}
 	*app = fakeApp{}
 	for name, body := range map[string]string{
@@ -138,7 +138,7 @@ func TestChangeRefused(t *testing.T) {
 func TestCrossSiteChange(t *testing.T) {
 	r, url := start(t)
 	app := new(fakeApp)
-	r.SetAdminConsole(app)
+	r.SetOwner(app)
 	for name, value := range map[string]string{"Origin": "https://elsewhere.example", "Sec-Fetch-Site": "cross-site"} {
 		request, err := http.NewRequestWithContext(t.Context(), http.MethodPost, url+"/admin/change", strings.NewReader(`{"open": true}`))
 		if err != nil {
@@ -166,7 +166,7 @@ func TestLargeLog(t *testing.T) {
 	for n := range 1000 {
 		app.log = append(app.log, admin.LogLine{Number: uint64(n + 1), Text: strings.Repeat("\x01", 8<<10)})
 	}
-	r.SetAdminConsole(app)
+	r.SetOwner(app)
 	lines, err := client(t, r, url).Log(t.Context())
 	if err != nil || len(lines) < 100 || len(lines) == 1000 || lines[len(lines)-1].Number != 1000 {
 		t.Errorf("got %d lines, %v, want a tail of 100 to 999 lines", len(lines), err)
@@ -177,7 +177,7 @@ func TestLargeLog(t *testing.T) {
 func TestSelfTestBusy(t *testing.T) {
 	r, url := start(t)
 	app := &fakeApp{testing: make(chan struct{})}
-	r.SetAdminConsole(app)
+	r.SetOwner(app)
 	c := client(t, r, url)
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan error, 2)

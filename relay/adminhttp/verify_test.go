@@ -11,7 +11,7 @@ import (
 	"hearth/relay/adminhttp"
 )
 
-// fakeVerifier is a console with a scripted Verify.
+// fakeVerifier is an owner with a scripted Verify.
 type fakeVerifier struct {
 	admin.Owner
 	verify func(ctx context.Context, progress func(done, total uint64)) (admin.Verification, error)
@@ -46,7 +46,7 @@ func TestVerifyFails(t *testing.T) {
 		return admin.Verification{}, cause
 	}})
 	if _, err := c.Verify(t.Context(), admin.StreamRef{}, nil); err == nil || err.Error() != cause.Error() {
-		t.Errorf("got %v, want the console's error", err)
+		t.Errorf("got %v, want the owner's error", err)
 	}
 }
 

@@ -14,10 +14,10 @@ import (
 	"hearth/relay/internal/relaytest"
 )
 
-// The console reports rule status per stream, runs, attempts, dead letters and notices.
+// The owner reports rule status per stream, runs, attempts, dead letters and notices.
 func TestAutomations(t *testing.T) {
 	srv := relaytest.Start(t, t.TempDir())
-	a, ctx := srv.Console(), t.Context()
+	a, ctx := srv.Owner(), t.Context()
 	if status := srv.Append(t, "opaque", 1, []byte("no event")); status != 200 {
 		t.Fatal(status)
 	}
@@ -167,7 +167,7 @@ retry: {max_attempts: 3}`)
 // runs are saved.
 func TestDefinitionErrors(t *testing.T) {
 	srv := relaytest.Start(t, t.TempDir())
-	a, ctx := srv.Console(), t.Context()
+	a, ctx := srv.Owner(), t.Context()
 	home := admin.StreamRef{Space: "default", Name: "home"}
 	srv.Publish(t, "home", "a", "b", "a")
 	rule := func(when string) string { return "name: r\nwhen:\n  filter: " + when + "\nthen:\n  action: notify\n" }
@@ -213,7 +213,7 @@ func TestDefinitionErrors(t *testing.T) {
 // The owner can create, list, dry-run, update and delete a schedule.
 func TestSchedules(t *testing.T) {
 	srv := relaytest.Start(t, t.TempDir())
-	a, ctx := srv.Console(), t.Context()
+	a, ctx := srv.Owner(), t.Context()
 	home := admin.StreamRef{Space: "default", Name: "home"}
 	s, err := a.PutSchedule(ctx, home, "name: pulse\nevery: PT0.1S")
 	if err != nil || s.Summary != "Every 0.1 seconds." || s.Space != "default" || !cmp.Equal(s.Streams, []string{"home"}) {

@@ -157,15 +157,15 @@ func TestEventsRequireEventStream(t *testing.T) {
 	srv.Append(t, "notes", 1, []byte("x"))
 	for name, want := range map[string]error{"notes": admin.ErrNoEvents, "none": admin.ErrNotFound} {
 		ref := admin.StreamRef{Space: "default", Name: name}
-		if _, err := srv.Console().Events(t.Context(), ref, admin.EventQuery{Limit: 1}); !errors.Is(err, want) {
+		if _, err := srv.Owner().Events(t.Context(), ref, admin.EventQuery{Limit: 1}); !errors.Is(err, want) {
 			t.Errorf("Events(%s): unexpected error %v", name, err)
 		}
-		if _, err := srv.Console().Chain(t.Context(), ref, 1, 1); !errors.Is(err, want) {
+		if _, err := srv.Owner().Chain(t.Context(), ref, 1, 1); !errors.Is(err, want) {
 			t.Errorf("Chain(%s): unexpected error %v", name, err)
 		}
 	}
 	if admin.RelayStream != reflex.RelayStream {
-		t.Errorf("reflex.RelayStream = %q, but console.RelayStream = %q", reflex.RelayStream, admin.RelayStream)
+		t.Errorf("reflex.RelayStream = %q, but owner.RelayStream = %q", reflex.RelayStream, admin.RelayStream)
 	}
 }
 

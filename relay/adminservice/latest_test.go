@@ -46,7 +46,7 @@ func TestLatestByOfLargeEntries(t *testing.T) {
 	}
 
 	var out bytes.Buffer
-	r := browse.NewReader(srv.Console().(browse.Source), srv.Stream(t, "notes"))
+	r := browse.NewReader(srv.Owner().(browse.Source), srv.Stream(t, "notes"))
 	count, err := r.Save(t.Context(), &out, browse.CSV, browse.Query{LatestBy: "id"}, nil)
 	rows := strings.Split(out.String(), "\r\n")
 	if err != nil || count != 6 || len(rows) != 8 {

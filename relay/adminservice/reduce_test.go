@@ -268,7 +268,7 @@ func TestSummaryWithEachReader(t *testing.T) {
 	srv := relaytest.Start(t, t.TempDir())
 	srv.Append(t, "notes", 1, reports(60)...)
 
-	eachReader(t, srv.Console(), "notes", func(t *testing.T, r *browse.Reader) {
+	eachReader(t, srv.Owner(), "notes", func(t *testing.T, r *browse.Reader) {
 		q := browse.Query{Search: "type!=door"}
 		want := wantedDigest(readRecords(t, r, q), "room", 60)
 		q.LatestBy = "room"
@@ -300,7 +300,7 @@ func TestReductionsAreSmall(t *testing.T) {
 			}
 
 			s := srv.Stream(t, "notes")
-			source := &cutSource{Source: srv.Console().(browse.Source)}
+			source := &cutSource{Source: srv.Owner().(browse.Source)}
 			got, err := summarize(browse.NewReader(source, s), browse.Query{LatestBy: "id"}, "", s.Head, s.Head)
 			if err != nil || len(got.groups) != c.groups || len(got.positions) != c.entries {
 				t.Errorf("%d groups of %d matches: %v", len(got.groups), len(got.positions), err)
@@ -320,7 +320,7 @@ func TestRoundsStayShort(t *testing.T) {
 	}
 	srv.Append(t, "notes", 1, slices.Repeat([][]byte{[]byte("small")}, 4000)...)
 
-	s := browse.NewReader(srv.Console().(browse.Source), srv.Stream(t, "notes")).Summarize(browse.Query{LatestBy: "id"}, 4060)
+	s := browse.NewReader(srv.Owner().(browse.Source), srv.Stream(t, "notes")).Summarize(browse.Query{LatestBy: "id"}, 4060)
 	for len(s.Groups()) < 2 {
 		if _, err := s.Older(t.Context(), browse.Round{}); err != nil {
 			t.Fatal(err)
@@ -377,7 +377,7 @@ func TestReduceRefusesInvalidQueries(t *testing.T) {
 
 	for want, q := range map[string]admin.ReduceQuery{"at most 8 lines": {Lines: nine}, "between 0": {Rows: -1}, "and 1000": {Samples: 1001}} {
 		q.Scan.Stream = admin.StreamRef(relaytest.Ref("notes"))
-		if _, err := srv.Console().Reduce(t.Context(), q); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := srv.Owner().Reduce(t.Context(), q); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)
 		}
 	}

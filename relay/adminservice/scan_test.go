@@ -154,7 +154,7 @@ func TestScanContinuesAcrossPages(t *testing.T) {
 		srv.Append(t, "notes", 1, batch...)
 	}
 
-	eachReader(t, srv.Console(), "notes", func(t *testing.T, r *browse.Reader) {
+	eachReader(t, srv.Owner(), "notes", func(t *testing.T, r *browse.Reader) {
 		wantRecords(t, r, browse.Query{Parallel: true}, want...)
 		wantRecords(t, r, browse.Query{Text: "<3>", Backward: true}, 3)
 		if got, err := r.PositionAt(t.Context(), time.Now().Add(time.Hour)); got != 1100 {
@@ -184,7 +184,7 @@ func TestParallelScanMissesNothing(t *testing.T) {
 		srv.Append(t, "notes", 1, batch...)
 	}
 
-	r := browse.NewReader(srv.Console().(browse.Source), srv.Stream(t, "notes"))
+	r := browse.NewReader(srv.Owner().(browse.Source), srv.Stream(t, "notes"))
 	wantRecords(t, r, browse.Query{Text: "pin", Parallel: true}, want...)
 	wantRecords(t, r, browse.Query{Search: "pin", Parallel: true, After: want[9], Before: want[4000]}, want[10:4000]...)
 }
@@ -195,7 +195,7 @@ func TestScanSkipsSegmentsBeyondItsRange(t *testing.T) {
 		srv.Publish(t, "house", kind, kind)
 	}
 
-	eachReader(t, srv.Console(), "house", func(t *testing.T, r *browse.Reader) {
+	eachReader(t, srv.Owner(), "house", func(t *testing.T, r *browse.Reader) {
 		wantRecords(t, r, browse.Query{Text: "leak", After: 1, Before: 6}, 3, 4)
 		wantRecords(t, r, browse.Query{Text: "leak", After: 1, Before: 6, Backward: true}, 4, 3)
 	})
@@ -207,11 +207,11 @@ func TestScanLargeEntries(t *testing.T) {
 	large := []byte(`{"a":1,"b":"` + strings.Repeat("x", 13<<20) + ` end"}`) // in base64, it exceeds a response
 	srv.Append(t, "notes", 1, large, []byte("small"))
 
-	result, err := srv.Console().Scan(t.Context(), admin.ScanQuery{Stream: admin.StreamRef(relaytest.Ref("notes"))})
+	result, err := srv.Owner().Scan(t.Context(), admin.ScanQuery{Stream: admin.StreamRef(relaytest.Ref("notes"))})
 	if err != nil || result.Last != 1 {
 		t.Errorf("one scan ran to %d, %v", result.Last, err)
 	}
-	eachReader(t, srv.Console(), "notes", func(t *testing.T, r *browse.Reader) {
+	eachReader(t, srv.Owner(), "notes", func(t *testing.T, r *browse.Reader) {
 		if got := readRecords(t, r, browse.Query{Text: "end"}); len(got) != 1 || !bytes.Equal(got[0].Content, large) {
 			t.Error("the match is not the whole entry")
 		}
@@ -268,8 +268,8 @@ func TestUnlock(t *testing.T) {
 			t.Errorf("locked search: %v", err)
 		}
 	}
-	eachReader(t, srv.Console(), "notes", test)
-	test(t, browse.NewReader(wordlessSource{srv.Console().(browse.Source)}, srv.Stream(t, "notes")))
+	eachReader(t, srv.Owner(), "notes", test)
+	test(t, browse.NewReader(wordlessSource{srv.Owner().(browse.Source)}, srv.Stream(t, "notes")))
 }
 
 // Every row has the columns of all matches, also if it is too large to wait in memory for the header.
@@ -281,7 +281,7 @@ func TestCSVColumns(t *testing.T) {
 		entries := `{"a":1} {"a":2,"a":3} {"a":0,"x":1} {"b":"` + long + `","a":4} {"a":5,"c":6}`
 		srv.Append(t, name, 1, bytes.Fields([]byte(entries))...)
 
-		eachReader(t, srv.Console(), name, func(t *testing.T, r *browse.Reader) {
+		eachReader(t, srv.Owner(), name, func(t *testing.T, r *browse.Reader) {
 			var out bytes.Buffer
 			count, err := r.Save(t.Context(), &out, browse.CSV, browse.Query{Search: "a>0"}, nil)
 			if count != 4 || err != nil {
@@ -304,7 +304,7 @@ func TestCSVColumns(t *testing.T) {
 func TestCSVNamesDevices(t *testing.T) {
 	dir := t.TempDir()
 	srv := relaytest.Start(t, dir)
-	key, err := srv.Console().AddKey(t.Context(), admin.KeyRequest{Name: "sensors"})
+	key, err := srv.Owner().AddKey(t.Context(), admin.KeyRequest{Name: "sensors"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -312,7 +312,7 @@ func TestCSVNamesDevices(t *testing.T) {
 	storeEvents(t, dir, rawEvent{id: "a", actor: fmt.Sprintf(`{"kind":"source","name":%q}`, key.ID), event: `{"type":"a"}`})
 
 	srv = relaytest.Start(t, dir)
-	r := browse.NewReader(srv.Console().(browse.Source), srv.Stream(t, "house"))
+	r := browse.NewReader(srv.Owner().(browse.Source), srv.Stream(t, "house"))
 	var out strings.Builder
 	_, err = r.Save(t.Context(), &out, browse.CSV, browse.Query{}, nil)
 	if err != nil || !strings.Contains(out.String(), `"a","sensors"`) {
@@ -327,7 +327,7 @@ func (fullDisk) Write([]byte) (int, error) { return 0, syscall.ENOSPC }
 func TestSave(t *testing.T) {
 	srv := relaytest.Start(t, t.TempDir())
 	srv.Append(t, "notes", 1, []byte(`{"a":1}`))
-	r := browse.NewReader(srv.Console().(browse.Source), srv.Stream(t, "notes"))
+	r := browse.NewReader(srv.Owner().(browse.Source), srv.Stream(t, "notes"))
 
 	var out strings.Builder
 	grow := func(_, _ uint64) { srv.Append(t, "notes", 1, []byte(`{"b":2}`)) }

@@ -97,7 +97,7 @@ type Service struct {
 
 var _ admin.Service = (*Service)(nil)
 
-// New returns the console of a running relay.
+// New returns the service of a running relay.
 func New(r Relay) *Service {
 	view := NewStoreView(r.ID, r.Dir, r.Editor.Store, r.Live, r.Backups, r.Offsite)
 	view.version = r.Version

@@ -18,10 +18,10 @@ import (
 	"hearth/relay/protocol"
 )
 
-// The console signals a write and reports every field of it.
+// The owner signals a write and reports every field of it.
 func TestConsoleShowsWrites(t *testing.T) {
 	srv := relaytest.Start(t, t.TempDir())
-	c := srv.Console()
+	c := srv.Owner()
 	changed, stop := c.Changes()
 	defer stop()
 	for _, batch := range [][][]byte{{[]byte("one"), {}}, {[]byte("three")}} {
@@ -82,7 +82,7 @@ func TestConsoleListsLargeEntries(t *testing.T) {
 		srv.Append(t, "notes", 1, large)
 	}
 	for limit := 1; limit <= 6; limit++ {
-		entries, err := srv.Console().Entries(t.Context(), admin.StreamRef{Space: "default", Name: "notes"}, 0, limit)
+		entries, err := srv.Owner().Entries(t.Context(), admin.StreamRef{Space: "default", Name: "notes"}, 0, limit)
 		if err != nil || len(entries) != min(limit, 5) {
 			t.Fatalf("got %d entries with limit %d, %v", len(entries), limit, err)
 		}
@@ -94,14 +94,14 @@ func TestConsoleListsLargeEntries(t *testing.T) {
 	}
 }
 
-// The console reports devices, per-minute counts and epoch starts.
+// The owner reports devices, per-minute counts and epoch starts.
 func TestConsoleShowsActivity(t *testing.T) {
 	srv := relaytest.Start(t, t.TempDir())
 	for _, epoch := range []uint32{1, 1, 4} {
 		srv.Append(t, "notes", epoch, []byte("x"), []byte("y"))
 	}
 	relaytest.ReadNotes(t, srv.Client, srv.URL)
-	c := srv.Console()
+	c := srv.Owner()
 	a, err := c.Activity(t.Context())
 	if err != nil || len(a.Minutes) != 60 || len(a.Devices) != 1 {
 		t.Fatalf("activity %+v, %v", a, err)
@@ -134,7 +134,7 @@ func TestConsoleChecksCursors(t *testing.T) {
 	srv.Append(t, "notes", 1, []byte("x"), []byte("y"))
 	list := relaytest.ReadNotes(t, srv.Client, srv.URL)
 	ref := admin.StreamRef{Space: "default", Name: "notes"}
-	s, err := srv.Console().Stream(t.Context(), ref)
+	s, err := srv.Owner().Stream(t.Context(), ref)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -147,7 +147,7 @@ func TestConsoleChecksCursors(t *testing.T) {
 		"1." + s.Identity + "." + s.Link: {Answer: admin.AnswerDiverged, Position: 1, Identity: s.Identity, Head: 2},
 		"1." + other + "." + first:       {Answer: admin.AnswerReplaced, Position: 1, Identity: other, Head: 2},
 	} {
-		got, err := srv.Console().Check(t.Context(), ref, cursor)
+		got, err := srv.Owner().Check(t.Context(), ref, cursor)
 		if err != nil {
 			t.Errorf("%s: %v", cursor, err)
 		}
@@ -155,11 +155,11 @@ func TestConsoleChecksCursors(t *testing.T) {
 			t.Errorf("%s: %s", cursor, diff)
 		}
 	}
-	if _, err := srv.Console().Check(t.Context(), ref, "no cursor"); err == nil {
+	if _, err := srv.Owner().Check(t.Context(), ref, "no cursor"); err == nil {
 		t.Error("Check accepted an invalid cursor")
 	}
 	ref.Name = "none"
-	if _, err := srv.Console().Check(t.Context(), ref, "2."+s.Identity+"."+s.Link); !errors.Is(err, admin.ErrNotFound) {
+	if _, err := srv.Owner().Check(t.Context(), ref, "2."+s.Identity+"."+s.Link); !errors.Is(err, admin.ErrNotFound) {
 		t.Errorf("missing stream: got %v, want ErrNotFound", err)
 	}
 }
@@ -176,7 +176,7 @@ func TestConsoleShowsRefusals(t *testing.T) {
 	if status, err := relaytest.Request(srv.Client, http.MethodGet, srv.URL+"/v1/streams/tasks/entries", nil, nil); err != nil || status != http.StatusNotFound {
 		t.Fatalf("status %d, %v", status, err)
 	}
-	got, err := srv.Console().Refusals(t.Context())
+	got, err := srv.Owner().Refusals(t.Context())
 	if err != nil || len(got) != 2 {
 		t.Fatalf("refusals %+v, %v", got, err)
 	}
@@ -205,7 +205,7 @@ func TestRefusalsAreBounded(t *testing.T) {
 			t.Fatalf("status %d, %v", status, err)
 		}
 	}
-	got, err := srv.Console().Refusals(t.Context())
+	got, err := srv.Owner().Refusals(t.Context())
 	if err != nil || len(got) != 2 || got[0].Times+got[1].Times != 300 {
 		t.Fatalf("got %d items, %v; want 2 with 300 refusals", len(got), err)
 	}
@@ -214,7 +214,7 @@ func TestRefusalsAreBounded(t *testing.T) {
 			t.Fatalf("status %d, %v", status, err)
 		}
 	}
-	if got, err = srv.Console().Refusals(t.Context()); err != nil || len(got) != 48 {
+	if got, err = srv.Owner().Refusals(t.Context()); err != nil || len(got) != 48 {
 		t.Fatalf("got %d items, %v; want the 48 of one client", len(got), err)
 	}
 }
@@ -227,7 +227,7 @@ func TestRefusedNameIsTruncated(t *testing.T) {
 		if status, err := relaytest.Request(srv.Client, http.MethodGet, srv.URL+"/v1/streams/"+url.PathEscape(name)+"/entries", nil, nil); err != nil || status != http.StatusBadRequest {
 			t.Fatalf("status %d, %v", status, err)
 		}
-		got, err := srv.Console().Refusals(t.Context())
+		got, err := srv.Owner().Refusals(t.Context())
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -47,7 +47,7 @@ type Reader interface {
 	ErasedNames(ctx context.Context) (map[store.Ref]time.Time, error)
 }
 
-// StoreView implements the console methods that do not need a running relay.
+// StoreView implements the owner's operations that do not need a running relay.
 type StoreView struct {
 	id, version string
 	dir         string
@@ -276,7 +276,7 @@ func (sv StoreView) verify(ctx context.Context, only admin.StreamRef, progress f
 	return v, ctx.Err()
 }
 
-// ToVerification converts a verification result to its console form.
+// ToVerification converts a verification result to the form that the owner gets.
 func ToVerification(v store.Verified) admin.Verification {
 	return admin.Verification{
 		Streams: v.Streams, Entries: v.Entries, Bytes: v.Bytes, Took: v.Took, Whole: v.Whole,

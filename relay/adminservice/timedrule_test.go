@@ -17,7 +17,7 @@ rules:
   streams: [clock]
   when: {filter: {kind: on, types: [tick]}}
   then: {action: notify, params: {title: Up}}`
-	a := relaytest.Start(t, t.TempDir()).Console()
+	a := relaytest.Start(t, t.TempDir()).Owner()
 	wantSaved := func(want int) {
 		t.Helper()
 		rules, rulesErr := a.Rules(t.Context())

@@ -204,7 +204,7 @@ func TestIncompleteBodyIsTemporary(t *testing.T) {
 		}
 	}
 
-	rows, err := f.relay.Load().Console().Refusals(t.Context())
+	rows, err := f.relay.Load().Owner().Refusals(t.Context())
 	if err != nil || len(rows) < 2 || !admin.Explain(rows[0]).Routine || !admin.Explain(rows[1]).Routine {
 		t.Errorf("got %+v, %v; want two routine refusals", rows, err)
 	}

@@ -15,7 +15,7 @@ func ignoreEntries([]Entry) error { return nil }
 // wantRow checks that the relay's newest refusal has occurred once, needs a person, and contains text.
 func (f *fixture) wantRow(code protocol.Code, text string) {
 	f.t.Helper()
-	list, err := f.relay.Load().Console().Refusals(f.t.Context())
+	list, err := f.relay.Load().Owner().Refusals(f.t.Context())
 	check(f.t, err)
 	if len(list) == 0 {
 		f.t.Fatalf("no refusal, want %s", code)
@@ -72,7 +72,7 @@ func TestRowsAfterRestoreAndWipe(t *testing.T) {
 	f.wantRow(protocol.StreamNotFound, lost)
 
 	open(t, f.options("p"))
-	list, err := f.relay.Load().Console().Refusals(t.Context())
+	list, err := f.relay.Load().Owner().Refusals(t.Context())
 	if err != nil || len(list) != 2 || !admin.Explain(list[0]).Routine {
 		t.Errorf("got %+v, %v; want a second row that is routine", list, err)
 	}

@@ -25,7 +25,7 @@ func TestPairAndRevoke(t *testing.T) {
 	f := newFixture(t)
 	server := f.relay.Load()
 	server.SetShared(true)
-	pairing, err := server.Console().StartPairing(t.Context(), admin.PairingRequest{Space: "family"})
+	pairing, err := server.Owner().StartPairing(t.Context(), admin.PairingRequest{Space: "family"})
 	check(t, err)
 	o := f.options("p")
 	o.Relay, err = Pair(t.Context(), pairing.Code, server.URL)
@@ -39,9 +39,9 @@ func TestPairAndRevoke(t *testing.T) {
 	s := open(t, o)
 	send(t, s, "item")
 	receive(t, s, "item")
-	keys, err := server.Console().Keys(t.Context())
+	keys, err := server.Owner().Keys(t.Context())
 	check(t, err)
-	check(t, server.Console().RevokeKey(t.Context(), keys[0].ID))
+	check(t, server.Owner().RevokeKey(t.Context(), keys[0].ID))
 	wantError(t, s.Sync(t.Context(), nil), ErrRevoked)
 }
 
@@ -50,7 +50,7 @@ func TestSyncRetriesWipedRelay(t *testing.T) {
 	pair := func() Relay {
 		server := f.relay.Load()
 		server.SetShared(true)
-		pairing, err := server.Console().StartPairing(t.Context(), admin.PairingRequest{})
+		pairing, err := server.Owner().StartPairing(t.Context(), admin.PairingRequest{})
 		check(t, err)
 		relay, err := Pair(t.Context(), pairing.Code, server.URL)
 		check(t, err)
@@ -81,7 +81,7 @@ func TestSyncRetriesWipedRelay(t *testing.T) {
 func TestPairWithDigits(t *testing.T) {
 	server := newFixture(t).relay.Load()
 	server.SetShared(true)
-	pairing, err := server.Console().StartPairing(t.Context(), admin.PairingRequest{})
+	pairing, err := server.Owner().StartPairing(t.Context(), admin.PairingRequest{})
 	check(t, err)
 
 	typo := []byte(pairing.ShortCode)

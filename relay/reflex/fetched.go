@@ -23,7 +23,7 @@ func (q Query) cursorOnly() bool {
 
 // isKeyLookup reports whether q is a read by which a command unlocks an encrypted stream, perhaps
 // only to write. It reads the first entry, and for a changed passphrase searches backward to that
-// entry. Released commands do not mark these reads, so the range identifies them.
+// entry. The protocol cannot mark these reads, so the range identifies them.
 func (s *Service) isKeyLookup(ctx context.Context, ref store.Ref, q Query) bool {
 	onlyFirst := q.Before == 2
 	backToFirst := q.After == 1 && q.Before > 0 && q.Last != nil

@@ -96,7 +96,7 @@ type Rehearsal struct {
 	// Probable mistakes, which the definition or the events show.
 	Warnings []string `json:"warnings,omitempty"`
 
-	// How many events reached each step of the rule. A relay before 0.9 omits this field and the next two.
+	// How many events reached each step of the rule.
 	Counts *rules.Counts `json:"counts,omitempty"`
 
 	// The counts in words, with a line for each test that no event passed.

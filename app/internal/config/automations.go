@@ -27,7 +27,7 @@ const (
 	day = 24 * time.Hour
 )
 
-// Automations is the "automations" object of the settings file. The console cannot
+// Automations is the "automations" object of the settings file. The owner's interface cannot
 // change its programs or certificates.
 type Automations struct {
 	automationValues

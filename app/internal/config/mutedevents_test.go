@@ -9,7 +9,7 @@ import (
 	"hearth/relay/reflex"
 )
 
-// The console and the relay list the same kinds of system events.
+// The owner and the relay list the same kinds of system events.
 func TestSystemEventKindsMatch(t *testing.T) {
 	t.Parallel()
 	var got []admin.SystemEventKind

@@ -35,7 +35,7 @@ func ChangedParts(change admin.Change) (parts []Part) {
 	return slices.Compact(parts)
 }
 
-// table has one entry for each setting that a console can change. [File.fields] lists the
+// table has one entry for each setting that the owner can change. [File.fields] lists the
 // other keys of the file.
 func table(f *File, o Overrides, v *admin.Values, c admin.Change) []entry {
 	a := cmp.Or(f.Automations, new(Automations))

@@ -24,7 +24,7 @@ func TestEraseRunningRelay(t *testing.T) {
 	wantAppendAt(t, r.backend, 2)
 
 	check(t, r.EraseStream(t.Context(), notes))
-	srv := r.console().(*server.Server)
+	srv := r.owner().(*server.Server)
 	if _, err := srv.Stream(t.Context(), notes); !errors.Is(err, admin.ErrNotFound) {
 		t.Errorf("got %v, want ErrNotFound", err)
 	}

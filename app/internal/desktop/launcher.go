@@ -123,8 +123,8 @@ func (l Launcher) open(ctx context.Context, command *kong.Context) (_ *session, 
 	if s.OverridesNetwork() {
 		log.Warn("ignoring relay settings from the environment: the service is already running")
 	}
-	a := newRemoteConsole(folder, login)
-	sw.use(backend{console: a, close: a.Close}, nil)
+	a := newRemoteOwner(folder, login)
+	sw.use(backend{owner: a, close: a.Close}, nil)
 	sess.downHint = serviceDownHint()
 	return sess, nil
 }

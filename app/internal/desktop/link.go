@@ -25,8 +25,8 @@ func (sw *switcher) State() admin.LinkState {
 // Connect pairs with a relay and replaces the backend with a link to it.
 func (sw *switcher) Connect(ctx context.Context, code, addr string) error {
 	var own locate.OwnRelay
-	switch c := sw.Console().(type) {
-	case *remoteConsole:
+	switch c := sw.LocalRelay().(type) {
+	case *remoteOwner:
 		return terminal.WithHint(
 			errors.New("this computer's relay runs as a service"),
 			"stop and disable the service, then start Hearth again",

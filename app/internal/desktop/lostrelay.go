@@ -15,7 +15,7 @@ import (
 var errRelayIsBack = errors.New("the relay can be reached again, so this computer does not replace it")
 
 // linked reports whether the relay is on another computer.
-func (r restorer) linked() bool { return r.backend != nil && r.backend.Console() == nil }
+func (r restorer) linked() bool { return r.backend != nil && r.backend.LocalRelay() == nil }
 
 // relayLost reports whether the linked relay is out of reach. A restore then makes this computer
 // the relay.

@@ -32,9 +32,9 @@ func TestLinkedComputerBecomesRelay(t *testing.T) {
 	dir := folders.List()[0].Dir
 
 	recoveryFile, recipient := newRecoveryFile(t)
-	_, err = home.console().Change(ctx, admin.Change{BackupChange: admin.BackupChange{BackupRecipient: &recipient}})
+	_, err = home.owner().Change(ctx, admin.Change{BackupChange: admin.BackupChange{BackupRecipient: &recipient}})
 	check(t, err)
-	b, err := home.console().BackUp(ctx, "", nil)
+	b, err := home.owner().BackUp(ctx, "", nil)
 	check(t, err)
 	request := admin.RestoreRequest{File: filepath.Join(relay.BackupFolder(home.folder), b.Name), RecoveryFile: recoveryFile}
 	if err := laptop.Restore(ctx, request, nil); !errors.Is(err, errRelayIsBack) {

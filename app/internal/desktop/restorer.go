@@ -28,11 +28,11 @@ type restorer struct {
 	backend *switcher // nil after a failed start
 }
 
-func (r restorer) console() admin.Owner {
+func (r restorer) owner() admin.Owner {
 	if r.backend == nil {
 		return nil
 	}
-	return r.backend.Console()
+	return r.backend.LocalRelay()
 }
 
 // PreviewRestore implements [admin.Restorer].
@@ -96,7 +96,7 @@ func (r restorer) open(ctx context.Context, request admin.RestoreRequest, progre
 
 // preview compares a backup with the data of a running or stopped relay, or of a linked computer.
 func (r restorer) preview(ctx context.Context, job relay.Restore) (result relay.Restored, err error) {
-	if srv, ok := r.console().(*server.Server); ok {
+	if srv, ok := r.owner().(*server.Server); ok {
 		return srv.PreviewRestore(ctx, job)
 	}
 	if !r.linked() {
@@ -138,7 +138,7 @@ func (r restorer) Restore(ctx context.Context, request admin.RestoreRequest, pro
 		return nil
 	}
 
-	_, running := r.console().(*server.Server)
+	_, running := r.owner().(*server.Server)
 	switch {
 	case running, r.relayLost():
 		return r.whileStopped(ctx, "the backup is restored", run, r.becomeRelay)
@@ -185,7 +185,7 @@ func (r restorer) service() (*restore.Service, error) {
 		}
 		return new(restore.Remote(settings.Folder.Value)), nil
 	}
-	if _, attached := r.console().(*remoteConsole); !attached {
+	if _, attached := r.owner().(*remoteOwner); !attached {
 		return nil, nil
 	}
 	program, err := commandProgram()

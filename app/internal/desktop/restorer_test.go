@@ -35,7 +35,7 @@ func check(t *testing.T, err error) {
 // wantAppendAt appends an entry over HTTP and checks its position.
 func wantAppendAt(t *testing.T, sw *switcher, head uint64) {
 	t.Helper()
-	srv := sw.Console().(*server.Server)
+	srv := sw.LocalRelay().(*server.Server)
 	body := protocol.Batch{Epoch: 1, Entries: protocol.NewEntries([]byte{byte(head)})}.Append(nil)
 	response, err := http.Post(srv.State().URL+"/v1/streams/notes/entries", protocol.MediaType, bytes.NewReader(body))
 	check(t, err)
@@ -49,7 +49,7 @@ func wantAppendAt(t *testing.T, sw *switcher, head uint64) {
 func backUp(t *testing.T, sw *switcher) admin.RestoreRequest {
 	t.Helper()
 	wantAppendAt(t, sw, 1)
-	b, err := sw.Console().BackUp(t.Context(), "", nil)
+	b, err := sw.LocalRelay().BackUp(t.Context(), "", nil)
 	check(t, err)
 	return admin.RestoreRequest{File: filepath.Join(relay.BackupFolder(sw.overrides.Folder.Value), b.Name)}
 }
@@ -64,14 +64,14 @@ func TestRestoreRunningRelay(t *testing.T) {
 	r := startRestorer(t)
 	request := backUp(t, r.backend)
 	wantAppendAt(t, r.backend, 2)
-	srv := r.console().(*server.Server)
+	srv := r.owner().(*server.Server)
 	_, err := srv.AddKey(t.Context(), admin.KeyRequest{Name: "Phone"})
 	check(t, err)
 
 	p, err := r.PreviewRestore(t.Context(), request, nil)
 	check(t, err)
 	want := admin.StreamChange{StreamRef: notes, Before: 2, After: 1, Result: "ends earlier", Affected: true}
-	if p.Streams[0] != want || !slices.Equal(p.LostKeys, []string{"Phone"}) || r.console() != srv {
+	if p.Streams[0] != want || !slices.Equal(p.LostKeys, []string{"Phone"}) || r.owner() != srv {
 		t.Errorf("preview = %+v, want %+v and a lost key, without a restart", p, want)
 	}
 
@@ -123,7 +123,7 @@ func newRecoveryFile(t *testing.T) (path, recipient string) {
 
 func TestRestoreOnAnotherComputer(t *testing.T) {
 	old, fresh := startRestorer(t), startRestorer(t)
-	_, err := old.console().AddKey(t.Context(), admin.KeyRequest{Name: "Phone"})
+	_, err := old.owner().AddKey(t.Context(), admin.KeyRequest{Name: "Phone"})
 	check(t, err)
 	request := backUp(t, old.backend)
 	if p, err := fresh.PreviewRestore(t.Context(), request, nil); err != nil || !p.PairAgain {
@@ -132,9 +132,9 @@ func TestRestoreOnAnotherComputer(t *testing.T) {
 
 	right, recipient := newRecoveryFile(t)
 	wrong, _ := newRecoveryFile(t)
-	_, err = old.console().Change(t.Context(), admin.Change{BackupChange: admin.BackupChange{BackupRecipient: &recipient}})
+	_, err = old.owner().Change(t.Context(), admin.Change{BackupChange: admin.BackupChange{BackupRecipient: &recipient}})
 	check(t, err)
-	b, err := old.console().BackUp(t.Context(), "", nil)
+	b, err := old.owner().BackUp(t.Context(), "", nil)
 	check(t, err)
 	request.File = filepath.Join(relay.BackupFolder(old.folder), b.Name)
 	for file, want := range map[string]string{"": "is encrypted", wrong: "does not have the backup's key", request.File: "invalid secret key file"} {
@@ -164,14 +164,14 @@ func TestDamagedBackupNamesOtherPlace(t *testing.T) {
 	r := startRestorer(t)
 	wantAppendAt(t, r.backend, 1)
 	path, recipient := newRecoveryFile(t)
-	_, err := r.console().Change(t.Context(), admin.Change{BackupChange: admin.BackupChange{BackupRecipient: &recipient}})
+	_, err := r.owner().Change(t.Context(), admin.Change{BackupChange: admin.BackupChange{BackupRecipient: &recipient}})
 	check(t, err)
 
 	s3 := buckettest.Start(t)
 	b := admin.Bucket(s3.Config("hearth"))
-	_, err = r.console().(*server.Server).BackUpOffsite(t.Context(), b)
+	_, err = r.owner().(*server.Server).BackUpOffsite(t.Context(), b)
 	check(t, err)
-	local, err := r.console().BackUp(t.Context(), "", nil)
+	local, err := r.owner().BackUp(t.Context(), "", nil)
 	check(t, err)
 	folder := relay.BackupFolder(r.folder)
 	_, err = recovery.Update(path, recovery.Places{Folder: folder, Bucket: b.URL, Endpoint: s3.URL})
@@ -195,7 +195,7 @@ func TestDamagedBackupNamesOtherPlace(t *testing.T) {
 		t.Errorf("choices = %+v, want the folder's backup", p.Choices)
 	}
 
-	list, err := r.console().Backups(t.Context())
+	list, err := r.owner().Backups(t.Context())
 	check(t, err)
 	if len(list.Uncounted) != 1 || !list.Uncounted[0].Damaged {
 		t.Errorf("backups = %+v, want the relay to know of the damage", list)

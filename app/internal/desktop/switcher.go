@@ -32,10 +32,10 @@ type switcher struct {
 
 // backend is a local relay, a relay service or a link.
 type backend struct {
-	console admin.Owner // nil for a link
-	link    *link.Link
-	remote  *remoteConsole // the link's relay
-	close   func() error   // idempotent
+	owner  admin.Owner // nil for a link
+	link   *link.Link
+	remote *remoteOwner // the link's relay
+	close  func() error // idempotent
 }
 
 func newSwitcher(overrides config.Overrides, options server.Options) *switcher {
@@ -69,7 +69,7 @@ func (sw *switcher) startRelay(ctx context.Context) error {
 	if sw.startEmpty {
 		_ = relay.AcceptDatabaseLoss(s.Folder.Value) // or its warning stays
 	}
-	sw.use(backend{console: srv, close: srv.Close}, srv.Failed())
+	sw.use(backend{owner: srv, close: srv.Close}, srv.Failed())
 	return nil
 }
 
@@ -90,7 +90,7 @@ func (sw *switcher) startLink(ctx context.Context, credentials link.Credentials)
 	if err := l.Start(credentials); err != nil {
 		return errors.Join(err, l.Close())
 	}
-	remote := newRemoteConsole(s.Folder.Value, sw.options.Login)
+	remote := newRemoteOwner(s.Folder.Value, sw.options.Login)
 	sw.use(backend{link: l, remote: remote, close: func() error { return errors.Join(remote.Close(), l.Close()) }}, l.Failed())
 	return nil
 }
@@ -148,5 +148,5 @@ func (sw *switcher) Close() error {
 	return sw.current.Load().close()
 }
 
-// Console returns the local relay, or nil while linked.
-func (sw *switcher) Console() admin.Owner { return sw.current.Load().console }
+// LocalRelay returns the local relay, or nil while linked.
+func (sw *switcher) LocalRelay() admin.Owner { return sw.current.Load().owner }

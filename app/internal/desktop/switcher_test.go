@@ -43,7 +43,7 @@ func startSwitcher(t *testing.T, folder string) *switcher {
 // connectTo connects guest with a new code from home.
 func connectTo(t *testing.T, guest, home *switcher) error {
 	t.Helper()
-	srv := home.Console().(*server.Server)
+	srv := home.LocalRelay().(*server.Server)
 	p, err := srv.StartPairing(t.Context(), admin.PairingRequest{})
 	if err != nil {
 		t.Fatal(err)
@@ -53,7 +53,7 @@ func connectTo(t *testing.T, guest, home *switcher) error {
 
 func wantLinked(t *testing.T, sw *switcher) {
 	t.Helper()
-	if sw.Console() != nil {
+	if sw.LocalRelay() != nil {
 		t.Fatal("the local relay is running")
 	}
 	apptest.WantReachable(t, sw.State().URL, true)
@@ -61,7 +61,7 @@ func wantLinked(t *testing.T, sw *switcher) {
 
 func relayID(t *testing.T, sw *switcher) string {
 	t.Helper()
-	o, err := sw.Console().Overview(t.Context())
+	o, err := sw.LocalRelay().Overview(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -104,9 +104,9 @@ func TestSwitchToLinkAndBack(t *testing.T) {
 
 func TestFailedConnectKeepsRelay(t *testing.T) {
 	sw := startSwitcher(t, t.TempDir())
-	srv := sw.Console().(*server.Server)
+	srv := sw.LocalRelay().(*server.Server)
 	attached := new(switcher)
-	attached.current.Store(&backend{console: new(remoteConsole)})
+	attached.current.Store(&backend{owner: new(remoteOwner)})
 	for want, err := range map[string]error{
 		"invalid pairing code": sw.Connect(t.Context(), "1234", srv.State().URL),
 		"code is wrong":        sw.Connect(t.Context(), strings.Repeat("A", 28), srv.State().URL),
@@ -139,7 +139,7 @@ func TestFailedDisconnectKeepsLink(t *testing.T) {
 func TestAdministrator(t *testing.T) {
 	ctx, homeFolder := t.Context(), t.TempDir()
 	home, guest := startSwitcher(t, homeFolder), startSwitcher(t, t.TempDir())
-	srv := home.Console().(*server.Server)
+	srv := home.LocalRelay().(*server.Server)
 	check := func(err error) {
 		t.Helper()
 		if err != nil {

@@ -131,7 +131,7 @@ func (s *startup) showWindow(ctx context.Context) error {
 // windowOptions returns what the window needs to show the started session.
 func (s *startup) windowOptions() (admin.Owner, ui.Options) {
 	sess := s.session.Load()
-	return sess.backend.Console(), ui.Options{
+	return sess.backend.LocalRelay(), ui.Options{
 		Version: s.launcher.Version, Folder: sess.folder, Hidden: s.launcher.Minimized, Service: sess.downHint,
 		Restorer: restorer{s.Reader, sess.folder, sess.backend}, Folders: sess.synced, Phones: sess.phones.Store,
 		Raise: sess.instance.Activated(), Failed: sess.backend.failed, Link: sess.backend,

@@ -42,7 +42,7 @@ func TestSecondKeyIsNeverLent(t *testing.T) {
 	do(t, l, "/admin/keys", "", "Authorization", "Bearer "+l.token).want(t, http.StatusForbidden, "pair this computer again")
 }
 
-func TestAdministratorConsole(t *testing.T) {
+func TestAdministratorOwner(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), apptest.Timeout)
 	defer cancel()

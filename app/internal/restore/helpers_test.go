@@ -104,7 +104,7 @@ func (h *home) sync(o foldersync.Options, content files) synced {
 	h.Helper()
 	s := synced{dir: h.TempDir(), relay: client.Relay{URL: h.url}}
 	if space, stream, ok := strings.Cut(o.Stream, "/"); ok {
-		key, err := h.relay.Console().AddKey(h.Context(), admin.KeyRequest{Name: space, Space: space})
+		key, err := h.relay.Owner().AddKey(h.Context(), admin.KeyRequest{Name: space, Space: space})
 		h.must(err)
 		s.relay.AccessKey = key.Secret
 		o.Stream = stream
@@ -176,7 +176,7 @@ func (h *home) backUp(p backup.Plan) admin.RestoreRequest {
 	}
 	p.Unencrypted = p.Recipient == ""
 	h.must(h.relay.PlanBackups(p, true))
-	_, err := h.relay.Console().BackUp(h.Context(), "", nil)
+	_, err := h.relay.Owner().BackUp(h.Context(), "", nil)
 	h.must(err)
 	return admin.RestoreRequest{File: p.Folder, RecoveryFile: h.key}
 }
@@ -184,7 +184,7 @@ func (h *home) backUp(p backup.Plan) admin.RestoreRequest {
 func (h *home) backUpOffsite(server *buckettest.Server) admin.RestoreRequest {
 	h.Helper()
 	b := admin.Bucket(server.Config("hearth"))
-	_, err := h.relay.Console().BackUpOffsite(h.Context(), b)
+	_, err := h.relay.Owner().BackUpOffsite(h.Context(), b)
 	h.must(err)
 	return admin.RestoreRequest{Bucket: b, RecoveryFile: h.key}
 }

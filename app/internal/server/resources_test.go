@@ -20,7 +20,7 @@ import (
 	"hearth/relay/adminhttp"
 )
 
-// attachedClient returns the console that an attached window uses.
+// attachedClient returns the owner that an attached window uses.
 func attachedClient(t *testing.T, srv *Server) *adminhttp.Client {
 	t.Helper()
 	c := adminhttp.NewClient(func() (url, token string, err error) { return srv.State().URL, srv.State().Token, nil })

@@ -104,14 +104,14 @@ func Start(ctx context.Context, s config.Settings, o Options) (*Server, error) {
 
 	n = mdns.NewNode(r.ID(), s.Folder.Value, o.Logger)
 	srv := &Server{
-		Service:  r.Console(),
+		Service:  r.Owner(),
 		relay:    r,
 		folder:   s.Folder.Value,
 		log:      o.Logger,
 		logs:     o.Logs,
 		login:    o.Login,
 		node:     n,
-		changes:  newBroadcast(r.Console(), n, o.Logs),
+		changes:  newBroadcast(r.Owner(), n, o.Logs),
 		quit:     make(chan struct{}),
 		failed:   make(chan error, 1),
 		settings: s,
@@ -132,7 +132,7 @@ func Start(ctx context.Context, s config.Settings, o Options) (*Server, error) {
 	r.SetShared(values.Share.Value)
 
 	srv.mu.Lock() // the relay's check for problems can now call srv
-	r.SetAdminConsole(srv)
+	r.SetOwner(srv)
 	srv.serve(listeners)
 	err = srv.publishState()
 	srv.mu.Unlock()

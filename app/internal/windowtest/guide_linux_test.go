@@ -155,7 +155,7 @@ func TestGettingStartedGuide(t *testing.T) {
 	laptop.waitForText("Connected to")
 	home.choose("Close")
 
-	transcripts := laptop.blocks("console")
+	transcripts := laptop.blocks("owner")
 	laptop.typeCommands(laptopNet, transcripts[0])
 	home.screen.run(t, "wmctrl", "-r", "Hearth", "-e", "0,40,40,1000,600") // the log's toolbar then has two lines
 	home.choose("Streams")

@@ -28,7 +28,7 @@ type Grant struct {
 	RelayName string `json:"relay_name"`
 
 	// AdminKey is a link's administrator key, which has the owner's rights while the device is an
-	// administrator. Older relays send none.
+	// administrator.
 	AdminKey string `json:"admin_key,omitempty"`
 
 	// CA is the certificate of the relay's local CA as PEM, for clients that cannot pin the identity.

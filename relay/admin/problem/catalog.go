@@ -6,7 +6,7 @@ import (
 	"hearth/relay/admin"
 )
 
-// Codes of the problems that have no constant in package console. A code never changes.
+// Codes of the problems that have no constant in package admin. A code never changes.
 const (
 	Corrupt         = "corrupt"
 	DatabaseFailing = "database_failing"

@@ -36,7 +36,7 @@ func (f fixture) redeem(code string, request pairing.Request) (pairing.Grant, er
 
 func (f fixture) code(request admin.PairingRequest) string {
 	f.SetShared(true)
-	p, err := f.Console().StartPairing(f.ctx, request)
+	p, err := f.Owner().StartPairing(f.ctx, request)
 	f.check(err)
 	return p.Code
 }
@@ -55,7 +55,7 @@ func (f fixture) link(request admin.PairingRequest, previous string) linked {
 }
 
 func (f fixture) setAdmin(id string, on bool) error {
-	return f.Console().SetAdmin(f.ctx, id, on)
+	return f.Owner().SetAdmin(f.ctx, id, on)
 }
 
 func (f fixture) wantError(err error, text string) {
@@ -177,7 +177,7 @@ func TestWhoCanBeAdministrator(t *testing.T) {
 	f.wantError(err, "for an administrator")
 	_, err = f.redeem(code, pairing.Request{Name: "first", Link: true})
 	f.check(err)
-	_, err = f.Console().StartPairing(f.ctx, admin.PairingRequest{Admin: true, Access: admin.AccessRead})
+	_, err = f.Owner().StartPairing(f.ctx, admin.PairingRequest{Admin: true, Access: admin.AccessRead})
 	f.wantError(err, "read-only")
 	f.wantError(f.setAdmin(f.link(admin.PairingRequest{Access: admin.AccessRead}, "").id, true), "read-only")
 	f.wantError(f.setAdmin("00000000", true), "not found")

@@ -33,7 +33,7 @@ func TestOnlyRelaysComputerReplacesCA(t *testing.T) {
 	}
 
 	f.want(f.do(f.OwnerToken(), replace, "{}"), 200, "ca-key.pem.replaced-1")
-	info, err := f.Console().ShareInfo(f.ctx)
+	info, err := f.Owner().ShareInfo(f.ctx)
 	f.check(err)
 	if f.trusts(laptop.CA) || !f.trusts(info.CA) {
 		t.Error("a new handshake does not use the new CA")

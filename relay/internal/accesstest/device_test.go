@@ -57,7 +57,7 @@ func TestDeviceRouteReportsOffsiteBackup(t *testing.T) {
 	}
 	plan := backup.Plan{Bucket: buckettest.Start(t).Config("relay"), Recipient: identity.Recipient().String()}
 	f := start(t, t.TempDir(), relay.Options{Offsite: plan})
-	made, err := f.Console().BackUpOffsite(t.Context(), admin.Bucket{})
+	made, err := f.Owner().BackUpOffsite(t.Context(), admin.Bucket{})
 	f.check(err)
 
 	var s admin.DeviceStatus

@@ -64,7 +64,7 @@ func (f fixture) forwarded(baseURL string) fixture {
 
 func (f fixture) wantForwarderWarning(want bool) {
 	f.t.Helper()
-	o, err := f.Console().Overview(f.ctx)
+	o, err := f.Owner().Overview(f.ctx)
 	f.check(err)
 	got := slices.ContainsFunc(o.Warnings, func(w admin.Warning) bool {
 		return w.Code == admin.WarningForwarded && strings.Contains(w.Advice, "require_keys")
@@ -105,7 +105,7 @@ func TestForwardedClientsAreNetworkClients(t *testing.T) {
 	}
 
 	// A revoked device gains nothing by leaving out its key.
-	f.check(f.Console().RevokeKey(f.ctx, key.ID))
+	f.check(f.Owner().RevokeKey(f.ctx, key.ID))
 	for _, device := range devices {
 		f.want(device.do(key.Secret, "GET "+notes, ""), 401, "revoked")
 		f.want(device.do("", "GET "+notes, "", "Hearth-Space", "home"), 401, "requires a key")

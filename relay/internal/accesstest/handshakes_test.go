@@ -64,7 +64,7 @@ func (f fixture) wantHandshakeRow(after time.Time, text string, routine bool) {
 }
 
 func (f fixture) roots() *x509.CertPool {
-	info, err := f.Console().ShareInfo(f.ctx)
+	info, err := f.Owner().ShareInfo(f.ctx)
 	f.check(err)
 	roots := x509.NewCertPool()
 	roots.AppendCertsFromPEM([]byte(info.CA))

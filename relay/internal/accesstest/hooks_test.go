@@ -29,14 +29,14 @@ import (
 func (f fixture) addHook(spec admin.HookSpec) string {
 	f.t.Helper()
 	spec.Stream = cmp.Or(spec.Stream, "house")
-	hook, err := f.Console().AddHook(f.ctx, spec)
+	hook, err := f.Owner().AddHook(f.ctx, spec)
 	f.check(err)
 	return hook.URL
 }
 
 func (f fixture) hooks() []admin.Hook {
 	f.t.Helper()
-	list, err := f.Console().ListHooks(f.ctx)
+	list, err := f.Owner().ListHooks(f.ctx)
 	f.check(err)
 	return list
 }
@@ -105,7 +105,7 @@ func TestHookRateAndQuota(t *testing.T) {
 	if r := f.want(f.do("", slow, ""), 429, "this hook is limited"); r.header.Get("Retry-After") == "" {
 		t.Error("Retry-After is missing")
 	}
-	refusals, err := f.Console().Refusals(f.ctx)
+	refusals, err := f.Owner().Refusals(f.ctx)
 	f.check(err)
 	if title := admin.Explain(refusals[0]).Title; !strings.Contains(title, "hook “slow”") {
 		t.Errorf("%q does not name the hook", title)
@@ -191,9 +191,9 @@ func TestHookTokenStaysSecret(t *testing.T) {
 	} {
 		f.do("", "GET "+target, "")
 	}
-	refusals, err := f.Console().Refusals(f.ctx)
+	refusals, err := f.Owner().Refusals(f.ctx)
 	f.check(err)
-	places := map[string][]byte{"the console": fmt.Append(nil, refusals, f.hooks(), f.do("", "GET /metrics", ""))}
+	places := map[string][]byte{"the owner": fmt.Append(nil, refusals, f.hooks(), f.do("", "GET /metrics", ""))}
 	backup := f.BackUp(t)
 	f.Stop(t)
 	files, err := filepath.Glob(filepath.Join(dir, "*"))
@@ -214,7 +214,7 @@ func TestHookDeletedDuringUpload(t *testing.T) {
 	body, upload := io.Pipe()
 	go func() {
 		_, err := io.WriteString(upload, "x") // returns when the relay reads it
-		upload.CloseWithError(cmp.Or(err, f.Console().DeleteHook(f.ctx, "A")))
+		upload.CloseWithError(cmp.Or(err, f.Owner().DeleteHook(f.ctx, "A")))
 	}()
 	f.want(f.serveFrom("127.0.0.1", f.URL+path, body), 404, "deleted")
 }
@@ -243,7 +243,7 @@ func TestInvalidHooks(t *testing.T) {
 		"invalid header":     {Name: "a", Stream: "s", TypeHeader: "X-Event:"},
 		"credentials":        {Name: "a", Stream: "s", IDHeader: "Authorization"},
 	} {
-		if _, err := f.Console().AddHook(f.ctx, spec); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := f.Owner().AddHook(f.ctx, spec); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%+v: got %v, want %q", spec, err, want)
 		}
 	}
@@ -259,7 +259,7 @@ func TestRestoreKeepsHookDeletions(t *testing.T) {
 	add("leaked")
 	full := f.BackUp(t)
 	add("newer")
-	f.check(f.Console().DeleteHook(f.ctx, "leaked"))
+	f.check(f.Owner().DeleteHook(f.ctx, "leaked"))
 	f.Stop(t)
 
 	named := func(list []admin.Hook, names string) bool {

@@ -41,11 +41,11 @@ func TestRevocationEndsConnections(t *testing.T) {
 	mcpEvents, err := f.open(key.Secret, "GET /mcp", nil, f.session(key.Secret)...)
 	f.check(err)
 	relaytest.Eventually(t, "open connections", func() bool {
-		o, _ := f.Console().Overview(f.ctx)
+		o, _ := f.Owner().Overview(f.ctx)
 		return o.Waiting == 2 && f.keys()[0].Waiting == 5 // two polls, two sockets and MCP
 	})
 
-	f.check(f.Console().RevokeKey(f.ctx, key.ID))
+	f.check(f.Owner().RevokeKey(f.ctx, key.ID))
 	for i := range cap(responses) {
 		if i == cap(responses)-1 {
 			io.WriteString(uploader, `"late"}`)
@@ -71,9 +71,9 @@ func TestRevocationEndsConnections(t *testing.T) {
 	before := f.keys()[1]
 	f.Stop(t)
 	f = start(t, dir, relay.Options{})
-	saved, _ := f.Console().Refusals(f.ctx)
+	saved, _ := f.Owner().Refusals(f.ctx)
 	f.want(f.do(key.Secret, "GET /v1/streams/notes/entries", ""), 401, "revoked")
-	if refusals, _ := f.Console().Refusals(f.ctx); len(refusals) != len(saved)+1 || refusals[0].Key != key.ID {
+	if refusals, _ := f.Owner().Refusals(f.ctx); len(refusals) != len(saved)+1 || refusals[0].Key != key.ID {
 		t.Errorf("refusals = %+v, want a new one with key %s", refusals, key.ID)
 	}
 	if after := f.keys()[1]; after.LastSeen.IsZero() || after.Traffic != before.Traffic || after.Traffic < uint64(len(publishCommand)) {
@@ -105,7 +105,7 @@ func TestRevocationRefusesStartedAppend(t *testing.T) {
 	io.WriteString(uploader, body[:1])
 	relaytest.Eventually(t, "the request to be admitted", func() bool { return !f.keys()[0].LastSeen.IsZero() })
 
-	f.check(f.Console().RevokeKey(f.ctx, key.ID))
+	f.check(f.Owner().RevokeKey(f.ctx, key.ID))
 	io.WriteString(uploader, body[1:])
 	uploader.Close()
 	f.want(<-result, 401, "revoked")
@@ -171,7 +171,7 @@ func TestKeysStaySecret(t *testing.T) {
 		c := f.follow(nil, key.Secret)
 		f.readUntil(c, "welcome")
 		c.CloseNow()
-		f.check(f.Console().RevokeKey(f.ctx, key.ID))
+		f.check(f.Owner().RevokeKey(f.ctx, key.ID))
 	}
 	for _, path := range []string{"/admin/keys", "/admin/refusals", "/admin/activity", "/metrics"} {
 		log.WriteString(f.want(f.do(f.OwnerToken(), "GET "+path, ""), 200, "").body)

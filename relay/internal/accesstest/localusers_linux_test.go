@@ -33,7 +33,7 @@ func TestOtherUserNeedsKey(t *testing.T) {
 	}
 	f.want(f.readUntil(other.follow(nil, ""), "welcome"), 4401, otherUser)
 
-	refusals, err := f.Console().Refusals(f.ctx)
+	refusals, err := f.Owner().Refusals(f.ctx)
 	f.check(err)
 	e := admin.Explain(refusals[0])
 	if !strings.Contains(e.What, "user daemon") || !strings.Contains(e.Advice, "local_users") {

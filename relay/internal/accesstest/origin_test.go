@@ -47,7 +47,7 @@ func TestForeignOriginAccess(t *testing.T) {
 
 func checkForeignRoutes(f fixture) {
 	revoked := f.addKey(admin.KeyRequest{Name: "revoked"})
-	f.check(f.Console().RevokeKey(f.ctx, revoked.ID))
+	f.check(f.Owner().RevokeKey(f.ctx, revoked.ID))
 	administrator := f.link(asAdmin, "")
 	page, pinned := f.page(foreignOrigin), f.pinned().page(foreignOrigin)
 	fill := strings.NewReplacer("{stream_id}/{identity}", f.seedBlob(), "{blob_id}", privateBlob, "{stream_id}", "house",
@@ -148,7 +148,7 @@ func TestForeignOriginFollowsOnlyOpaqueStreams(t *testing.T) {
 	c := follow(app.Secret)
 	f.want(page.do(app.Secret, "POST /v1/streams/house/entries", batch("abc")), 200, "")
 	f.want(f.readUntil(c, "YWJj"), 200, "")
-	f.check(f.Console().RevokeKey(f.ctx, app.ID))
+	f.check(f.Owner().RevokeKey(f.ctx, app.ID))
 	f.want(f.readUntil(c, "never"), 4401, "revoked")
 }
 
@@ -166,7 +166,7 @@ func TestKeylessPagesDisturbNobody(t *testing.T) {
 	}
 	f.want(f.readUntil(page.follow(nil, ""), "welcome"), 4401, "needs an access key")
 
-	list, err := f.Console().Refusals(f.ctx)
+	list, err := f.Owner().Refusals(f.ctx)
 	f.check(err)
 	if len(list) != 2 || list[0].Times != 301 || list[0].Space != "" || !admin.Explain(list[0]).Routine {
 		t.Errorf("got %+v, want one routine item without a space, and the real refusal", list)

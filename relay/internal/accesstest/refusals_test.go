@@ -15,7 +15,7 @@ import (
 
 func (f fixture) refusals() []admin.Refusal {
 	f.t.Helper()
-	list, err := f.Console().Refusals(f.ctx)
+	list, err := f.Owner().Refusals(f.ctx)
 	f.check(err)
 	return list
 }

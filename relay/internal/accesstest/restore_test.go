@@ -24,7 +24,7 @@ func TestRestoreKeepsRevocations(t *testing.T) {
 	}
 	full := f.BackUp(t)
 	keys["newer"] = f.addKey(admin.KeyRequest{Name: "newer"})
-	f.check(f.Console().RevokeKey(f.ctx, keys["stolen"].ID))
+	f.check(f.Owner().RevokeKey(f.ctx, keys["stolen"].ID))
 	f.Stop(t)
 
 	names := func(list []admin.Key) (names []string) {
@@ -67,7 +67,7 @@ func TestOnlyEncryptedBackupsCarryIdentityAndCA(t *testing.T) {
 	}
 	ca := func(f fixture) string {
 		f.SetShared(true)
-		info, err := f.Console().ShareInfo(f.ctx)
+		info, err := f.Owner().ShareInfo(f.ctx)
 		f.check(err)
 		return info.CA
 	}

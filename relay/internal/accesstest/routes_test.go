@@ -132,7 +132,7 @@ var privateBlob = fmt.Sprintf("%x", sha256.Sum256([]byte(private)))
 // seedBlob stores a blob in the default space and returns the name and identity of its stream.
 func (f fixture) seedBlob() string {
 	f.want(f.do(f.OwnerToken(), "POST /v1/streams/"+private+"/entries", batch("x")), 200, "")
-	s, err := f.Console().Stream(f.ctx, admin.StreamRef{Space: "default", Name: private})
+	s, err := f.Owner().Stream(f.ctx, admin.StreamRef{Space: "default", Name: private})
 	f.check(err)
 	path := private + "/" + s.Identity
 	f.want(f.do(f.OwnerToken(), "PUT /blobs/v1/streams/"+path+"/"+privateBlob, private), 200, "")
@@ -150,7 +150,7 @@ func TestRouteAccess(t *testing.T) {
 		}
 	}
 	revoked := f.addKey(admin.KeyRequest{Name: "revoked"})
-	f.check(f.Console().RevokeKey(f.ctx, revoked.ID))
+	f.check(f.Owner().RevokeKey(f.ctx, revoked.ID))
 	credentials := []struct{ name, key string }{
 		{"no key", ""},
 		{"read", f.addKey(admin.KeyRequest{Name: "read", Access: admin.AccessRead}).Secret},
@@ -162,7 +162,7 @@ func TestRouteAccess(t *testing.T) {
 	administrator, dormant := f.link(asAdmin, ""), f.link(admin.PairingRequest{}, "")
 	demoted, stolen := f.link(asAdmin, ""), f.link(asAdmin, "")
 	f.check(f.setAdmin(demoted.id, false))
-	f.check(f.Console().RevokeKey(f.ctx, stolen.id))
+	f.check(f.Owner().RevokeKey(f.ctx, stolen.id))
 	fill := strings.NewReplacer("{stream_id}/{identity}", f.seedBlob(), "{blob_id}", privateBlob,
 		"{stream_id}/entries", "notes/entries", "{stream_id}", "house", "{name}", private, "{run_id}", f.seed(),
 		"/wait", "/wait?watch=notes&timeout=0", "/explain", "/explain?seq=1", "/hooks/{token}", f.addHook(admin.HookSpec{Name: "hook"}))

@@ -57,14 +57,14 @@ func (f fixture) check(err error) {
 
 func (f fixture) addKey(r admin.KeyRequest) admin.NewKey {
 	f.t.Helper()
-	key, err := f.Console().AddKey(f.ctx, r)
+	key, err := f.Owner().AddKey(f.ctx, r)
 	f.check(err)
 	return key
 }
 
 func (f fixture) keys() []admin.Key {
 	f.t.Helper()
-	keys, err := f.Console().Keys(f.ctx)
+	keys, err := f.Owner().Keys(f.ctx)
 	f.check(err)
 	return keys
 }

@@ -25,14 +25,14 @@ func TestWithdrawalReachesBackup(t *testing.T) {
 				o := relay.Options{Backups: backup.Plan{Every: 24 * time.Hour, Keep: 1}}
 				f := start(t, dir, o)
 				laptop := f.link(asAdmin, "")
-				editor := f.Console()
+				editor := f.Owner()
 				_, err := editor.AddHook(f.ctx, admin.HookSpec{Name: "door", Stream: "house"})
 				f.check(err)
 				if _, err := os.Stat(filepath.Join(dir, "backup-due")); err == nil {
 					t.Error("a new key or hook has made a backup due")
 				}
 
-				regular, err := f.Console().BackUp(f.ctx, "", nil)
+				regular, err := f.Owner().BackUp(f.ctx, "", nil)
 				f.check(err)
 				if state == "running" {
 					f.check(withdraw(f, editor, laptop.id))
@@ -44,7 +44,7 @@ func TestWithdrawalReachesBackup(t *testing.T) {
 
 				var backups admin.Backups
 				waittest.Eventually(t, time.Millisecond, "the interim backup", func() bool {
-					backups, err = f.Console().Backups(f.ctx)
+					backups, err = f.Owner().Backups(f.ctx)
 					f.check(err)
 					return !backups.Running && len(backups.Kept) > 0 && backups.Kept[0].Interim
 				})
@@ -55,7 +55,7 @@ func TestWithdrawalReachesBackup(t *testing.T) {
 				restored := t.TempDir()
 				relaytest.Restore(t, relay.Restore{File: filepath.Join(backups.Folder, backups.Kept[0].Name)}, restored)
 				f = start(t, restored, relay.Options{})
-				hooks, err := f.Console().ListHooks(f.ctx)
+				hooks, err := f.Owner().ListHooks(f.ctx)
 				f.check(err)
 				active := f.keys()[0].Active(time.Now())
 				if active == (name == "revocation") || (len(hooks) == 0) != (name == "hook") {

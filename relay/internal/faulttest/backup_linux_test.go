@@ -29,7 +29,7 @@ func TestFailingShare(t *testing.T) {
 	if err := srv.PlanBackups(plan, false); err != nil {
 		t.Fatal(err)
 	}
-	c := srv.Console()
+	c := srv.Owner()
 	first, err := c.BackUp(t.Context(), "", nil)
 	if err != nil {
 		t.Fatal(err)
@@ -88,13 +88,13 @@ func TestHangingShare(t *testing.T) {
 	share.fail(fault{opHang, ".part", syscall.EIO})
 	ended := make(chan error, 1)
 	go func() {
-		_, err := srv.Console().BackUp(context.Background(), "", nil)
+		_, err := srv.Owner().BackUp(context.Background(), "", nil)
 		ended <- err
 	}()
 	for share.hits.Load() == 0 {
 		time.Sleep(time.Millisecond)
 	}
-	if b, err := srv.Console().Backups(t.Context()); err != nil || !b.Running {
+	if b, err := srv.Owner().Backups(t.Context()); err != nil || !b.Running {
 		t.Errorf("Backups = %+v, %v; want running", b, err)
 	}
 	if status := srv.Append(t, "notes", 1, []byte("one")); status != http.StatusOK {

@@ -122,7 +122,7 @@ func TestWALIsBoundedWithSlowReaders(t *testing.T) {
 	checks := 0
 	background.Go(func() {
 		for ; ; checks++ {
-			v, err := srv.Console().Verify(t.Context(), admin.StreamRef{}, nil)
+			v, err := srv.Owner().Verify(t.Context(), admin.StreamRef{}, nil)
 			if err != nil || !v.Sound() {
 				t.Errorf("Verify = %+v, %v", v, err)
 			}
@@ -162,7 +162,7 @@ func TestWALIsBoundedWithSlowReaders(t *testing.T) {
 		t.Fatal(err)
 	}
 	again := relaytest.Start(t, alone)
-	v, err := again.Console().Verify(t.Context(), admin.StreamRef{}, nil)
+	v, err := again.Owner().Verify(t.Context(), admin.StreamRef{}, nil)
 	if err != nil || !v.Sound() || v.Entries != batches+1 {
 		t.Errorf("Verify of the copied file = %+v, %v", v, err)
 	}

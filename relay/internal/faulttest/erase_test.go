@@ -89,11 +89,11 @@ func filesWith(t *testing.T, root, text string) (found []string) {
 func checkAllOrNothing(t *testing.T, root, dir string) (erased bool) {
 	t.Helper()
 	srv := relaytest.Start(t, dir)
-	v, err := srv.Console().Verify(t.Context(), admin.StreamRef{}, nil)
+	v, err := srv.Owner().Verify(t.Context(), admin.StreamRef{}, nil)
 	if err != nil || !v.Sound() || srv.Stream(t, "notes").Blobs != 1 {
 		t.Fatalf("Verify = %+v, %v", v, err)
 	}
-	_, err = srv.Console().Stream(t.Context(), relaytest.Ref("diary"))
+	_, err = srv.Owner().Stream(t.Context(), relaytest.Ref("diary"))
 	erased = errors.Is(err, admin.ErrNotFound)
 	if blocked := srv.Append(t, "diary", 1, []byte("more")) == http.StatusForbidden; blocked != erased {
 		t.Errorf("erased = %v, but blocked = %v", erased, blocked)
@@ -238,12 +238,12 @@ func TestErasedNameIsBlocked(t *testing.T) {
 	srv := relaytest.Start(t, dir)
 	doors := relaytest.Ref("doors")
 	putRule := func(name, stream, action string) error {
-		_, err := srv.Console().PutRule(ctx, relaytest.Ref(stream),
+		_, err := srv.Owner().PutRule(ctx, relaytest.Ref(stream),
 			fmt.Sprintf("name: %s\nwhen: {filter: {kind: on, types: [opened]}}\nthen: %s", name, action))
 		return err
 	}
 	const notify = "{action: notify, params: {title: Door}}"
-	owner := func() admin.Service { return srv.Console() }
+	owner := func() admin.Service { return srv.Owner() }
 	waitForRun := func(rule string, status admin.RunStatus) (list admin.RunList) {
 		relaytest.Eventually(t, rule+" has run", func() bool {
 			list, _ = owner().RuleRuns(ctx, admin.RunQuery{Rule: rule, Status: []admin.RunStatus{status}, Limit: 1})
@@ -287,7 +287,7 @@ func TestErasedNameIsBlocked(t *testing.T) {
 	response.Body.Close()
 	wantRefusal("hook", string(body))
 
-	_, err = srv.Console().Import(ctx, bytes.NewReader(archive))
+	_, err = srv.Owner().Import(ctx, bytes.NewReader(archive))
 	wantRefusal("import", fmt.Sprint(err))
 
 	if err := putRule("new", "doors", notify); err == nil || !strings.Contains(err.Error(), "was erased") {

@@ -63,7 +63,7 @@ func importInto(t *testing.T, dir string, file []byte) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, err = r.Console().Import(t.Context(), bytes.NewReader(file))
+	_, err = r.Owner().Import(t.Context(), bytes.NewReader(file))
 	if err := errors.Join(err, r.Shutdown(context.Background())); err != nil {
 		t.Fatal(err)
 	}
@@ -83,7 +83,7 @@ func checkKilledImport(t *testing.T, dir string, from *relaytest.Server, file []
 	}()
 	for _, name := range []string{"first", "known", "last"} {
 		whole := from.Stream(t, name)
-		s, err := r.Console().Stream(t.Context(), relaytest.Ref(name))
+		s, err := r.Owner().Stream(t.Context(), relaytest.Ref(name))
 		missing := errors.Is(err, admin.ErrNotFound) && name != "known"
 		if !missing && (err != nil || s.Head != whole.Head && (name != "known" || s.Head != 1)) {
 			t.Errorf("%s has head %d, %v; want complete or unchanged", name, s.Head, err)
@@ -92,14 +92,14 @@ func checkKilledImport(t *testing.T, dir string, from *relaytest.Server, file []
 	if _, err := os.Stat(filepath.Join(dir, "import.part")); !errors.Is(err, os.ErrNotExist) {
 		t.Errorf("spool file: got %v, want ErrNotExist", err)
 	}
-	v, err := r.Console().Verify(t.Context(), admin.StreamRef{}, nil)
+	v, err := r.Owner().Verify(t.Context(), admin.StreamRef{}, nil)
 	if err != nil || !v.Sound() {
 		t.Errorf("Verify = %+v, %v", v, err)
 	}
-	if _, err := r.Console().Import(t.Context(), bytes.NewReader(file)); err != nil {
+	if _, err := r.Owner().Import(t.Context(), bytes.NewReader(file)); err != nil {
 		t.Error(err)
 	}
-	v, err = r.Console().Verify(t.Context(), admin.StreamRef{}, nil)
+	v, err = r.Owner().Verify(t.Context(), admin.StreamRef{}, nil)
 	if err != nil || !v.Sound() || v.Entries != 10 {
 		t.Errorf("Verify = %+v, %v", v, err)
 	}

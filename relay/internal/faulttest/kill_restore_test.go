@@ -67,7 +67,7 @@ func TestKilledDuringBackup(t *testing.T) {
 	dir, folder := t.TempDir(), t.TempDir()
 	srv := relaytest.Start(t, dir)
 	fill(t, srv, "end")
-	if _, err := srv.Console().BackUp(t.Context(), folder, nil); err != nil {
+	if _, err := srv.Owner().BackUp(t.Context(), folder, nil); err != nil {
 		t.Fatal(err)
 	}
 	srv.Stop(t)
@@ -148,11 +148,11 @@ func TestKilledDuringRestore(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		v, err := r.Console().Verify(t.Context(), admin.StreamRef{}, nil)
+		v, err := r.Owner().Verify(t.Context(), admin.StreamRef{}, nil)
 		if err != nil || !v.Sound() {
 			t.Fatalf("Verify = %+v, %v", v, err)
 		}
-		_, err = r.Console().Stream(t.Context(), admin.StreamRef{Space: "default", Name: "mine"})
+		_, err = r.Owner().Stream(t.Context(), admin.StreamRef{Space: "default", Name: "mine"})
 		restored := errors.Is(err, admin.ErrNotFound)
 		if err := r.Shutdown(t.Context()); err != nil {
 			t.Fatal(err)

@@ -176,6 +176,6 @@ func importFile(ctx context.Context, file, dir string) error {
 	if err != nil {
 		return err
 	}
-	_, err = r.Console().Import(ctx, f)
+	_, err = r.Owner().Import(ctx, f)
 	return errors.Join(err, r.Shutdown(ctx))
 }

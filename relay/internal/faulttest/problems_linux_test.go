@@ -48,7 +48,7 @@ func wantProblem(t *testing.T, dir, title string) {
 	channel, reported := startChannel(t, title)
 	var o relay.Options
 	o.Automations.Actions.Channels = map[string]actions.Channel{"phone": {Type: admin.ChannelNtfy, URL: channel.URL, Topic: "house", Problems: true}}
-	if _, err := relaytest.StartWith(t, dir, o).Console().Verify(t.Context(), admin.StreamRef{}, func(_, _ uint64) {}); err != nil {
+	if _, err := relaytest.StartWith(t, dir, o).Owner().Verify(t.Context(), admin.StreamRef{}, func(_, _ uint64) {}); err != nil {
 		t.Fatal(err)
 	}
 	relaytest.Eventually(t, title, reported)
@@ -103,7 +103,7 @@ func TestFullDiskEnds(t *testing.T) {
 	disk := t.TempDir()
 	mounttest.Tmpfs(t, disk, "16m")
 	srv := relaytest.Start(t, filepath.Join(disk, "data"))
-	isFull := func() bool { return adminservice.Problems(t.Context(), srv.Console()).Has(problem.DiskFull) }
+	isFull := func() bool { return adminservice.Problems(t.Context(), srv.Owner()).Has(problem.DiskFull) }
 
 	_ = os.WriteFile(filepath.Join(disk, "filler"), make([]byte, 16<<20), 0o600) // it does not fit
 	if status := srv.Append(t, "notes", 1, []byte("a")); status != http.StatusInsufficientStorage || !isFull() {

@@ -52,7 +52,7 @@ func (h *household) testNewestBackup(t *testing.T) {
 func (h *household) testGuestBackup(t *testing.T) {
 	srv := relaytest.Start(t, h.with(t, h.database))
 	srv.Append(t, "notes", 2, []byte(note(161)))
-	owner := srv.Console()
+	owner := srv.Owner()
 	keys, err := owner.Keys(t.Context())
 	noError(t, err)
 	laptop := slices.IndexFunc(keys, func(k admin.Key) bool { return k.Name == "laptop" })

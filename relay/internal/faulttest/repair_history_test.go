@@ -92,7 +92,7 @@ func (h *history) start(t *testing.T) {
 	h.srv.SetSystemEvents([]reflex.SystemEventKind{reflex.StreamsCreated})
 }
 
-func (h *history) owner() admin.Service { return h.srv.Console() }
+func (h *history) owner() admin.Service { return h.srv.Owner() }
 
 func (h *history) read(t *testing.T) []byte {
 	t.Helper()
@@ -195,7 +195,7 @@ func settleRules(t *testing.T, srv *relaytest.Server, streams ...string) {
 func (h *history) waitForAbsence(t *testing.T) {
 	t.Helper()
 	relaytest.Eventually(t, "the absence has fired", func() bool {
-		list, err := h.srv.Console().RuleRuns(t.Context(), admin.RunQuery{Rule: "quiet", Limit: 1})
+		list, err := h.srv.Owner().RuleRuns(t.Context(), admin.RunQuery{Rule: "quiet", Limit: 1})
 		return err == nil && len(list.Runs) > 0
 	})
 	settleRules(t, h.srv, "rooms")

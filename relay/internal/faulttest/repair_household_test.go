@@ -42,7 +42,7 @@ func newHousehold(t *testing.T) *household {
 	addStream(t, h.dir, "photos", keptText)
 	srv := relaytest.Start(t, h.dir)
 	srv.SetSystemEvents([]reflex.SystemEventKind{reflex.StreamsCreated})
-	owner := srv.Console()
+	owner := srv.Owner()
 	doors := relaytest.Ref("doors")
 
 	var stolen admin.NewKey
@@ -138,7 +138,7 @@ func waitForCreation(t *testing.T, srv *relaytest.Server, stream string) {
 func waitForRuns(t *testing.T, srv *relaytest.Server, n int) {
 	t.Helper()
 	relaytest.Eventually(t, fmt.Sprint(n, " runs have succeeded"), func() bool {
-		list, err := srv.Console().RuleRuns(t.Context(), admin.RunQuery{Rule: "third", Limit: 100})
+		list, err := srv.Owner().RuleRuns(t.Context(), admin.RunQuery{Rule: "third", Limit: 100})
 		unfinished := slices.ContainsFunc(list.Runs, func(r admin.Run) bool { return r.Status != admin.RunSucceeded })
 		return err == nil && len(list.Runs) == n && !unfinished
 	})

@@ -207,7 +207,7 @@ func (s *pageSweep) checkRepaired(t *testing.T, dir string, d pageDamage, report
 	}
 	noError(t, srv.PlanBackups(backup.Plan{Keep: 1, Incremental: true}, false))
 	for range 2 {
-		_, err := srv.Console().BackUp(t.Context(), "", nil)
+		_, err := srv.Owner().BackUp(t.Context(), "", nil)
 		noError(t, err)
 	}
 
@@ -319,7 +319,7 @@ func checkRules(t *testing.T, srv *relaytest.Server, start time.Time, report adm
 	}
 	settleRules(t, srv, "rooms")
 
-	list, err := srv.Console().RuleRuns(t.Context(), admin.RunQuery{Limit: 100})
+	list, err := srv.Owner().RuleRuns(t.Context(), admin.RunQuery{Limit: 100})
 	noError(t, err)
 	ends := 0
 	for _, run := range list.Runs {

@@ -353,7 +353,7 @@ func (h *household) testUnfinishedRuns(t *testing.T) {
 
 	srv := relaytest.Start(t, dir)
 	relaytest.Eventually(t, "the first run has ended", func() bool {
-		list, err := srv.Console().RuleRuns(t.Context(), admin.RunQuery{Status: []admin.RunStatus{admin.RunRunning}, Limit: 1})
+		list, err := srv.Owner().RuleRuns(t.Context(), admin.RunQuery{Status: []admin.RunStatus{admin.RunRunning}, Limit: 1})
 		return err == nil && len(list.Runs) == 0
 	})
 }

@@ -16,7 +16,7 @@ import (
 func TestBrowserOpensWelcomePage(t *testing.T) {
 	needtest.Program(t, "certutil")
 	srv := relaytest.Start(t, t.TempDir())
-	info, err := srv.Console().ShareInfo(t.Context())
+	info, err := srv.Owner().ShareInfo(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -44,7 +44,7 @@ func TestBrowserOpensWelcomePage(t *testing.T) {
 			t.Errorf("%s shows %q", url, text)
 		}
 	}
-	if refusals, err := srv.Console().Refusals(t.Context()); err != nil || len(refusals) > 0 {
+	if refusals, err := srv.Owner().Refusals(t.Context()); err != nil || len(refusals) > 0 {
 		t.Errorf("refusals %+v, %v", refusals, err)
 	}
 }

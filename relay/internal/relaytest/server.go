@@ -83,7 +83,7 @@ func (srv *Server) Append(t *testing.T, stream string, epoch uint32, entries ...
 // Stream returns a stream of the default space.
 func (srv *Server) Stream(t T, name string) admin.Stream {
 	t.Helper()
-	s, err := srv.Console().Stream(context.Background(), Ref(name))
+	s, err := srv.Owner().Stream(context.Background(), Ref(name))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -123,7 +123,7 @@ func (srv *Server) ReadCode(t *testing.T, stream, cursor string) string {
 func (srv *Server) BackUp(t *testing.T) string {
 	t.Helper()
 	folder := t.TempDir()
-	b, err := srv.Console().BackUp(t.Context(), folder, nil)
+	b, err := srv.Owner().BackUp(t.Context(), folder, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -148,7 +148,7 @@ func (srv *Server) Export(t T, names ...string) []byte {
 		refs = append(refs, Ref(name))
 	}
 	var out bytes.Buffer
-	if err := srv.Console().Export(context.Background(), &out, refs); err != nil {
+	if err := srv.Owner().Export(context.Background(), &out, refs); err != nil {
 		t.Fatal(err)
 	}
 	return out.Bytes()
@@ -157,7 +157,7 @@ func (srv *Server) Export(t T, names ...string) []byte {
 // Import imports an archive, which must succeed.
 func (srv *Server) Import(t T, file []byte) []admin.Imported {
 	t.Helper()
-	streams, err := srv.Console().Import(context.Background(), bytes.NewReader(file))
+	streams, err := srv.Owner().Import(context.Background(), bytes.NewReader(file))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -48,7 +48,7 @@ type Store interface {
 }
 
 // New returns an Observer for the store s in the data folder dir. It reports
-// refusals to table and events, and calls changed when the console should refresh.
+// refusals to table and events, and calls changed when the window should refresh.
 func New(dir string, s Store, table *fetches.Table, events *systemevents.Publisher, logger *slog.Logger, changed func()) *Observer {
 	o := &Observer{store: s, fetches: table, logger: logger, metrics: newMetrics(), changed: changed, systemEvents: events}
 	o.refusalFile = filepath.Join(dir, refusalFileName)

@@ -107,7 +107,7 @@ func (o *Observer) Followed(ctx context.Context, v access.Client, ref store.Ref,
 	o.changed()
 }
 
-// eventActions maps reflexr.v1 actions to console actions.
+// eventActions maps reflexr.v1 actions to those of package admin.
 var eventActions = map[reflexhttp.Action]admin.Action{
 	reflexhttp.Publish: admin.ActionWrite,
 	reflexhttp.Command: admin.ActionWrite,
@@ -124,7 +124,7 @@ func (o reflexObserver) Refused(ctx context.Context, r reflexhttp.Refusal) {
 		Action: eventActions[r.Action], Stream: r.Stream, Hook: r.Hook, Limit: uint64(r.Rejection.Limit),
 		Method: r.Method, Path: r.Path,
 	}
-	// The console shows the guard's code, which is more specific than the rejection.
+	// The owner sees the guard's code, which is more specific than the rejection.
 	if e, ok := errors.AsType[*guard.RefusedError](r.Err); ok {
 		out.Code = e.Code
 	}

@@ -49,7 +49,7 @@ func TestReflexBackedUp(t *testing.T) {
 	if diff := cmp.Diff(want, query(restored)); diff != "" {
 		t.Errorf("after the restore (-before +after):\n%s", diff)
 	}
-	if v, err := restored.Console().Verify(t.Context(), admin.StreamRef{}, nil); err != nil || !v.Sound() {
+	if v, err := restored.Owner().Verify(t.Context(), admin.StreamRef{}, nil); err != nil || !v.Sound() {
 		t.Errorf("Verify = %+v, %v", v, err)
 	}
 }
@@ -72,7 +72,7 @@ func TestReflexExported(t *testing.T) {
 		t.Errorf("duplicate: source answers %s, target answers %s", want["duplicate"], got)
 	}
 	to.Append(t, "notes", 1, []byte("one"))
-	if v, err := to.Console().Verify(t.Context(), admin.StreamRef{}, nil); err != nil || !v.Sound() {
+	if v, err := to.Owner().Verify(t.Context(), admin.StreamRef{}, nil); err != nil || !v.Sound() {
 		t.Errorf("Verify = %+v, %v", v, err)
 	}
 }

@@ -94,18 +94,18 @@ func TestExportImportRoundTrip(t *testing.T) {
 				t.Fatalf("stream (-want +got):\n%s", diff)
 			}
 			seq := rapid.Uint64Range(1, want.Head).Draw(t, "cursor")
-			entries, err := from.Console().Entries(context.Background(), relaytest.Ref(name), seq+1, 1)
+			entries, err := from.Owner().Entries(context.Background(), relaytest.Ref(name), seq+1, 1)
 			if err != nil {
 				t.Fatal(err)
 			}
-			verdict, err := srv.Console().Check(context.Background(), relaytest.Ref(name), fmt.Sprintf("%d.%s.%s", seq, want.Identity, entries[0].Link))
+			verdict, err := srv.Owner().Check(context.Background(), relaytest.Ref(name), fmt.Sprintf("%d.%s.%s", seq, want.Identity, entries[0].Link))
 			if err != nil || verdict.Answer != admin.AnswerEntries || verdict.Behind != want.Head-seq {
 				t.Fatalf("Check at position %d = %+v, %v", seq, verdict, err)
 			}
 		}
 	})
 	for _, srv := range []*relaytest.Server{to, parts} {
-		v, err := srv.Console().Verify(t.Context(), admin.StreamRef{}, nil)
+		v, err := srv.Owner().Verify(t.Context(), admin.StreamRef{}, nil)
 		if err != nil || !v.Sound() || v.Streams != names {
 			t.Errorf("Verify = %+v, %v", v, err)
 		}
@@ -138,7 +138,7 @@ func TestImportConflict(t *testing.T) {
 			to := relaytest.Start(t, t.TempDir())
 			test.prepare(to)
 			before := to.Export(t, "notes")
-			_, err := to.Console().Import(t.Context(), bytes.NewReader(file))
+			_, err := to.Owner().Import(t.Context(), bytes.NewReader(file))
 			refused, ok := errors.AsType[*admin.ImportError](err)
 			if !ok || !strings.Contains(refused.Reason, test.why) || refused.Advice == "" {
 				t.Fatalf("got %v, want an ImportError with a reason and a hint", err)
@@ -146,7 +146,7 @@ func TestImportConflict(t *testing.T) {
 			if !bytes.Equal(streamsOf(before), streamsOf(to.Export(t, "notes"))) {
 				t.Error("the stream changed")
 			}
-			if _, err := to.Console().Stream(t.Context(), relaytest.Ref("others")); !errors.Is(err, admin.ErrNotFound) {
+			if _, err := to.Owner().Stream(t.Context(), relaytest.Ref("others")); !errors.Is(err, admin.ErrNotFound) {
 				t.Errorf("another stream was imported: %v", err)
 			}
 		})
@@ -161,7 +161,7 @@ func TestImportTorn(t *testing.T) {
 	to.Import(t, from.Export(t, "notes"))
 	from.Append(t, "notes", 0, []byte("three"))
 	torn := withoutBatchEnd(t, from.Export(t, "notes"), 2)
-	if _, err := to.Console().Import(t.Context(), bytes.NewReader(torn)); !relaytest.IsError[*admin.ImportError](err) {
+	if _, err := to.Owner().Import(t.Context(), bytes.NewReader(torn)); !relaytest.IsError[*admin.ImportError](err) {
 		t.Errorf("got %v, want an ImportError", err)
 	}
 	if got := to.Stream(t, "notes"); got.Head != 2 {
@@ -225,13 +225,13 @@ func TestImportCorrupt(t *testing.T) {
 		default:
 			corrupt = append(corrupt, corrupt[:at]...)
 		}
-		_, err := to.Console().Import(context.Background(), bytes.NewReader(corrupt))
+		_, err := to.Owner().Import(context.Background(), bytes.NewReader(corrupt))
 		refused, ok := errors.AsType[*admin.ImportError](err)
 		if !ok || !strings.Contains(refused.Reason, "at byte ") || refused.Advice == "" {
 			t.Fatalf("got %v, want an ImportError with an offset and a hint", err)
 		}
 	})
-	if _, err := to.Console().Stream(t.Context(), relaytest.Ref("notes")); !errors.Is(err, admin.ErrNotFound) {
+	if _, err := to.Owner().Stream(t.Context(), relaytest.Ref("notes")); !errors.Is(err, admin.ErrNotFound) {
 		t.Errorf("Stream: got %v, want ErrNotFound", err)
 	}
 	left, err := filepath.Glob(filepath.Join(dir, "import*"))
@@ -254,12 +254,12 @@ func TestExport(t *testing.T) {
 	srv := relaytest.Start(t, t.TempDir())
 	srv.Append(t, "notes", 0, []byte("one"))
 	file := srv.Export(t, "notes")
-	if _, err := r.Console().Import(t.Context(), bytes.NewReader(file)); err != nil {
+	if _, err := r.Owner().Import(t.Context(), bytes.NewReader(file)); err != nil {
 		t.Fatal(err)
 	}
 	var out bytes.Buffer
 	both := []admin.StreamRef{relaytest.Ref("notes"), relaytest.Ref("none")}
-	if err := r.Console().Export(t.Context(), &out, both); !errors.Is(err, admin.ErrNotFound) || out.Len() > 0 {
+	if err := r.Owner().Export(t.Context(), &out, both); !errors.Is(err, admin.ErrNotFound) || out.Len() > 0 {
 		t.Errorf("got %v and %d bytes, want ErrNotFound and no output", err, out.Len())
 	}
 	if err := r.Shutdown(t.Context()); err != nil {
@@ -281,7 +281,7 @@ func TestImportBackup(t *testing.T) {
 	from, to, folder := relaytest.Start(t, t.TempDir()), relaytest.Start(t, t.TempDir()), t.TempDir()
 	from.Append(t, "notes", 0, []byte("one"))
 	from.Append(t, "tasks", 0, []byte("two"), []byte("three"))
-	b, err := from.Console().BackUp(t.Context(), folder, nil)
+	b, err := from.Owner().BackUp(t.Context(), folder, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -295,7 +295,7 @@ func TestImportBackup(t *testing.T) {
 	if diff := cmp.Diff(want, to.Import(t, file)); diff != "" {
 		t.Errorf("imported (-want +got):\n%s", diff)
 	}
-	_, err = to.Console().Import(t.Context(), strings.NewReader("age-encryption.org/v1\n-> X25519 "))
+	_, err = to.Owner().Import(t.Context(), strings.NewReader("age-encryption.org/v1\n-> X25519 "))
 	refused, ok := errors.AsType[*admin.ImportError](err)
 	if !ok || !strings.Contains(refused.Reason, "it is encrypted") || !strings.Contains(refused.Advice, "hearth restore") {
 		t.Errorf("got %v, want an ImportError about encryption", err)

@@ -93,7 +93,7 @@ func (r blobRelay) load(file []byte) error {
 	r.Helper()
 	srv := relaytest.Start(r.T, r.dir)
 	defer srv.Stop(r.T)
-	_, err := srv.Console().Import(r.Context(), bytes.NewReader(file))
+	_, err := srv.Owner().Import(r.Context(), bytes.NewReader(file))
 	return err
 }
 
@@ -238,7 +238,7 @@ func TestAdoptedBlobsOutliveDeletion(t *testing.T) {
 	aside := relaytest.Restore(t, relay.Restore{File: file, Force: true}, r.dir).Aside
 
 	srv := relaytest.Start(t, r.dir)
-	owner := srv.Console()
+	owner := srv.Owner()
 	deletion := admin.BlobDeletion{
 		Space: "default", Stream: "photos", Retirement: srv.Cursor(t, "photos"), IDs: []protocol.BlobID{blobID("old"), blobID("newer")},
 	}
@@ -289,7 +289,7 @@ func TestRestoreLackingBlobs(t *testing.T) {
 
 	// An export of the rest would look complete, and an import brings the blobs back.
 	srv := relaytest.Start(t, to.dir)
-	if err := srv.Console().Export(t.Context(), new(bytes.Buffer), lacking); err == nil || !strings.Contains(err.Error(), "missing blobs") {
+	if err := srv.Owner().Export(t.Context(), new(bytes.Buffer), lacking); err == nil || !strings.Contains(err.Error(), "missing blobs") {
 		t.Errorf("Export = %v, want an error about the blobs", err)
 	}
 	srv.Stop(t)

@@ -15,7 +15,7 @@ import (
 	"hearth/relay/admin"
 )
 
-// maxSecretLen limits a secret that is set through the console, in bytes. Web servers
+// maxSecretLen limits a secret that is set by the owner, in bytes. Web servers
 // refuse longer headers.
 const maxSecretLen = 8 << 10
 

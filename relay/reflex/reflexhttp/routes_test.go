@@ -133,7 +133,7 @@ func TestAllowedOrigin(t *testing.T) {
 	}
 }
 
-// Refusals reach the console with their action, stream, client and path.
+// Refusals reach the owner with their action, stream, client and path.
 func TestRefusalsAreRecorded(t *testing.T) {
 	h := start(t)
 	h.publish(t, "house", `{"type":"a"}`)
@@ -143,7 +143,7 @@ func TestRefusalsAreRecorded(t *testing.T) {
 	h.command(t, "house", publishFrame("c1", `{"type":"tick"}`))
 	h.command(t, "house", `{`)
 	h.do(t, http.MethodGet, eventsOf("house"), http.Header{"Origin": {"https://evil.example"}}, nil)
-	list, err := h.Console().Refusals(t.Context())
+	list, err := h.Owner().Refusals(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -163,7 +163,7 @@ func TestRefusalsAreRecorded(t *testing.T) {
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want the four refusals, newest first", got)
 	}
-	activity, err := h.Console().Activity(t.Context())
+	activity, err := h.Owner().Activity(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}

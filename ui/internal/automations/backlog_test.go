@@ -66,7 +66,7 @@ func TestEnablingAsksAboutWaitingEvents(t *testing.T) {
 		sirenRule(false, "now"): 0,
 		strings.Replace(sirenRule(true, "now"), "hall", "attic", 1): 0,
 	} {
-		got, err := s.Env.Console.RuleBacklog(t.Context(), admin.BacklogQuery{RuleRef: d.rule.RuleRef, Text: text})
+		got, err := s.Env.Owner.RuleBacklog(t.Context(), admin.BacklogQuery{RuleRef: d.rule.RuleRef, Text: text})
 		if err != nil || got.Events != want {
 			t.Errorf("backlog = %+v, %v; want %d events for %s", got, err, want, text)
 		}

@@ -80,7 +80,7 @@ type bulkResult struct {
 func (op *bulkOperation) operateRuns(ctx context.Context, q admin.RunQuery, do admin.RunOperation) (result bulkResult) {
 	var runs []admin.Run
 	for {
-		page, err := op.env.Console.RuleRuns(ctx, q)
+		page, err := op.env.Owner.RuleRuns(ctx, q)
 		if err != nil {
 			return bulkResult{abortErr: err}
 		}
@@ -94,7 +94,7 @@ func (op *bulkOperation) operateRuns(ctx context.Context, q admin.RunQuery, do a
 	var leftOut map[int]outdated.Tick
 	if do == admin.RetryRun {
 		slices.Reverse(runs)
-		leftOut, result.abortErr = findOutdated(ctx, op.env.Console, runs)
+		leftOut, result.abortErr = findOutdated(ctx, op.env.Owner, runs)
 		if result.abortErr != nil {
 			return result
 		}
@@ -105,7 +105,7 @@ func (op *bulkOperation) operateRuns(ctx context.Context, q admin.RunQuery, do a
 			result.outdated++
 			continue
 		}
-		err := op.env.Console.OperateRun(ctx, run.RunRef, do)
+		err := op.env.Owner.OperateRun(ctx, run.RunRef, do)
 		op.record(ctx, &result, err)
 		if result.abortErr != nil {
 			break

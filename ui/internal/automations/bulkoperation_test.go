@@ -53,13 +53,13 @@ func TestBulkOrder(t *testing.T) {
 			s.WaitFor("dead letters", func() bool { return len(v.runs.failed.all) == runs })
 
 			first := v.runs.failed.all[runs-1]
-			if err := s.Env.Console.OperateRun(t.Context(), admin.RunRef{StreamRef: first.StreamRef, ID: first.Run}, admin.RetryRun); err != nil {
+			if err := s.Env.Owner.OperateRun(t.Context(), admin.RunRef{StreamRef: first.StreamRef, ID: first.Run}, admin.RetryRun); err != nil {
 				t.Fatal(err)
 			}
 			s.WaitFor("the first run to fail last", func() bool { return v.runs.failed.all[0].Run == first.Run })
 
-			log := &operationLog{Owner: s.Env.Console}
-			s.Env.Console = log
+			log := &operationLog{Owner: s.Env.Owner}
+			s.Env.Owner = log
 			switch button {
 			case "Retry all":
 				test.Tap(uitest.FindButton(t, v.runs.failed.body, button))

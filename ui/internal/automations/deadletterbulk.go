@@ -81,7 +81,7 @@ func (v *deadLetters) resolveAll(ctx context.Context, newest uint64, op admin.Ru
 	result := deadLetterResult{bulkResult: v.bulk.operateRuns(ctx, q, op), op: op}
 
 	for before := newest + 1; result.abortErr == nil; {
-		list, err := v.env.Console.DeadLetters(ctx, before, maxDeadLetters)
+		list, err := v.env.Owner.DeadLetters(ctx, before, maxDeadLetters)
 		if err != nil || len(list) == 0 {
 			result.abortErr = err
 			break
@@ -94,7 +94,7 @@ func (v *deadLetters) resolveAll(ctx context.Context, newest uint64, op admin.Ru
 			case op == admin.RetryRun:
 				result.events++
 			default:
-				err := v.env.Console.Acknowledge(ctx, l.StreamRef, l.Number)
+				err := v.env.Owner.Acknowledge(ctx, l.StreamRef, l.Number)
 				v.bulk.record(ctx, &result.bulkResult, err)
 			}
 		}

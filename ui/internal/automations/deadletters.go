@@ -111,7 +111,7 @@ func (v *deadLetters) reload() {
 
 func (v *deadLetters) prepare() func(context.Context) (func(), error) {
 	return func(ctx context.Context) (func(), error) {
-		all, err := v.env.Console.DeadLetters(ctx, 0, maxDeadLetters)
+		all, err := v.env.Owner.DeadLetters(ctx, 0, maxDeadLetters)
 		if err != nil {
 			return nil, fmt.Errorf("cannot list dead letters: %w", err)
 		}
@@ -177,7 +177,7 @@ func (v *deadLetters) updateLayout() {
 func (v *deadLetters) acknowledge() {
 	l := v.selected
 	v.env.RunAsync(func(ctx context.Context) (func(), error) {
-		return v.env.Reload, v.env.Console.Acknowledge(ctx, l.StreamRef, l.Number)
+		return v.env.Reload, v.env.Owner.Acknowledge(ctx, l.StreamRef, l.Number)
 	}, func(err error) {
 		v.errorText.SetOrHide(escape.Sentence(err.Error()))
 		v.detail.Refresh()

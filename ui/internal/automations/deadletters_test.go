@@ -60,7 +60,7 @@ func TestOldDeadLettersAreRetried(t *testing.T) {
 	s.WaitFor("the list to overflow", func() bool { return v.runs.failed.all[0].Number == run.Number+5*maxDeadLetters/4 })
 	test.Tap(uitest.FindButton(t, v.runs.failed.body, "Retry all"))
 	s.WaitFor("a second attempt", func() bool {
-		r, err := s.Env.Console.RuleRun(t.Context(), admin.RunRef{StreamRef: run.StreamRef, ID: run.Run})
+		r, err := s.Env.Owner.RuleRun(t.Context(), admin.RunRef{StreamRef: run.StreamRef, ID: run.Run})
 		return err == nil && len(r.Attempts) == 2
 	})
 	uitest.WantText(t, v.runs.failed.body, "1 run was queued for retry. 1,250 failed evaluations remain")
@@ -100,8 +100,8 @@ func (l *fakeDeadLetters) OperateRun(ctx context.Context, run admin.RunRef, _ ad
 func TestStopRetryAll(t *testing.T) {
 	h := screentest.New(t)
 	var reached []string
-	l := &fakeDeadLetters{Owner: h.Env.Console, last: maxDeadLetters + 9}
-	h.Env.Console = l
+	l := &fakeDeadLetters{Owner: h.Env.Owner, last: maxDeadLetters + 9}
+	h.Env.Owner = l
 	s := screentest.Open(h, New(h.Env))
 	v := s.View.runs.failed
 	l.operate = func(ctx context.Context, run string) error {

@@ -117,7 +117,7 @@ func (d *hookDialog) create() {
 	}
 	d.busy = true
 	d.env.RunAsync(func(ctx context.Context) (func(), error) {
-		hook, err := d.env.Console.AddHook(ctx, spec)
+		hook, err := d.env.Owner.AddHook(ctx, spec)
 		info := shareInfo(ctx, d.env, hook)
 		return func() { d.showURL(hook, info.CA) }, err
 	}, d.fail)

@@ -61,7 +61,7 @@ func (v *hookList) refreshTimes() {}
 func (v *hookList) create() { openHookDialog(v.env, widgets.WindowOf(v.body)) }
 
 func (v *hookList) load(ctx context.Context, limit int) (func(), error) {
-	hooks, err := v.env.Console.ListHooks(ctx)
+	hooks, err := v.env.Owner.ListHooks(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("cannot list hooks: %w", err)
 	}
@@ -80,7 +80,7 @@ func (v *hookList) summary(ctx context.Context, h admin.Hook) string {
 	if position == 0 {
 		return ""
 	}
-	list, err := v.env.Console.Events(ctx, h.Ref(), admin.EventQuery{Before: position + 1, Limit: 1, Scan: 1, Actor: "source:" + h.Name})
+	list, err := v.env.Owner.Events(ctx, h.Ref(), admin.EventQuery{Before: position + 1, Limit: 1, Scan: 1, Actor: "source:" + h.Name})
 	if err != nil || len(list.Events) == 0 {
 		return ""
 	}
@@ -116,9 +116,9 @@ func (v *hookList) confirmDelete(hook admin.Hook) {
 	shell.Confirm(w, "Delete this hook?", text, "Delete hook", func() {
 		v.env.RunAsync(func(ctx context.Context) (func(), error) {
 			if jobs.Is(hook) {
-				return v.reload, jobs.Delete(ctx, v.env.Console, hook)
+				return v.reload, jobs.Delete(ctx, v.env.Owner, hook)
 			}
-			return v.reload, v.env.Console.DeleteHook(ctx, hook.Name)
+			return v.reload, v.env.Owner.DeleteHook(ctx, hook.Name)
 		}, func(err error) { widgets.ShowError(w, "Cannot delete the hook", err) })
 	})
 }

@@ -82,7 +82,7 @@ func TestHookOptions(t *testing.T) {
 	want := admin.HookSpec{
 		Name: "n", Stream: "s", Type: "t", TypeField: "tf", TypeHeader: "th", IDField: "if", IDHeader: "ih", Space: "sp", Rate: 5, AllowHTTP: true,
 	}
-	if got, err := h.Relay.Console().ListHooks(t.Context()); err != nil || len(got) != 1 || got[0].HookSpec != want {
+	if got, err := h.Relay.Owner().ListHooks(t.Context()); err != nil || len(got) != 1 || got[0].HookSpec != want {
 		t.Errorf("got %+v, %v, want %+v", got, err, want)
 	}
 }

@@ -71,7 +71,7 @@ func jobCommands(env *shell.Env, hook admin.NewHook, info admin.ShareInfo, onDon
 // URL cannot be shown later.
 func shareInfo(ctx context.Context, env *shell.Env, hook admin.NewHook) (info admin.ShareInfo) {
 	if strings.HasPrefix(hook.URL, "https:") {
-		info, _ = env.Console.ShareInfo(ctx)
+		info, _ = env.Owner.ShareInfo(ctx)
 	}
 	return info
 }

@@ -68,8 +68,8 @@ func newJobFixture(t *testing.T) *jobFixture {
 	}
 	f.Relay.SetShared(true)
 	go f.Relay.Serve(l) // until the harness shuts the relay down
-	f.owner = &sharedOwner{Owner: f.Env.Console, addr: l.Addr().String()}
-	f.Env.Console = f.owner
+	f.owner = &sharedOwner{Owner: f.Env.Owner, addr: l.Addr().String()}
+	f.Env.Owner = f.owner
 
 	ntfy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body)

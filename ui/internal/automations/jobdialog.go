@@ -47,7 +47,7 @@ type jobDialog struct {
 
 func openJobDialog(env *shell.Env, w fyne.Window, onCreated func(admin.RuleRef)) {
 	env.RunAsync(func(ctx context.Context) (func(), error) {
-		resources, err := env.Console.Resources(ctx)
+		resources, err := env.Owner.Resources(ctx)
 		return func() {
 			d := &jobDialog{env: env, dialog: widgets.NewPagedDialog(w, jobTitle, jobDialogWidth, env.Reload), onCreated: onCreated}
 			if d.dialog.Open() {
@@ -124,7 +124,7 @@ func (d *jobDialog) create() {
 	d.dialog.Locked = true
 	d.cancel.Disable()
 	d.env.RunAsync(func(ctx context.Context) (func(), error) {
-		hook, err := addJob(ctx, d.env.Console, spec, newPhone)
+		hook, err := addJob(ctx, d.env.Owner, spec, newPhone)
 		info := shareInfo(ctx, d.env, hook)
 		return func() {
 			d.dialog.Locked = false

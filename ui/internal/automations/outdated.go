@@ -68,7 +68,7 @@ func describeOutdated(n int) string {
 // stream is unreadable, so that a single run can always be retried.
 func confirmOutdated(env *shell.Env, w fyne.Window, run admin.Run, retry func()) {
 	env.RunAsync(func(ctx context.Context) (func(), error) {
-		ticks, _ := findOutdated(ctx, env.Console, []admin.Run{run})
+		ticks, _ := findOutdated(ctx, env.Owner, []admin.Run{run})
 		tick, isOutdated := ticks[0]
 		if !isOutdated {
 			return retry, nil

@@ -16,7 +16,7 @@ func TestRetryAllLeavesOutdatedTicks(t *testing.T) {
 	s.SaveRule(strings.Replace(failingRule, `["bell"]`, `["bell", "tick"]`, 1))
 	s.Publish(`{"type":"bell"}`)
 	house := admin.StreamRef{Space: "default", Name: "house"}
-	if _, err := s.Env.Console.PutSchedule(t.Context(), house, `{"name":"s","every":"100ms"}`); err != nil {
+	if _, err := s.Env.Owner.PutSchedule(t.Context(), house, `{"name":"s","every":"100ms"}`); err != nil {
 		t.Fatal(err)
 	}
 	v.ShowDeadLetters()
@@ -24,10 +24,10 @@ func TestRetryAllLeavesOutdatedTicks(t *testing.T) {
 
 	s.SaveRule(strings.NewReplacer(`["bell"]`, `["bell", "tick"]`, "{{event.door}}", "it").Replace(failingRule))
 	s.WaitFor("a tick to succeed", func() bool {
-		list, err := s.Env.Console.RuleRuns(t.Context(), admin.RunQuery{Status: []admin.RunStatus{admin.RunSucceeded}, Limit: 1})
+		list, err := s.Env.Owner.RuleRuns(t.Context(), admin.RunQuery{Status: []admin.RunStatus{admin.RunSucceeded}, Limit: 1})
 		return err == nil && len(list.Runs) > 0
 	})
-	if err := s.Env.Console.DropSchedule(t.Context(), house.Space, "s"); err != nil {
+	if err := s.Env.Owner.DropSchedule(t.Context(), house.Space, "s"); err != nil {
 		t.Fatal(err)
 	}
 
@@ -35,7 +35,7 @@ func TestRetryAllLeavesOutdatedTicks(t *testing.T) {
 	s.Drain()
 	uitest.WantText(t, v.runs.failed.body, "1 run was queued for retry.", "left out, because the rule has run")
 
-	left, err := s.Env.Console.RuleRuns(t.Context(), admin.RunQuery{Status: []admin.RunStatus{admin.RunDeadLettered}, Limit: 1})
+	left, err := s.Env.Owner.RuleRuns(t.Context(), admin.RunQuery{Status: []admin.RunStatus{admin.RunDeadLettered}, Limit: 1})
 	if err != nil || len(left.Runs) == 0 {
 		t.Fatalf("dead letters = %v, %v", left, err)
 	}

@@ -163,7 +163,7 @@ func (d *ruleDetail) onSwitch(on bool) {
 	}
 	ref := d.rule.RuleRef
 	change := func() {
-		d.apply(func(ctx context.Context) error { return d.env.Console.SwitchRule(ctx, ref, on) })
+		d.apply(func(ctx context.Context) error { return d.env.Owner.SwitchRule(ctx, ref, on) })
 	}
 	if !on {
 		d.confirmDisable(change)
@@ -215,7 +215,7 @@ func (d *ruleDetail) confirmArchive() {
 	}
 	shell.Confirm(widgets.WindowOf(d.content), "Archive rule “"+format.ShortenMiddle(ref.Name, format.MaxTitleLen)+"”?",
 		text+" If it runs at a set time, its schedule is deleted unless other rules use it.", "Archive", func() {
-			d.apply(func(ctx context.Context) error { return ruleeditor.Archive(ctx, d.env.Console, ref) })
+			d.apply(func(ctx context.Context) error { return ruleeditor.Archive(ctx, d.env.Owner, ref) })
 		})
 }
 

@@ -123,11 +123,11 @@ func (v *ruleList) reload() {
 
 func (v *ruleList) prepare() func(context.Context) (func(), error) {
 	return func(ctx context.Context) (func(), error) {
-		all, err := v.env.Console.Rules(ctx)
+		all, err := v.env.Owner.Rules(ctx)
 		if err != nil {
 			return nil, fmt.Errorf("cannot list rules: %w", err)
 		}
-		schedules, _ := v.env.Console.Schedules(ctx) // the Schedules tab reports the error
+		schedules, _ := v.env.Owner.Schedules(ctx) // the Schedules tab reports the error
 		addScheduleSummaries(all, schedules)
 		return func() { v.show(all) }, nil
 	}

@@ -85,7 +85,7 @@ func (r *runList) prepare() func(context.Context) (func(), error) {
 	return func(ctx context.Context) (func(), error) {
 		var pages []admin.RunList
 		for _, query.Before = range from {
-			page, err := r.env.Console.RuleRuns(ctx, query)
+			page, err := r.env.Owner.RuleRuns(ctx, query)
 			if err != nil {
 				return nil, err
 			}

@@ -88,7 +88,7 @@ func (p *runPane) reload() {
 func (p *runPane) prepare() func(context.Context) (func(), error) {
 	ref := p.ref
 	return func(ctx context.Context) (func(), error) {
-		run, err := p.env.Console.RuleRun(ctx, ref)
+		run, err := p.env.Owner.RuleRun(ctx, ref)
 		return func() {
 			if ref == p.ref && ref != (admin.RunRef{}) && !reflect.DeepEqual(run, p.run) {
 				p.show(run)
@@ -161,7 +161,7 @@ func (p *runPane) send(ref admin.RunRef, op admin.RunOperation) {
 		return func() {
 			p.reload()
 			p.env.Reload() // also update the lists
-		}, p.env.Console.OperateRun(ctx, ref, op)
+		}, p.env.Owner.OperateRun(ctx, ref, op)
 	}, func(err error) {
 		if ref == p.ref {
 			p.ShowError(escape.Sentence(err.Error()))

@@ -98,7 +98,7 @@ func (v *scheduleList) reload() { v.reloader.Reload() }
 
 func (v *scheduleList) prepare() func(context.Context) (func(), error) {
 	return func(ctx context.Context) (func(), error) {
-		all, err := v.env.Console.Schedules(ctx)
+		all, err := v.env.Owner.Schedules(ctx)
 		if err != nil {
 			return nil, fmt.Errorf("cannot list schedules: %w", err)
 		}
@@ -178,7 +178,7 @@ func (v *scheduleList) confirmDelete() {
 
 func (v *scheduleList) delete(ref admin.RuleRef) {
 	v.env.RunAsync(func(ctx context.Context) (func(), error) {
-		return v.env.Reload, v.env.Console.DropSchedule(ctx, ref.Space, ref.Name)
+		return v.env.Reload, v.env.Owner.DropSchedule(ctx, ref.Space, ref.Name)
 	}, func(err error) {
 		v.errorText.SetOrHide(escape.Sentence(err.Error()))
 		v.detail.Refresh()

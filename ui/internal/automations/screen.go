@@ -223,7 +223,7 @@ func (v *Screen) CreateRuleFor(stream admin.StreamRef, eventType string) {
 
 func (v *Screen) edit(r admin.Rule) {
 	v.env.RunAsync(func(ctx context.Context) (func(), error) {
-		rule, err := ruleeditor.Load(ctx, v.env.Console, r.RuleRef)
+		rule, err := ruleeditor.Load(ctx, v.env.Owner, r.RuleRef)
 		return func() {
 			v.rule.Edit(rule)
 			v.setBody(v.rule.Content)

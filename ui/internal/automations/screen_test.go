@@ -59,7 +59,7 @@ func TestRuleTemplates(t *testing.T) {
 	s.Drain()
 	s.Reload()
 	uitest.WantText(t, v.rules.detail.content, "no-backup-for-a-day-2")
-	r, err := s.Env.Console.Rule(t.Context(), v.rules.detail.rule.RuleRef)
+	r, err := s.Env.Owner.Rule(t.Context(), v.rules.detail.rule.RuleRef)
 	if err != nil || !strings.Contains(r.Text, `"from_save": true`) {
 		t.Errorf("the backup template does not count from saving: %s, %v", r.Text, err)
 	}

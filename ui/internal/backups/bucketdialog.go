@@ -60,7 +60,7 @@ func (d *bucketDialog) startTest() {
 	d.showOutcome("Testing…", style.ColorMuted)
 	d.test = new(shell.Job)
 	d.test.Start(d.env, func(ctx context.Context) (func(), error) {
-		notes, err := d.env.Console.TestBucket(ctx, b)
+		notes, err := d.env.Owner.TestBucket(ctx, b)
 		return func() { d.showOutcome("The connection works. "+strings.Join(notes, " "), theme.ColorNameForeground) }, err
 	}, d.showError, func() {})
 }
@@ -87,11 +87,11 @@ func (d *bucketDialog) save() {
 			return nil, err
 		}
 		if state.recipient == "" {
-			_, err := d.env.Console.TestBucket(ctx, b)
+			_, err := d.env.Owner.TestBucket(ctx, b)
 			return func() { d.askKey(state, change) }, err
 		}
 
-		if err := saveBucket(ctx, d.env.Console, change); err != nil {
+		if err := saveBucket(ctx, d.env.Owner, change); err != nil {
 			return nil, err
 		}
 		return func() { d.finish(state, b) }, nil

@@ -124,7 +124,7 @@ func TestNewBucketPlanNeverKeepsLess(t *testing.T) {
 	}
 	s.setUp()
 
-	offsite, err := s.Env.Console.Offsite(t.Context())
+	offsite, err := s.Env.Owner.Offsite(t.Context())
 	if got := admin.RetentionOf(offsite.Backups).String(); err != nil || got != "30 days, 4 weeks and 36 months" {
 		t.Errorf("retention = %s, %v", got, err)
 	}

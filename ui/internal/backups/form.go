@@ -158,7 +158,7 @@ func (f *form) saveThen(change admin.BackupChange, onSaved func(), onError func(
 
 func (f *form) recommendRetention() {
 	f.env.RunAsync(func(ctx context.Context) (func(), error) {
-		change, err := folderRetention(ctx, f.env.Console)
+		change, err := folderRetention(ctx, f.env.Owner)
 		return func() { f.save(change) }, err
 	}, f.showError)
 }

@@ -53,7 +53,7 @@ func (d *keyDialog) showCopied(r keyResult) {
 func (d *keyDialog) confirmCopy(publicKey string) {
 	d.wait()
 	d.env.RunAsync(func(ctx context.Context) (func(), error) {
-		err := d.env.Console.RecordRecoveryCopy(ctx, admin.RecoveryCopy{PublicKey: publicKey})
+		err := d.env.Owner.RecordRecoveryCopy(ctx, admin.RecoveryCopy{PublicKey: publicKey})
 		return func() {
 			d.Close()
 			d.env.Reload()
@@ -63,7 +63,7 @@ func (d *keyDialog) confirmCopy(publicKey string) {
 
 // recordCopy tells the relay whether the file is on its computer, and sets r.onlyCopy.
 func (r *keyResult) recordCopy(ctx context.Context, env *shell.Env) error {
-	if env.Console == nil {
+	if env.Owner == nil {
 		return nil
 	}
 
@@ -72,12 +72,12 @@ func (r *keyResult) recordCopy(ctx context.Context, env *shell.Env) error {
 		file.Path = r.path
 	}
 
-	err := env.Console.RecordRecoveryCopy(ctx, file)
+	err := env.Owner.RecordRecoveryCopy(ctx, file)
 	if err != nil {
 		return fmt.Errorf("the file is saved, but the relay has not learned where, so choose it again under Backups: %w", err)
 	}
 
-	p, _ := env.Console.Protection(ctx, admin.ProtectionQuery{}) // Overview asks again
+	p, _ := env.Owner.Protection(ctx, admin.ProtectionQuery{}) // Overview asks again
 	r.onlyCopy = p.OnlyCopy
 	return nil
 }

@@ -79,7 +79,7 @@ func (d *keyDialog) showFailure(err error) {
 }
 
 func (d *keyDialog) showStart() {
-	if d.state.recipient == "" && d.env.Console != nil {
+	if d.state.recipient == "" && d.env.Owner != nil {
 		d.showCreate(nil)
 	} else {
 		d.showChoose(nil)
@@ -151,10 +151,10 @@ func (d *keyDialog) showChoose(err error) {
 	}
 
 	create := widgets.NewButton("New file…", func() { d.showCreate(nil) })
-	create.Hidden = current == "" || d.env.Console == nil
+	create.Hidden = current == "" || d.env.Owner == nil
 	paste := widgets.NewButton("Paste key…", func() { d.showPaste("", nil) })
 	leave := d.leaveButton()
-	if current == "" && d.env.Console != nil {
+	if current == "" && d.env.Owner != nil {
 		leave = d.backButton()
 	}
 
@@ -239,7 +239,7 @@ func (d *keyDialog) review(c keyChoice, onError func(error)) {
 	}
 
 	mismatch := fmt.Errorf("this is recovery key %s, but the relay's backups are encrypted to key %s", recovery.KeyID(c.publicKey), recovery.KeyID(current))
-	if d.env.Console == nil {
+	if d.env.Owner == nil {
 		onError(fmt.Errorf("%w: choose that file, or change the recovery key on the relay", mismatch))
 		return
 	}
@@ -261,9 +261,9 @@ func (d *keyDialog) apply(c keyChoice, onError func(error)) {
 		change := *d.bucket
 		change.Recipient = &c.publicKey
 		d.env.RunAsync(func(ctx context.Context) (func(), error) {
-			return func() { d.adopt(c) }, saveBucket(ctx, d.env.Console, change)
+			return func() { d.adopt(c) }, saveBucket(ctx, d.env.Owner, change)
 		}, d.back)
-	case d.env.Console != nil && c.publicKey != d.state.recipient:
+	case d.env.Owner != nil && c.publicKey != d.state.recipient:
 		change := admin.Change{BackupChange: admin.BackupChange{BackupRecipient: &c.publicKey}}
 		d.env.ChangeSettings(change, func(admin.Values, string) { d.adopt(c) }, onError)
 	default:

@@ -185,7 +185,7 @@ func TestChangeOfKeyNamesEarlierBackups(t *testing.T) {
 	if err := s.Relay.PlanBackups(backup.Plan{Folder: t.TempDir(), Keep: 7, Recipient: earlier}, true); err != nil {
 		t.Fatal(err)
 	}
-	made, err := s.Env.Console.BackUp(t.Context(), "", nil)
+	made, err := s.Env.Owner.BackUp(t.Context(), "", nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -212,7 +212,7 @@ func TestChangeOfKeyNamesEarlierBackups(t *testing.T) {
 
 func TestPasteKeyOnLinkedComputer(t *testing.T) {
 	s := newKeyFixture(t)
-	s.Env.Console = nil
+	s.Env.Owner = nil
 	_, s.folders.recipient = s.existingFile()
 	_, other := s.existingFile()
 	s.open()

@@ -52,8 +52,8 @@ func adoptKey(ctx context.Context, env *shell.Env, c keyChoice, cover bool) (r k
 		r.sealErr = err
 	}
 
-	if env.Console != nil {
-		r.checkRelay(ctx, env.Console)
+	if env.Owner != nil {
+		r.checkRelay(ctx, env.Owner)
 	}
 	return r, nil
 }
@@ -151,7 +151,7 @@ func (r keyResult) coverageNote() string {
 // showResult shows the last page.
 func (d *keyDialog) showResult(r keyResult) {
 	title := "The recovery file is in use."
-	if d.env.Console != nil && r.publicKey != d.state.recipient {
+	if d.env.Owner != nil && r.publicKey != d.state.recipient {
 		title = "New backups are encrypted."
 	}
 

@@ -61,7 +61,7 @@ func (f *offsiteForm) show(o admin.Offsite) {
 
 func (f *offsiteForm) save(change admin.OffsiteChange) {
 	f.env.RunAsync(func(ctx context.Context) (func(), error) {
-		return f.env.Reload, f.env.Console.ChangeOffsite(ctx, change)
+		return f.env.Reload, f.env.Owner.ChangeOffsite(ctx, change)
 	}, func(err error) {
 		f.schedule.reset()
 		f.limit.show(f.state.Limit, format.SpeedLimit)

@@ -206,7 +206,7 @@ func TestOffsiteFailureAndCancel(t *testing.T) {
 func TestFailureAtHomeDoesNotStopUpload(t *testing.T) {
 	s := openOffsite(t)
 	s.setUp()
-	s.Env.Console = fakeBackup{s.Env.Console, func(context.Context, func(done, total uint64)) (admin.Backup, error) {
+	s.Env.Owner = fakeBackup{s.Env.Owner, func(context.Context, func(done, total uint64)) (admin.Backup, error) {
 		return admin.Backup{}, errors.New("the disk is broken")
 	}}
 	s.backUp()
@@ -282,7 +282,7 @@ func (foreignContent) TakeOver(context.Context, admin.Takeover) ([]string, error
 
 func TestTakeOverWithoutPlan(t *testing.T) {
 	s, v := openBackups(t)
-	s.Env.Console = foreignContent{s.Env.Console}
+	s.Env.Owner = foreignContent{s.Env.Owner}
 	s.Reload()
 	uitest.TapText(t, v.content, "Take over…")
 	s.TapDialog("Take over")

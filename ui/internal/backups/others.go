@@ -57,7 +57,7 @@ func (c *othersCard) confirmDeletion() {
 	shell.Confirm(c.window, "Delete "+format.Plural(len(c.backups), "backup?", "backups?"), text, "Delete", func() {
 		c.delete.Disable()
 		new(shell.Job).Start(c.env, func(ctx context.Context) (func(), error) {
-			return c.env.Reload, c.env.Console.DeleteOtherBackups(ctx, deletion)
+			return c.env.Reload, c.env.Owner.DeleteOtherBackups(ctx, deletion)
 		}, func(err error) {
 			c.env.Reload()
 			widgets.ShowError(c.window, "Cannot delete the backups", err)

@@ -39,25 +39,25 @@ func loadKeyState(ctx context.Context, env *shell.Env) (s keyState, err error) {
 			return s, err
 		}
 	}
-	if env.Console == nil {
+	if env.Owner == nil {
 		s.recipient = s.coverage.Recipient
 		return s, nil
 	}
 
-	values, err := env.Console.Settings(ctx)
+	values, err := env.Owner.Settings(ctx)
 	if err != nil {
 		return s, err
 	}
 	s.dataFolder = values.Folder.Value
 	s.recipient, _ = recovery.CleanPublicKey(values.BackupRecipient.Value) // the relay has checked it
 
-	local, err := env.Console.Backups(ctx)
+	local, err := env.Owner.Backups(ctx)
 	if err != nil {
 		return s, err
 	}
 	s.local = slices.Concat(local.Kept, local.Others)
 
-	offsite, err := env.Console.Offsite(ctx)
+	offsite, err := env.Owner.Offsite(ctx)
 	if err != nil {
 		return s, err
 	}

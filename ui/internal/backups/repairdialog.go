@@ -22,7 +22,7 @@ const maxSimilarLines = 4
 
 // RepairDialog repairs the database or the identity key. For a service, it shows the command.
 type RepairDialog struct {
-	Env      *shell.Env // must outlive the relay's console
+	Env      *shell.Env // must outlive the relay's [admin.Owner]
 	Window   fyne.Window
 	Repairer admin.DatabaseRepairer
 	Restore  func() // opens the dialog that restores a backup

@@ -51,7 +51,7 @@ type Restored struct {
 }
 
 // NewRestoreDialog returns a closed dialog for env.Restorer. It calls onStart before the relay
-// stops, and onFinish after every attempt, with nil if it failed. env must outlive the relay's console.
+// stops, and onFinish after every attempt, with nil if it failed. env must outlive the relay's [admin.Owner].
 func NewRestoreDialog(env *shell.Env, w fyne.Window, onStart func(), onFinish func(*Restored)) *RestoreDialog {
 	d := &RestoreDialog{env: env, window: w, onStart: onStart, onFinish: onFinish}
 	d.dialog = widgets.NewPagedDialog(w, "Restore a backup", dialogWidth, func() {})

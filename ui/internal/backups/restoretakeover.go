@@ -65,14 +65,14 @@ func OfferTakeover(env *shell.Env, w fyne.Window, restored *Restored, next func(
 	}
 
 	s.start("Checking the backup storage…", func(ctx context.Context) (func(), error) {
-		settings, err := env.Console.Settings(ctx)
+		settings, err := env.Owner.Settings(ctx)
 		if err != nil {
 			return nil, err
 		}
 
 		move := findMove(settings.BackupFolder, restored)
 		skipFolder := settings.BackupFolder.Origin == admin.OriginDefault || move.to != ""
-		places, err := foreignPlaces(ctx, env.Console, skipFolder)
+		places, err := foreignPlaces(ctx, env.Owner, skipFolder)
 		if move.to != "" {
 			places = append(places, move.to)
 		}
@@ -80,7 +80,7 @@ func OfferTakeover(env *shell.Env, w fyne.Window, restored *Restored, next func(
 			return s.dialog.Close, err
 		}
 
-		offsite, err := env.Console.Offsite(ctx)
+		offsite, err := env.Owner.Offsite(ctx)
 		if err != nil {
 			return nil, err
 		}
@@ -109,12 +109,12 @@ func (s *takeoverStep) ask(places []string, problem error) {
 		s.start("Taking over…", func(ctx context.Context) (func(), error) {
 			if s.move.to != "" {
 				change := admin.Change{BackupChange: admin.BackupChange{BackupFolder: &s.move.to}}
-				if _, err := s.env.Console.Change(ctx, change); err != nil {
+				if _, err := s.env.Owner.Change(ctx, change); err != nil {
 					return nil, err
 				}
 			}
 
-			return s.dialog.Close, takeOver(ctx, s.env.Console, login)
+			return s.dialog.Close, takeOver(ctx, s.env.Owner, login)
 		}, func(err error) { s.ask(places, err) })
 	}
 

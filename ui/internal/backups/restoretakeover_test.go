@@ -44,7 +44,7 @@ func (o *restoredOwner) TakeOver(context.Context, admin.Takeover) ([]string, err
 func TestOfferTakeover(t *testing.T) {
 	h := screentest.New(t)
 	h.Values.BackupFolder.Origin = admin.OriginDefault
-	relay := h.Env.Console
+	relay := h.Env.Owner
 	for _, c := range []struct {
 		foreign   bool
 		err       error
@@ -57,7 +57,7 @@ func TestOfferTakeover(t *testing.T) {
 		{foreign: true, err: errors.New("denied"), buttons: []string{"Take over", "Take over", "Not now"}, takeovers: 2},
 	} {
 		owner, continued := &restoredOwner{Owner: relay, foreign: c.foreign, err: c.err}, 0
-		h.Env.Console = owner
+		h.Env.Owner = owner
 		OfferTakeover(h.Env, h.Frame, &Restored{}, func() { continued++ })
 		h.Drain()
 		for i, button := range c.buttons {
@@ -88,7 +88,7 @@ func TestTakeoverStartsAtLogin(t *testing.T) {
 		h := screentest.New(t)
 		h.Values.BackupFolder.Origin = admin.OriginDefault
 		h.Values.Login.Value = c.on
-		h.Env.Console = &restoredOwner{Owner: h.Env.Console, foreign: true}
+		h.Env.Owner = &restoredOwner{Owner: h.Env.Owner, foreign: true}
 		OfferTakeover(h.Env, h.Frame, &Restored{}, func() {})
 		h.Drain()
 		if c.on {
@@ -109,7 +109,7 @@ func TestTakeoverExplainsBlobStore(t *testing.T) {
 	for place, blocked := range map[string]bool{"s3://content/blobs": true, "/mnt/nas": false} {
 		h := screentest.New(t)
 		h.Values.BackupFolder.Origin = admin.OriginDefault
-		h.Env.Console = &restoredOwner{Owner: h.Env.Console, foreign: true, others: []string{place}}
+		h.Env.Owner = &restoredOwner{Owner: h.Env.Owner, foreign: true, others: []string{place}}
 		OfferTakeover(h.Env, h.Frame, &Restored{}, func() {})
 		h.Drain()
 
@@ -166,8 +166,8 @@ func TestTakeoverSavesMovedFolder(t *testing.T) {
 		h := screentest.New(t)
 		h.Values.BackupFolder = admin.Value[string]{Value: "/mnt/gone", Origin: admin.OriginFile}
 		h.Values.Login.Value = true
-		owner := &restoredOwner{Owner: h.Env.Console}
-		h.Env.Console = owner
+		owner := &restoredOwner{Owner: h.Env.Owner}
+		h.Env.Owner = owner
 		OfferTakeover(h.Env, h.Frame, &Restored{File: filepath.Join(source, "a.backup"), NewRelay: true}, func() {})
 		h.Drain()
 		uitest.WantText(t, h.Dialog(), "still owns "+source, "/mnt/gone is not available")
@@ -192,8 +192,8 @@ func TestLaterTakeoverStartsAtLogin(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			s, v := openBackups(t)
-			owner := &restoredOwner{Owner: s.Env.Console, foreign: true, calls: 3}
-			s.Env.Console = owner
+			owner := &restoredOwner{Owner: s.Env.Owner, foreign: true, calls: 3}
+			s.Env.Owner = owner
 			c.prepare(s.Harness)
 			s.Reload()
 

@@ -105,7 +105,7 @@ func TestRememberedRetentionStays(t *testing.T) {
 	if err := s.Relay.PlanBackups(backup.Plan{Folder: folder, Keep: 7, KeepMonthly: 36}, true); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := s.Env.Console.BackUp(t.Context(), "", func(_, _ uint64) {}); err != nil {
+	if _, err := s.Env.Owner.BackUp(t.Context(), "", func(_, _ uint64) {}); err != nil {
 		t.Fatal(err)
 	}
 

@@ -165,7 +165,7 @@ func (v *Screen) backUpAtHome() {
 	folder := v.state.values.BackupFolder.Value
 	v.home.setResult("Backing up…", style.ColorMuted)
 	v.task.Start(func(ctx context.Context, progress func(done, total uint64)) (func(), error) {
-		b, err := v.env.Console.BackUp(ctx, "", progress)
+		b, err := v.env.Owner.BackUp(ctx, "", progress)
 		return func() {
 			v.home.setSaved(b, fmt.Sprintf("Saved in %s (%s).", folder, encryptionLabel(b)))
 			v.refresh()
@@ -180,7 +180,7 @@ func (v *Screen) backUpOffsite() {
 	v.env.Uploading = true
 	v.upload = new(shell.Job)
 	v.upload.Start(v.env, func(ctx context.Context) (func(), error) {
-		b, err := v.env.Console.BackUpOffsite(ctx, admin.Bucket{})
+		b, err := v.env.Owner.BackUpOffsite(ctx, admin.Bucket{})
 		return func() {
 			v.offsite.setSaved(b, "Saved in the bucket.")
 			v.refresh()
@@ -209,15 +209,15 @@ func (v *Screen) NeedsPolling() bool { return false }
 
 // Load implements shell.Screen.
 func (v *Screen) Load(ctx context.Context) (func(), error) {
-	values, err := v.env.Console.Settings(ctx)
+	values, err := v.env.Owner.Settings(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("cannot load the settings: %w", err)
 	}
-	home, err := v.env.Console.Backups(ctx)
+	home, err := v.env.Owner.Backups(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("cannot list backups: %w", err)
 	}
-	offsite, err := v.env.Console.Offsite(ctx)
+	offsite, err := v.env.Owner.Offsite(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("cannot list off-site backups: %w", err)
 	}

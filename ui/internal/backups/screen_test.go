@@ -67,7 +67,7 @@ func TestBackUpNow(t *testing.T) {
 	uitest.WantText(t, v.content, "Last backup: 1 h ago")
 }
 
-// fakeBackup overrides a console's BackUp method.
+// fakeBackup overrides an owner's BackUp method.
 type fakeBackup struct {
 	admin.Owner
 	backUp func(ctx context.Context, progress func(done, total uint64)) (admin.Backup, error)
@@ -79,8 +79,8 @@ func (b fakeBackup) BackUp(ctx context.Context, _ string, progress func(done, to
 
 func TestBackupCancelAndFailure(t *testing.T) {
 	s, v := openBackups(t)
-	original := v.env.Console
-	v.env.Console = fakeBackup{original, func(ctx context.Context, progress func(done, total uint64)) (admin.Backup, error) {
+	original := v.env.Owner
+	v.env.Owner = fakeBackup{original, func(ctx context.Context, progress func(done, total uint64)) (admin.Backup, error) {
 		progress(30_000_000, 80_000_000)
 		s.Drain()
 		uitest.WantText(t, v.content, "Writing… 30 MB of 40 MB")
@@ -92,7 +92,7 @@ func TestBackupCancelAndFailure(t *testing.T) {
 	s.Drain()
 	uitest.WantText(t, v.content, "Backup cancelled. Earlier backups are unchanged.")
 
-	v.env.Console = fakeBackup{original, func(context.Context, func(done, total uint64)) (admin.Backup, error) {
+	v.env.Owner = fakeBackup{original, func(context.Context, func(done, total uint64)) (admin.Backup, error) {
 		return admin.Backup{}, admin.ErrBackingUp
 	}}
 	test.Tap(v.task.Button)
@@ -104,7 +104,7 @@ func TestBackupCancelAndFailure(t *testing.T) {
 func TestFailureNamesRemedy(t *testing.T) {
 	s, v := openBackups(t)
 	fail := func(err error) {
-		v.env.Console = fakeBackup{v.env.Console, func(context.Context, func(done, total uint64)) (admin.Backup, error) {
+		v.env.Owner = fakeBackup{v.env.Owner, func(context.Context, func(done, total uint64)) (admin.Backup, error) {
 			return admin.Backup{}, err
 		}}
 		test.Tap(v.task.Button)

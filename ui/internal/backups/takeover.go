@@ -63,7 +63,7 @@ func (c *takeoverCard) start(login bool) {
 	c.content.Refresh()
 
 	new(shell.Job).Start(c.env, func(ctx context.Context) (func(), error) {
-		return c.env.Reload, takeOver(ctx, c.env.Console, login)
+		return c.env.Reload, takeOver(ctx, c.env.Owner, login)
 	}, func(err error) {
 		widgets.ShowError(c.window, "Cannot take over", err)
 	}, func() {

@@ -94,7 +94,7 @@ func TestPairAdministrator(t *testing.T) {
 			h.TapDialog("Add another")
 		}
 	}
-	if keys, err := h.Env.Console.Keys(t.Context()); err != nil || len(keys) != 2 || !keys[0].Admin || keys[1].Admin {
+	if keys, err := h.Env.Owner.Keys(t.Context()); err != nil || len(keys) != 2 || !keys[0].Admin || keys[1].Admin {
 		t.Errorf("keys %+v, %v; want only the first to be an administrator", keys, err)
 	}
 
@@ -134,7 +134,7 @@ func TestExpiredCode(t *testing.T) {
 	h, d := openDialog(t, shared)
 	h.Drain()
 	old := d.source.pairing
-	if err := h.Relay.Console().CancelPairing(t.Context(), old.ID); err != nil {
+	if err := h.Relay.Owner().CancelPairing(t.Context(), old.ID); err != nil {
 		t.Fatal(err)
 	}
 	d.Update(shared)
@@ -178,7 +178,7 @@ func TestBothCodes(t *testing.T) {
 	h.TapDialog("Test the network")
 	wantCode(p.ShortCode)
 
-	if _, err := h.Env.Console.StartPairing(t.Context(), admin.PairingRequest{}); err != nil {
+	if _, err := h.Env.Owner.StartPairing(t.Context(), admin.PairingRequest{}); err != nil {
 		t.Fatal(err)
 	}
 	d.Update(shared)
@@ -220,7 +220,7 @@ func TestKeyForApp(t *testing.T) {
 	test.Tap(uitest.FindAll[*widgets.Button](h.Dialog())[1])
 	h.Key = fyne.CurrentApp().Clipboard().Content()
 	h.Write("notes", "one")
-	if keys, err := h.Relay.Console().Keys(t.Context()); err != nil || len(keys) != 2 || keys[1].LastSeen.IsZero() {
+	if keys, err := h.Relay.Owner().Keys(t.Context()); err != nil || len(keys) != 2 || keys[1].LastSeen.IsZero() {
 		t.Errorf("keys %+v, %v; want the second one used", keys, err)
 	}
 }

@@ -55,7 +55,7 @@ func (s *codeSource) prepare() func(context.Context) (func(), error) {
 	want, replace, p := s.want, s.want != s.have, s.pairing
 	return func(ctx context.Context) (func(), error) {
 		if replace && p.ID != "" {
-			if err := s.env.Console.CancelPairing(ctx, p.ID); err != nil {
+			if err := s.env.Owner.CancelPairing(ctx, p.ID); err != nil {
 				return nil, err
 			}
 		}
@@ -64,8 +64,8 @@ func (s *codeSource) prepare() func(context.Context) (func(), error) {
 		}
 		var err error
 		if replace {
-			p, err = s.env.Console.StartPairing(ctx, *want)
-		} else if p, err = s.env.Console.Pairing(ctx, p.ID); errors.Is(err, admin.ErrNotFound) {
+			p, err = s.env.Owner.StartPairing(ctx, *want)
+		} else if p, err = s.env.Owner.Pairing(ctx, p.ID); errors.Is(err, admin.ErrNotFound) {
 			p, err = admin.Pairing{State: admin.PairingExpired}, nil // the relay has restarted
 		}
 		return func() { s.have, s.pairing = want, p }, err

@@ -44,7 +44,7 @@ type ConnectDialog struct {
 }
 
 // NewConnectDialog returns a closed dialog. It calls onSwitch after every attempt, because
-// even a failed one can replace the console. env must outlive that switch.
+// even a failed one can replace the [admin.Owner]. env must outlive that switch.
 func NewConnectDialog(env *shell.Env, link admin.Link, w fyne.Window, onSwitch func()) *ConnectDialog {
 	d := &ConnectDialog{env: env, link: link, window: w, onSwitch: onSwitch}
 	d.dialog = widgets.NewPagedDialog(w, "Connect to my Hearth", 520, func() {

@@ -49,11 +49,11 @@ func (d *AddDialog) createKey(name string, onError func(error)) {
 	}
 	d.env.RunAsync(func(ctx context.Context) (_ func(), err error) {
 		if onNetwork {
-			if info, err = d.env.Console.ShareInfo(ctx); err != nil {
+			if info, err = d.env.Owner.ShareInfo(ctx); err != nil {
 				return nil, err
 			}
 		}
-		key, err := d.env.Console.AddKey(ctx, admin.KeyRequest{Name: name, Space: p.Space, Access: p.Access})
+		key, err := d.env.Owner.AddKey(ctx, admin.KeyRequest{Name: name, Space: p.Space, Access: p.Access})
 		return func() { d.showKey(key, info) }, err
 	}, onError)
 }

@@ -32,7 +32,7 @@ func newObstacleList(env *shell.Env, redraw func()) *obstacleList {
 func (l *obstacleList) startTest() {
 	l.reset()
 	l.test = l.env.StartJob(func(ctx context.Context) (func(), error) {
-		checks, err := l.env.Console.SelfTest(ctx)
+		checks, err := l.env.Owner.SelfTest(ctx)
 		return func() {
 			l.checks = checks
 			l.redraw()

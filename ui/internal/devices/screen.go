@@ -114,19 +114,19 @@ func (v *Screen) RefreshTimes() {
 // Load implements shell.Screen.
 func (v *Screen) Load(ctx context.Context) (func(), error) {
 	switch {
-	case v.env.Console == nil && v.env.Link.State().Mismatch != "":
+	case v.env.Owner == nil && v.env.Link.State().Mismatch != "":
 		return func() { v.setRelayNote(mismatchNote) }, nil
-	case v.env.Console == nil:
+	case v.env.Owner == nil:
 		return func() { v.setRelayNote(notAdminNote) }, nil
 	case !v.env.Connected():
 		return func() { v.setRelayNote(offlineNote) }, nil
 	}
 
-	keys, err := v.env.Console.Keys(ctx)
+	keys, err := v.env.Owner.Keys(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("cannot list devices: %w", err)
 	}
-	values, err := v.env.Console.Settings(ctx)
+	values, err := v.env.Owner.Settings(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("cannot load the settings: %w", err)
 	}
@@ -148,7 +148,7 @@ func (v *Screen) Load(ctx context.Context) (func(), error) {
 
 // loadFetches returns the fetches by key ID, or a note. A failure must not keep the owner from revoking a device.
 func (v *Screen) loadFetches(ctx context.Context) (byKey map[string][]admin.Fetch, note string) {
-	fetches, err := v.env.Console.Fetches(ctx, admin.StreamRef{})
+	fetches, err := v.env.Owner.Fetches(ctx, admin.StreamRef{})
 	if err != nil {
 		return nil, "Cannot show which device is behind. " + format.Error(err)
 	}
@@ -224,9 +224,9 @@ func (v *Screen) edit(key admin.Key) {
 		text := strings.TrimSpace(name.Text)
 		alertOn := alert.Checked
 		v.env.RunAsync(func(ctx context.Context) (func(), error) {
-			err := v.env.Console.RenameKey(ctx, key.ID, text)
+			err := v.env.Owner.RenameKey(ctx, key.ID, text)
 			if err == nil && alertOn != alertWasOn {
-				err = v.env.Console.SetSyncAlert(ctx, key.ID, alertOn)
+				err = v.env.Owner.SetSyncAlert(ctx, key.ID, alertOn)
 			}
 			return func() { d.Close(); v.env.Reload() }, err
 		}, func(err error) {
@@ -265,7 +265,7 @@ func (v *Screen) setAdmin(key admin.Key, on bool) {
 		return func() {
 			v.message.Hide()
 			v.env.Reload()
-		}, v.env.Console.SetAdmin(ctx, key.ID, on)
+		}, v.env.Owner.SetAdmin(ctx, key.ID, on)
 	}, func(err error) { v.showMessage(format.Error(err), theme.ColorNameError) })
 }
 
@@ -288,7 +288,7 @@ func (v *Screen) revoke(key admin.Key) {
 		return func() {
 			v.showMessage("The access key of “"+key.Name+"” is revoked and no longer works. "+folderKeysAdvice, theme.ColorNameForeground)
 			v.env.Reload()
-		}, v.env.Console.RevokeKey(ctx, key.ID)
+		}, v.env.Owner.RevokeKey(ctx, key.ID)
 	}, func(err error) {
 		v.showMessage("Cannot revoke “"+key.Name+"”. "+format.Error(err), theme.ColorNameError)
 	})

@@ -67,7 +67,7 @@ func TestDeviceThatIsBehind(t *testing.T) {
 	s.Reload()
 	uitest.WantText(t, s.View.rows[1].content, "3 behind in notes, last fetch just now")
 
-	s.Env.Console = relayWithoutFetches{s.Env.Console}
+	s.Env.Owner = relayWithoutFetches{s.Env.Owner}
 	s.Reload()
 	uitest.WantText(t, s.View.table, "Desktop", "Cannot show which device is behind")
 	uitest.WantNoText(t, s.View.table, "notes")
@@ -76,7 +76,7 @@ func TestDeviceThatIsBehind(t *testing.T) {
 func TestExpiredKeyIsListedForAWeek(t *testing.T) {
 	s := openScreen(t)
 	request := admin.KeyRequest{Name: "Guest", Space: "guests", Expires: s.Now.Add(time.Hour)}
-	if _, err := s.Env.Console.AddKey(t.Context(), request); err != nil {
+	if _, err := s.Env.Owner.AddKey(t.Context(), request); err != nil {
 		t.Fatal(err)
 	}
 	s.Now = s.Now.Add(keepExpired)
@@ -92,14 +92,14 @@ func TestExpiredKeyIsListedForAWeek(t *testing.T) {
 func linkLaptop(t *testing.T, h *screentest.Harness, isAdmin bool) string {
 	t.Helper()
 	h.Relay.SetShared(true)
-	p, err := h.Env.Console.StartPairing(t.Context(), admin.PairingRequest{Admin: isAdmin})
+	p, err := h.Env.Owner.StartPairing(t.Context(), admin.PairingRequest{Admin: isAdmin})
 	if err != nil {
 		t.Fatal(err)
 	}
 	if _, err := pair(t, h, p.Code); err != nil {
 		t.Fatal(err)
 	}
-	keys, err := h.Env.Console.Keys(t.Context())
+	keys, err := h.Env.Owner.Keys(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -65,7 +65,7 @@ func (v *Screen) openCleanupDialog(f admin.Folder) {
 		return
 	}
 
-	if v.env.Link != nil && v.env.Console == nil {
+	if v.env.Link != nil && v.env.Owner == nil {
 		d.showCancelOnly("Deleting earlier versions needs an administrator. Use the relay’s computer, or make this one an administrator under Devices there. " +
 			"If this computer is full, choose More > " + freeUpSpace)
 		return

@@ -67,7 +67,7 @@ func (n *coverageNotice) update(folders []admin.Folder) {
 	n.asked = v.env.Now()
 	n.job = new(shell.Job)
 	n.job.Start(v.env, func(ctx context.Context) (func(), error) {
-		list, err := loadUncovered(ctx, v.env.Folders, v.env.Console)
+		list, err := loadUncovered(ctx, v.env.Folders, v.env.Owner)
 		return func() { n.show(list) }, err
 	}, func(error) {}, func() {}) // the cards report a relay that does not answer
 }
@@ -164,7 +164,7 @@ func (n *coverageNotice) confirmDecline() {
 		const failure = "Cannot save your answer"
 		v.env.SaveState(func(err error) { widgets.ShowError(v.window, failure, err) })
 		if len(onRelay) > 0 {
-			v.run(failure, func(ctx context.Context) error { return v.env.Console.DeclineRecovery(ctx, onRelay) })
+			v.run(failure, func(ctx context.Context) error { return v.env.Owner.DeclineRecovery(ctx, onRelay) })
 		}
 	})
 }

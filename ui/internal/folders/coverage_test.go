@@ -40,7 +40,7 @@ func openSealing(t *testing.T, state admin.CoverageState) (fixture, *sealingMana
 		Folders:   []admin.FolderCoverage{{Dir: "/photos", Stream: "photos", State: state, Reason: "the reason"}},
 	}
 	s.Env.Folders = m
-	s.Env.Console = nil // no administrator
+	s.Env.Owner = nil // no administrator
 	s.poll()
 	return s, m
 }
@@ -111,7 +111,7 @@ func TestAdministratorDeclinesOnRelay(t *testing.T) {
 	s, _ := openSealing(t, admin.CoverageUnchosen)
 	other := admin.UncoveredFolder{StreamRef: admin.StreamRef{Name: "music"}}
 	relay := &decliningRelay{uncovered: []admin.UncoveredFolder{other, {StreamRef: admin.StreamRef{Name: "photos"}}}}
-	s.Env.Console = relay
+	s.Env.Owner = relay
 	s.poll()
 	s.tap("No, thanks…")
 	s.TapDialog("Do not ask again")

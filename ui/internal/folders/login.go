@@ -18,8 +18,8 @@ func (v *Screen) offersLogin(ctx context.Context) bool {
 	case len(env.Folders.List()) > 0:
 	case env.Link != nil:
 		values.Desktop, err = env.Link.Desktop()
-	case env.Console != nil:
-		values, err = env.Console.Settings(ctx)
+	case env.Owner != nil:
+		values, err = env.Owner.Settings(ctx)
 	}
 	return err == nil && values.Login == admin.Value[bool]{Origin: admin.OriginDefault}
 }
@@ -44,7 +44,7 @@ func (v *Screen) applyLogin(check *widget.Check) {
 			return v.env.Reload, v.env.Link.ChangeDesktop(change)
 		}
 
-		_, err := v.env.Console.Change(ctx, admin.Change{DesktopChange: change})
+		_, err := v.env.Owner.Change(ctx, admin.Change{DesktopChange: change})
 		return v.env.Reload, err
 	}, func(err error) {
 		widgets.ShowError(v.window, "The folder syncs, but Hearth will not start at login", err)

@@ -138,7 +138,7 @@ func TestAddRecognizesMovedFolder(t *testing.T) {
 
 func TestCleanupNeedsAdministrator(t *testing.T) {
 	s, _ := openManaged(t, admin.Folder{Dir: "/photos"})
-	s.Env.Console = nil
+	s.Env.Owner = nil
 	s.Env.Link = struct{ admin.Link }{}
 	s.chooseMore("Delete earlier versions…")
 	uitest.WantText(t, s.Dialog(), "needs an administrator", freeUpSpace)

@@ -1,5 +1,5 @@
 // Package folders implements the Folders screen, which manages this computer's synced
-// folders. It needs no relay console, so it works on every linked computer.
+// folders. It needs no [admin.Owner], so it works on every linked computer.
 package folders
 
 import (

@@ -23,7 +23,7 @@ type fixture struct {
 
 func open(t *testing.T, folders ...admin.Folder) fixture {
 	h, fake := screentest.New(t), &screentest.FakeFolders{Folders: folders}
-	h.Env.Console, h.Env.Folders = nil, fake // as in link mode
+	h.Env.Owner, h.Env.Folders = nil, fake // as in link mode
 	s := fixture{screentest.Open(h, New(h.Env, h.Frame)), fake}
 	s.Reload()
 	return s

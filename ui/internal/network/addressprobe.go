@@ -48,7 +48,7 @@ func (p *addressProbe) run() {
 	}
 	p.button.Disable()
 	p.env.RunAsync(func(ctx context.Context) (func(), error) {
-		check, err := p.env.Console.Ask(ctx, address)
+		check, err := p.env.Owner.Ask(ctx, address)
 		return func() { p.showResult(checkLine(p.env, check)) }, err
 	}, func(err error) {
 		p.showResult(checkLine(p.env, admin.Check{Title: address, Outcome: admin.OutcomeBad, Detail: escape.Sentence(err.Error())}))

@@ -70,7 +70,7 @@ func (v *Screen) Page(form fyne.CanvasObject) fyne.CanvasObject {
 
 // Load reads the status off the UI thread and returns a function that displays it.
 func (v *Screen) Load(ctx context.Context) (func(), error) {
-	n, err := v.env.Console.Neighbourhood(ctx)
+	n, err := v.env.Owner.Neighbourhood(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("cannot load the network status: %w", err)
 	}

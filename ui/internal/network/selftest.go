@@ -75,7 +75,7 @@ func (t *selfTest) start() {
 
 	t.job = new(shell.Job)
 	t.job.Start(t.env, func(ctx context.Context) (func(), error) {
-		checks, err := t.env.Console.SelfTest(ctx)
+		checks, err := t.env.Owner.SelfTest(ctx)
 		return func() { t.show(checks) }, err
 	}, t.showError, func() {
 		bar.Stop()

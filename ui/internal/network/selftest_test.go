@@ -80,7 +80,7 @@ func TestCommandIsCopied(t *testing.T) {
 	}
 }
 
-// blockingSelfTest is a console whose SelfTest blocks until it is cancelled.
+// blockingSelfTest is an owner whose SelfTest blocks until it is cancelled.
 type blockingSelfTest struct {
 	admin.Owner
 	ctxErr chan error
@@ -96,9 +96,9 @@ func (p blockingSelfTest) SelfTest(ctx context.Context) ([]admin.Check, error) {
 func TestNetworkSelfTestCancelled(t *testing.T) {
 	s := newFixture(t)
 	v := s.View.test
-	original := v.env.Console
+	original := v.env.Owner
 	p := blockingSelfTest{original, make(chan error, 1)}
-	v.env.Console = p
+	v.env.Owner = p
 	test.Tap(v.button)
 	uitest.WantText(t, v.content, "Cancel")
 	test.Tap(uitest.FindButton(t, v.content, "Cancel"))
@@ -108,7 +108,7 @@ func TestNetworkSelfTestCancelled(t *testing.T) {
 	}
 	first := s.Queue
 	s.Queue = nil
-	v.env.Console = p
+	v.env.Owner = p
 	test.Tap(v.button)
 	second := s.Queue
 	s.Queue = first
@@ -119,7 +119,7 @@ func TestNetworkSelfTestCancelled(t *testing.T) {
 	uitest.WantNoText(t, v.content, "Too late")
 	uitest.WantText(t, v.content, "Testing discovery")
 
-	v.env.Console = original
+	v.env.Owner = original
 	s.Checks = []admin.Check{{Title: "In time", Outcome: admin.OutcomeGood}}
 	s.Queue = second
 	s.Drain()

@@ -34,14 +34,14 @@ func TestOffsiteRow(t *testing.T) {
 		buckettest.Refuse(w, http.StatusForbidden, "InvalidAccessKeyId", "revoked")
 		return true
 	})
-	if _, err := s.Env.Console.BackUpOffsite(t.Context(), admin.Bucket{}); err == nil {
+	if _, err := s.Env.Owner.BackUpOffsite(t.Context(), admin.Bucket{}); err == nil {
 		t.Fatal("the backup succeeded with a revoked key")
 	}
 	s.Reload()
 	uitest.WantText(t, card, "At home Never Off-site Failed")
 
 	server.Intercept(nil)
-	if _, err := s.Env.Console.BackUpOffsite(t.Context(), admin.Bucket{}); err != nil {
+	if _, err := s.Env.Owner.BackUpOffsite(t.Context(), admin.Bucket{}); err != nil {
 		t.Fatal(err)
 	}
 	s.Reload()

@@ -31,7 +31,7 @@ const maxReportAge = 15 * time.Minute
 // Screen shows what needs attention and the state of the relay and the household.
 type Screen struct {
 	env     *shell.Env
-	streams *streams.Screen // supplies the stream list; nil without a console
+	streams *streams.Screen // supplies the stream list; nil without an [admin.Owner]
 
 	health      Health
 	plan        admin.Backups
@@ -57,7 +57,7 @@ type Screen struct {
 	body                              fyne.CanvasObject
 }
 
-// New returns the Overview screen. st is nil if env.Console is.
+// New returns the Overview screen. st is nil if env.Owner is.
 func New(env *shell.Env, st *streams.Screen) *Screen {
 	v := &Screen{
 		env: env, streams: st, lastReload: env.Now(),
@@ -114,11 +114,11 @@ func (v *Screen) Load(ctx context.Context) (func(), error) {
 		return show, nil
 	}
 
-	plan, err := v.env.Console.Backups(ctx)
+	plan, err := v.env.Owner.Backups(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("cannot list backups: %w", err)
 	}
-	offsite, err := v.env.Console.Offsite(ctx)
+	offsite, err := v.env.Owner.Offsite(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("cannot list off-site backups: %w", err)
 	}
@@ -173,7 +173,7 @@ func (v *Screen) render() {
 		v.showRefusals()
 	}
 	v.showLoading()
-	if v.env.Console == nil {
+	if v.env.Owner == nil {
 		v.storage.hide()
 	}
 	hideIfEmpty(v.household)
@@ -196,7 +196,7 @@ func (v *Screen) render() {
 }
 
 // canLoad reports whether the screen can read the relay's figures.
-func (v *Screen) canLoad() bool { return v.env.Console != nil && v.env.Connected() }
+func (v *Screen) canLoad() bool { return v.env.Owner != nil && v.env.Connected() }
 
 // showLoading marks the cards whose figures have yet to arrive.
 func (v *Screen) showLoading() {

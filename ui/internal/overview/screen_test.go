@@ -25,7 +25,7 @@ func openOverview(t *testing.T, h *screentest.Harness) *screentest.Fixture[*Scre
 		h.Env.Folders = &screentest.FakeFolders{}
 	}
 	var st *streams.Screen
-	if h.Env.Console != nil {
+	if h.Env.Owner != nil {
 		st = streams.New(h.Env)
 	}
 	v := New(h.Env, st)
@@ -33,10 +33,10 @@ func openOverview(t *testing.T, h *screentest.Harness) *screentest.Fixture[*Scre
 	h.Show(h.Frame.Content(), func() {
 		h.Load(v)
 		health := Health{Folders: h.Env.Folders}
-		if h.Env.Console != nil && v.env.Connected() {
+		if h.Env.Owner != nil && v.env.Connected() {
 			var overviewErr, refusalsErr error
-			health.Overview, overviewErr = h.Env.Console.Overview(t.Context())
-			health.Refusals, refusalsErr = h.Env.Console.Refusals(t.Context())
+			health.Overview, overviewErr = h.Env.Owner.Overview(t.Context())
+			health.Refusals, refusalsErr = h.Env.Owner.Refusals(t.Context())
 			if err := errors.Join(overviewErr, refusalsErr); err != nil {
 				t.Fatal(err)
 			}

@@ -73,7 +73,7 @@ func (v *Screen) reread(ctx context.Context, l listing) (listing, error) {
 	l.behind = true
 	l.latest = slices.Clone(l.latest)
 	for i, old := range l.latest {
-		s, err := v.env.Console.Stream(ctx, old.StreamRef)
+		s, err := v.env.Owner.Stream(ctx, old.StreamRef)
 		if err != nil {
 			return listing{}, err
 		}

@@ -25,7 +25,7 @@ func TestHeads(t *testing.T) {
 		s.Reload()
 
 		var err error
-		notes, err = s.Env.Console.Stream(t.Context(), ref)
+		notes, err = s.Env.Owner.Stream(t.Context(), ref)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -74,11 +74,11 @@ type manyStreams struct {
 func openManyStreams(t *testing.T) (*screentest.Fixture[*Screen], *manyStreams) {
 	t.Helper()
 	h := screentest.New(t)
-	relay := &manyStreams{Owner: h.Env.Console, all: make([]admin.Stream, 10_000)}
+	relay := &manyStreams{Owner: h.Env.Owner, all: make([]admin.Stream, 10_000)}
 	for i := range relay.all {
 		relay.all[i].StreamRef = admin.StreamRef{Space: format.DefaultSpace, Name: fmt.Sprintf("%05d", i)}
 	}
-	h.Env.Console = relay
+	h.Env.Owner = relay
 	return openOverview(t, h), relay
 }
 

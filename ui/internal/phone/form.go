@@ -112,7 +112,7 @@ func Add(env *shell.Env, w fyne.Window, onAdded func(name string)) {
 		request := form.Request()
 		save.Disable()
 		env.RunAsync(func(ctx context.Context) (func(), error) {
-			name, err := Save(ctx, env.Console, request)
+			name, err := Save(ctx, env.Owner, request)
 			return func() {
 				dialog.Close()
 				onAdded(name)
@@ -138,7 +138,7 @@ func TestButton(env *shell.Env, showStatus func(string, fyne.ThemeColorName), re
 			return func() {
 				button.Enable()
 				showStatus("Test sent. Check your phone.", theme.ColorNameSuccess)
-			}, env.Console.TestChannel(ctx, r)
+			}, env.Owner.TestChannel(ctx, r)
 		}, func(err error) {
 			button.Enable()
 			showStatus(format.Shorten(escape.Sentence("not sent: "+err.Error()), maxErrorLen), theme.ColorNameError)

@@ -19,7 +19,7 @@ const dialogWidth = 760
 // may have dropped them.
 func ShowLasting(env *shell.Env, w fyne.Window, l shell.Link) {
 	env.RunAsync(func(ctx context.Context) (func(), error) {
-		list, err := env.Console.Fetches(ctx, l.Stream)
+		list, err := env.Owner.Fetches(ctx, l.Stream)
 		list = slices.DeleteFunc(list, func(f admin.Fetch) bool { return f.Refusal == nil || l.Key != "" && f.KeyID != l.Key })
 		if len(list) == 0 { // they have just ended
 			return env.Reload, err
@@ -48,7 +48,7 @@ func showDialog(env *shell.Env, w fyne.Window, list []admin.Fetch) {
 	}
 
 	dismiss := widgets.NewButton("Dismiss", func() {
-		env.RunAsync(func(ctx context.Context) (func(), error) { return env.Reload, env.Console.DismissRefusals(ctx, ids) },
+		env.RunAsync(func(ctx context.Context) (func(), error) { return env.Reload, env.Owner.DismissRefusals(ctx, ids) },
 			func(err error) { widgets.ShowError(w, "Cannot dismiss the refusal", err) })
 	})
 	size := fyne.NewSize(min(dialogWidth, w.Canvas().Size().Width), 0)

@@ -90,7 +90,7 @@ func (v *Screen) Load(context.Context) (func(), error) { return v.RefreshTimes, 
 
 // LoadRefusals reads the refusals off the UI thread, and returns a function that displays them.
 func (v *Screen) LoadRefusals(ctx context.Context) (func(), error) {
-	all, err := v.env.Console.Refusals(ctx)
+	all, err := v.env.Owner.Refusals(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("cannot list refusals: %w", err)
 	}

@@ -194,7 +194,7 @@ func TestRefusalShowsWhatTheAppSent(t *testing.T) {
 		}
 	}
 	s.Post("notes", protocol.Batch{Epoch: 7, Entries: protocol.NewEntries([]byte("tea"))}.Append(nil))
-	stream, err := s.Env.Console.Stream(t.Context(), admin.StreamRef{Space: format.DefaultSpace, Name: "notes"})
+	stream, err := s.Env.Owner.Stream(t.Context(), admin.StreamRef{Space: format.DefaultSpace, Name: "notes"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -316,7 +316,7 @@ func TestCausesFromRelay(t *testing.T) {
 	want("folder “photos” will try again", 0)
 
 	key := s.AddKey("laptop")
-	if err := s.Env.Console.RevokeKey(t.Context(), key.ID); err != nil {
+	if err := s.Env.Owner.RevokeKey(t.Context(), key.ID); err != nil {
 		t.Fatal(err)
 	}
 	request("/v1/limits", key.Secret)
@@ -327,12 +327,12 @@ func TestCausesFromRelay(t *testing.T) {
 	request("/v1/limits", "mistyped")
 	want("without a valid key", 2)
 
-	p, err := s.Env.Console.StartPairing(t.Context(), admin.PairingRequest{})
+	p, err := s.Env.Owner.StartPairing(t.Context(), admin.PairingRequest{})
 	if err != nil {
 		t.Fatal(err)
 	}
 	code, err := pairing.ParseCode(p.Code)
-	if err := errors.Join(err, s.Env.Console.CancelPairing(t.Context(), p.ID)); err != nil {
+	if err := errors.Join(err, s.Env.Owner.CancelPairing(t.Context(), p.ID)); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := pairing.Pair(t.Context(), l.Addr().String(), code, pairing.Request{Name: "laptop"}); err == nil {

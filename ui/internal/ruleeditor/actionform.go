@@ -138,7 +138,7 @@ func setHint(e *textArea, hint string) {
 
 func (v *actionForm) loadChannels() {
 	v.env.RunAsync(func(ctx context.Context) (func(), error) {
-		r, err := v.env.Console.Resources(ctx)
+		r, err := v.env.Owner.Resources(ctx)
 		return func() { v.showChannels(r.Channels) }, err
 	}, func(error) {}) // the next reload tries again
 }

@@ -15,7 +15,7 @@ import (
 // It ends by calling either enable or abort. The error is nil if the user has cancelled.
 func ConfirmBacklog(env *shell.Env, w fyne.Window, q admin.BacklogQuery, enable func(), abort func(error)) {
 	env.RunAsync(func(ctx context.Context) (func(), error) {
-		backlog, err := env.Console.RuleBacklog(ctx, q)
+		backlog, err := env.Owner.RuleBacklog(ctx, q)
 		empty := backlog.Events == 0 && !backlog.Partial
 		if err == nil && empty {
 			return enable, nil
@@ -35,7 +35,7 @@ func askAboutBacklog(env *shell.Env, w fyne.Window, backlog admin.Backlog, enabl
 	cancel := widgets.NewButton("Cancel", func() { abort(nil) })
 	skip := func() {
 		env.RunAsync(func(ctx context.Context) (func(), error) {
-			return enable, env.Console.SkipBacklog(ctx, backlog.RuleRef)
+			return enable, env.Owner.SkipBacklog(ctx, backlog.RuleRef)
 		}, abort)
 	}
 

@@ -255,7 +255,7 @@ func TestConditionsBeforeTheFirstEvent(t *testing.T) {
 		for _, value := range []string{c.match, `"` + c.match + `"`, c.other, c.other, `"` + c.other + `"`, `"` + c.other + `"`} {
 			s.Publish(fmt.Sprintf(`{"type":%q,"data":{"c":%s}}`, kind, value))
 		}
-		rule, err := Load(t.Context(), s.Env.Console, s.saved)
+		rule, err := Load(t.Context(), s.Env.Owner, s.saved)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -284,7 +284,7 @@ func TestScheduleEditor(t *testing.T) {
 	s.set("Every", "1.5h")
 	s.set("Name", "pulse")
 	s.mustSave()
-	list, err := s.Relay.Console().Schedules(t.Context())
+	list, err := s.Relay.Owner().Schedules(t.Context())
 	if err != nil || len(list) != 1 {
 		t.Fatalf("schedules = %+v, %v; want one", list, err)
 	}

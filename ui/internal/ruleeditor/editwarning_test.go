@@ -10,14 +10,14 @@ import (
 
 func TestEditNamesActiveScopes(t *testing.T) {
 	s, v := newRuleFixture(t)
-	_, err := s.Env.Console.PutRule(t.Context(), house, `{"name":"lamp","streams":["house"],"scope":{"fields":["door"]},"then":{"action":"publish","params":{"event":{"type":"first"}}},
+	_, err := s.Env.Owner.PutRule(t.Context(), house, `{"name":"lamp","streams":["house"],"scope":{"fields":["door"]},"then":{"action":"publish","params":{"event":{"type":"first"}}},
 		"when":{"filter":{"kind":"on","types":["door"]},"pattern":{"kind":"state","is":{"kind":"where","field":"open","op":"eq","value":true},"fire":"both"}}}`)
 	if err != nil {
 		t.Fatal(err)
 	}
 	s.Publish(`{"type":"door","door":"garage","open":true}`)
 	s.WaitFor("the active scope", func() bool {
-		rule, err := Load(t.Context(), s.Env.Console, admin.RuleRef{Space: "default", Name: "lamp"})
+		rule, err := Load(t.Context(), s.Env.Owner, admin.RuleRef{Space: "default", Name: "lamp"})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -146,7 +146,7 @@ func TestLeavingCancelsSave(t *testing.T) {
 		v.submit()
 		v.Create(nil)
 		s.Drain()
-		if list, err := s.Env.Console.Rules(t.Context()); err != nil || len(list) > 0 || s.Dialog() != nil {
+		if list, err := s.Env.Owner.Rules(t.Context()); err != nil || len(list) > 0 || s.Dialog() != nil {
 			t.Errorf("%s: rules = %v, %v; dialog = %v", eventType, list, err, s.Dialog())
 		}
 	}

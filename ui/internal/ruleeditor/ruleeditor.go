@@ -106,7 +106,7 @@ func (v *Rule) onSamples() {
 }
 
 func (v *Rule) dryRun(ctx context.Context, space, text string) (string, error) {
-	trial, err := v.env.Console.TryRule(ctx, admin.StreamRef{Space: space}, text)
+	trial, err := v.env.Owner.TryRule(ctx, admin.StreamRef{Space: space}, text)
 	if r, timed := parseTimedRule(space, text); timed && err == nil {
 		ticks, warning, err := previewTicks(ctx, v.env, r.schedule.ref(), r.schedule.marshal())
 		return "Next runs " + ticks + alertAndWarnings(trial) + warning, err
@@ -118,7 +118,7 @@ func (v *Rule) dryRun(ctx context.Context, space, text string) (string, error) {
 // disabled rule, about the waiting events.
 func (v *Rule) saveRule(ref admin.RuleRef, text string) {
 	put := func() {
-		v.put(text, func(ctx context.Context) (admin.RuleRef, error) { return putRule(ctx, v.env.Console, ref, text) })
+		v.put(text, func(ctx context.Context) (admin.RuleRef, error) { return putRule(ctx, v.env.Owner, ref, text) })
 	}
 	v.confirmWarnings(ref.Space, text, func() {
 		v.allowAddresses(text, v.fail, func() {
@@ -168,7 +168,7 @@ func (v *Rule) confirmWarnings(space, text string, next func()) {
 // next once all are allowed, and otherwise onError.
 func (v *Rule) allowAddresses(rule string, onError func(error), next func()) {
 	v.env.RunAsync(func(ctx context.Context) (func(), error) {
-		blocked, err := v.env.Console.BlockedAddresses(ctx, rule)
+		blocked, err := v.env.Owner.BlockedAddresses(ctx, rule)
 		if _, invalid := errors.AsType[*admin.TextError](err); invalid {
 			return nil, err
 		}
@@ -186,7 +186,7 @@ func (v *Rule) allowAddresses(rule string, onError func(error), next func()) {
 				return
 			}
 			v.env.RunAsync(func(ctx context.Context) (func(), error) {
-				return next, v.env.Console.ChangeResources(ctx, admin.ResourceChange{Allow: blocked})
+				return next, v.env.Owner.ChangeResources(ctx, admin.ResourceChange{Allow: blocked})
 			}, onError)
 		}
 		return func() {
@@ -218,7 +218,7 @@ func (v *Rule) sendTest() {
 	f.showResult("Sending…", style.ColorMuted)
 	v.allowAddresses(test.Rule, onError, func() {
 		v.env.RunAsync(func(ctx context.Context) (func(), error) {
-			result, err := v.env.Console.TestAction(ctx, test)
+			result, err := v.env.Owner.TestAction(ctx, test)
 			return func() {
 				f.test.Enable()
 				f.showResult(result, theme.ColorNameSuccess)

@@ -83,11 +83,11 @@ func TestSilentHookAlertsAChannel(t *testing.T) {
 	v.Create(nil)
 	s.set("Name", "No report")
 	uitest.WantText(t, v.Content, "Phone alerts…")
-	if _, err := s.Relay.Console().AddHook(t.Context(), admin.HookSpec{Name: "nightly", Space: "work", Stream: "jobs"}); err != nil {
+	if _, err := s.Relay.Owner().AddHook(t.Context(), admin.HookSpec{Name: "nightly", Space: "work", Stream: "jobs"}); err != nil {
 		t.Fatal(err)
 	}
 	phone := admin.ChannelRequest{Name: "pager", Type: admin.ChannelNtfy, URL: url, Topic: "alerts"}
-	if err := s.Env.Console.ChangeResources(t.Context(), admin.ResourceChange{PutChannel: &phone}); err != nil {
+	if err := s.Env.Owner.ChangeResources(t.Context(), admin.ResourceChange{PutChannel: &phone}); err != nil {
 		t.Fatal(err)
 	}
 	s.Reload()

@@ -215,7 +215,7 @@ func (f *ruleForm) prepareSamples() func(context.Context) (func(), error) {
 	return func(ctx context.Context) (func(), error) {
 		var s samples
 		if stream.Name != "" {
-			s, _ = loadSamples(ctx, f.env.Console, stream, types, lastSeen) // the stream may not exist yet
+			s, _ = loadSamples(ctx, f.env.Owner, stream, types, lastSeen) // the stream may not exist yet
 		}
 		return func() {
 			f.samples = s

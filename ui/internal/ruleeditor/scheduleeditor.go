@@ -32,7 +32,7 @@ func NewSchedule(env *shell.Env, list Callbacks) *Schedule {
 		},
 		save: func(ref admin.RuleRef, text string) {
 			v.put(text, func(ctx context.Context) (admin.RuleRef, error) {
-				schedule, err := env.Console.PutSchedule(ctx, admin.StreamRef{Space: ref.Space}, text)
+				schedule, err := env.Owner.PutSchedule(ctx, admin.StreamRef{Space: ref.Space}, text)
 				return format.ScheduleRef(schedule), err
 			})
 		},

@@ -15,7 +15,7 @@ func (s *fixture[D]) wantAlerts(want ...string) {
 	s.T.Helper()
 	var got []string
 	s.WaitFor("the alerts", func() bool {
-		notices, err := s.Env.Console.Notices(s.T.Context(), 0)
+		notices, err := s.Env.Owner.Notices(s.T.Context(), 0)
 		got = nil
 		for _, n := range notices {
 			got = append(got, n.Title+": "+n.Text)
@@ -60,7 +60,7 @@ func TestThresholdWithAllClear(t *testing.T) {
 	}
 	s.wantAlerts("freezer: Warm: -4.5", `All clear: It's [unknown] at -16 \ °C.`)
 
-	rule, err := Load(t.Context(), s.Env.Console, s.saved)
+	rule, err := Load(t.Context(), s.Env.Owner, s.saved)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -36,11 +36,11 @@ type source struct {
 func loadSources(env *shell.Env, onLoaded func([]source)) {
 	env.RunAsync(func(ctx context.Context) (func(), error) {
 		var list []source
-		hooks, _ := env.Console.ListHooks(ctx) // suggestions are optional
+		hooks, _ := env.Owner.ListHooks(ctx) // suggestions are optional
 		for _, h := range hooks {
 			list = append(list, source{label: h.Name + " (hook)", stream: h.Ref(), eventType: cmp.Or(h.LastEvent.Type, h.Type)})
 		}
-		streams, err := env.Console.Streams(ctx, admin.StreamRef{}, shell.StreamPageSize)
+		streams, err := env.Owner.Streams(ctx, admin.StreamRef{}, shell.StreamPageSize)
 		slices.SortStableFunc(streams, func(a, b admin.Stream) int { return format.SortGroup(&a) - format.SortGroup(&b) })
 		for _, s := range streams {
 			if s.Kind == admin.KindEvents {

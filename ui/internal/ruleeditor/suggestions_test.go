@@ -60,7 +60,7 @@ func TestTypingInTheOpenStreamList(t *testing.T) {
 	s, v := newRuleFixture(t)
 	for _, name := range []string{"garden", "house", "greenhouse"} {
 		stream := admin.StreamRef{Space: "default", Name: name}
-		if _, err := s.Env.Console.PublishEvent(t.Context(), stream, `{"type":"bell"}`); err != nil {
+		if _, err := s.Env.Owner.PublishEvent(t.Context(), stream, `{"type":"bell"}`); err != nil {
 			t.Fatal(err)
 		}
 	}

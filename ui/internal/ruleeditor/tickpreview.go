@@ -15,11 +15,11 @@ import (
 // previewTicks lists the next ticks of the schedule in text. It adds a warning if saving the text
 // drops a near tick of the saved schedule.
 func previewTicks(ctx context.Context, env *shell.Env, ref admin.RuleRef, text string) (list, warning string, err error) {
-	ticks, err := env.Console.TrySchedule(ctx, ref.Space, text)
+	ticks, err := env.Owner.TrySchedule(ctx, ref.Space, text)
 	if err != nil || len(ticks) == 0 {
 		return formatTicks(ticks), "", err
 	}
-	saved, err := env.Console.Schedules(ctx)
+	saved, err := env.Owner.Schedules(ctx)
 	if err != nil {
 		return "", "", err
 	}

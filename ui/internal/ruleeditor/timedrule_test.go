@@ -9,7 +9,7 @@ import (
 
 func TestTimedRule(t *testing.T) {
 	s, v := newRuleFixture(t)
-	a, ctx := s.Relay.Console(), t.Context()
+	a, ctx := s.Relay.Owner(), t.Context()
 	must := func(_ any, err error) {
 		t.Helper()
 		if err != nil {

@@ -12,7 +12,7 @@ import (
 // reopen opens the saved rule as the relay has stored it.
 func (s *fixture[D]) reopen(v *Rule) admin.Rule {
 	s.T.Helper()
-	rule, err := Load(s.T.Context(), s.Env.Console, s.saved)
+	rule, err := Load(s.T.Context(), s.Env.Owner, s.saved)
 	if err != nil {
 		s.T.Fatal(err)
 	}

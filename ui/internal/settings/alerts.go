@@ -55,7 +55,7 @@ func resourceRow(text fyne.CanvasObject, buttons ...fyne.CanvasObject) fyne.Canv
 
 // load reads the resources off the UI thread and returns a function that displays them.
 func (t *alertsPage) load(ctx context.Context) (func(), error) {
-	resources, err := t.env.Console.Resources(ctx)
+	resources, err := t.env.Owner.Resources(ctx)
 	return func() { t.show(resources) }, err
 }
 
@@ -126,6 +126,6 @@ func (t *alertsPage) apply(change admin.ResourceChange, onSaved func(), onError 
 		return func() {
 			onSaved()
 			t.env.Reload()
-		}, t.env.Console.ChangeResources(ctx, change)
+		}, t.env.Owner.ChangeResources(ctx, change)
 	}, onError)
 }

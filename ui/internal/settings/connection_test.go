@@ -131,16 +131,16 @@ func TestUnreachableRelay(t *testing.T) {
 	uitest.WantText(t, v.body, "Open access")
 }
 
-// replyingConsole answers every change with the same text.
-type replyingConsole struct{ admin.Owner }
+// replyingOwner answers every change with the same text.
+type replyingOwner struct{ admin.Owner }
 
-func (replyingConsole) Change(context.Context, admin.Change) (string, error) {
+func (replyingOwner) Change(context.Context, admin.Change) (string, error) {
 	return "Apps on this computer no longer need a key.", nil
 }
 
 func TestRelayIsNotThisComputer(t *testing.T) {
 	s, _ := openLinked(t, true)
-	s.Env.Console = replyingConsole{s.Env.Console}
+	s.Env.Owner = replyingOwner{s.Env.Owner}
 	s.View.ShowTab(AlertsTab)
 	s.View.save(admin.Change{}, func(error) {})
 	s.Drain()

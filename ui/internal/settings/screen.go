@@ -42,7 +42,7 @@ type Screen struct {
 	textSize     *textSizeRow
 	log          *logPane
 	alerts       *alertsPage     // nil if the relay has no such settings
-	network      *network.Screen // nil without a console
+	network      *network.Screen // nil without an [admin.Owner]
 	connection   *connectionPage // nil on the relay's computer
 
 	tabs          []page
@@ -62,7 +62,7 @@ type Screen struct {
 const addressesPlaceholder = "Such as a VPN address or a public name"
 
 // New returns the Settings screen. Set isService if the relay outlives the window. The screen
-// loads and shows n, which is nil if env.Console is.
+// loads and shows n, which is nil if env.Owner is.
 func New(env *shell.Env, window fyne.Window, folder string, isService bool, n *network.Screen) *Screen {
 	v := &Screen{
 		env: env, network: n, ReopenHint: func() string { return "" }, HidesByDefault: func() bool { return false },
@@ -78,7 +78,7 @@ func New(env *shell.Env, window fyne.Window, folder string, isService bool, n *n
 	v.desktop = newDesktopSettings(isService, v.saveDesktop)
 	v.OnTextSize = func(int) {}
 	v.textSize = newTextSizeRow(func(percent int) { v.OnTextSize(percent) })
-	if env.Console != nil {
+	if env.Owner != nil {
 		v.alerts = newAlertsPage(env, window)
 	}
 
@@ -118,7 +118,7 @@ func (v *Screen) addLinkedPages() {
 
 	heading := widgets.NewLabel("The relay's settings need an administrator.", style.ColorMuted)
 	v.tabBar.Add(widgets.NewContainer(widgets.LeftMargin(2*style.Gap), heading))
-	if v.env.Console == nil {
+	if v.env.Owner == nil {
 		return
 	}
 
@@ -213,7 +213,7 @@ func (v *Screen) Load(ctx context.Context) (func(), error) {
 	}
 
 	showRelay, unavailable := func() {}, "The relay's settings appear when this computer is connected to it."
-	if v.env.Console != nil && v.env.Connected() {
+	if v.env.Owner != nil && v.env.Connected() {
 		show, err := v.loadRelay(ctx)
 		unavailable = format.Error(err)
 		if err == nil {
@@ -231,11 +231,11 @@ func (v *Screen) Load(ctx context.Context) (func(), error) {
 }
 
 func (v *Screen) loadRelay(ctx context.Context) (func(), error) {
-	values, err := v.env.Console.Settings(ctx)
+	values, err := v.env.Owner.Settings(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("cannot load the settings: %w", err)
 	}
-	lines, err := v.env.Console.Log(ctx)
+	lines, err := v.env.Owner.Log(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("cannot load the log: %w", err)
 	}

@@ -27,7 +27,7 @@ type Screen interface {
 	// RefreshTimes updates relative times such as "2 min ago".
 	RefreshTimes()
 
-	// NeedsPolling reports whether the data changes without a signal from the console.
+	// NeedsPolling reports whether the data changes without a signal from the relay.
 	NeedsPolling() bool
 }
 
@@ -48,7 +48,7 @@ type AsyncFunc func(work func(ctx context.Context) (show func(), err error), onE
 
 // Env holds the dependencies of all views.
 type Env struct {
-	Console           admin.Owner // nil on a linked computer that is no administrator
+	Owner             admin.Owner // nil on a linked computer that is no administrator
 	RunAsync          AsyncFunc
 	Now               func() time.Time
 	Reload            func()                  // requests an immediate reload
@@ -58,7 +58,7 @@ type Env struct {
 	// Navigate opens the destination of a link.
 	Navigate func(Link)
 
-	// AddDevice opens the "Add device" dialog. It is nil if Console is.
+	// AddDevice opens the "Add device" dialog. It is nil if Owner is.
 	AddDevice func()
 
 	// Link is nil unless the relay is on another computer. The relay's paths are then not local.
@@ -149,11 +149,11 @@ func (e *Env) DeviceName(id string) string { return refusal.Name(id, e.Keys) }
 // reply to onSaved, and reloads the window.
 func (e *Env) ChangeSettings(change admin.Change, onSaved func(values admin.Values, reply string), onError func(error)) {
 	e.RunAsync(func(ctx context.Context) (func(), error) {
-		reply, err := e.Console.Change(ctx, change)
+		reply, err := e.Owner.Change(ctx, change)
 		if err != nil {
 			return nil, err
 		}
-		values, err := e.Console.Settings(ctx)
+		values, err := e.Owner.Settings(ctx)
 		return func() {
 			e.OnSettingsChanged(values)
 			onSaved(values, e.AboutRelay(reply))

@@ -66,7 +66,7 @@ func (f *Facets) read(before, head uint64) {
 
 	q := admin.EventQuery{Before: before, Scan: int(min(before-1-f.covered, FacetScanLimit))}
 	f.job = f.env.StartJob(func(ctx context.Context) (func(), error) {
-		list, err := f.env.Console.Events(ctx, f.Ref, q)
+		list, err := f.env.Owner.Events(ctx, f.Ref, q)
 		return func() {
 			addFacets(f.Types, list.Types, before)
 			addFacets(f.Actors, list.Actors, before)

@@ -42,7 +42,7 @@ func ShowRepair(env *Env, w fyne.Window) {
 		env.Reload()
 	}
 	job.Start(env, func(ctx context.Context) (func(), error) {
-		r, err := env.Console.RepairBlobs(ctx, admin.RepairRequest{})
+		r, err := env.Owner.RepairBlobs(ctx, admin.RepairRequest{})
 		return func() { finish(repairSummary(r)) }, err
 	}, func(err error) { finish(escape.Sentence("cannot repair: " + err.Error())) }, bar.Stop)
 }

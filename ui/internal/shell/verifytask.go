@@ -37,7 +37,7 @@ func (t *VerifyTask) verify() {
 	t.setMessage("Verifying…", style.ColorMuted)
 	stream := t.stream
 	t.ProgressTask.Start(func(ctx context.Context, progress func(done, total uint64)) (func(), error) {
-		v, err := t.env.Console.Verify(ctx, stream, progress)
+		v, err := t.env.Owner.Verify(ctx, stream, progress)
 		return func() {
 			t.setMessage(verifySummary(v, stream))
 			t.env.Reload()

@@ -71,7 +71,7 @@ func (v *chainView) read(scan int) {
 	current := func() bool { return v.ref == ref && v.position == position }
 	v.moreButton.Disable()
 	v.env.RunAsync(func(ctx context.Context) (func(), error) {
-		chain, err := v.env.Console.Chain(ctx, ref, position, scan)
+		chain, err := v.env.Owner.Chain(ctx, ref, position, scan)
 		return func() {
 			if current() {
 				v.show(chain)

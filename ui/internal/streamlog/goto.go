@@ -72,7 +72,7 @@ func (g *goToField) findPosition(position uint64) {
 
 func (g *goToField) findCursor(cursor string) {
 	g.lookUp(func(ctx context.Context, s admin.Stream) (uint64, string, error) {
-		verdict, err := g.env.Console.Check(ctx, s.StreamRef, cursor)
+		verdict, err := g.env.Owner.Check(ctx, s.StreamRef, cursor)
 		switch {
 		case err != nil:
 			return 0, "", err
@@ -88,7 +88,7 @@ func (g *goToField) findCursor(cursor string) {
 
 func (g *goToField) findTime(t time.Time) {
 	g.lookUp(func(ctx context.Context, s admin.Stream) (position uint64, note string, err error) {
-		position, err = browse.NewReader(g.env.Console, s).PositionAt(ctx, t)
+		position, err = browse.NewReader(g.env.Owner, s).PositionAt(ctx, t)
 		if position == s.Head && t.Sub(s.WrittenAt) > time.Second {
 			note = "The stream ends before " + format.DateTime(t) + "."
 		}
@@ -102,7 +102,7 @@ func (g *goToField) lookUp(find func(context.Context, admin.Stream) (position ui
 	g.cancel()
 	ref := g.stream
 	g.job = g.env.StartJob(func(ctx context.Context) (func(), error) {
-		s, err := g.env.Console.Stream(ctx, ref)
+		s, err := g.env.Owner.Stream(ctx, ref)
 		if err != nil {
 			return nil, err
 		}

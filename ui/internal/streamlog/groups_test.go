@@ -247,8 +247,8 @@ func TestRepeatedStepCountsOnce(t *testing.T) {
 	h := screentest.New(t)
 	batch := slices.Repeat([]string{`{"room":"hall","c":1}`}, 6)
 	h.Write("house", batch...)
-	flaky := &flakyScans{Owner: h.Env.Console}
-	h.Env.Console = flaky
+	flaky := &flakyScans{Owner: h.Env.Owner}
+	h.Env.Owner = flaky
 	s := openLog(h)
 	s.choose("Group by", "By room")
 	s.choose("Chart", "c")
@@ -319,7 +319,7 @@ func TestRelayEventsAreSkipped(t *testing.T) {
 	h := screentest.New(t)
 	const rule = `{name: echo, streams: [house], when: {filter: {kind: "on", types: [climate]}}, then: {action: publish, params: {event: {type: echo}}}}`
 	h.Publish(`{"type":"door"}`)
-	if _, err := h.Relay.Console().PutRule(t.Context(), admin.StreamRef{}, rule); err != nil {
+	if _, err := h.Relay.Owner().PutRule(t.Context(), admin.StreamRef{}, rule); err != nil {
 		t.Fatal(err)
 	}
 	h.Publish(`{"type":"climate","celsius":1}`)

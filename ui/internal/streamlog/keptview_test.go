@@ -21,7 +21,7 @@ import (
 
 func (s fixture) switchTo(name string) {
 	s.T.Helper()
-	stream, err := s.Env.Console.Stream(s.T.Context(), admin.StreamRef{Space: format.DefaultSpace, Name: name})
+	stream, err := s.Env.Owner.Stream(s.T.Context(), admin.StreamRef{Space: format.DefaultSpace, Name: name})
 	if err != nil {
 		s.T.Fatal(err)
 	}

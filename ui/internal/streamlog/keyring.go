@@ -31,7 +31,7 @@ func newKeyring(env *shell.Env) *keyring {
 
 // reader returns a reader that decrypts s if it is unlocked.
 func (k *keyring) reader(s admin.Stream) *browse.Reader {
-	return cmp.Or(k.unlocked[shell.IDOf(s)], browse.NewReader(k.env.Console, s))
+	return cmp.Or(k.unlocked[shell.IDOf(s)], browse.NewReader(k.env.Owner, s))
 }
 
 // isFolder reports whether s is known to hold a synced folder, which stays locked.

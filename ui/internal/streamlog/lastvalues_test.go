@@ -71,7 +71,7 @@ func (s slowScans) Scan(ctx context.Context, q admin.ScanQuery) (admin.ScanResul
 
 func TestGroupsDoNotWaitForAllLastValues(t *testing.T) {
 	h := publishPlugs(t)
-	h.Env.Console = slowScans{h.Env.Console}
+	h.Env.Owner = slowScans{h.Env.Owner}
 	s := openLog(h)
 	s.choose("Chart", "apower")
 	s.groupBy.choose("type")

@@ -28,7 +28,7 @@ func (n *nextListing) readGoal(ref admin.StreamRef) {
 	}
 
 	n.goalJob = n.env.StartJob(func(ctx context.Context) (func(), error) {
-		s, err := n.env.Console.Stream(ctx, ref)
+		s, err := n.env.Owner.Stream(ctx, ref)
 		return func() {
 			n.goal = s.Head
 			n.search.onChange()

@@ -77,8 +77,8 @@ func (s fixture) afterFirstStep(f func()) {
 
 func TestNewestPartAppearsFirst(t *testing.T) {
 	h := writeReadings(t)
-	gate := &reduceGate{Owner: h.Env.Console}
-	h.Env.Console = gate
+	gate := &reduceGate{Owner: h.Env.Owner}
+	h.Env.Owner = gate
 	s := openLog(h)
 	s.choose("Chart", "c")
 
@@ -124,8 +124,8 @@ func (g *reduceGate) Reduce(ctx context.Context, q admin.ReduceQuery) (admin.Red
 
 func TestFailedRoundKeepsEarlierMatches(t *testing.T) {
 	h := writeReadings(t)
-	gate := &reduceGate{Owner: h.Env.Console, upTo: 1, err: errors.New("no answer")}
-	h.Env.Console = gate
+	gate := &reduceGate{Owner: h.Env.Owner, upTo: 1, err: errors.New("no answer")}
+	h.Env.Owner = gate
 	s := openLog(h)
 	s.search("hall")
 	uitest.WantText(t, s.Content, "no answer")
@@ -156,8 +156,8 @@ func TestDateAgainstUnixTimes(t *testing.T) {
 
 func TestErrorEndsWithTheNextStep(t *testing.T) {
 	h := writeReadings(t)
-	gate := &reduceGate{Owner: h.Env.Console, upTo: readings, err: errors.New("no answer")}
-	h.Env.Console = gate
+	gate := &reduceGate{Owner: h.Env.Owner, upTo: readings, err: errors.New("no answer")}
+	h.Env.Owner = gate
 	s := openLog(h)
 	s.choose("Chart", "c")
 	uitest.WantText(t, s.Content, "no answer", "the chart is incomplete")
@@ -199,8 +199,8 @@ func TestNewEntriesAppearDuringALongPass(t *testing.T) {
 	for _, group := range []string{noGroups, "By room"} {
 		for _, paused := range []bool{false, true} {
 			h := writeReadings(t)
-			gate := &reduceGate{Owner: h.Env.Console, err: errors.New("no answer")}
-			h.Env.Console = gate
+			gate := &reduceGate{Owner: h.Env.Owner, err: errors.New("no answer")}
+			h.Env.Owner = gate
 			s := openLog(h)
 			s.choose("Group by", group)
 			s.choose("Chart", "c")

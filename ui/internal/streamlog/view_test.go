@@ -33,7 +33,7 @@ func openLog(h *screentest.Harness) fixture {
 }
 
 func (s fixture) latest() admin.Stream {
-	list, err := s.Env.Console.Streams(s.T.Context(), admin.StreamRef{}, 1)
+	list, err := s.Env.Owner.Streams(s.T.Context(), admin.StreamRef{}, 1)
 	if err != nil {
 		s.T.Fatal(err)
 	}
@@ -88,7 +88,7 @@ func numbered(count int) (entries []string) {
 	return entries
 }
 
-// scanSpy records the scans of a console, and fails them while err is set.
+// scanSpy records the scans of an owner, and fails them while err is set.
 type scanSpy struct {
 	admin.Owner
 	mu         sync.Mutex
@@ -98,8 +98,8 @@ type scanSpy struct {
 }
 
 func spyOn(h *screentest.Harness) *scanSpy {
-	spy := &scanSpy{Owner: h.Env.Console}
-	h.Env.Console = spy
+	spy := &scanSpy{Owner: h.Env.Owner}
+	h.Env.Owner = spy
 	return spy
 }
 

@@ -27,10 +27,10 @@ func inBothModes(t *testing.T, run func(t *testing.T, open func() *fixture)) {
 	t.Run("service", func(t *testing.T) {
 		run(t, func() *fixture {
 			h := screentest.New(t)
-			h.Relay.SetAdminConsole(h.Env.Console)
+			h.Relay.SetOwner(h.Env.Owner)
 			server := httptest.NewServer(h.Relay)
 			t.Cleanup(server.Close)
-			h.Env.Console = adminhttp.NewClient(adminhttp.At(server.URL, h.Relay.OwnerToken()))
+			h.Env.Owner = adminhttp.NewClient(adminhttp.At(server.URL, h.Relay.OwnerToken()))
 			return screentest.Open(h, New(h.Env))
 		})
 	})
@@ -110,16 +110,16 @@ func TestExportDetectsBadDisk(t *testing.T) {
 	}
 }
 
-// fullConsole refuses writes, because the quota is used up.
-type fullConsole struct{ admin.Owner }
+// fullOwner refuses writes, because the quota is used up.
+type fullOwner struct{ admin.Owner }
 
 var errFull = &store.QuotaError{Space: "default", Limit: 9}
 
-func (fullConsole) PublishEvent(context.Context, admin.StreamRef, string) (uint64, error) {
+func (fullOwner) PublishEvent(context.Context, admin.StreamRef, string) (uint64, error) {
 	return 0, errFull
 }
 
-func (fullConsole) Import(context.Context, io.Reader) ([]admin.Imported, error) {
+func (fullOwner) Import(context.Context, io.Reader) ([]admin.Imported, error) {
 	return nil, errFull
 }
 
@@ -128,7 +128,7 @@ func TestRefusedActionSpeaksToTheOwner(t *testing.T) {
 	s := newFixture(t)
 	s.Write("notes", "one")
 	s.Reload()
-	s.Env.Console = fullConsole{s.Env.Console}
+	s.Env.Owner = fullOwner{s.Env.Owner}
 
 	path := filepath.Join(t.TempDir(), "notes.hearth")
 	if err := os.WriteFile(path, nil, 0o600); err != nil {
@@ -173,7 +173,7 @@ func TestSendTestEvent(t *testing.T) {
 		s.Reload()
 		uitest.WantText(t, s.View.body, "Event 1")
 		uitest.WantText(t, s.View.detail.content, "home", "door.opened")
-		data, err := s.Env.Console.EntryData(t.Context(), s.View.selected, 1)
+		data, err := s.Env.Owner.EntryData(t.Context(), s.View.selected, 1)
 		if !strings.Contains(string(data), `{"type":"door.opened","n":12345678901234567890}`) || s.Dialog() != nil {
 			t.Errorf("stored %s, %v", data, err)
 		}

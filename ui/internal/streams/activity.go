@@ -56,11 +56,11 @@ func newActivityPage(env *shell.Env) *activityPage {
 
 // load reads the figures off the UI thread and returns a function that displays them.
 func (p *activityPage) load(ctx context.Context) (func(), error) {
-	activity, err := p.env.Console.Activity(ctx)
+	activity, err := p.env.Owner.Activity(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("cannot load the activity: %w", err)
 	}
-	totals, err := p.env.Console.Overview(ctx)
+	totals, err := p.env.Owner.Overview(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("cannot load the totals: %w", err)
 	}

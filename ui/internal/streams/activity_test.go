@@ -120,7 +120,7 @@ func TestVerifyCancelled(t *testing.T) {
 	s := openActivity(t)
 	c := s.View.activity.verify
 	ended := false
-	s.Env.Console = screentest.FakeVerify{Owner: s.Env.Console, Func: func(ctx context.Context, _ admin.StreamRef, progress func(done, total uint64)) (admin.Verification, error) {
+	s.Env.Owner = screentest.FakeVerify{Owner: s.Env.Owner, Func: func(ctx context.Context, _ admin.StreamRef, progress func(done, total uint64)) (admin.Verification, error) {
 		progress(25_000_000, 100_000_000)
 		s.Drain() // display the progress
 		uitest.WantText(t, s.View.Content(), "Verifying… 25 MB of 100 MB")

@@ -38,7 +38,7 @@ func (v *Screen) exportStream(s admin.Stream) {
 			m.total = s.Bytes + s.BlobBytes
 			err := durable.Replace(path, func(f *os.File) error {
 				err := writeVerified(f, func(w io.Writer) error {
-					return v.env.Console.Export(ctx, io.MultiWriter(w, m), []admin.StreamRef{s.StreamRef})
+					return v.env.Owner.Export(ctx, io.MultiWriter(w, m), []admin.StreamRef{s.StreamRef})
 				})
 				return cmp.Or(err, ctx.Err()) // Cancel keeps the old file
 			})
@@ -48,7 +48,7 @@ func (v *Screen) exportStream(s admin.Stream) {
 
 			result := fmt.Sprintf("Exported “%s” (%s, verified) to\n%s", format.FullName(s.StreamRef), format.ByteSize(m.done), path)
 
-			lost, _ := v.env.Console.LostBlobs(ctx, s.StreamRef) // Overview reports them too
+			lost, _ := v.env.Owner.LostBlobs(ctx, s.StreamRef) // Overview reports them too
 			if len(lost) > 0 {
 				result += "\nSome stored files are corrupt, so the file has only what is left of them. Choose Repair on Overview, and export again."
 			}
@@ -89,7 +89,7 @@ func (v *Screen) importStreams() {
 			if info, err := f.Stat(); err == nil {
 				m.total = uint64(info.Size())
 			}
-			streams, err := v.env.Console.Import(ctx, io.TeeReader(f, m))
+			streams, err := v.env.Owner.Import(ctx, io.TeeReader(f, m))
 			return importSummary(streams), err
 		})
 	})

@@ -73,7 +73,7 @@ func (c *cursorChecker) check() {
 	}
 	current := func() bool { return strings.TrimSpace(c.cursor.Text) == pasted }
 	c.env.RunAsync(func(ctx context.Context) (func(), error) {
-		verdict, err := c.env.Console.Check(ctx, c.stream.StreamRef, pasted)
+		verdict, err := c.env.Owner.Check(ctx, c.stream.StreamRef, pasted)
 		if err != nil {
 			return nil, err
 		}

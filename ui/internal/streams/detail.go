@@ -93,7 +93,7 @@ func (d *detail) actions(v *Screen) []*fyne.MenuItem {
 		widgets.NewMenuItem(hide, func() { v.toggleHidden(s) }),
 	}
 	if d.env.Erase != nil && s.Name != admin.RelayStream {
-		items = append(items, widgets.NewMenuItem("Erase…", func() { d.env.Erase(d.env.Console, s.StreamRef) }))
+		items = append(items, widgets.NewMenuItem("Erase…", func() { d.env.Erase(d.env.Owner, s.StreamRef) }))
 	}
 	return items
 }
@@ -202,7 +202,7 @@ func (d *detail) showLog() {
 func (d *detail) prepareFetches() func(context.Context) (func(), error) {
 	ref := d.stream.StreamRef
 	return func(ctx context.Context) (func(), error) {
-		fetches, err := d.env.Console.Fetches(ctx, ref)
+		fetches, err := d.env.Owner.Fetches(ctx, ref)
 		return func() {
 			if ref == d.stream.StreamRef {
 				d.showStates(fetches)

@@ -117,7 +117,7 @@ func TestVerifyStream(t *testing.T) {
 	s.Reload()
 	uitest.WantNoText(t, d.content, "Verified")
 
-	s.Env.Console = screentest.FakeVerify{Owner: s.Env.Console, Func: func(context.Context, admin.StreamRef, func(done, total uint64)) (admin.Verification, error) {
+	s.Env.Owner = screentest.FakeVerify{Owner: s.Env.Owner, Func: func(context.Context, admin.StreamRef, func(done, total uint64)) (admin.Verification, error) {
 		return admin.Verification{}, errors.New("the disk is gone")
 	}}
 	choose(s, d.content, "Verify")
@@ -161,7 +161,7 @@ func TestCheckCursor(t *testing.T) {
 	v.list.Select(1)
 	s.Drain()
 	notes, calendar := v.All[1], v.All[0]
-	entries, err := s.Env.Console.Entries(t.Context(), notes.StreamRef, 2, 1)
+	entries, err := s.Env.Owner.Entries(t.Context(), notes.StreamRef, 2, 1)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -187,7 +187,7 @@ func TestCheckCursor(t *testing.T) {
 		m.cursor.SetText(test.pasted)
 		s.Drain()
 		uitest.WantText(t, m.content, test.want...)
-		if verdict, err := s.Env.Console.Check(t.Context(), notes.StreamRef, strings.TrimSpace(test.pasted)); err == nil {
+		if verdict, err := s.Env.Owner.Check(t.Context(), notes.StreamRef, strings.TrimSpace(test.pasted)); err == nil {
 			e := admin.ExplainVerdict(verdict, notes)
 			uitest.WantText(t, m.content, e.Title, e.What)
 		}

@@ -66,7 +66,7 @@ func (e *epochs) read(limit int, show func([]admin.EpochStart), onError func(err
 	s := e.stream
 	current := func() bool { return e.stream.StreamRef == s.StreamRef && e.stream.Identity == s.Identity }
 	e.env.RunAsync(func(ctx context.Context) (func(), error) {
-		starts, err := e.env.Console.Epochs(ctx, s.StreamRef, limit)
+		starts, err := e.env.Owner.Epochs(ctx, s.StreamRef, limit)
 		if err != nil {
 			return nil, err
 		}

@@ -18,7 +18,7 @@ import (
 // EraseDialog shows what erasing a stream loses, and erases it. For a service, it shows the
 // command.
 type EraseDialog struct {
-	Env    *shell.Env // must outlive the relay's console
+	Env    *shell.Env // must outlive the relay's [admin.Owner]
 	Window fyne.Window
 	Eraser admin.Eraser
 

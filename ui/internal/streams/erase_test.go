@@ -32,7 +32,7 @@ func (e *recordingEraser) open(s *fixture, stream string) {
 		OnStart:   func() { e.steps = append(e.steps, "start") },
 		OnFinish:  func() { e.steps = append(e.steps, "finish") },
 		Restarted: func() *shell.Env { return s.Env },
-	}.Open(s.Env.Console, admin.StreamRef{Space: "default", Name: stream})
+	}.Open(s.Env.Owner, admin.StreamRef{Space: "default", Name: stream})
 	s.Drain()
 }
 

@@ -45,7 +45,7 @@ func confirmRelease(env *shell.Env, window fyne.Window, s admin.ErasedStream) {
 		}
 		env.RunAsync(
 			func(ctx context.Context) (func(), error) {
-				return env.Reload, env.Console.ReleaseStream(ctx, s.StreamRef)
+				return env.Reload, env.Owner.ReleaseStream(ctx, s.StreamRef)
 			},
 			func(err error) { widgets.ShowError(window, "Cannot release the name", err) },
 		)

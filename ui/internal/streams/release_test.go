@@ -61,8 +61,8 @@ func TestReleaseAfterErasing(t *testing.T) {
 	uitest.FindAll[*widgets.Entry](s.Dialog())[0].SetText("diary")
 	s.TapDialog("Erase and restart")
 
-	restarted := &releaseSpy{Owner: s.Env.Console}
-	s.Env.Console = restarted
+	restarted := &releaseSpy{Owner: s.Env.Owner}
+	s.Env.Owner = restarted
 	s.TapDialog("Release the name…")
 	uitest.WantText(t, s.Dialog(), "will upload their data again")
 	s.TapDialog("Release name")

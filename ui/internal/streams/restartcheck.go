@@ -49,7 +49,7 @@ func (c *restartCheck) run(env *shell.Env, reopen func()) {
 	old := slices.Clone(c.heads[i:min(i+2, len(c.heads))])
 	env.RunAsync(func(ctx context.Context) (func(), error) {
 		for _, s := range old {
-			verdict, err := env.Console.Check(ctx, s.StreamRef, admin.HeadCursor(s))
+			verdict, err := env.Owner.Check(ctx, s.StreamRef, admin.HeadCursor(s))
 			if verdict.Answer != admin.AnswerEntries {
 				return reopen, err
 			}

@@ -220,7 +220,7 @@ func (v *Screen) Load(ctx context.Context) (func(), error) {
 		return v.activity.load(ctx)
 	}
 
-	erased, _ := v.env.Console.ErasedStreams(ctx) // the list of streams does not need it
+	erased, _ := v.env.Owner.ErasedStreams(ctx) // the list of streams does not need it
 	return func() {
 		v.showErased(erased)
 		v.detail.refreshTimes() // also names the writers, whose keys may have arrived after the log
@@ -244,7 +244,7 @@ func (v *Screen) LoadHeads(ctx context.Context) (func(), error) {
 // LoadList is like LoadHeads, but reads the list whichever tab is selected, and selects no stream.
 func (v *Screen) LoadList(ctx context.Context) (func(), error) {
 	var all []admin.Stream
-	for s, err := range admin.AllStreams(ctx, v.env.Console) {
+	for s, err := range admin.AllStreams(ctx, v.env.Owner) {
 		if err != nil {
 			return nil, fmt.Errorf("cannot list streams: %w", err)
 		}

@@ -125,10 +125,10 @@ func TestSelectionFollowsTheStream(t *testing.T) {
 }
 
 // Opening a stream clears the filter and scrolls to it, even before the first load.
-// restoredConsole has other content from position 2 on.
-type restoredConsole struct{ admin.Owner }
+// restoredOwner has other content from position 2 on.
+type restoredOwner struct{ admin.Owner }
 
-func (c restoredConsole) Check(ctx context.Context, ref admin.StreamRef, cursor string) (admin.Verdict, error) {
+func (c restoredOwner) Check(ctx context.Context, ref admin.StreamRef, cursor string) (admin.Verdict, error) {
 	verdict, err := c.Owner.Check(ctx, ref, cursor)
 	if verdict.Position == 2 { // the cursor of any other position fits one of the two histories
 		verdict.Answer = admin.AnswerDiverged
@@ -136,7 +136,7 @@ func (c restoredConsole) Check(ctx context.Context, ref admin.StreamRef, cursor 
 	return verdict, err
 }
 
-func (c restoredConsole) Scan(ctx context.Context, q admin.ScanQuery) (admin.ScanResult, error) {
+func (c restoredOwner) Scan(ctx context.Context, q admin.ScanQuery) (admin.ScanResult, error) {
 	result, err := c.Owner.Scan(ctx, q)
 	for i, m := range result.Matches {
 		result.Matches[i].Data = bytes.ReplaceAll(m.Data, []byte("lost"), []byte("kept"))
@@ -155,7 +155,7 @@ func TestRestoreReloadsTheLog(t *testing.T) {
 	uitest.WantText(t, s.View.content, "lost note")
 
 	// The new head arrives before the news of the restart.
-	s.Env.Console = restoredConsole{s.Env.Console}
+	s.Env.Owner = restoredOwner{s.Env.Owner}
 	restart := time.Now()
 	time.Sleep(2 * time.Millisecond) // the relay stores milliseconds
 	s.Write("notes", "new note")
@@ -205,7 +205,7 @@ func TestOpenAtPositionAfterRestart(t *testing.T) {
 			notes := &s.View.All[slices.IndexFunc(s.View.All, func(s admin.Stream) bool { return s.Name == "notes" })]
 			notes.Head = max(notes.Head, tt.listedHead)
 			if tt.restored {
-				s.Env.Console = divergedConsole{s.Env.Console}
+				s.Env.Owner = divergedOwner{s.Env.Owner}
 			}
 			s.Env.Started = restart
 
@@ -217,10 +217,10 @@ func TestOpenAtPositionAfterRestart(t *testing.T) {
 	}
 }
 
-// divergedConsole knows no cursor, as after a restore.
-type divergedConsole struct{ admin.Owner }
+// divergedOwner knows no cursor, as after a restore.
+type divergedOwner struct{ admin.Owner }
 
-func (divergedConsole) Check(context.Context, admin.StreamRef, string) (admin.Verdict, error) {
+func (divergedOwner) Check(context.Context, admin.StreamRef, string) (admin.Verdict, error) {
 	return admin.Verdict{Answer: admin.AnswerDiverged}, nil
 }
 

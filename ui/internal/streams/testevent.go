@@ -86,7 +86,7 @@ func (v *Screen) sendTestEvent() {
 		send.Disable()
 		ref := admin.StreamRef{Space: target.Space, Name: strings.TrimSpace(stream.Text)}
 		v.env.RunAsync(func(ctx context.Context) (func(), error) {
-			position, err := v.env.Console.PublishEvent(ctx, ref, event)
+			position, err := v.env.Owner.PublishEvent(ctx, ref, event)
 			return func() {
 				d.Close()
 				v.Open(ref, position) // a kept filter could hide the event

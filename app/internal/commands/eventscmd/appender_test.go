@@ -79,7 +79,7 @@ func (r *lossyRelay) append(a *appender, texts ...string) error {
 
 func (r *lossyRelay) wantHead(want uint64) {
 	r.t.Helper()
-	s, err := r.Console().Stream(r.t.Context(), admin.StreamRef{Space: "default", Name: "notes"})
+	s, err := r.Owner().Stream(r.t.Context(), admin.StreamRef{Space: "default", Name: "notes"})
 	if err != nil || s.Head != want {
 		r.t.Errorf("head %d, %v; want %d", s.Head, err, want)
 	}

@@ -17,7 +17,7 @@ func TestWriterIsNotListedAsReader(t *testing.T) {
 	}
 
 	r := newLossyRelay(t)
-	key, err := r.Console().AddKey(t.Context(), admin.KeyRequest{Name: "laptop"})
+	key, err := r.Owner().AddKey(t.Context(), admin.KeyRequest{Name: "laptop"})
 	check(err)
 	check(remote.RunFile{URL: r.url, Token: key.Secret}.Write(r.dir))
 	check(r.append(r.open(appendPassphrase), "one"))
@@ -29,7 +29,7 @@ func TestWriterIsNotListedAsReader(t *testing.T) {
 	check(r.append(r.open("changed"), "two"))
 	check(r.append(r.open("changed"), "three")) // uses the key hint
 
-	owner := r.Console()
+	owner := r.Owner()
 	list, err := owner.Fetches(t.Context(), admin.StreamRef{})
 	check(err)
 	if len(list) > 0 {

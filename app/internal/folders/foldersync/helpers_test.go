@@ -120,7 +120,7 @@ func inBothFormats(t *testing.T, test func(*testing.T, *world)) {
 	}
 }
 
-func (w *world) owner() admin.Service { return w.relay.Load().Console() }
+func (w *world) owner() admin.Service { return w.relay.Load().Owner() }
 
 func (w *world) Cutoff(ctx context.Context, stream string, age time.Duration) (time.Time, uint64, error) {
 	c, err := w.owner().StreamCutoff(ctx, admin.CutoffRequest{Space: "default", Stream: stream, Age: age})

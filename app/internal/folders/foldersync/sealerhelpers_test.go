@@ -161,7 +161,7 @@ func (c *computer) post(path, mediaType string, body []byte) {
 
 // useKey makes the computer send a new access key.
 func (c *computer) useKey(w *world, name string, access admin.Access) {
-	key, err := w.relay.Load().Console().AddKey(c.t.Context(), admin.KeyRequest{Name: name, Access: access})
+	key, err := w.relay.Load().Owner().AddKey(c.t.Context(), admin.KeyRequest{Name: name, Access: access})
 	check(c.t, err)
 
 	address := client.Relay{URL: c.address().URL, AccessKey: key.Secret}

@@ -15,7 +15,7 @@ import (
 // AddKey creates a key with write access to the default space.
 func (h *Harness) AddKey(name string) admin.NewKey {
 	h.T.Helper()
-	key, err := h.Relay.Console().AddKey(h.T.Context(), admin.KeyRequest{Name: name})
+	key, err := h.Relay.Owner().AddKey(h.T.Context(), admin.KeyRequest{Name: name})
 	if err != nil {
 		h.T.Fatal(err)
 	}

@@ -18,8 +18,8 @@ type FakeLink struct {
 	remote  admin.Owner
 }
 
-// Console returns Local.
-func (l *FakeLink) Console() admin.Owner { return l.Local }
+// LocalRelay returns Local.
+func (l *FakeLink) LocalRelay() admin.Owner { return l.Local }
 
 // State returns Current.
 func (l *FakeLink) State() admin.LinkState { return l.Current }
@@ -46,7 +46,7 @@ func (l *FakeLink) record(call string) error {
 // DeviceStatus returns Report.
 func (l *FakeLink) DeviceStatus() admin.DeviceStatus { return l.Report }
 
-// Remote returns the harness's console for an administrator.
+// Remote returns the harness's relay for an administrator.
 func (l *FakeLink) Remote() admin.Owner { return l.remote }
 
 // Addresses returns Own.

@@ -7,7 +7,7 @@ import (
 	"hearth/relay/admin"
 )
 
-// FakeHost implements the network and settings methods of a console with preset values.
+// FakeHost implements the network and settings methods of an [admin.Owner] with preset values.
 type FakeHost struct {
 	Network     admin.Neighbourhood
 	Checks      []admin.Check
@@ -72,7 +72,7 @@ var DefaultSettings = admin.Values{
 	},
 }
 
-// FakeVerify overrides a console's Verify method.
+// FakeVerify overrides the Verify method of an [admin.Owner].
 type FakeVerify struct {
 	admin.Owner
 	Func func(ctx context.Context, stream admin.StreamRef, progress func(done, total uint64)) (admin.Verification, error)

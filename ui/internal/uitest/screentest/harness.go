@@ -73,7 +73,7 @@ func NewIn(t testing.TB, dir string) *Harness {
 	h.Frame = uitest.NewWindow(t)
 	h.Canvas = h.Frame.Canvas()
 	h.Env = &shell.Env{
-		Console:           owner{Service: r.Console(), FakeHost: h.FakeHost, ActionSettings: h.Actions},
+		Owner:             owner{Service: r.Owner(), FakeHost: h.FakeHost, ActionSettings: h.Actions},
 		State:             shell.LoadState(dir),
 		RunAsync:          h.runAsync,
 		Now:               func() time.Time { return h.Now },
@@ -159,7 +159,7 @@ func (h *Harness) Load(view shell.Screen) {
 	}); ok {
 		loads = append(loads, v.LoadRefusals)
 	}
-	if v, ok := view.(shell.HeadLoader); ok && h.Env.Console != nil && h.Env.Connected() {
+	if v, ok := view.(shell.HeadLoader); ok && h.Env.Owner != nil && h.Env.Connected() {
 		loads = append(loads, v.LoadHeads)
 	}
 

@@ -16,9 +16,9 @@ func (h *Harness) Link(administrator bool) *Linked {
 	}
 	h.Env.Link = l
 	if administrator {
-		l.remote = h.Env.Console
+		l.remote = h.Env.Owner
 	} else {
-		h.Env.Console = nil
+		h.Env.Owner = nil
 	}
 	return l
 }

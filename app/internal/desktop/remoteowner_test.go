@@ -23,12 +23,12 @@ import (
 	"hearth/relay/admin"
 )
 
-// The remote console returns the same data as the in-process one.
-func TestRemoteConsoleMatchesLocal(t *testing.T) {
+// The remote owner returns the same data as the in-process one.
+func TestRemoteOwnerMatchesLocal(t *testing.T) {
 	folder := t.TempDir()
 	srv, log := startLoggingServer(t, folder, config.File{Name: new("Shelf"), Port: new(0), Interfaces: new([]string{"!none0"})})
 	login := &apptest.LoginEntry{}
-	a := newRemoteConsole(folder, &autostart.Manager{Entry: login, Command: []string{"hearth", "--minimized"}})
+	a := newRemoteOwner(folder, &autostart.Manager{Entry: login, Command: []string{"hearth", "--minimized"}})
 	defer a.Close()
 	ctx := t.Context()
 	log.Warn("first", "n", 1)
@@ -66,11 +66,11 @@ func TestRemoteConsoleMatchesLocal(t *testing.T) {
 
 // Remote changes are saved and applied, even if they move the relay to another port.
 // Errors match the in-process ones.
-func TestRemoteConsoleChange(t *testing.T) {
+func TestRemoteOwnerChange(t *testing.T) {
 	folder := t.TempDir()
 	srv, _ := startLoggingServer(t, folder, config.File{Port: new(0)})
 	login := &apptest.LoginEntry{}
-	a := newRemoteConsole(folder, &autostart.Manager{Entry: login, Command: []string{"hearth", "--minimized"}})
+	a := newRemoteOwner(folder, &autostart.Manager{Entry: login, Command: []string{"hearth", "--minimized"}})
 	defer a.Close()
 	changed, stop := a.Changes()
 	defer stop()
@@ -107,9 +107,9 @@ func TestRemoteConsoleChange(t *testing.T) {
 	}
 }
 
-// The relay stops cleanly during remote requests. The console reports the outage and
+// The relay stops cleanly during remote requests. The owner reports the outage and
 // reconnects after a restart.
-func TestRemoteConsoleReconnects(t *testing.T) {
+func TestRemoteOwnerReconnects(t *testing.T) {
 	folder := t.TempDir()
 	begin := func() *server.Server {
 		srv, err := server.Start(t.Context(), apptest.Settings(folder, config.File{Port: new(0)}), server.Options{Logger: apptest.DiscardLogger()})
@@ -119,7 +119,7 @@ func TestRemoteConsoleReconnects(t *testing.T) {
 		return srv
 	}
 	srv := begin()
-	a := newRemoteConsole(folder, &autostart.Manager{Entry: &apptest.LoginEntry{}, Command: []string{"hearth"}})
+	a := newRemoteOwner(folder, &autostart.Manager{Entry: &apptest.LoginEntry{}, Command: []string{"hearth"}})
 	defer a.Close()
 	changed, stop := a.Changes()
 	defer stop()
@@ -146,7 +146,7 @@ func TestRemoteConsoleReconnects(t *testing.T) {
 			t.Errorf("after stopping: got %v, want errNoService", err)
 		}
 		srv = begin()
-		apptest.Eventually(t, "the console reconnects", func() bool { _, err := a.Overview(t.Context()); return err == nil })
+		apptest.Eventually(t, "the owner reconnects", func() bool { _, err := a.Overview(t.Context()); return err == nil })
 	}
 	if err := srv.Close(); err != nil {
 		t.Error(err)
@@ -154,12 +154,12 @@ func TestRemoteConsoleReconnects(t *testing.T) {
 }
 
 // A crashed service leaves a run file, which does not count.
-func TestRemoteConsoleAfterCrash(t *testing.T) {
+func TestRemoteOwnerAfterCrash(t *testing.T) {
 	folder := t.TempDir()
 	if err := (remote.RunFile{URL: fmt.Sprintf("http://127.0.0.1:%d", porttest.Reserve(t)), Token: "x"}).Write(folder); err != nil {
 		t.Fatal(err)
 	}
-	a := newRemoteConsole(folder, &autostart.Manager{Entry: &apptest.LoginEntry{}, Command: []string{"hearth"}})
+	a := newRemoteOwner(folder, &autostart.Manager{Entry: &apptest.LoginEntry{}, Command: []string{"hearth"}})
 	defer a.Close()
 	_, err := a.Overview(t.Context())
 	if !errors.Is(err, errNoService) {

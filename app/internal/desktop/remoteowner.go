@@ -22,28 +22,28 @@ import (
 // errNoService reports that the service of an attached window has stopped.
 var errNoService = errors.New("the service is not running")
 
-// remoteConsole is the console of a relay that runs as a separate service. It reconnects
+// remoteOwner is the [admin.Owner] of a relay that runs as a separate service. It reconnects
 // after restarts. Only the start-at-login setting is handled locally.
-type remoteConsole struct {
+type remoteOwner struct {
 	*adminhttp.Client
 	login *autostart.Manager
 }
 
-// newRemoteConsole returns the console of the relay on a data folder. The caller must
+// newRemoteOwner returns the [admin.Owner] of the relay on a data folder. The caller must
 // close it.
-func newRemoteConsole(folder string, login *autostart.Manager) *remoteConsole {
-	return &remoteConsole{remote.Track(folder, errNoService), login}
+func newRemoteOwner(folder string, login *autostart.Manager) *remoteOwner {
+	return &remoteOwner{remote.Track(folder, errNoService), login}
 }
 
 // Settings returns the relay's settings and the local start-at-login setting.
-func (c *remoteConsole) Settings(ctx context.Context) (admin.Values, error) {
+func (c *remoteOwner) Settings(ctx context.Context) (admin.Values, error) {
 	v, err := c.Client.Settings(ctx)
 	v.Login = c.login.Value()
 	return v, err
 }
 
 // Change applies the start-at-login setting locally and sends the rest to the relay.
-func (c *remoteConsole) Change(ctx context.Context, change admin.Change) (string, error) {
+func (c *remoteOwner) Change(ctx context.Context, change admin.Change) (string, error) {
 	login := change.Login
 	change.Login = nil
 	if login != nil {

@@ -94,7 +94,7 @@ func TestClientMatchesLocal(t *testing.T) {
 		response.Body.Close()
 	}
 
-	local, remote, ctx := r.Console(), client(t, r, url), t.Context()
+	local, remote, ctx := r.Owner(), client(t, r, url), t.Context()
 	checkSame(t, "Overview", func(c admin.Relay) (any, error) {
 		o, err := c.Overview(ctx)
 		o.Started = o.Started.Round(0).UTC()         // JSON keeps neither the monotonic clock nor a zone's name
@@ -346,7 +346,7 @@ func doRequest(t *testing.T, method, url, auth string) (*http.Response, []byte) 
 	return response, body
 }
 
-// serveFake serves a console without authorization and returns a client for it.
+// serveFake serves an owner without authorization and returns a client for it.
 func serveFake(t *testing.T, fake admin.Owner) *adminhttp.Client {
 	t.Helper()
 	s := httptest.NewServer(adminhttp.Handler(fake, func(*http.Request) error { return nil }))

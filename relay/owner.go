@@ -9,7 +9,7 @@ import (
 	"hearth/relay/internal/transfer"
 )
 
-func (r *Relay) newConsole() *adminservice.Service {
+func (r *Relay) newService() *adminservice.Service {
 	return adminservice.New(adminservice.Relay{
 		ID: r.ID(), Name: r.options.Name, Version: r.options.Version, Dir: r.dir, Started: r.started, Context: r.ctx,
 		Hub: r.hub, Backups: r.backups, Observer: r.observer, Sharing: r.sharing, Clock: &r.clockMonitor, Blobs: r.blobs,
@@ -24,6 +24,6 @@ func (r *Relay) newConsole() *adminservice.Service {
 	})
 }
 
-// Console returns the relay's interface for windows and commands. It refuses the operations on
+// Owner returns the relay's interface for windows and commands. It refuses the operations on
 // settings and the network, and its results have no addresses, since only the program knows those.
-func (r *Relay) Console() admin.Owner { return embeddedOwner{r.console} }
+func (r *Relay) Owner() admin.Owner { return embeddedOwner{r.service} }
