@@ -43,8 +43,8 @@ type RunRetention struct {
 	Most uint64
 }
 
-// automation holds the components that evaluate and run rules.
-type automation struct {
+// automations holds the components that evaluate and run rules.
+type automations struct {
 	service   *reflex.Service // handles commands and publishing
 	engine    *engine.Engine  // evaluates rules and schedules
 	runs      *runs.Pool      // executes runs
@@ -109,7 +109,7 @@ func (r *Relay) initAutomation(pages guard.Room) {
 }
 
 // notify records a notice, which the inbox then lists as an alert.
-func (a *automation) notify(ctx context.Context, notice actions.Notice) error {
+func (a *automations) notify(ctx context.Context, notice actions.Notice) error {
 	if err := a.inbox.Start(ctx); err != nil {
 		return err
 	}
@@ -125,7 +125,7 @@ func (r *Relay) warnRule(ctx context.Context, run *store.RuleRun, warning string
 	_ = r.automation.engine.Warn(ctx, run.Ref, run.Rule, run.FiredSeq, warning) // the engine reports unreadable rules
 }
 
-func (a *automation) actionSettings() actions.Settings { return *a.settings.Load() }
+func (a *automations) actionSettings() actions.Settings { return *a.settings.Load() }
 
 // SetActionSettings replaces the settings for all later attempts. They must be valid, and
 // must not be modified afterwards.
@@ -135,7 +135,7 @@ func (r *Relay) SetActionSettings(s actions.Settings) {
 }
 
 // retryChannels sends the alerts and problems that wait for a channel.
-func (a *automation) retryChannels() {
+func (a *automations) retryChannels() {
 	a.problems.Retry()
 	a.outbox.ProbeAll()
 	a.runs.Wake()
@@ -177,7 +177,7 @@ func (r *Relay) retention() store.Retention {
 
 // healthError returns the error that blocks automations, or nil. It ignores corrupt
 // streams, which do not affect other streams.
-func (a *automation) healthError() error {
+func (a *automations) healthError() error {
 	if err := a.runs.Trouble(); err != nil && a.hasRules.Load() { // no rules, no runs
 		return fmt.Errorf("automation runs are stalled: %w", err)
 	}

@@ -21,7 +21,7 @@ import (
 // Edit calls edit with the stopped relay in dir, which it creates if needed. Unlike [Open],
 // whose errors it shares, it runs no automations and publishes no system events.
 func Edit(ctx context.Context, dir string, edit func(admin.StoppedEditor) error) (err error) {
-	lock, err := datadir.Lock(ctx, dir)
+	lock, err := datadir.LockDatabase(ctx, dir)
 	if err != nil {
 		return lockError(ctx, dir, err)
 	}

@@ -64,7 +64,7 @@ func Open(ctx context.Context, dir string, o Options) (_ *Relay, err error) {
 		return nil, err
 	}
 
-	r.lock, err = datadir.Lock(ctx, dir)
+	r.lock, err = datadir.LockDatabase(ctx, dir)
 	if err != nil {
 		return nil, lockError(ctx, dir, err)
 	}

@@ -46,7 +46,7 @@ func OpenReadOnly(ctx context.Context, dir string) (_ *ReadOnlyRelay, err error)
 	if err != nil {
 		return nil, err
 	}
-	lock, err := datadir.LockShared(ctx, dir)
+	lock, err := datadir.LockDatabaseShared(ctx, dir)
 	if err != nil {
 		return nil, lockError(ctx, dir, err)
 	}

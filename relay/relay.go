@@ -116,7 +116,7 @@ type Relay struct {
 	clockMonitor   adminservice.ClockMonitor
 	syncMonitor    *adminservice.SyncMonitor
 	systemEvents   *systemevents.Publisher
-	automation     automation
+	automation     automations
 	streams        *streamhttp.Handler
 	events         *reflexhttp.Handler
 	mcp            *reflexmcp.Handler

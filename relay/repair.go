@@ -26,7 +26,7 @@ func RepairDatabase(ctx context.Context, dir string, backups iter.Seq[backup.Rep
 		return admin.DatabaseRepair{}, err
 	}
 
-	lock, err := datadir.Lock(ctx, dir)
+	lock, err := datadir.LockDatabase(ctx, dir)
 	if err != nil {
 		return admin.DatabaseRepair{}, lockError(ctx, dir, err)
 	}

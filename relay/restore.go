@@ -152,7 +152,7 @@ func (o Restore) Run(ctx context.Context, dir string) (done Restored, err error)
 	}
 	var lock *datadir.Locks
 	if _, err := os.Stat(dir); err == nil { // a missing folder is created only for a valid backup
-		if lock, err = datadir.Lock(ctx, dir); err != nil {
+		if lock, err = datadir.LockDatabase(ctx, dir); err != nil {
 			return Restored{}, lockError(ctx, dir, err)
 		}
 	}
@@ -183,7 +183,7 @@ func (o Restore) Run(ctx context.Context, dir string) (done Restored, err error)
 		return Restored{}, &NewerError{Dir: dir, Streams: done.Streams}
 	}
 	if lock == nil {
-		if lock, err = datadir.Lock(ctx, dir); err != nil {
+		if lock, err = datadir.LockDatabase(ctx, dir); err != nil {
 			return Restored{}, lockError(ctx, dir, err)
 		}
 	}
@@ -209,7 +209,7 @@ func (o Restore) Run(ctx context.Context, dir string) (done Restored, err error)
 // Preview verifies the backup in o.Source or o.Bucket and returns what Run would do to the existing
 // data folder of a stopped relay. It changes nothing and ignores o.File and o.Force.
 func (o Restore) Preview(ctx context.Context, dir string) (Restored, error) {
-	lock, err := datadir.Lock(ctx, dir)
+	lock, err := datadir.LockDatabase(ctx, dir)
 	if err != nil {
 		return Restored{}, lockError(ctx, dir, err)
 	}

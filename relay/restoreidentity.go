@@ -30,7 +30,7 @@ func RestoreIdentity(ctx context.Context, dir string, backups iter.Seq[backup.Re
 		return r, err
 	}
 
-	lock, err := datadir.Lock(ctx, dir)
+	lock, err := datadir.LockDatabase(ctx, dir)
 	if err != nil {
 		return r, lockError(ctx, dir, err)
 	}

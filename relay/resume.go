@@ -12,7 +12,7 @@ import (
 // That event would fire every deadline that passed during the downtime.
 type resumingStore struct {
 	*sqlite.Store
-	automation *automation
+	automation *automations
 }
 
 // eventStore returns the store for everything that writes events, except the rule engine.

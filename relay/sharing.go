@@ -84,9 +84,9 @@ func CA(ctx context.Context, dir string) (_ string, err error) {
 		return "", err
 	}
 
-	lockFolder := datadir.Lock
+	lockFolder := datadir.LockDatabase
 	if _, err := os.Stat(filepath.Join(dir, datadir.CAFile)); err == nil { // the folder may be a read-only snapshot
-		lockFolder = datadir.LockShared
+		lockFolder = datadir.LockDatabaseShared
 	}
 	lock, err := lockFolder(ctx, dir)
 	if err != nil {

@@ -15,7 +15,6 @@ import (
 	"time"
 
 	"hearth/internal/base/testhook"
-	"hearth/internal/data/recovery"
 	"hearth/relay/admin"
 	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/keyring"
@@ -141,7 +140,7 @@ func TestSilentComputerRaisesOneAlert(t *testing.T) {
 	withClock(t, func(c *clockTest) {
 		laptop := c.addLaptop()
 		laptop.create("notes", false)
-		laptop.create(recovery.Stream, true)
+		laptop.create(admin.RecoveryStream, true)
 		c.pair("phone", "").sync("notes")
 		c.sleep(5 * time.Minute)
 
@@ -151,7 +150,7 @@ func TestSilentComputerRaisesOneAlert(t *testing.T) {
 				laptop.send(http.MethodGet, probe, nil)
 			}
 			laptop.sync("notes")
-			laptop.sync(recovery.Stream)
+			laptop.sync(admin.RecoveryStream)
 		}
 		c.wantSilent()
 		c.passDays(1)

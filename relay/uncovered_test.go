@@ -40,14 +40,14 @@ func (r blobRelay) seal(t *testing.T, key, stream, identityOf string, from ...st
 		name = foldername.Display(from[0])
 	}
 	e := recovery.Entry{Recipient: key, Name: name, Stream: stream, Identity: [16]byte(identity), From: from, Sealed: []byte("sealed")}
-	r.Append(t, recovery.Stream, 0, []byte("no entry"), e.Encode())
+	r.Append(t, admin.RecoveryStream, 0, []byte("no entry"), e.Encode())
 }
 
 func (r blobRelay) announce(t *testing.T, stream string) {
 	identity, err := hex.DecodeString(r.Stream(t, stream).Identity)
 	r.check(err)
 	e := recovery.Entry{Name: foldername.Display(stream), Stream: stream, Identity: [16]byte(identity)}
-	r.Append(t, recovery.Stream, 0, e.Encode())
+	r.Append(t, admin.RecoveryStream, 0, e.Encode())
 }
 
 func TestUncoveredFolders(t *testing.T) {

@@ -26,6 +26,9 @@ const MaxScan = 50_000
 // RelayStream is the name of the stream that holds a space's system events.
 const RelayStream = "_relay"
 
+// RecoveryStream is the name of the stream that holds the keys of a space's folders for the recovery file.
+const RecoveryStream = "hearth.recovery"
+
 // EventQuery selects events. Zero filter fields match everything.
 type EventQuery struct {
 	Before uint64   // exclusive upper bound; 0 starts at the head

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"hearth/internal/base/clock"
-	"hearth/internal/data/recovery"
 	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
 	"hearth/relay/internal/fetches"
@@ -86,7 +85,7 @@ func (sv StoreView) completeFetches(ctx context.Context, list []admin.Fetch) ([]
 		if !active && f.KeyID != "" {
 			continue
 		}
-		if f.Name == recovery.Stream { // computers look up their folder keys there, but do not follow it
+		if f.Name == admin.RecoveryStream { // computers look up their folder keys there, but do not follow it
 			continue
 		}
 

@@ -10,7 +10,6 @@ import (
 
 	"hearth/internal/base/clock"
 	"hearth/internal/bucket"
-	"hearth/internal/data/recovery"
 	"hearth/relay/admin"
 	"hearth/relay/backup"
 	"hearth/relay/internal/datadir"
@@ -111,7 +110,7 @@ func (sv StoreView) protection(ctx context.Context, states []backup.State, awake
 // hasData reports whether the relay has a stream that is not its own.
 func (sv StoreView) hasData(ctx context.Context) (bool, error) {
 	streams, err := sv.store.Streams(ctx, store.Ref{}, maxSystemStreams+1)
-	ofUser := func(s store.Stream) bool { return s.Name != admin.RelayStream && s.Name != recovery.Stream }
+	ofUser := func(s store.Stream) bool { return s.Name != admin.RelayStream && s.Name != admin.RecoveryStream }
 	return len(streams) > maxSystemStreams || slices.ContainsFunc(streams, ofUser), err
 }
 

@@ -11,7 +11,6 @@ import (
 
 	"hearth/internal/base/clock"
 	"hearth/internal/base/wake"
-	"hearth/internal/data/recovery"
 	"hearth/relay/access"
 	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
@@ -48,7 +47,7 @@ func NewSyncMonitor(keys *keyring.Keyring, blobs blobstore.Inventory) *SyncMonit
 
 // NoteRequest notes that folder sync has written to a stream or read from its cursor. It does no I/O.
 func (m *SyncMonitor) NoteRequest(c access.Client, stream store.Ref) {
-	if c.Key == "" || c.Owner || stream.Name == recovery.Stream {
+	if c.Key == "" || c.Owner || stream.Name == admin.RecoveryStream {
 		return
 	}
 

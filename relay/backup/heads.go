@@ -1,7 +1,7 @@
 package backup
 
 import (
-	"hearth/internal/data/recovery"
+	"hearth/relay/admin"
 	"hearth/relay/internal/blobstore"
 	"hearth/relay/store"
 )
@@ -19,7 +19,7 @@ func headKey(s blobstore.Stream) string { return s.Dir()[:16] }
 
 // recordHead notes the head of a recovery stream or a synced folder.
 func (j *job) recordHead(s store.Stream, hasBlobs bool) {
-	if s.Name == recovery.Stream || hasBlobs && len(j.heads) < maxHeads {
+	if s.Name == admin.RecoveryStream || hasBlobs && len(j.heads) < maxHeads {
 		j.heads[headKey(blobstore.StreamOf(s))] = s.Head
 	}
 }

@@ -269,7 +269,7 @@ func TestLockedFolderOfFormat1(t *testing.T) {
 	head, err := plain.Head(t.Context())
 	h.must(err)
 
-	entries, err := client.OpenPlain(old.relay, recovery.Stream)
+	entries, err := client.OpenPlain(old.relay, admin.RecoveryStream)
 	h.must(err)
 	defer entries.Close()
 

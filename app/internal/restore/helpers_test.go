@@ -154,7 +154,7 @@ func (h *home) cover(s synced, name string) {
 
 	e, err := recovery.Entry{Recipient: h.publicKey, Name: name, Stream: s.Stream(), Identity: *head.ID}.Seal(recovery.Keys{Key: s.Key()})
 	h.must(err)
-	entries, err := client.OpenPlain(s.relay, recovery.Stream)
+	entries, err := client.OpenPlain(s.relay, admin.RecoveryStream)
 	h.must(err)
 	defer entries.Close()
 	h.must(entries.Append(h.Context(), e.Encode()))

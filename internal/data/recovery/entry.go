@@ -13,9 +13,6 @@ import (
 	"github.com/fxamacker/cbor/v2"
 )
 
-// Stream is the name of the stream that holds the entries of a space.
-const Stream = "hearth.recovery"
-
 // An entry is the magic, which ends with the format byte, and a CBOR map; see docs/design/sync.md.
 const entryMagic = "hearth-recovery\x01"
 

@@ -45,15 +45,15 @@ var rules = []json.RawMessage{
 // waitTimeout limits the wait for the rules, which lag by at most a day of events.
 const waitTimeout = time.Minute
 
-// automation runs the relay's rule engine in the past, and discards its alerts.
-type automation struct {
+// engineRun runs the relay's rule engine in the past, and discards its alerts.
+type engineRun struct {
 	db     *sqlite.Store
 	engine *engine.Engine
 	stop   func() // also restores the clock
 }
 
 // startAutomation sets the clock of the process to start, and starts the engine.
-func startAutomation(ctx context.Context, db *sqlite.Store, hub *notify.Hub, start time.Time) *automation {
+func startAutomation(ctx context.Context, db *sqlite.Store, hub *notify.Hub, start time.Time) *engineRun {
 	offset := testhook.ClockOffset.Swap(int64(time.Until(start)))
 
 	logger := slog.New(slog.DiscardHandler)
@@ -73,7 +73,7 @@ func startAutomation(ctx context.Context, db *sqlite.Store, hub *notify.Hub, sta
 	running.Go(func() { e.Run(ctx) })
 	running.Go(func() { pool.Run(ctx) })
 
-	return &automation{db: db, engine: e, stop: func() {
+	return &engineRun{db: db, engine: e, stop: func() {
 		cancel()
 		running.Wait()
 		testhook.ClockOffset.Store(offset)
@@ -87,7 +87,7 @@ func advanceClock(t time.Time) {
 }
 
 // install saves the rules.
-func (a *automation) install(ctx context.Context) error {
+func (a *engineRun) install(ctx context.Context) error {
 	caller := reflex.Caller{Space: reflex.DefaultSpace, Actor: owner, Owner: true}
 	if _, err := a.engine.Apply(ctx, caller, reflex.Definitions{Rules: rules}); err != nil {
 		return fmt.Errorf("install the rules: %w", err)
@@ -96,7 +96,7 @@ func (a *automation) install(ctx context.Context) error {
 }
 
 // wait returns when the rules have evaluated every event, and their runs have finished.
-func (a *automation) wait(ctx context.Context) error {
+func (a *engineRun) wait(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, waitTimeout)
 	defer cancel()
 
@@ -110,7 +110,7 @@ func (a *automation) wait(ctx context.Context) error {
 	return fmt.Errorf("wait for the rules: %w", ctx.Err())
 }
 
-func (a *automation) isIdle(ctx context.Context) (bool, error) {
+func (a *engineRun) isIdle(ctx context.Context) (bool, error) {
 	for _, name := range []string{MQTT, Radio} {
 		standing, err := a.db.Standing(ctx, streamRef(name))
 		if err != nil || len(standing.Rules) == 0 {

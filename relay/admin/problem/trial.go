@@ -4,7 +4,6 @@ import (
 	"context"
 	"time"
 
-	"hearth/internal/data/recovery"
 	"hearth/relay/admin"
 )
 
@@ -38,7 +37,7 @@ func ReadTrialEnd(ctx context.Context, relay admin.Relay, now time.Time) time.Ti
 func trialEndOf(list []admin.Stream, now time.Time) (end time.Time) {
 	var entries, size uint64
 	for _, s := range list {
-		if s.Name == admin.RelayStream || s.Name == recovery.Stream {
+		if s.Name == admin.RelayStream || s.Name == admin.RecoveryStream {
 			continue
 		}
 		if s.Blobs > 0 || now.Sub(s.CreatedAt).Abs() >= trialPeriod { // the clock may have been wrong

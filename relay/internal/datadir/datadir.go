@@ -10,7 +10,6 @@ import (
 	"path/filepath"
 
 	"hearth/internal/data/datafolder"
-	"hearth/relay/access"
 	"hearth/relay/durable"
 )
 
@@ -61,17 +60,4 @@ func FindDatabase(dir string) (string, error) {
 		return "", fmt.Errorf("no relay data in %s: %w", dir, fs.ErrNotExist)
 	}
 	return path, nil
-}
-
-// RelayID returns the ID of the relay in dir, or "" if the identity file is missing.
-func RelayID(dir string) (string, error) {
-	key := filepath.Join(dir, IdentityFile)
-	if _, err := os.Stat(key); errors.Is(err, fs.ErrNotExist) {
-		return "", nil
-	}
-	identity, err := access.OpenIdentity(key)
-	if err != nil {
-		return "", err
-	}
-	return identity.RelayID(), nil
 }

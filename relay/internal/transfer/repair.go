@@ -23,6 +23,7 @@ import (
 	"hearth/relay/durable"
 	"hearth/relay/internal/datadir"
 	"hearth/relay/internal/hooks"
+	"hearth/relay/reflex/rules"
 	"hearth/relay/store"
 	"hearth/relay/store/sqlite"
 )
@@ -155,6 +156,7 @@ func (r *repairJob) stageRepair(ctx context.Context) error {
 		To:        staged,
 		Backups:   r.readers(ctx),
 		BlobSizes: r.blobLister(ctx),
+		FiresEnds: firesEnds,
 		ValidHook: validHook,
 		Entries:   entries,
 		Rules:     &definitions,
@@ -226,4 +228,9 @@ func (r *repairJob) commitRepair() error {
 
 	_ = appstate.Remove(filepath.Join(r.dir, datadir.SuspectsFile)) // otherwise the next start verifies them again
 	return nil
+}
+
+func firesEnds(spec []byte) bool {
+	rule, err := rules.Parse(spec)
+	return err == nil && rule.FiresEnds() // an invalid rule does not run
 }

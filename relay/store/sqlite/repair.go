@@ -40,6 +40,9 @@ type Repair struct {
 	// ValidHook reports whether a relay can start with a hook.
 	ValidHook func(store.Hook) bool
 
+	// FiresEnds reports whether spec is a valid rule that fires at the end of a state.
+	FiresEnds func(spec []byte) bool
+
 	// Entries receives the entries behind each cut, and Rules the lost definitions, as JSON lines.
 	Entries, Rules io.Writer
 

@@ -8,7 +8,6 @@ import (
 	"zombiezen.com/go/sqlite"
 
 	"hearth/relay/archive"
-	"hearth/relay/reflex/rules"
 )
 
 // definition is a line in the file of lost rules, schedules and event types.
@@ -204,7 +203,7 @@ func (j *repairJob) saveLostDefinitions() error {
 		} else {
 			j.report.LostRules = append(j.report.LostRules, d.Name)
 		}
-		if rule, err := rules.Parse(d.Spec); d.Kind == "rule" && err == nil && rule.FiresEnds() {
+		if d.Kind == "rule" && j.FiresEnds(d.Spec) {
 			j.report.StateRules = append(j.report.StateRules, d.Name)
 		}
 		if !json.Valid(d.Spec) {

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"hearth/internal/automation"
-	"hearth/relay/reflex/rules"
 	"hearth/relay/store"
 )
 
@@ -66,13 +65,12 @@ func (j *repairJob) nameStateRules() error {
 	return j.each("SELECT v.rule, (SELECT name FROM rule WHERE key = v.rule), v.spec FROM "+latestVersions, func(c *columns) error {
 		rule := c.int()
 		name := c.text()
-		spec, err := rules.Parse(c.blob())
-		if err != nil || !spec.FiresEnds() {
-			return nil //nolint:nilerr // an invalid rule does not run
+		if !j.FiresEnds(c.blob()) {
+			return nil
 		}
 
 		affected := unknown
-		err = j.each(atRisk, func(c *columns) error {
+		err := j.each(atRisk, func(c *columns) error {
 			stream := c.int()
 			affected = affected || c.bool() || slices.Contains(cut, stream)
 			return nil

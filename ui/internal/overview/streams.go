@@ -9,7 +9,6 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/data/recovery"
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
@@ -83,7 +82,9 @@ func (v *Screen) reread(ctx context.Context, l listing) (listing, error) {
 }
 
 // isOwn reports whether Hearth itself writes s.
-func isOwn(s *admin.Stream) bool { return s.Name == admin.RelayStream || s.Name == recovery.Stream }
+func isOwn(s *admin.Stream) bool {
+	return s.Name == admin.RelayStream || s.Name == admin.RecoveryStream
+}
 
 // countStreams counts the streams of apps and folders.
 func countStreams(all []admin.Stream) int {

@@ -8,7 +8,6 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/data/recovery"
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
@@ -44,7 +43,7 @@ func TestHeads(t *testing.T) {
 }
 
 func TestLatestStreams(t *testing.T) {
-	names := []string{recovery.Stream, admin.RelayStream, "a", "b", "c", "d", "e", "f", "g"}
+	names := []string{admin.RecoveryStream, admin.RelayStream, "a", "b", "c", "d", "e", "f", "g"}
 	written := []int64{9, 9, 3, 1, 8, 4, 3, 3, 7}
 	all := make([]admin.Stream, len(names))
 	for i := range all {

@@ -19,7 +19,6 @@ import (
 	"hearth/app/internal/terminal"
 	"hearth/internal/base/escape"
 	"hearth/internal/bucket"
-	"hearth/internal/data/recovery"
 	"hearth/relay"
 	"hearth/relay/access"
 	"hearth/relay/admin"
@@ -257,7 +256,7 @@ func (c Restore) restore(ctx context.Context, out io.Writer, folder string, sour
 
 // joinFlags returns the flags that a folder's next sync needs after a restore, each after a space.
 func (c Restore) joinFlags(folder string, result relay.Restored) (flags string) {
-	if slices.ContainsFunc(result.Streams, func(s relay.RestoredStream) bool { return s.Name == recovery.Stream && s.Fate == relay.FateNew }) {
+	if slices.ContainsFunc(result.Streams, func(s relay.RestoredStream) bool { return s.Name == admin.RecoveryStream && s.Fate == relay.FateNew }) {
 		flags += " --recovery-file " + config.Quote(cmp.Or(c.reusableRecoveryFile(), recoveryFileWord))
 	}
 

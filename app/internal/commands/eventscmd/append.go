@@ -9,7 +9,7 @@ import (
 
 	"hearth/app/internal/terminal"
 	"hearth/internal/base/input"
-	"hearth/internal/data/recovery"
+	"hearth/relay/admin"
 	"hearth/relay/protocol"
 )
 
@@ -121,7 +121,7 @@ func (c Append) check() error {
 		return errors.New("--raise-epoch needs --epoch")
 	case c.readsStdin() && c.PassphraseFile != nil && *c.PassphraseFile == terminal.Stdio:
 		return errors.New("standard input cannot hold both the entries and the passphrase")
-	case c.Stream == recovery.Stream:
+	case c.Stream == admin.RecoveryStream:
 		return terminal.WithHint(fmt.Errorf("stream %q holds the keys that recover synced folders", c.Stream), "choose another stream")
 	}
 	return nil

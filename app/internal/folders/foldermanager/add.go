@@ -15,7 +15,6 @@ import (
 	"hearth/app/internal/folders/foldersync"
 	"hearth/internal/base/input"
 	"hearth/internal/data/foldername"
-	"hearth/internal/data/recovery"
 	"hearth/relay/admin"
 	"hearth/relay/client"
 	"hearth/relay/durable"
@@ -124,7 +123,7 @@ func (m *Manager) chooseStream(dir string, streams []client.BlobStream) (stream,
 	}
 
 	m.mu.Lock()
-	taken := append(slices.Clone(m.taken), recovery.Stream)
+	taken := append(slices.Clone(m.taken), admin.RecoveryStream)
 	m.mu.Unlock()
 	for _, s := range streams {
 		taken = append(taken, foldername.Base(s.Name))

@@ -37,7 +37,7 @@ func TestJoinWithRecoveryFile(t *testing.T) {
 	path := f.protect()
 
 	// A later folder is sealed by its sync, and cannot take the reserved name.
-	later := filepath.Join(t.TempDir(), recovery.Stream)
+	later := filepath.Join(t.TempDir(), admin.RecoveryStream)
 	check(t, f.Add(t.Context(), admin.FolderRequest{Dir: later, Passphrase: passphrase}))
 	apptest.Eventually(t, "the later folder is synced", func() bool { return f.List()[1].State == admin.FolderUpToDate })
 
@@ -48,7 +48,7 @@ func TestJoinWithRecoveryFile(t *testing.T) {
 	}
 
 	list, err := other.SealedFolders(t.Context(), path)
-	if err != nil || len(list) != 2 || list[0].Stream != "notes" || list[0].Creator == "" || list[1].Stream != recovery.Stream+"-2" {
+	if err != nil || len(list) != 2 || list[0].Stream != "notes" || list[0].Creator == "" || list[1].Stream != admin.RecoveryStream+"-2" {
 		t.Fatalf("folders = %+v, %v", list, err)
 	}
 
@@ -94,7 +94,7 @@ func TestMoveAfterLosingTheRecoveryFile(t *testing.T) {
 func TestRecoveryStreamIsNotJoinable(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	stream, err := client.Open(t.Context(), client.Options{Relay: f.relay(), Stream: recovery.Stream, Key: *f.all()[0].key.Load(), Create: true})
+	stream, err := client.Open(t.Context(), client.Options{Relay: f.relay(), Stream: admin.RecoveryStream, Key: *f.all()[0].key.Load(), Create: true})
 	check(t, err)
 	check(t, errors.Join(stream.EnableBlobs(t.Context()), stream.Close()))
 

@@ -13,7 +13,6 @@ import (
 	"hearth/internal/base/wake"
 	"hearth/internal/data/appstate"
 	"hearth/internal/data/foldername"
-	"hearth/internal/data/recovery"
 	"hearth/relay/admin"
 	"hearth/relay/client"
 )
@@ -121,7 +120,7 @@ func (m *Manager) listStreams(ctx context.Context) (streams []client.BlobStream,
 	if relay := m.relay(); relay.URL != "" {
 		streams, err = client.BlobStreams(ctx, relay)
 	}
-	streams = slices.DeleteFunc(streams, func(s client.BlobStream) bool { return s.Name == recovery.Stream })
+	streams = slices.DeleteFunc(streams, func(s client.BlobStream) bool { return s.Name == admin.RecoveryStream })
 
 	dirs := m.CommandDirs()
 	oldDirs := m.commandDirs.Swap(&dirs)

@@ -150,7 +150,7 @@ func readCovers(ctx context.Context, relay client.Relay) (r relayCovers) {
 		return r
 	}
 
-	plain, err := client.OpenPlain(relay, recovery.Stream)
+	plain, err := client.OpenPlain(relay, admin.RecoveryStream)
 	if err != nil {
 		return relayCovers{err: err}
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"hearth/internal/data/recovery"
+	"hearth/relay/admin"
 	"hearth/relay/client"
 	"hearth/relay/protocol"
 )
@@ -13,7 +14,7 @@ import (
 // DeclaredStreams returns the existing streams that a recovery entry names as a folder, in no
 // particular order. It needs no key.
 func DeclaredStreams(ctx context.Context, relay client.Relay) (streams []string, err error) {
-	plain, err := client.OpenPlain(relay, recovery.Stream)
+	plain, err := client.OpenPlain(relay, admin.RecoveryStream)
 	if err != nil {
 		return nil, err
 	}

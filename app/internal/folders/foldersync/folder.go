@@ -15,7 +15,7 @@ import (
 	"github.com/gofrs/flock"
 
 	"hearth/internal/data/appstate"
-	"hearth/internal/data/recovery"
+	"hearth/relay/admin"
 	"hearth/relay/client"
 	"hearth/relay/durable"
 	"hearth/relay/protocol"
@@ -97,7 +97,7 @@ func Check(o Options) (stream string, known bool, err error) {
 	saved, err := readState(state)
 	if errors.Is(err, ErrNotSynced) {
 		name, err := protocol.ParseName(cmp.Or(o.Stream, StreamName(dir)))
-		if name == recovery.Stream {
+		if name == admin.RecoveryStream {
 			return "", false, errReserved
 		}
 		return string(name), false, err

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"hearth/internal/data/recovery"
+	"hearth/relay/admin"
 	"hearth/relay/client"
 	"hearth/relay/protocol"
 )
@@ -35,7 +35,7 @@ func (f *Folder) Move(ctx context.Context, name, passphrase string) error {
 	if _, err := protocol.ParseName(name); err != nil {
 		return err
 	}
-	if name == recovery.Stream {
+	if name == admin.RecoveryStream {
 		return errReserved
 	}
 	if name == f.options.Stream {

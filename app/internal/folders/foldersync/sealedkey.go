@@ -65,7 +65,7 @@ func (k SealedKey) knows(earlier SealedKey) bool {
 }
 
 func readSealedKeys(ctx context.Context, relay client.Relay, identities []age.Identity) (list []SealedKey, failure error) {
-	plain, err := client.OpenPlain(relay, recovery.Stream)
+	plain, err := client.OpenPlain(relay, admin.RecoveryStream)
 	if err != nil {
 		return nil, err
 	}

@@ -16,6 +16,7 @@ import (
 	"hearth/internal/data/appstate"
 	"hearth/internal/data/foldername"
 	"hearth/internal/data/recovery"
+	"hearth/relay/admin"
 	"hearth/relay/client"
 	"hearth/relay/protocol"
 )
@@ -35,9 +36,9 @@ const (
 var (
 	errVeto     = errors.New("the relay does not encrypt its backups to the key that was chosen on this computer")
 	errReadOnly = errors.New("this computer may only read; choose the recovery file on a computer that may write to the folder")
-	errReserved = fmt.Errorf("the name %q is reserved for the recovery file; choose another name for the stream", recovery.Stream)
+	errReserved = fmt.Errorf("the name %q is reserved for the recovery file; choose another name for the stream", admin.RecoveryStream)
 	errUnusable = fmt.Errorf(`the stream %[1]q holds other data; on the relay's computer, run "hearth erase %[1]s" and then "hearth erase %[1]s --release"`,
-		recovery.Stream)
+		admin.RecoveryStream)
 )
 
 // sealState is what a computer remembers of its last attempt to seal a folder's key. Without the
@@ -56,7 +57,7 @@ func readSealState(state string) sealState {
 
 // relayRecipient returns the public key of the relay's backups, or "" if it names none.
 func relayRecipient(ctx context.Context, relay client.Relay) (string, error) {
-	answer, err := askRecovery(ctx, relay, recovery.Stream)
+	answer, err := askRecovery(ctx, relay, admin.RecoveryStream)
 	if err != nil {
 		return "", err
 	}
@@ -170,7 +171,7 @@ func openWithKey(ctx context.Context, relay client.Relay, stream string, key []b
 // appendMissing seals and appends e unless the relay has an equal entry with the hash in own,
 // which it updates.
 func (s sealer) appendMissing(ctx context.Context, e recovery.Entry, keys recovery.Keys, own *sealState) error {
-	plain, err := client.OpenPlain(s.relay, recovery.Stream)
+	plain, err := client.OpenPlain(s.relay, admin.RecoveryStream)
 	if err != nil {
 		return err
 	}
@@ -213,7 +214,7 @@ func (s sealer) appendMissing(ctx context.Context, e recovery.Entry, keys recove
 // announce appends an entry without a key, unless one names the folder. It waits until the relay
 // has a recovery file.
 func (s sealer) announce(ctx context.Context) error {
-	plain, err := client.OpenPlain(s.relay, recovery.Stream)
+	plain, err := client.OpenPlain(s.relay, admin.RecoveryStream)
 	if err != nil {
 		return err
 	}
@@ -279,7 +280,7 @@ func explainSealFailure(err error) string {
 	case errors.Is(err, client.ErrWrongKind):
 		return errUnusable.Error()
 	case errors.Is(err, client.ErrForbidden):
-		return fmt.Sprintf(`the relay refuses the stream %[1]q; if it was erased, run "hearth erase %[1]s --release" on the relay's computer`, recovery.Stream)
+		return fmt.Sprintf(`the relay refuses the stream %[1]q; if it was erased, run "hearth erase %[1]s --release" on the relay's computer`, admin.RecoveryStream)
 	}
 	return err.Error()
 }

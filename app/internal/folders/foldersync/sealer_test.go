@@ -196,7 +196,7 @@ func TestForgedEntriesDoNotReplaceTheRealOne(t *testing.T) {
 	a.appendEntry(recovery.Entry{Recipient: file.publicKey, Name: "x", Stream: "missing"}, a.Key())
 	a.appendEntry(recovery.Entry{Recipient: file.publicKey, Name: "x", Stream: "../x"}, a.Key())
 	a.appendEntry(recovery.Entry{Recipient: file.publicKey, Name: "x", Stream: "notes"}, a.Key()) // another identity
-	a.post("/v1/streams/"+recovery.Stream+"/entries", protocol.MediaType, protocol.Batch{Epoch: math.MaxUint32, Entries: protocol.NewEntries([]byte("x"))}.Append(nil))
+	a.post("/v1/streams/"+admin.RecoveryStream+"/entries", protocol.MediaType, protocol.Batch{Epoch: math.MaxUint32, Entries: protocol.NewEntries([]byte("x"))}.Append(nil))
 	a.wantSealed(file)
 
 	a.choose(file)
@@ -249,7 +249,7 @@ func TestForgedFolderGetsNoFile(t *testing.T) {
 func TestUnusableRecoveryStreamNeverStopsSyncing(t *testing.T) {
 	needtest.Long(t, "starts a relay for each case")
 	t.Parallel()
-	entries := "/v1/streams/" + recovery.Stream + "/entries"
+	entries := "/v1/streams/" + admin.RecoveryStream + "/entries"
 	for name, test := range map[string]struct {
 		spoil  func(*world, *computer)
 		reason string
@@ -259,10 +259,10 @@ func TestUnusableRecoveryStreamNeverStopsSyncing(t *testing.T) {
 			c.reopen()
 		}, "may only read"},
 		"event stream": {func(_ *world, c *computer) {
-			c.post("/reflex/v1/streams/"+recovery.Stream+"/events", "application/json", []byte(`{"type": "note.added"}`))
+			c.post("/reflex/v1/streams/"+admin.RecoveryStream+"/events", "application/json", []byte(`{"type": "note.added"}`))
 		}, "erase"},
 		"another app": {func(_ *world, c *computer) {
-			stream, err := client.Open(c.t.Context(), client.Options{Relay: c.address(), Stream: recovery.Stream, Key: c.Key(), Create: true})
+			stream, err := client.Open(c.t.Context(), client.Options{Relay: c.address(), Stream: admin.RecoveryStream, Key: c.Key(), Create: true})
 			check(c.t, err)
 			check(c.t, stream.Close())
 		}, "erase"},
@@ -279,7 +279,7 @@ func TestUnusableRecoveryStreamNeverStopsSyncing(t *testing.T) {
 			check(c.t, c.recoveryStream().Append(c.t.Context(), []byte("x")))
 			w.stop()
 			check(c.t, relay.Edit(c.t.Context(), w.dir, func(editor admin.StoppedEditor) error {
-				return editor.EraseStream(c.t.Context(), admin.StreamRef{Space: "default", Name: recovery.Stream})
+				return editor.EraseStream(c.t.Context(), admin.StreamRef{Space: "default", Name: admin.RecoveryStream})
 			}))
 			w.start(w.dir)
 		}, "--release"},
@@ -385,7 +385,7 @@ func TestLostRecoveryFileGetsNoNewKey(t *testing.T) {
 func TestFolderCannotTakeTheRecoveryStream(t *testing.T) {
 	t.Parallel()
 	_, a, _ := pair(t, nil)
-	wantError(t, a.Move(t.Context(), recovery.Stream, "other"), errReserved)
+	wantError(t, a.Move(t.Context(), admin.RecoveryStream, "other"), errReserved)
 
 	o := a.o
 	o.Dir, o.Stream, o.Create = filepath.Join(t.TempDir(), "Hearth.Recovery"), "", true

@@ -86,7 +86,7 @@ func (c *computer) syncNextDay() {
 }
 
 func (c *computer) recoveryStream() *client.Plain {
-	plain, err := client.OpenPlain(c.address(), recovery.Stream)
+	plain, err := client.OpenPlain(c.address(), admin.RecoveryStream)
 	check(c.t, err)
 	c.t.Cleanup(plain.Close)
 	return plain

@@ -4,11 +4,27 @@ import (
 	"errors"
 	"fmt"
 	"hash/crc32"
+	"io/fs"
 	"log/slog"
+	"os"
 	"path/filepath"
 
 	"hearth/internal/data/appstate"
+	"hearth/relay/access"
 )
+
+// RelayID returns the ID of the relay in dir, or "" if the identity file is missing.
+func RelayID(dir string) (string, error) {
+	key := filepath.Join(dir, IdentityFile)
+	if _, err := os.Stat(key); errors.Is(err, fs.ErrNotExist) {
+		return "", nil
+	}
+	identity, err := access.OpenIdentity(key)
+	if err != nil {
+		return "", err
+	}
+	return identity.RelayID(), nil
+}
 
 // acceptedID is the content of [AcceptedFile]. The checksum tells damage to that file from a changed key.
 type acceptedID struct {

@@ -38,31 +38,31 @@ func (l *Locks) Close() (err error) {
 	return errors.Join(err, l.folder.Close())
 }
 
-// Lock creates dir if needed, and locks it and its database exclusively, because a relay assumes
+// LockDatabase creates dir if needed, and locks it and its database exclusively, because a relay assumes
 // that it is the only writer. It returns [datafolder.ErrInUse] or a [*DatabaseInUseError] if either
 // stays locked.
-func Lock(ctx context.Context, dir string) (*Locks, error) {
+func LockDatabase(ctx context.Context, dir string) (*Locks, error) {
 	folder, err := datafolder.Lock(ctx, dir)
 	if err != nil {
 		return nil, err
 	}
-	return lockDatabase(ctx, dir, folder, false)
+	return addDatabaseLock(ctx, dir, folder, false)
 }
 
-// LockShared keeps relays from starting on dir or its database. It succeeds without locking if a
-// lock file is missing, as in a copied folder. It returns the errors of [Lock] if a relay is running.
-func LockShared(ctx context.Context, dir string) (*Locks, error) {
+// LockDatabaseShared keeps relays from starting on dir or its database. It succeeds without locking if a
+// lock file is missing, as in a copied folder. It returns the errors of [LockDatabase] if a relay is running.
+func LockDatabaseShared(ctx context.Context, dir string) (*Locks, error) {
 	folder := flock.New(filepath.Join(dir, datafolder.LockFile), flock.SetFlag(os.O_RDONLY))
 	err := datafolder.Acquire(ctx, sharedLockTimeout, folder.TryRLockContext)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
-	return lockDatabase(ctx, dir, folder, true)
+	return addDatabaseLock(ctx, dir, folder, true)
 }
 
-// lockDatabase adds the lock of a linked database to the lock of its folder, which it releases on
+// addDatabaseLock adds the lock of a linked database to the lock of its folder, which it releases on
 // error. It locks a file beside the link's target, because a restore replaces the target itself.
-func lockDatabase(ctx context.Context, dir string, folder *flock.Flock, shared bool) (*Locks, error) {
+func addDatabaseLock(ctx context.Context, dir string, folder *flock.Flock, shared bool) (*Locks, error) {
 	link := filepath.Join(dir, DatabaseFile)
 	target := followLinks(link)
 	path := databaseLockPath(target)

@@ -34,11 +34,11 @@ func TestDatabaseHasOneWriter(t *testing.T) {
 			}
 
 			synctest.Test(t, func(t *testing.T) {
-				first, err := Lock(t.Context(), "a")
+				first, err := LockDatabase(t.Context(), "a")
 				if err != nil {
 					t.Fatal(err)
 				}
-				if _, err := LockShared(t.Context(), "b"); !cause.Has[*DatabaseInUseError](err) {
+				if _, err := LockDatabaseShared(t.Context(), "b"); !cause.Has[*DatabaseInUseError](err) {
 					t.Errorf("a reader: got %v", err)
 				}
 
@@ -46,12 +46,12 @@ func TestDatabaseHasOneWriter(t *testing.T) {
 				if err := os.Remove(followLinks("a/hearth.db")); err != nil {
 					t.Fatal(err)
 				}
-				if _, err := Lock(t.Context(), "b"); !cause.Has[*DatabaseInUseError](err) {
+				if _, err := LockDatabase(t.Context(), "b"); !cause.Has[*DatabaseInUseError](err) {
 					t.Errorf("a second writer: got %v", err)
 				}
 
 				first.Close()
-				second, err := Lock(t.Context(), "b")
+				second, err := LockDatabase(t.Context(), "b")
 				if err != nil {
 					t.Fatal(err)
 				}
@@ -67,7 +67,7 @@ func TestLockLeavesNothingAtMountPoint(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	lock, err := Lock(t.Context(), dir)
+	lock, err := LockDatabase(t.Context(), dir)
 	if err != nil {
 		t.Fatal(err)
 	}
