@@ -9,10 +9,10 @@ import (
 	"slices"
 	"time"
 
-	"hearth/internal/automation/jobrule"
 	"hearth/internal/base/cause"
 	"hearth/relay/admin"
 	"hearth/relay/admin/jobs"
+	"hearth/relay/admin/jobs/jobrule"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/rules"
 	"hearth/relay/store"

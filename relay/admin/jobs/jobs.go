@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"hearth/internal/automation/jobrule"
 	"hearth/relay/admin"
+	"hearth/relay/admin/jobs/jobrule"
 )
 
 const day = 24 * time.Hour

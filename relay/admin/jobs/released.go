@@ -3,8 +3,8 @@ package jobs
 import (
 	"time"
 
-	"hearth/internal/automation/jobrule"
 	"hearth/relay/admin"
+	"hearth/relay/admin/jobs/jobrule"
 )
 
 // The filters of earlier releases.

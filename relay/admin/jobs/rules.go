@@ -4,9 +4,9 @@ import (
 	"strings"
 	"time"
 
-	"hearth/internal/automation/jobrule"
 	"hearth/internal/base/escape"
 	"hearth/relay/admin"
+	"hearth/relay/admin/jobs/jobrule"
 )
 
 // failedStatus matches the values of the field status that report a failure.

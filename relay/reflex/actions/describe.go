@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"hearth/internal/automation/jobrule"
 	"hearth/internal/base/clock"
+	"hearth/relay/admin/jobs/jobrule"
 	"hearth/relay/reflex"
 	"hearth/relay/reflex/rules"
 )

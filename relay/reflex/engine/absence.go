@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"hearth/internal/automation"
-	"hearth/internal/automation/jobrule"
+	"hearth/relay/admin/jobs/jobrule"
 	"hearth/relay/reflex/rules"
 	"hearth/relay/store"
 )

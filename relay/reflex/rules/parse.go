@@ -3,8 +3,8 @@ package rules
 import (
 	"strings"
 
-	"hearth/internal/automation/jobrule"
 	"hearth/internal/base/lazyregexp"
+	"hearth/relay/admin/jobs/jobrule"
 )
 
 // Rule limits. They are generous for typical rules but keep one rule from exhausting

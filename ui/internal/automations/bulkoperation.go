@@ -8,9 +8,9 @@ import (
 
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/automation/outdated"
 	"hearth/internal/base/escape"
 	"hearth/relay/admin"
+	"hearth/relay/admin/outdated"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"
 )

@@ -10,8 +10,8 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/automation/jobrule"
 	"hearth/relay/admin"
+	"hearth/relay/admin/jobs/jobrule"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/style"
 )

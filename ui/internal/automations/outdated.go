@@ -7,8 +7,8 @@ import (
 
 	"fyne.io/fyne/v2"
 
-	"hearth/internal/automation/outdated"
 	"hearth/relay/admin"
+	"hearth/relay/admin/outdated"
 	"hearth/relay/admin/problem"
 	"hearth/relay/browse"
 	"hearth/ui/internal/format"

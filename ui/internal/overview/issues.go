@@ -6,10 +6,10 @@ import (
 	"slices"
 	"strings"
 
-	"hearth/internal/automation/jobrule"
 	"hearth/internal/base/escape"
 	"hearth/relay/admin"
 	"hearth/relay/admin/jobs"
+	"hearth/relay/admin/jobs/jobrule"
 	"hearth/relay/admin/problem"
 	"hearth/ui/internal/folders"
 	"hearth/ui/internal/format"

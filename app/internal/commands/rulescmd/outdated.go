@@ -11,8 +11,8 @@ import (
 
 	"hearth/app/internal/remote"
 	"hearth/app/internal/terminal"
-	"hearth/internal/automation/outdated"
 	"hearth/internal/base/escape"
+	"hearth/relay/admin/outdated"
 )
 
 // leaveOutdated returns the runs that are not [outdated], and prints the others.

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"hearth/internal/automation/jobrule"
+	"hearth/relay/admin/jobs/jobrule"
 	"hearth/relay/store"
 )
 
