@@ -188,11 +188,11 @@ linters:
           deny: [{pkg: github.com/minio}]
         reflection-only-in-generator:
           list-mode: lax
-          files: ["!${config-path}/relay/reflex/schemas/generate/**"]
+          files: ["!${config-path}/relay/automation/schemas/generate/**"]
           deny: [{pkg: github.com/invopop/jsonschema}]
         leaves:
           list-mode: lax
-          files: ["${config-path}/assets/**", "${config-path}/discovery/**", "${config-path}/internal/bucket/**", "${config-path}/internal/e2e/**", "${config-path}/internal/manual/**", "${config-path}/internal/retention/**", "${config-path}/internal/series/**", "${config-path}/internal/testutil/**", "${config-path}/relay/durable/**", "${config-path}/relay/guard/**", "${config-path}/relay/reflex/rules/**", "!**/housetest/**", "!$test"]
+          files: ["${config-path}/assets/**", "${config-path}/discovery/**", "${config-path}/internal/bucket/**", "${config-path}/internal/e2e/**", "${config-path}/internal/manual/**", "${config-path}/internal/retention/**", "${config-path}/internal/series/**", "${config-path}/internal/testutil/**", "${config-path}/relay/durable/**", "${config-path}/relay/guard/**", "${config-path}/relay/automation/rules/**", "!**/housetest/**", "!$test"]
           allow: [hearth/internal]
           deny: [{pkg: hearth}]
         base:
@@ -212,13 +212,13 @@ linters:
           deny: [{pkg: hearth}]
         automation:
           list-mode: lax
-          files: ["${config-path}/internal/automation/**", "!$test"]
-          allow: [hearth/internal/automation, hearth/internal/base, hearth/internal/series$]
+          files: ["${config-path}/relay/automation/rules/**", "!$test"]
+          allow: [hearth/relay/automation/rules, hearth/internal/base, hearth/internal/series$]
           deny: [{pkg: hearth}]
         admin:
           list-mode: lax
           files: ["${config-path}/relay/admin/**", "!$test"]
-          allow: [hearth/relay/admin, hearth/internal/automation, hearth/internal/base, hearth/internal/connect, hearth/internal/data, hearth/internal/retention$, hearth/internal/series$, hearth/relay/admin$, hearth/relay/admin/render$, hearth/relay/protocol$, hearth/relay/store$]
+          allow: [hearth/relay/admin, hearth/relay/automation/rules, hearth/internal/base, hearth/internal/connect, hearth/internal/data, hearth/internal/retention$, hearth/internal/series$, hearth/relay/admin$, hearth/relay/admin/render$, hearth/relay/protocol$, hearth/relay/store$]
           deny: [{pkg: hearth}]
         owner-interface:
           list-mode: lax
@@ -241,13 +241,13 @@ linters:
           deny: [{pkg: hearth}]
         services:
           list-mode: lax
-          files: ["${config-path}/relay/reflex/**", "${config-path}/relay/streamhttp/**", "${config-path}/relay/adminhttp/**", "!$test"]
-          allow: [hearth/internal, hearth/relay/access$, hearth/relay/admin$, hearth/relay/admin/render$, hearth/relay/guard$, hearth/relay/internal/blobstore$, hearth/relay/internal/httpkit$, hearth/relay/internal/outbox$, hearth/relay/notify$, hearth/relay/protocol$, hearth/relay/reflex, hearth/relay/store$]
+          files: ["${config-path}/relay/automation/**", "${config-path}/relay/streamhttp/**", "${config-path}/relay/adminhttp/**", "!$test"]
+          allow: [hearth/internal, hearth/relay/access$, hearth/relay/admin$, hearth/relay/admin/render$, hearth/relay/guard$, hearth/relay/internal/blobstore$, hearth/relay/internal/httpkit$, hearth/relay/automation/outbox$, hearth/relay/notify$, hearth/relay/protocol$, hearth/relay/automation, hearth/relay/store$]
           deny: [{pkg: hearth}]
         transport-free:
           list-mode: lax
-          files: ["${config-path}/relay/store/**", "${config-path}/relay/admin/**", "${config-path}/relay/reflex/*.go", "${config-path}/relay/reflex/engine/**", "!$test"]
-          deny: [{pkg: net/http}, {pkg: hearth/relay/reflex/reflexhttp}, {pkg: hearth/relay/reflex/reflexmcp}]
+          files: ["${config-path}/relay/store/**", "${config-path}/relay/admin/**", "${config-path}/relay/automation/*.go", "${config-path}/relay/automation/engine/**", "!$test"]
+          deny: [{pkg: net/http}, {pkg: hearth/relay/automation/eventhttp}, {pkg: hearth/relay/automation/eventmcp}]
         relay:
           list-mode: lax
           files: ["${config-path}/relay/**", "!${config-path}/relay/client/**", "!$test"]
@@ -295,7 +295,7 @@ linters:
         path: ^ui/internal/widgets/recover(draw)?\.go$|_test\.go$
         text: Use the panic-safe
       - linters: [forbidigo]
-        path: ^(app|bench|internal/manual/generate|relay/client/example|relay/client/internal/interop/reader|relay/reflex/schemas/generate|scripts/internal)/|_test\.go$
+        path: ^(app|bench|internal/manual/generate|relay/client/example|relay/client/internal/interop/reader|relay/automation/schemas/generate|scripts/internal)/|_test\.go$
         text: Only the program
       # A test of compatibility skips the releases that lack its feature.
       - linters: [forbidigo]

@@ -86,7 +86,7 @@ uninstall: ## Remove Hearth from PREFIX and keep its data
 	@scripts/install.sh remove
 
 schemas: ## Regenerate the JSON Schemas, OpenAPI document and MCP tool list
-	go generate ./relay/reflex/schemas
+	go generate ./relay/automation/schemas
 
 commands: ## Regenerate the manual's reference of commands from their help
 	$(GO_TEST) -count 1 -run CommandReference ./app -update-commands
@@ -124,7 +124,7 @@ RACE := -race '-gcflags=modernc.org/...=-race=false -dwarf=false' '-gcflags=mode
 
 # The packages whose goroutines share the most state. make test-race checks them, and make test-race-all the others too.
 CONCURRENT := ./app/internal/folders/{foldersync,foldermanager,folderwatch,flow} ./app/internal/link ./relay/{.,backup,client,guard,notify,streamhttp} \
-	./relay/store/sqlite ./relay/reflex/{.,engine,engine/runs,reflexhttp} ./discovery
+	./relay/store/sqlite ./relay/automation/{.,engine,engine/runs,reflexhttp} ./discovery
 
 # These packages have no quick tests, because they drive built programs.
 WINDOW := ./app/internal/windowtest

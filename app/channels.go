@@ -13,7 +13,7 @@ import (
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
 	"hearth/relay/admin"
-	"hearth/relay/reflex/actions"
+	"hearth/relay/automation/actions"
 )
 
 type channelsCommand struct {

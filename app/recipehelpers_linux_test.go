@@ -16,7 +16,7 @@ import (
 
 	"hearth/app/internal/apptest"
 	"hearth/internal/testutil/needtest"
-	"hearth/relay/reflex"
+	"hearth/relay/automation"
 )
 
 var (
@@ -109,7 +109,7 @@ func (r *recipes) wantNoWarning(script string, args ...string) string {
 func (r *recipes) evaluatedRules() (names []string) {
 	r.t.Helper()
 	apptest.Eventually(r.t, "the rules have no lag", func() bool {
-		var list []reflex.RuleStatus
+		var list []automation.RuleStatus
 		r.check(json.Unmarshal([]byte(r.shell("hearth rules list --json")), &list))
 
 		names = nil

@@ -10,7 +10,7 @@ bench: bench-program ## Benchmark Hearth against efema-server; BENCH=-quick take
 	@go build -o .cache/bench/bin/bench ./bench
 	@.cache/bench/bin/bench -hearth .cache/bench/bin/hearth -published .cache/bench/bin/efema-server \
 		-data .cache/bench $(BENCH)
-	@go test -run '^$$' -bench 'BenchmarkEvaluate|BenchmarkRuns' ./relay/reflex/rules ./relay/reflex/engine ./relay/reflex/engine/runs
+	@go test -run '^$$' -bench 'BenchmarkEvaluate|BenchmarkRuns' ./relay/automation/rules ./relay/automation/engine ./relay/automation/runs
 
 bench-packages: ## Run the Go benchmarks of the relay's packages
 	go test -run '^$$' -bench . -benchmem ./relay/...

@@ -15,14 +15,14 @@ import (
 	"hearth/internal/base/clock"
 	"hearth/relay/admin/problem"
 	"hearth/relay/adminservice"
+	"hearth/relay/automation"
+	"hearth/relay/automation/actions"
+	"hearth/relay/automation/engine"
+	"hearth/relay/automation/outbox"
+	"hearth/relay/automation/runs"
 	"hearth/relay/guard"
 	"hearth/relay/internal/datadir"
-	"hearth/relay/internal/outbox"
 	"hearth/relay/internal/systemevents"
-	"hearth/relay/reflex"
-	"hearth/relay/reflex/actions"
-	"hearth/relay/reflex/engine"
-	"hearth/relay/reflex/engine/runs"
 	"hearth/relay/store"
 )
 
@@ -45,10 +45,10 @@ type RunRetention struct {
 
 // automations holds the components that evaluate and run rules.
 type automations struct {
-	service   *reflex.Service // handles commands and publishing
-	engine    *engine.Engine  // evaluates rules and schedules
-	runs      *runs.Pool      // executes runs
-	outbox    *outbox.Outbox  // orders the alerts that wait for a channel
+	service   *automation.Service // handles commands and publishing
+	engine    *engine.Engine      // evaluates rules and schedules
+	runs      *runs.Pool          // executes runs
+	outbox    *outbox.Outbox      // orders the alerts that wait for a channel
 	notices   *systemevents.Notices
 	inbox     *systemevents.Inbox
 	problems  *systemevents.ProblemReporter
@@ -64,7 +64,7 @@ func (r *Relay) initAutomation(pages guard.Room) {
 	a := &r.automation
 	r.SetRunRetention(r.options.Automations.Runs)
 	a.notices = systemevents.NewNotices(r.eventStore(), r.hub.Nudge)
-	a.service = reflex.New(reflex.Options{
+	a.service = automation.New(automation.Options{
 		Store: r.eventStore(), Hub: r.hub, Pages: pages, Caused: r.systemEvents.ReportCause, Moves: r.systemEvents, Fetched: r.fetches.Note,
 	})
 	a.inbox = systemevents.NewInbox(r.store, filepath.Join(r.dir, datadir.AlertsFile), r.hub.Nudge)
@@ -98,14 +98,14 @@ func (r *Relay) initAutomation(pages guard.Room) {
 	}
 	a.engine = engine.New(engineOptions)
 	r.systemEvents.HasRule = func(space string) bool {
-		return a.engine.CanMatch(store.Ref{Space: space, Name: reflex.RelayStream}, reflex.StreamMovedType)
+		return a.engine.CanMatch(store.Ref{Space: space, Name: automation.RelayStream}, automation.StreamMovedType)
 	}
 	a.outbox = outbox.New(r.options.Logger, r.hub.Nudge)
 	a.runs = runs.New(runs.Options{
 		Store: r.eventStore(), Rules: a.engine, Actions: a.actions, Now: clock.Now, Logger: r.options.Logger, Retention: r.retention,
 		Outbox: a.outbox,
 	})
-	a.service.Automate(reflex.Automations{Rules: a.engine, Runs: a.runs, WorkQueue: a.runs, Inspector: engine.NewInspector(engineOptions)})
+	a.service.Automate(automation.Automations{Rules: a.engine, Runs: a.runs, WorkQueue: a.runs, Inspector: engine.NewInspector(engineOptions)})
 }
 
 // notify records a notice, which the inbox then lists as an alert.

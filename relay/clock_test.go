@@ -15,8 +15,8 @@ import (
 	"hearth/internal/testutil/needtest"
 	"hearth/internal/testutil/porttest"
 	"hearth/relay/admin"
+	"hearth/relay/automation/actions"
 	"hearth/relay/backup"
-	"hearth/relay/reflex/actions"
 )
 
 // TestClockJumps checks each use of the wall clock against each kind of jump.

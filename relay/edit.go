@@ -8,9 +8,9 @@ import (
 
 	"hearth/relay/admin"
 	"hearth/relay/adminservice"
+	"hearth/relay/automation/hooks"
 	"hearth/relay/backup"
 	"hearth/relay/internal/datadir"
-	"hearth/relay/internal/hooks"
 	"hearth/relay/internal/keyring"
 	"hearth/relay/internal/systemevents"
 	"hearth/relay/internal/transfer"

@@ -16,10 +16,10 @@ import (
 	"hearth/relay"
 	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
+	"hearth/relay/automation"
 	"hearth/relay/client"
 	"hearth/relay/internal/datadir"
 	"hearth/relay/internal/relaytest"
-	"hearth/relay/reflex"
 )
 
 // fetchTest is a relay with four entries in "notes", and the access key "desktop".
@@ -170,7 +170,7 @@ func TestFetchOfAPlainFirstEntryIsKept(t *testing.T) {
 // The stream does not exist at first, and its second event is filtered out.
 func TestFetchesOfASocket(t *testing.T) {
 	f := newFetchTest(t)
-	options := &websocket.DialOptions{HTTPClient: f.Client, HTTPHeader: f.header(), Subprotocols: []string{reflex.Protocol}}
+	options := &websocket.DialOptions{HTTPClient: f.Client, HTTPHeader: f.header(), Subprotocols: []string{automation.Protocol}}
 	conn, _, err := websocket.Dial(t.Context(), f.URL+"/reflex/v1/streams/house/live", options)
 	if err != nil {
 		t.Fatal(err)

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"hearth/internal/base/clock"
-	"hearth/relay/reflex"
+	"hearth/relay/automation"
 )
 
 func (c *clockTest) addJob(within string) {
@@ -127,7 +127,7 @@ func TestExplainPostponedWait(t *testing.T) {
 			2: "later the relay was off, which postponed that time to " + deadline,
 			3: "the relay had been off, which postponed the deadline to " + deadline,
 		} {
-			x, err := c.automation.service.Inspector().Explain(c.t.Context(), reflex.Caller{Space: "default"}, "home", "open", seq)
+			x, err := c.automation.service.Inspector().Explain(c.t.Context(), automation.Caller{Space: "default"}, "home", "open", seq)
 			if err != nil || !strings.HasSuffix(x.Detail, want) {
 				t.Errorf("event %d: %q, %v; want %q", seq, x.Detail, err, want)
 			}

@@ -5,8 +5,8 @@ import (
 	"net/http"
 
 	"hearth/relay/admin"
+	"hearth/relay/automation/hooks"
 	"hearth/relay/guard"
-	"hearth/relay/internal/hooks"
 )
 
 func (r *Relay) newHookHandler(requestGuard *guard.Guard) *hooks.Handler {

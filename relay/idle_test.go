@@ -15,8 +15,8 @@ import (
 	"hearth/internal/base/testhook"
 	"hearth/internal/testutil/needtest"
 	"hearth/relay/admin"
+	"hearth/relay/automation"
 	"hearth/relay/backup"
-	"hearth/relay/reflex"
 )
 
 // fileStamps returns the size and the modification time of everything in the data folder.
@@ -53,7 +53,7 @@ func TestIdleRelayWritesNothing(t *testing.T) {
 
 		c.options.Logger = slog.New(slog.NewTextHandler(log, nil))
 		c.options.Backups = backup.Plan{Every: day, Keep: 3}
-		c.options.SystemEvents = reflex.SystemEventKinds()
+		c.options.SystemEvents = automation.SystemEventKinds()
 		c.reopen()
 		c.rule("leak", `"filter":{"kind":"on","types":["leak"]}`)
 		c.publish("reading")

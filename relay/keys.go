@@ -5,8 +5,8 @@ import (
 
 	"hearth/relay/access"
 	"hearth/relay/admin"
+	"hearth/relay/automation"
 	"hearth/relay/internal/keyring"
-	"hearth/relay/reflex"
 )
 
 // SetShared sets whether network clients are admitted with a key over TLS.
@@ -47,9 +47,9 @@ func (r *Relay) onKeyChange(change keyring.Change, key admin.Key) {
 	r.options.Logger.Info("access key", "change", change, "id", key.ID, "name", key.Name, "space", key.Space, "access", key.Access, "admin", key.Admin)
 	switch change {
 	case keyring.Added:
-		r.systemEvents.ReportKey(key.Space, reflex.DevicePaired{Key: key.ID, Name: key.Name})
+		r.systemEvents.ReportKey(key.Space, automation.DevicePaired{Key: key.ID, Name: key.Name})
 	case keyring.Revoked:
-		r.systemEvents.ReportKey(key.Space, reflex.KeyRevoked{Key: key.ID, Name: key.Name})
+		r.systemEvents.ReportKey(key.Space, automation.KeyRevoked{Key: key.ID, Name: key.Name})
 	}
 
 	if change.Withdraws() {
@@ -60,7 +60,7 @@ func (r *Relay) onKeyChange(change keyring.Change, key admin.Key) {
 
 func (r *Relay) onSilentDevice(key admin.Key) {
 	r.options.Logger.Warn("device has stopped syncing", "id", key.ID, "name", key.Name)
-	r.systemEvents.ReportKey(key.Space, reflex.DeviceSilent{Key: key.ID, Name: key.Name})
+	r.systemEvents.ReportKey(key.Space, automation.DeviceSilent{Key: key.ID, Name: key.Name})
 }
 
 // Keys lists the access keys, like [admin.Devices].

@@ -15,7 +15,7 @@ import (
 	"hearth/relay/admin"
 	"hearth/relay/admin/jobs"
 	"hearth/relay/admin/problem"
-	"hearth/relay/reflex/actions"
+	"hearth/relay/automation/actions"
 )
 
 // phone is an ntfy server. It runs outside the test's bubble, whose clock waits for each request.

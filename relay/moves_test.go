@@ -13,8 +13,8 @@ import (
 
 	"hearth/relay"
 	"hearth/relay/admin"
+	"hearth/relay/automation"
 	"hearth/relay/internal/relaytest"
-	"hearth/relay/reflex"
 )
 
 // sensorRelay is a relay in fake time with a sensor that has reported for five minutes. The last
@@ -27,7 +27,7 @@ type sensorRelay struct {
 
 func withSensor(t *testing.T, test func(s *sensorRelay)) {
 	synctest.Test(t, func(t *testing.T) {
-		r, err := relay.Open(t.Context(), t.TempDir(), relay.Options{SystemEvents: []reflex.SystemEventKind{reflex.StreamsMoved}})
+		r, err := relay.Open(t.Context(), t.TempDir(), relay.Options{SystemEvents: []automation.SystemEventKind{automation.StreamsMoved}})
 		s := &sensorRelay{T: t, Relay: r}
 		s.must(err)
 		defer func() { s.must(r.Shutdown(context.Background())) }()
@@ -56,15 +56,15 @@ func (s *sensorRelay) report(minutes int) {
 }
 
 // moves returns the stream_moved events, without counting as their reader.
-func (s *sensorRelay) moves() (list []reflex.StreamMoved) {
+func (s *sensorRelay) moves() (list []automation.StreamMoved) {
 	s.Helper()
 	for seq := uint64(1); ; seq++ {
-		data, err := s.Owner().EntryData(s.Context(), relaytest.Ref(reflex.RelayStream), seq)
+		data, err := s.Owner().EntryData(s.Context(), relaytest.Ref(automation.RelayStream), seq)
 		if err != nil {
 			return list
 		}
 
-		var e struct{ Event reflex.StreamMoved }
+		var e struct{ Event automation.StreamMoved }
 		s.must(json.Unmarshal(data, &e))
 		if e.Event.Moves > 0 {
 			list = append(list, e.Event)
@@ -110,7 +110,7 @@ func (s *sensorRelay) get(query string) string {
 func (s *sensorRelay) putRule(members string) {
 	s.Helper()
 	rule := fmt.Sprintf(`{"name":"r",%s,"then":{"action":"notify","params":{"title":"t"}}}`, members)
-	_, err := s.Owner().PutRule(s.Context(), relaytest.Ref(reflex.RelayStream), rule)
+	_, err := s.Owner().PutRule(s.Context(), relaytest.Ref(automation.RelayStream), rule)
 	s.must(err)
 }
 
@@ -129,7 +129,7 @@ func TestUnusedMovesAreHeld(t *testing.T) {
 
 // The first read shows the current head, and a client that polls daily misses no report.
 func TestReadersGetEveryMove(t *testing.T) {
-	ref := relaytest.Ref(reflex.RelayStream)
+	ref := relaytest.Ref(automation.RelayStream)
 	for name, read := range map[string]func(s *sensorRelay){
 		"REST": func(s *sensorRelay) { s.get("") },
 		"REST by type": func(s *sensorRelay) {

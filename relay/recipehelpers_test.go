@@ -24,8 +24,8 @@ import (
 	"hearth/internal/testutil/needtest"
 	"hearth/relay"
 	"hearth/relay/admin"
+	"hearth/relay/automation"
 	"hearth/relay/internal/relaytest"
-	"hearth/relay/reflex"
 )
 
 // reportInterval is slightly over a minute, so that a test never wakes at the instant of a deadline.
@@ -132,7 +132,7 @@ func (r *recipeTest) start() {
 	r.client = &http.Client{Transport: &http.Transport{DialContext: dial, DisableKeepAlives: true}}
 
 	socket, _, err := websocket.Dial(ctx, "ws://127.0.0.1/reflex/v1/streams/house/live",
-		&websocket.DialOptions{HTTPClient: r.client, Subprotocols: []string{reflex.Protocol}})
+		&websocket.DialOptions{HTTPClient: r.client, Subprotocols: []string{automation.Protocol}})
 	r.must(err)
 	r.socket = socket
 	go func() { // reading answers the pings

@@ -21,20 +21,20 @@ import (
 	"hearth/relay/admin"
 	"hearth/relay/adminhttp"
 	"hearth/relay/adminservice"
+	"hearth/relay/automation"
+	"hearth/relay/automation/eventhttp"
+	"hearth/relay/automation/eventmcp"
+	"hearth/relay/automation/hooks"
 	"hearth/relay/backup"
 	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/datadir"
 	"hearth/relay/internal/fetches"
-	"hearth/relay/internal/hooks"
 	"hearth/relay/internal/keyring"
 	"hearth/relay/internal/sharing"
 	"hearth/relay/internal/systemevents"
 	"hearth/relay/internal/telemetry"
 	"hearth/relay/internal/transfer"
 	"hearth/relay/notify"
-	"hearth/relay/reflex"
-	"hearth/relay/reflex/reflexhttp"
-	"hearth/relay/reflex/reflexmcp"
 	"hearth/relay/store"
 	"hearth/relay/store/sqlite"
 	"hearth/relay/streamhttp"
@@ -81,7 +81,7 @@ type Options struct {
 
 	// SystemEvents lists the kinds of system events to publish to the _relay streams. The
 	// default is none.
-	SystemEvents []reflex.SystemEventKind
+	SystemEvents []automation.SystemEventKind
 
 	Automations AutomationOptions
 
@@ -118,8 +118,8 @@ type Relay struct {
 	systemEvents   *systemevents.Publisher
 	automation     automations
 	streams        *streamhttp.Handler
-	events         *reflexhttp.Handler
-	mcp            *reflexmcp.Handler
+	events         *eventhttp.Handler
+	mcp            *eventmcp.Handler
 	handler        http.Handler
 	started        time.Time
 	authorizeAdmin adminhttp.Authorize
@@ -161,7 +161,7 @@ func (r *Relay) OwnerToken() string { return r.token }
 
 // SetSystemEvents selects the kinds of system events that are published to the _relay
 // streams.
-func (r *Relay) SetSystemEvents(kinds []reflex.SystemEventKind) { r.systemEvents.SetKinds(kinds) }
+func (r *Relay) SetSystemEvents(kinds []automation.SystemEventKind) { r.systemEvents.SetKinds(kinds) }
 
 // onCommit receives the new heads of each commit.
 func (r *Relay) onCommit(moves []store.Moved) {

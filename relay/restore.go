@@ -12,10 +12,10 @@ import (
 	"hearth/internal/bucket"
 	"hearth/relay/admin"
 	"hearth/relay/archive"
+	"hearth/relay/automation"
 	"hearth/relay/backup"
 	"hearth/relay/internal/datadir"
 	"hearth/relay/internal/transfer"
-	"hearth/relay/reflex"
 )
 
 // Restore describes a restore from the backup in File.
@@ -135,7 +135,7 @@ type RestoredStream struct {
 
 // Lost reports whether the restore discards entries of the stream. It ignores _relay,
 // which always advances after a backup.
-func (s RestoredStream) Lost() bool { return s.Fate.Noticed() && s.Name != reflex.RelayStream }
+func (s RestoredStream) Lost() bool { return s.Fate.Noticed() && s.Name != automation.RelayStream }
 
 // Run restores the backup into the data folder dir, creating it if needed. It verifies
 // and stages the backup before it replaces anything, so a crash leaves either the old or

@@ -10,11 +10,11 @@ import (
 	"hearth/relay/access"
 	"hearth/relay/admin"
 	"hearth/relay/adminhttp"
+	"hearth/relay/automation/eventhttp"
+	"hearth/relay/automation/eventmcp"
+	"hearth/relay/automation/hooks"
 	"hearth/relay/guard"
-	"hearth/relay/internal/hooks"
 	"hearth/relay/protocol"
-	"hearth/relay/reflex/reflexhttp"
-	"hearth/relay/reflex/reflexmcp"
 	"hearth/relay/streamhttp"
 )
 
@@ -52,11 +52,11 @@ func (r *Relay) newHandler(requestGuard *guard.Guard) http.Handler {
 		Blobs: r.blobs, BlobTransferred: r.observer.BlobTransferred, Synced: r.syncMonitor.NoteRequest, Fetched: r.fetches.Note,
 		Polled: r.fetches.NotePoll, HasHook: r.hooks.PublishesTo,
 	})
-	r.events = reflexhttp.New(reflexhttp.Options{
+	r.events = eventhttp.New(eventhttp.Options{
 		Service:  r.automation.service,
 		Observer: r.observer.Reflex(), AuthenticateKey: showKey, Bodies: bodies, Pages: reading, Sending: sending,
 	})
-	r.mcp = reflexmcp.New(reflexmcp.Options{
+	r.mcp = eventmcp.New(eventmcp.Options{
 		Service: r.automation.service, Version: r.options.Version, Now: time.Now, Called: r.observer.ToolCalled, Refuse: r.events.Refuse,
 		Streams: r.store, Bodies: bodies, Pages: reading, Sending: sending,
 		Record: func(req *http.Request, err error) { r.streams.Record(req, err) },
@@ -139,7 +139,7 @@ func isReflex(req *http.Request) bool {
 	return ok && (rest == "" || rest[0] == '/')
 }
 
-func isMCP(req *http.Request) bool { return strings.TrimSuffix(req.URL.Path, "/") == reflexmcp.Path }
+func isMCP(req *http.Request) bool { return strings.TrimSuffix(req.URL.Path, "/") == eventmcp.Path }
 
 // SetOwner sets the operations that are served under /admin. The default is
 // [Relay.Owner]; a program can wrap it to add settings and addresses.

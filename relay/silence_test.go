@@ -16,12 +16,12 @@ import (
 
 	"hearth/internal/base/testhook"
 	"hearth/relay/admin"
+	"hearth/relay/automation"
+	"hearth/relay/automation/actions"
 	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/keyring"
 	"hearth/relay/internal/systemevents"
 	"hearth/relay/protocol"
-	"hearth/relay/reflex"
-	"hearth/relay/reflex/actions"
 	"hearth/relay/store"
 )
 
@@ -58,7 +58,7 @@ func (c *clockTest) pair(name, previous string) computer {
 }
 
 func (c *clockTest) addLaptop() computer {
-	c.options.SystemEvents = []reflex.SystemEventKind{reflex.Devices}
+	c.options.SystemEvents = []automation.SystemEventKind{automation.Devices}
 	c.reopen()
 	laptop := c.pair("laptop", "")
 	laptop.create("photos", true)
@@ -128,7 +128,7 @@ func (c *clockTest) pushes(result error) (n int) {
 }
 
 func (c *clockTest) silentEvents() (n int) {
-	list, err := c.store.Back(c.t.Context(), store.Ref(inSpace(reflex.RelayStream)), 0, 1000)
+	list, err := c.store.Back(c.t.Context(), store.Ref(inSpace(automation.RelayStream)), 0, 1000)
 	c.must(err)
 	for _, r := range list {
 		n += bytes.Count(r.Data, []byte(`"type":"device_silent"`))

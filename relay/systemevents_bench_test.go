@@ -6,8 +6,8 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"hearth/relay/automation"
 	"hearth/relay/protocol"
-	"hearth/relay/reflex"
 	"hearth/relay/store"
 )
 
@@ -17,9 +17,9 @@ func BenchmarkSystemEvents(b *testing.B) {
 	for _, enabled := range []bool{false, true} {
 		for _, fresh := range []bool{false, true} {
 			b.Run(fmt.Sprintf("enabled=%v/new=%v", enabled, fresh), func(b *testing.B) {
-				var kinds []reflex.SystemEventKind
+				var kinds []automation.SystemEventKind
 				if enabled {
-					kinds = reflex.SystemEventKinds()
+					kinds = automation.SystemEventKinds()
 				}
 				r, err := Open(b.Context(), b.TempDir(), Options{SystemEvents: kinds})
 				if err != nil {

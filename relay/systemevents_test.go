@@ -17,10 +17,10 @@ import (
 
 	"hearth/relay"
 	"hearth/relay/admin"
+	"hearth/relay/automation"
 	"hearth/relay/backup"
 	"hearth/relay/internal/relaytest"
 	"hearth/relay/protocol"
-	"hearth/relay/reflex"
 	"hearth/relay/store"
 )
 
@@ -30,9 +30,9 @@ func TestSystemEvents(t *testing.T) {
 	enableVerification(t)
 	for _, enabled := range []bool{true, false} {
 		synctest.Test(t, func(t *testing.T) {
-			var kinds []reflex.SystemEventKind
+			var kinds []automation.SystemEventKind
 			if enabled {
-				kinds = reflex.SystemEventKinds()
+				kinds = automation.SystemEventKinds()
 			}
 			r, err := relay.Open(t.Context(), t.TempDir(), relay.Options{SystemEvents: kinds})
 			if err != nil {
@@ -43,7 +43,7 @@ func TestSystemEvents(t *testing.T) {
 					t.Error(err)
 				}
 			}()
-			stream := relaytest.Ref(reflex.RelayStream)
+			stream := relaytest.Ref(automation.RelayStream)
 			expectNone := func() {
 				t.Helper()
 				if _, err := r.Owner().Stream(t.Context(), stream); !errors.Is(err, admin.ErrNotFound) {
@@ -120,7 +120,7 @@ func TestSystemEvents(t *testing.T) {
 func readSystemEvents(t *testing.T, r *relay.Relay) (events [][]byte) {
 	t.Helper()
 	for seq := uint64(1); ; seq++ {
-		data, err := r.Owner().EntryData(t.Context(), relaytest.Ref(reflex.RelayStream), seq)
+		data, err := r.Owner().EntryData(t.Context(), relaytest.Ref(automation.RelayStream), seq)
 		if errors.Is(err, admin.ErrNotFound) {
 			return events
 		}
@@ -142,7 +142,7 @@ func readSystemEvents(t *testing.T, r *relay.Relay) (events [][]byte) {
 // report waits for a minute.
 func TestStreamMovedLoopEnds(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		r, err := relay.Open(t.Context(), t.TempDir(), relay.Options{SystemEvents: []reflex.SystemEventKind{reflex.StreamsMoved}})
+		r, err := relay.Open(t.Context(), t.TempDir(), relay.Options{SystemEvents: []automation.SystemEventKind{automation.StreamsMoved}})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -154,7 +154,7 @@ func TestStreamMovedLoopEnds(t *testing.T) {
 
 		const rule = `{"name":"echo","when":{"filter":{"kind":"on","types":["stream_moved"]}},
 			"then":{"action":"publish","params":{"stream":"home","event":{"type":"echo"}}}}`
-		if _, err := r.Owner().PutRule(t.Context(), relaytest.Ref(reflex.RelayStream), rule); err != nil {
+		if _, err := r.Owner().PutRule(t.Context(), relaytest.Ref(automation.RelayStream), rule); err != nil {
 			t.Fatal(err)
 		}
 		if _, err := r.Owner().PublishEvent(t.Context(), relaytest.Ref("home"), `{"type":"start"}`); err != nil {
@@ -163,8 +163,8 @@ func TestStreamMovedLoopEnds(t *testing.T) {
 		time.Sleep(30*time.Minute + time.Millisecond)
 
 		s, err := r.Owner().Stream(t.Context(), relaytest.Ref("home"))
-		if err != nil || s.Head != 1+reflex.MaxDepth {
-			t.Errorf("home has %d events (%v), want the first and %d echoes", s.Head, err, reflex.MaxDepth)
+		if err != nil || s.Head != 1+automation.MaxDepth {
+			t.Errorf("home has %d events (%v), want the first and %d echoes", s.Head, err, automation.MaxDepth)
 		}
 	})
 }

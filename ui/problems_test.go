@@ -20,7 +20,7 @@ import (
 	"hearth/relay"
 	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
-	"hearth/relay/reflex/actions"
+	"hearth/relay/automation/actions"
 	"hearth/ui/internal/platform"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"

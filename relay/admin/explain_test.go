@@ -6,8 +6,8 @@ import (
 
 	"hearth/internal/base/cause"
 	"hearth/relay/admin"
+	"hearth/relay/automation"
 	"hearth/relay/protocol"
-	"hearth/relay/reflex"
 )
 
 // Every code of both protocols has its own explanation in complete sentences, with and
@@ -18,7 +18,7 @@ func TestEveryCodeIsExplained(t *testing.T) {
 	for _, code := range protocol.Codes() {
 		codes = append(codes, string(code))
 	}
-	for _, code := range reflex.RejectionTypes() {
+	for _, code := range automation.RejectionTypes() {
 		codes = append(codes, string(code))
 	}
 	for _, code := range codes {
@@ -70,7 +70,7 @@ func TestExplanationsIncludeDetails(t *testing.T) {
 		{admin.Refusal{Code: "unauthorized", Path: "/hook/hook_…"}, []string{"Correct the URL"}},
 		{admin.Refusal{Code: "unauthorized", Path: "/reflex/v1/rules/webhook_door"}, []string{"without a valid key"}},
 		{admin.Refusal{Code: "origin_refused", Path: "//hooks/hook_…"}, []string{"A website"}},
-		{admin.Refusal{Code: "unsupported_protocol", Action: admin.ActionFollow}, []string{`{"type":"hello","protocol":"` + reflex.Protocol + `"}`}},
+		{admin.Refusal{Code: "unsupported_protocol", Action: admin.ActionFollow}, []string{`{"type":"hello","protocol":"` + automation.Protocol + `"}`}},
 		{admin.Refusal{Code: "out_of_place", Head: 12}, []string{"position 12"}},
 		{admin.Refusal{Code: "unauthorized", Action: admin.ActionWrite, Stream: "calendar"}, []string{"write to calendar"}},
 		{admin.Refusal{Code: "bad_request", Message: "an empty batch"}, []string{"an empty batch"}},

@@ -6,8 +6,8 @@ import (
 
 	"hearth/internal/base/cause"
 	"hearth/relay/admin"
-	"hearth/relay/reflex/actions"
-	"hearth/relay/reflex/rules"
+	"hearth/relay/automation/actions"
+	"hearth/relay/automation/rules"
 	"hearth/relay/store"
 )
 

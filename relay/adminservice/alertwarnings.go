@@ -8,7 +8,7 @@ import (
 	"strconv"
 
 	"hearth/relay/admin"
-	"hearth/relay/internal/outbox"
+	"hearth/relay/automation/outbox"
 	"hearth/relay/store"
 )
 

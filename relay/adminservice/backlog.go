@@ -6,8 +6,8 @@ import (
 
 	"hearth/internal/base/cause"
 	"hearth/relay/admin"
-	"hearth/relay/reflex"
-	"hearth/relay/reflex/rules"
+	"hearth/relay/automation"
+	"hearth/relay/automation/rules"
 	"hearth/relay/store"
 )
 
@@ -31,7 +31,7 @@ func (svc *Service) RuleBacklog(ctx context.Context, q admin.BacklogQuery) (admi
 		return admin.Backlog{}, nil
 	}
 	result := admin.Backlog{RuleRef: q.RuleRef, Events: backlog.Events, Partial: backlog.Partial}
-	if err != nil || backlog == (reflex.Backlog{}) {
+	if err != nil || backlog == (automation.Backlog{}) {
 		return result, err
 	}
 
@@ -60,7 +60,7 @@ func (svc *Service) SkipBacklog(ctx context.Context, rule admin.RuleRef) error {
 		return err
 	}
 
-	skip := reflex.ReplayRule{Rule: rule.Name, Mode: reflex.Skip}
+	skip := automation.ReplayRule{Rule: rule.Name, Mode: automation.Skip}
 	for _, stream := range svc.summaries.get(r).streams {
 		err := svc.execute(ctx, admin.StreamRef{Space: rule.Space, Name: stream}, skip)
 		if err != nil && !errors.Is(err, admin.ErrNotFound) { // the stream may not exist yet

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"hearth/relay/admin"
-	"hearth/relay/reflex/rules"
+	"hearth/relay/automation/rules"
 )
 
 // ChannelRules implements [admin.Editor].

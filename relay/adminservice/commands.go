@@ -14,18 +14,18 @@ import (
 
 	"hearth/relay/access"
 	"hearth/relay/admin"
-	"hearth/relay/reflex"
-	"hearth/relay/reflex/rules"
+	"hearth/relay/automation"
+	"hearth/relay/automation/rules"
 )
 
 // asOwner returns the caller that represents the owner in a space.
-func asOwner(space string) reflex.Caller {
-	return reflex.Caller{Space: space, Actor: reflex.Actor{Kind: reflex.User, ID: "owner"}, Owner: true}
+func asOwner(space string) automation.Caller {
+	return automation.Caller{Space: space, Actor: automation.Actor{Kind: automation.User, ID: "owner"}, Owner: true}
 }
 
 // execute runs a command on a stream as the owner.
 func (svc *Service) execute(ctx context.Context, in admin.StreamRef, command any) error {
-	result := svc.relay.Reflex.Do(ctx, asOwner(in.Space), in.Name, reflex.Frame{CommandID: rand.Text(), Command: command})
+	result := svc.relay.Reflex.Do(ctx, asOwner(in.Space), in.Name, automation.Frame{CommandID: rand.Text(), Command: command})
 	if result.Rejection != nil {
 		return mapRejection(result.Rejection)
 	}
@@ -34,7 +34,7 @@ func (svc *Service) execute(ctx context.Context, in admin.StreamRef, command any
 
 // mapRejection wraps a not_found rejection in admin.ErrNotFound.
 func mapRejection(err error) error {
-	if err != nil && reflex.Reject(err).Type == reflex.NotFound {
+	if err != nil && automation.Reject(err).Type == automation.NotFound {
 		return fmt.Errorf("%w: %w", admin.ErrNotFound, err)
 	}
 	return err
@@ -80,8 +80,8 @@ func onlyDraft(all []draft) (draft, error) {
 // toTextError converts a validation error to a *admin.TextError with line numbers.
 // Other errors go through mapRejection.
 func (d *draft) toTextError(err error) error {
-	r := reflex.Reject(err)
-	if r.Type != reflex.ValidationFailed || len(r.Errors) == 0 {
+	r := automation.Reject(err)
+	if r.Type != automation.ValidationFailed || len(r.Errors) == 0 {
 		return mapRejection(err)
 	}
 	textErr := new(admin.TextError)

@@ -2,7 +2,7 @@ package adminservice
 
 import (
 	"hearth/relay/admin"
-	"hearth/relay/internal/hooks"
+	"hearth/relay/automation/hooks"
 	"hearth/relay/internal/keyring"
 	"hearth/relay/store/sqlite"
 )

@@ -11,10 +11,10 @@ import (
 	"hearth/internal/data/datafolder"
 	"hearth/internal/data/seal"
 	"hearth/relay/admin"
+	"hearth/relay/automation/hooks"
+	"hearth/relay/automation/rules"
 	"hearth/relay/backup"
-	"hearth/relay/internal/hooks"
 	"hearth/relay/internal/transfer"
-	"hearth/relay/reflex/rules"
 	"hearth/relay/store"
 )
 

@@ -14,8 +14,8 @@ import (
 
 	"hearth/relay"
 	"hearth/relay/admin"
+	"hearth/relay/automation"
 	"hearth/relay/internal/relaytest"
-	"hearth/relay/reflex"
 	"hearth/relay/store"
 	"hearth/relay/store/sqlite"
 )
@@ -164,8 +164,8 @@ func TestEventsRequireEventStream(t *testing.T) {
 			t.Errorf("Chain(%s): unexpected error %v", name, err)
 		}
 	}
-	if admin.RelayStream != reflex.RelayStream {
-		t.Errorf("reflex.RelayStream = %q, but owner.RelayStream = %q", reflex.RelayStream, admin.RelayStream)
+	if admin.RelayStream != automation.RelayStream {
+		t.Errorf("reflex.RelayStream = %q, but owner.RelayStream = %q", automation.RelayStream, admin.RelayStream)
 	}
 }
 

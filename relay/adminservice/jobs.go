@@ -13,8 +13,8 @@ import (
 	"hearth/relay/admin"
 	"hearth/relay/admin/jobs"
 	"hearth/relay/admin/jobs/jobrule"
-	"hearth/relay/reflex"
-	"hearth/relay/reflex/rules"
+	"hearth/relay/automation"
+	"hearth/relay/automation/rules"
 	"hearth/relay/store"
 )
 
@@ -135,19 +135,19 @@ func (svc *Service) replaceJobRules(ctx context.Context, hook admin.Hook, old, n
 	// The reports that wait for a disabled rule would raise old alerts.
 	for _, rule := range old {
 		if !rule.Enabled && slices.Contains(rule.Streams, hook.Stream) {
-			if err := svc.execute(ctx, hook.Ref(), reflex.ReplayRule{Rule: rule.Name, Mode: "skip"}); err != nil {
+			if err := svc.execute(ctx, hook.Ref(), automation.ReplayRule{Rule: rule.Name, Mode: "skip"}); err != nil {
 				return fmt.Errorf("skip the reports that wait for the rule %q: %w", rule.Name, err)
 			}
 		}
 	}
 
-	var definitions reflex.Definitions
+	var definitions automation.Definitions
 	for _, rule := range next {
 		text, _ := rule.MarshalJSON() // a parsed rule always encodes
 		definitions.Rules = append(definitions.Rules, text)
 	}
 	_, err := svc.relay.Reflex.Apply(ctx, asOwner(hook.Space), definitions)
-	if rejection, ok := errors.AsType[*reflex.Rejection](err); ok && len(rejection.Errors) > 0 {
+	if rejection, ok := errors.AsType[*automation.Rejection](err); ok && len(rejection.Errors) > 0 {
 		err = errors.New(rejection.Errors[0].Msg) // the user has not seen the text
 	}
 	if err != nil {
@@ -177,7 +177,7 @@ func (svc *Service) resumeJob(ctx context.Context, hook admin.Hook, old, next []
 	// The sequence needs the fault for its all-clear. In a job that is still new, it could find that of a deleted job.
 	isNew := results[hook.Name] == "" && hook.LastEvent.At.IsZero() && silent.Streams[0].FiredAt.Before(hook.Created)
 	if startsOver(recoveredRule) && !isNew {
-		if err := svc.execute(ctx, hook.Ref(), reflex.ReplayRule{Rule: next[recoveredRule].Name}); err != nil {
+		if err := svc.execute(ctx, hook.Ref(), automation.ReplayRule{Rule: next[recoveredRule].Name}); err != nil {
 			return err
 		}
 	}
@@ -190,7 +190,7 @@ func (svc *Service) resumeJob(ctx context.Context, hook admin.Hook, old, next []
 	if err != nil || len(newest.Events) == 0 {
 		return err
 	}
-	return svc.execute(ctx, hook.Ref(), reflex.ReplayRule{Rule: next[failedRule].Name, FromSeq: newest.Events[0].Position - 1, Mode: "refire"})
+	return svc.execute(ctx, hook.Ref(), automation.ReplayRule{Rule: next[failedRule].Name, FromSeq: newest.Events[0].Position - 1, Mode: "refire"})
 }
 
 // awaitCondition waits a limited time for the evaluator of a stream to take up a rule's condition.

@@ -9,7 +9,7 @@ import (
 	"hearth/internal/data/foldername"
 	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
-	"hearth/relay/internal/outbox"
+	"hearth/relay/automation/outbox"
 	"hearth/relay/internal/systemevents"
 )
 

@@ -8,8 +8,8 @@ import (
 	"hearth/internal/base/input"
 	"hearth/relay/access"
 	"hearth/relay/admin"
+	"hearth/relay/automation"
 	"hearth/relay/protocol"
-	"hearth/relay/reflex"
 )
 
 // PublishEvent implements [admin.Service].
@@ -24,13 +24,13 @@ func (svc *Service) PublishEvent(ctx context.Context, stream admin.StreamRef, ev
 	if err := input.CheckJSON([]byte(event)); err != nil {
 		return 0, err
 	}
-	p, err := reflex.DecodePublication([]byte(`{"event":` + event + `}`))
+	p, err := automation.DecodePublication([]byte(`{"event":` + event + `}`))
 	if err != nil {
 		return 0, err
 	}
 	published, err := svc.relay.Reflex.Publish(ctx, asOwner(space), stream.Name, p)
 	if err != nil {
-		return 0, reflex.Reject(err)
+		return 0, automation.Reject(err)
 	}
 	return published[0].Seq, nil
 }

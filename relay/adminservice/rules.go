@@ -5,12 +5,11 @@ import (
 	"fmt"
 	"strings"
 
-	"hearth/internal/automation"
 	"hearth/internal/base/cause"
 	"hearth/relay/admin"
 	"hearth/relay/admin/render"
-	"hearth/relay/reflex"
-	"hearth/relay/reflex/rules"
+	"hearth/relay/automation"
+	"hearth/relay/automation/rules"
 	"hearth/relay/store"
 )
 
@@ -105,10 +104,10 @@ func (svc *Service) ruleInStream(ctx context.Context, r *ruleSummary, ref store.
 
 	health, err := svc.relay.Engine.RuleHealth(ctx, ref, r.Name, row.LastRun)
 	if active := health.Active; active != nil {
-		out.Active = automation.DescribeActiveScopes(active.Keys, active.Count)
+		out.Active = rules.DescribeActiveScopes(active.Keys, active.Count)
 	}
 	out.Warning, out.Due = render.Line(health.Warning, maxSummaryLen), health.Due
-	out.Unarmed, out.Overdue = health.Absence == reflex.AbsenceWaiting, health.Absence == reflex.AbsenceOverdue
+	out.Unarmed, out.Overdue = health.Absence == automation.AbsenceWaiting, health.Absence == automation.AbsenceOverdue
 	out.Pending = health.Absence == "" && !health.Due.IsZero()
 	return out, err
 }
@@ -129,9 +128,9 @@ func (svc *Service) PutRule(ctx context.Context, in admin.StreamRef, text string
 		}
 		return svc.Rule(ctx, ref)
 	}
-	var command any = reflex.UpdateRule{Rule: d.spec}
+	var command any = automation.UpdateRule{Rule: d.spec}
 	if _, err := svc.activeRule(ctx, ref); cause.Has[*store.UnknownRuleError](err) {
-		command = reflex.InstallRule{Rule: d.spec}
+		command = automation.InstallRule{Rule: d.spec}
 	} else if err != nil {
 		return admin.Rule{}, err
 	}
@@ -163,7 +162,7 @@ func (svc *Service) TryRule(ctx context.Context, in admin.StreamRef, text string
 			return admin.Trial{}, err
 		}
 	}
-	r, err := svc.relay.Reflex.Inspector().DryRun(ctx, asOwner(in.Space), in.Name, reflex.DryRunRequest{Rule: d.spec})
+	r, err := svc.relay.Reflex.Inspector().DryRun(ctx, asOwner(in.Space), in.Name, automation.DryRunRequest{Rule: d.spec})
 	if err != nil {
 		return admin.Trial{}, d.toTextError(err)
 	}
@@ -206,7 +205,7 @@ func (svc *Service) SwitchRule(ctx context.Context, ref admin.RuleRef, on bool) 
 	if err != nil {
 		return err
 	}
-	return svc.execute(ctx, commandStream(ref.Space, rule.Streams), reflex.UpdateRule{Rule: spec, ExpectedVersion: r.Version})
+	return svc.execute(ctx, commandStream(ref.Space, rule.Streams), automation.UpdateRule{Rule: spec, ExpectedVersion: r.Version})
 }
 
 // ArchiveRule implements [admin.Automations]. It also accepts a stored rule that no
@@ -216,5 +215,5 @@ func (svc *Service) ArchiveRule(ctx context.Context, ref admin.RuleRef) error {
 	if err != nil {
 		return err
 	}
-	return svc.execute(ctx, commandStream(ref.Space, svc.summaries.get(r).streams), reflex.ArchiveRule{Rule: ref.Name})
+	return svc.execute(ctx, commandStream(ref.Space, svc.summaries.get(r).streams), automation.ArchiveRule{Rule: ref.Name})
 }

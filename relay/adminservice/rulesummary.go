@@ -7,8 +7,8 @@ import (
 
 	"hearth/relay/admin"
 	"hearth/relay/admin/render"
-	"hearth/relay/reflex/rules"
-	"hearth/relay/reflex/tell"
+	"hearth/relay/automation/describe"
+	"hearth/relay/automation/rules"
 	"hearth/relay/store"
 )
 
@@ -81,7 +81,7 @@ func summarize(ref admin.RuleRef, version uint64, at time.Time, spec []byte) *ru
 		return summary
 	}
 	summary.Description, summary.On, summary.Action = rule.Description, rule.Enabled, rule.Then.Name
-	summary.Summary = render.Line(tell.Rule(rule), maxSummaryLen)
+	summary.Summary = render.Line(describe.Rule(rule), maxSummaryLen)
 	summary.streams, summary.fromStart = rule.Streams, rule.Start == rules.StartBeginning
 	return summary
 }

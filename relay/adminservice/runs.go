@@ -5,12 +5,11 @@ import (
 	"fmt"
 	"slices"
 
-	"hearth/internal/automation"
 	"hearth/internal/base/cause"
 	"hearth/relay/admin"
 	"hearth/relay/admin/render"
-	"hearth/relay/reflex"
-	"hearth/relay/reflex/rules"
+	"hearth/relay/automation"
+	"hearth/relay/automation/rules"
 	"hearth/relay/store"
 )
 
@@ -117,7 +116,7 @@ func (svc *Service) RuleRun(ctx context.Context, ref admin.RunRef) (admin.Run, e
 
 func toRun(r store.RuleRun) admin.Run {
 	run := admin.Run{
-		RunRef: admin.RunRef{StreamRef: admin.StreamRef(r.Ref), ID: r.ID}, Number: r.Number, Rule: r.Rule, Scope: render.Line(automation.FormatScope(r.ScopeKey), maxScopeLen),
+		RunRef: admin.RunRef{StreamRef: admin.StreamRef(r.Ref), ID: r.ID}, Number: r.Number, Rule: r.Rule, Scope: render.Line(rules.FormatScope(r.ScopeKey), maxScopeLen),
 		Status: admin.RunStatus(r.Status.String()), Held: r.Held, Tried: r.Tried,
 		CreatedAt: r.CreatedAt, UpdatedAt: r.UpdatedAt, Error: r.Error, Step: r.Step, FiredAt: r.FiredSeq, Matched: r.Matched,
 		Active: r.Active,
@@ -133,11 +132,11 @@ func (svc *Service) OperateRun(ctx context.Context, run admin.RunRef, op admin.R
 	var command any
 	switch op {
 	case admin.RetryRun:
-		command = reflex.RetryRun{RunID: run.ID}
+		command = automation.RetryRun{RunID: run.ID}
 	case admin.SkipRun:
-		command = reflex.SkipRun{RunID: run.ID}
+		command = automation.SkipRun{RunID: run.ID}
 	case admin.CancelRun:
-		command = reflex.CancelRun{RunID: run.ID}
+		command = automation.CancelRun{RunID: run.ID}
 	default:
 		return fmt.Errorf("unknown run operation %.40q: use retry, skip or cancel", op)
 	}
@@ -167,5 +166,5 @@ func (svc *Service) DeadLetters(ctx context.Context, before uint64, limit int) (
 
 // Acknowledge implements [admin.Automations].
 func (svc *Service) Acknowledge(ctx context.Context, in admin.StreamRef, number uint64) error {
-	return svc.execute(ctx, in, reflex.AcknowledgeDeadLetter{Number: number})
+	return svc.execute(ctx, in, automation.AcknowledgeDeadLetter{Number: number})
 }

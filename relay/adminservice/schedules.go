@@ -7,9 +7,9 @@ import (
 
 	"hearth/relay/admin"
 	"hearth/relay/admin/render"
-	"hearth/relay/reflex"
-	"hearth/relay/reflex/rules"
-	"hearth/relay/reflex/tell"
+	"hearth/relay/automation"
+	"hearth/relay/automation/describe"
+	"hearth/relay/automation/rules"
 	"hearth/relay/store"
 )
 
@@ -29,7 +29,7 @@ func (svc *Service) Schedules(ctx context.Context) ([]admin.Schedule, error) {
 }
 
 func toSchedule(s store.Schedule, now time.Time) (admin.Schedule, error) {
-	status, err := reflex.ShowSchedule(s, now)
+	status, err := automation.ShowSchedule(s, now)
 	if err != nil {
 		return admin.Schedule{}, err
 	}
@@ -38,7 +38,7 @@ func toSchedule(s store.Schedule, now time.Time) (admin.Schedule, error) {
 		return admin.Schedule{}, err
 	}
 	out := admin.Schedule{
-		Space: s.Space, Name: s.Name, Text: indentJSON(s.Spec), Summary: render.Line(tell.Schedule(spec), maxSummaryLen), Streams: spec.Streams,
+		Space: s.Space, Name: s.Name, Text: indentJSON(s.Spec), Summary: render.Line(describe.Schedule(spec), maxSummaryLen), Streams: spec.Streams,
 	}
 	if len(spec.Warnings) > 0 {
 		out.Warning = spec.Warnings[0].String()
@@ -63,7 +63,7 @@ func (svc *Service) PutSchedule(ctx context.Context, in admin.StreamRef, text st
 	if in, err = d.targetStream(in, schedule.Streams); err != nil {
 		return admin.Schedule{}, err
 	}
-	if err := svc.execute(ctx, in, reflex.PutSchedule{Schedule: d.spec}); err != nil {
+	if err := svc.execute(ctx, in, automation.PutSchedule{Schedule: d.spec}); err != nil {
 		return admin.Schedule{}, d.toTextError(err)
 	}
 	return svc.findSchedule(ctx, in.Space, schedule.Name)
@@ -111,7 +111,7 @@ func (svc *Service) DropSchedule(ctx context.Context, space, name string) error 
 	if err != nil {
 		return err
 	}
-	return svc.execute(ctx, commandStream(space, s.Streams), reflex.DropSchedule{Schedule: name})
+	return svc.execute(ctx, commandStream(space, s.Streams), automation.DropSchedule{Schedule: name})
 }
 
 func (svc *Service) findSchedule(ctx context.Context, space, name string) (admin.Schedule, error) {

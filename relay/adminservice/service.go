@@ -15,17 +15,17 @@ import (
 	"hearth/internal/data/diskspace"
 	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
+	"hearth/relay/automation"
+	"hearth/relay/automation/engine"
+	"hearth/relay/automation/outbox"
+	"hearth/relay/automation/runs"
 	"hearth/relay/backup"
 	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/fetches"
-	"hearth/relay/internal/outbox"
 	"hearth/relay/internal/systemevents"
 	"hearth/relay/internal/telemetry"
 	"hearth/relay/internal/transfer"
 	"hearth/relay/notify"
-	"hearth/relay/reflex"
-	"hearth/relay/reflex/engine"
-	"hearth/relay/reflex/engine/runs"
 	"hearth/relay/store"
 )
 
@@ -47,7 +47,7 @@ type Relay struct {
 	Fetches  *fetches.Table
 	Notices  *systemevents.Notices
 	Reporter *systemevents.ProblemReporter
-	Reflex   *reflex.Service
+	Reflex   *automation.Service
 	Engine   *engine.Engine
 	Runs     *runs.Pool
 	Outbox   *outbox.Outbox

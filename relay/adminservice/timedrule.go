@@ -6,8 +6,8 @@ import (
 	"errors"
 	"slices"
 
-	"hearth/relay/reflex"
-	"hearth/relay/reflex/rules"
+	"hearth/relay/automation"
+	"hearth/relay/automation/rules"
 )
 
 // parseRuleDraft parses a text that holds one rule and at most one schedule. The error is
@@ -33,10 +33,10 @@ func parseRuleDraft(text string) (draft, error) {
 
 // putTimedRule saves a rule and its schedule in one transaction.
 func (svc *Service) putTimedRule(ctx context.Context, space string, d draft) error {
-	_, err := svc.relay.Reflex.Apply(ctx, asOwner(space), reflex.Definitions{
+	_, err := svc.relay.Reflex.Apply(ctx, asOwner(space), automation.Definitions{
 		Rules: []json.RawMessage{d.spec}, Schedules: []json.RawMessage{d.schedule.spec},
 	})
-	r, ok := errors.AsType[*reflex.Rejection](err)
+	r, ok := errors.AsType[*automation.Rejection](err)
 	if !ok || len(r.Errors) == 0 {
 		return err
 	}

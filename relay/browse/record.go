@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"hearth/internal/automation"
 	"hearth/internal/data/seal"
 	"hearth/relay/admin"
 	"hearth/relay/store"
@@ -67,7 +66,7 @@ func stateOf(data []byte) State {
 func (r Record) isEvent() bool { return r.ID != "" }
 
 // isRelayEvent reports whether the relay has published the record itself, as it does rule_fired.
-func (r Record) isRelayEvent() bool { return automation.IsReservedType(r.Type) }
+func (r Record) isRelayEvent() bool { return store.IsReservedType(r.Type) }
 
 func newRecord(m admin.ScanMatch) Record {
 	return Record{

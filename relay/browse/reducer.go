@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"hearth/internal/automation"
 	"hearth/internal/series"
 	"hearth/relay/admin"
 	"hearth/relay/store"
@@ -152,7 +151,7 @@ func (r *Reducer) addRecord(record Record) {
 func (r *Reducer) readsFields() bool { return r.query.GroupBy != "" || r.query.Chart != "" }
 
 func (r *Reducer) isUserType(name string) bool {
-	return !automation.IsReservedType(name) || slices.Contains(r.named, name)
+	return !store.IsReservedType(name) || slices.Contains(r.named, name)
 }
 
 func (r *Reducer) add(m *reducible, kind *matchKind) {

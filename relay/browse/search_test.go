@@ -15,7 +15,7 @@ import (
 	"hearth/internal/base/escape"
 	"hearth/relay/admin"
 	"hearth/relay/admin/render"
-	"hearth/relay/reflex/rules"
+	"hearth/relay/automation/rules"
 	"hearth/relay/store"
 )
 

@@ -12,7 +12,7 @@ import (
 	"hearth/internal/base/input"
 	"hearth/relay"
 	"hearth/relay/admin"
-	"hearth/relay/reflex/actions"
+	"hearth/relay/automation/actions"
 )
 
 const (

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"hearth/relay/admin"
-	"hearth/relay/reflex"
+	"hearth/relay/automation"
 )
 
 // checkMutedEvents validates the "untold" setting: the kinds of system events that are
@@ -21,8 +21,8 @@ func checkMutedEvents(kinds []admin.SystemEventKind) error {
 }
 
 // SystemEvents returns the kinds of system events to publish.
-func (s Settings) SystemEvents() (kinds []reflex.SystemEventKind) {
-	for _, kind := range reflex.SystemEventKinds() {
+func (s Settings) SystemEvents() (kinds []automation.SystemEventKind) {
+	for _, kind := range automation.SystemEventKinds() {
 		if !slices.Contains(s.Values().MutedEvents.Value, admin.SystemEventKind(kind)) {
 			kinds = append(kinds, kind)
 		}

@@ -6,14 +6,14 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"hearth/relay/admin"
-	"hearth/relay/reflex"
+	"hearth/relay/automation"
 )
 
 // The owner and the relay list the same kinds of system events.
 func TestSystemEventKindsMatch(t *testing.T) {
 	t.Parallel()
 	var got []admin.SystemEventKind
-	for _, kind := range reflex.SystemEventKinds() {
+	for _, kind := range automation.SystemEventKinds() {
 		got = append(got, admin.SystemEventKind(kind))
 	}
 	if diff := cmp.Diff(got, admin.SystemEventKinds()); diff != "" {

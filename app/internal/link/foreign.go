@@ -14,9 +14,9 @@ import (
 	"hearth/internal/connect/netkit"
 	"hearth/relay/access"
 	"hearth/relay/admin"
+	"hearth/relay/automation"
+	"hearth/relay/automation/eventhttp"
 	"hearth/relay/protocol"
-	"hearth/relay/reflex"
-	"hearth/relay/reflex/reflexhttp"
 )
 
 const (
@@ -42,7 +42,7 @@ var closeCodes = map[protocol.Code]websocket.StatusCode{
 
 // serveForeign serves a web page of an unlisted origin. The page gets none of the link's keys.
 func (l *Link) serveForeign(w http.ResponseWriter, r *http.Request) {
-	if strings.HasPrefix(r.URL.Path, reflexhttp.Prefix) { // the guard admits only live sockets
+	if strings.HasPrefix(r.URL.Path, eventhttp.Prefix) { // the guard admits only live sockets
 		l.serveForeignSocket(w, r)
 		return
 	}
@@ -79,7 +79,7 @@ func (l *Link) admitForeign(key string) (*status, *protocol.Problem) {
 
 // serveForeignSocket reads a page's hello, and connects the page to the relay if it has a key.
 func (l *Link) serveForeignSocket(w http.ResponseWriter, r *http.Request) {
-	protocols := []string{reflex.Protocol}
+	protocols := []string{automation.Protocol}
 	page, err := websocket.Accept(w, r, &websocket.AcceptOptions{
 		Subprotocols:       protocols,
 		InsecureSkipVerify: true, // the guard has checked the origin
@@ -93,7 +93,7 @@ func (l *Link) serveForeignSocket(w http.ResponseWriter, r *http.Request) {
 	if err != nil {
 		return
 	}
-	hello, err := reflex.DecodeHello(frame)
+	hello, err := automation.DecodeHello(frame)
 	if err != nil {
 		_ = page.Close(closeBadHello, "invalid hello")
 		return

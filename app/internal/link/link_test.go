@@ -20,8 +20,8 @@ import (
 	"hearth/internal/testutil/needtest"
 	"hearth/internal/testutil/porttest"
 	"hearth/relay/admin"
+	"hearth/relay/automation"
 	"hearth/relay/client"
-	"hearth/relay/reflex"
 )
 
 const (
@@ -36,7 +36,7 @@ func TestSyncUntilRevoked(t *testing.T) {
 	// An app's wrong key does not affect the link.
 	do(t, l, "/v1/limits", "", "Authorization", "Bearer wrong").want(t, http.StatusUnauthorized, "unknown key")
 
-	socket, _, err := websocket.Dial(ctx, l.State().URL+"/reflex/v1/streams/door/live", &websocket.DialOptions{Subprotocols: []string{reflex.Protocol}})
+	socket, _, err := websocket.Dial(ctx, l.State().URL+"/reflex/v1/streams/door/live", &websocket.DialOptions{Subprotocols: []string{automation.Protocol}})
 	check(t, err)
 	defer socket.CloseNow()
 	check(t, socket.Write(ctx, websocket.MessageText, []byte(`{"type":"hello","protocol":"reflexr.v1","resume_after_seq":0}`)))

@@ -23,9 +23,9 @@ import (
 	"hearth/relay/access"
 	"hearth/relay/admin"
 	"hearth/relay/adminhttp"
+	"hearth/relay/automation/eventhttp"
 	"hearth/relay/guard"
 	"hearth/relay/protocol"
-	"hearth/relay/reflex/reflexhttp"
 )
 
 const noAdminKey = `this computer is not an administrator, and was paired by an older version: ` +
@@ -197,7 +197,7 @@ func isRead(r *http.Request) bool {
 	if operation, ok := strings.CutPrefix(r.URL.Path, adminhttp.Prefix); ok && adminhttp.IsReadOnly(r.Method+" /"+operation) {
 		return true
 	}
-	isDryRun := strings.HasPrefix(r.URL.Path, reflexhttp.Prefix) && strings.HasSuffix(r.URL.Path, "/rules/test")
+	isDryRun := strings.HasPrefix(r.URL.Path, eventhttp.Prefix) && strings.HasSuffix(r.URL.Path, "/rules/test")
 	return isDryRun || r.Method == http.MethodGet || r.Method == http.MethodHead
 }
 

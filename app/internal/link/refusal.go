@@ -10,11 +10,11 @@ import (
 	"hearth/relay/access"
 	"hearth/relay/admin"
 	"hearth/relay/adminhttp"
+	"hearth/relay/automation"
+	"hearth/relay/automation/eventhttp"
+	"hearth/relay/automation/eventmcp"
 	"hearth/relay/guard"
 	"hearth/relay/protocol"
-	"hearth/relay/reflex"
-	"hearth/relay/reflex/reflexhttp"
-	"hearth/relay/reflex/reflexmcp"
 )
 
 // retrySeconds is the Retry-After value while the relay is unreachable.
@@ -41,22 +41,22 @@ func refuseGuarded(w http.ResponseWriter, r *http.Request, err error) {
 // refuse sends a refusal in the format that the relay uses for the request's path.
 func refuse(w http.ResponseWriter, r *http.Request, code protocol.Code, message string) {
 	problem := protocol.Problem{Code: code, Message: message}
-	rejection := &reflex.Rejection{Message: message}
+	rejection := &automation.Rejection{Message: message}
 	switch code {
 	case protocol.Busy:
 		w.Header().Set("Retry-After", strconv.Itoa(retrySeconds))
-		rejection.Type, rejection.Retry, problem.Retry = reflex.Busy, retrySeconds, new(uint64(retrySeconds))
+		rejection.Type, rejection.Retry, problem.Retry = automation.Busy, retrySeconds, new(uint64(retrySeconds))
 	case protocol.Unauthorized:
 		w.Header().Set("WWW-Authenticate", access.Challenge)
-		rejection.Type = reflex.Unauthorized
+		rejection.Type = automation.Unauthorized
 	default:
-		rejection.Type = reflex.Forbidden
+		rejection.Type = automation.Forbidden
 	}
 	switch path := r.URL.Path; {
 	case strings.HasPrefix(path, adminhttp.Prefix), path == admin.DevicePath:
 		adminhttp.Refuse(w, &adminhttp.Refusal{Status: code.Status(), Code: string(code), Message: message})
-	case strings.HasPrefix(path, reflexhttp.Prefix), strings.HasPrefix(path, admin.HookPrefix), strings.TrimSuffix(path, "/") == reflexmcp.Path:
-		sendJSON(w, code.Status(), reflexhttp.Detail{Detail: rejection})
+	case strings.HasPrefix(path, eventhttp.Prefix), strings.HasPrefix(path, admin.HookPrefix), strings.TrimSuffix(path, "/") == eventmcp.Path:
+		sendJSON(w, code.Status(), eventhttp.Detail{Detail: rejection})
 	default:
 		send(w, code.Status(), protocol.MediaType, protocol.Encode(problem))
 	}

@@ -22,8 +22,8 @@ import (
 	"hearth/internal/connect/netkit"
 	"hearth/relay/access"
 	"hearth/relay/adminhttp"
-	"hearth/relay/reflex"
-	"hearth/relay/reflex/reflexhttp"
+	"hearth/relay/automation"
+	"hearth/relay/automation/eventhttp"
 )
 
 const (
@@ -157,16 +157,16 @@ func (c *Client) Endpoint() (baseURL string, header http.Header, err error) {
 	}
 	header = http.Header{"Authorization": {"Bearer " + token}, access.SpaceHeader: {c.Space}}
 	if c.Run != "" {
-		header.Set(reflexhttp.RunHeader, c.Run)
+		header.Set(eventhttp.RunHeader, c.Run)
 	}
-	return run.URL + reflexhttp.Prefix, header, nil
+	return run.URL + eventhttp.Prefix, header, nil
 }
 
 // ErrNotRunning reports that no relay or link runs on the data folder.
 var ErrNotRunning = errors.New("not running")
 
 // Do sends one request and returns the response body. It returns an [*UnavailableError]
-// if the relay cannot be reached and a [*reflex.Rejection] if the relay rejects the
+// if the relay cannot be reached and a [*automation.Rejection] if the relay rejects the
 // request.
 func (c *Client) Do(ctx context.Context, method, path string, body []byte) (data []byte, header http.Header, err error) {
 	ctx, watchdog := netkit.NewWatchdog(ctx, requestTimeout)
@@ -212,8 +212,8 @@ func UnwrapURLError(err error) error {
 // body means that another server has taken over the relay's port.
 func ResponseError(status string, data []byte) error {
 	var body struct {
-		Detail    *reflex.Rejection `json:"detail"`
-		Rejection *reflex.Rejection `json:"rejection"`
+		Detail    *automation.Rejection `json:"detail"`
+		Rejection *automation.Rejection `json:"rejection"`
 	}
 	err := json.Unmarshal(data, &body)
 	if rejection := cmp.Or(body.Detail, body.Rejection); err == nil && rejection != nil {
@@ -231,14 +231,14 @@ func IsRetryable(err error) bool {
 		return slices.Contains([]int{http.StatusServiceUnavailable, http.StatusTooManyRequests, http.StatusUnauthorized}, refusal.Status)
 	}
 
-	rejection, ok := errors.AsType[*reflex.Rejection](err)
+	rejection, ok := errors.AsType[*automation.Rejection](err)
 	if !ok {
 		return false
 	}
 	switch rejection.Type {
-	case reflex.Busy, reflex.RateLimited:
+	case automation.Busy, automation.RateLimited:
 		return true
-	case reflex.Unauthorized: // the relay restarted and has a new token
+	case automation.Unauthorized: // the relay restarted and has a new token
 		return true
 	default:
 		return false
@@ -285,7 +285,7 @@ func StreamPath(stream, resource string) string {
 // UserError converts a rejection to a user-facing error: its validation errors or its
 // message, with a hint if there is one. Other errors are returned unchanged.
 func UserError(err error) error {
-	rejection, ok := errors.AsType[*reflex.Rejection](err)
+	rejection, ok := errors.AsType[*automation.Rejection](err)
 	if !ok {
 		return err
 	}
@@ -299,9 +299,9 @@ func UserError(err error) error {
 	}
 	err = errors.New(text)
 	switch rejection.Type {
-	case reflex.InvalidState:
+	case automation.InvalidState:
 		return terminal.WithHint(err, `publish to another stream; "hearth streams" lists them`)
-	case reflex.StorageFull:
+	case automation.StorageFull:
 		return terminal.WithHint(err, `free up disk space on the relay; "hearth status" shows how much is left`)
 	default:
 		return err

@@ -13,7 +13,7 @@ import (
 	"hearth/app/internal/config"
 	"hearth/app/internal/remote"
 	"hearth/relay/admin"
-	"hearth/relay/reflex"
+	"hearth/relay/automation"
 )
 
 // Muting and unmuting apply immediately. An unknown kind is rejected.
@@ -21,13 +21,13 @@ func TestChangeMutedEvents(t *testing.T) {
 	t.Parallel()
 	srv := startServer(t, config.File{Port: new(0), MutedEvents: new(admin.SystemEventKinds())})
 	published := func() []string {
-		entries, err := srv.Entries(t.Context(), admin.StreamRef{Space: "default", Name: reflex.RelayStream}, 0, 100)
+		entries, err := srv.Entries(t.Context(), admin.StreamRef{Space: "default", Name: automation.RelayStream}, 0, 100)
 		if err != nil {
 			return nil // _relay does not exist yet
 		}
 		var types []string
 		for _, e := range entries {
-			data, err := srv.EntryData(t.Context(), admin.StreamRef{Space: "default", Name: reflex.RelayStream}, e.Position)
+			data, err := srv.EntryData(t.Context(), admin.StreamRef{Space: "default", Name: automation.RelayStream}, e.Position)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -9,7 +9,7 @@ import (
 	"hearth/app/internal/config"
 	"hearth/discovery"
 	"hearth/relay/admin"
-	"hearth/relay/reflex/actions"
+	"hearth/relay/automation/actions"
 )
 
 // Resources implements [admin.ActionSettings].

@@ -10,11 +10,11 @@ import (
 
 	"hearth/internal/base/clock"
 	"hearth/internal/base/testhook"
+	"hearth/relay/automation"
+	"hearth/relay/automation/actions"
+	"hearth/relay/automation/engine"
+	"hearth/relay/automation/runs"
 	"hearth/relay/notify"
-	"hearth/relay/reflex"
-	"hearth/relay/reflex/actions"
-	"hearth/relay/reflex/engine"
-	"hearth/relay/reflex/engine/runs"
 	"hearth/relay/store/sqlite"
 )
 
@@ -88,8 +88,8 @@ func advanceClock(t time.Time) {
 
 // install saves the rules.
 func (a *engineRun) install(ctx context.Context) error {
-	caller := reflex.Caller{Space: reflex.DefaultSpace, Actor: owner, Owner: true}
-	if _, err := a.engine.Apply(ctx, caller, reflex.Definitions{Rules: rules}); err != nil {
+	caller := automation.Caller{Space: automation.DefaultSpace, Actor: owner, Owner: true}
+	if _, err := a.engine.Apply(ctx, caller, automation.Definitions{Rules: rules}); err != nil {
 		return fmt.Errorf("install the rules: %w", err)
 	}
 	return a.wait(ctx)

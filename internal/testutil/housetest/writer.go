@@ -8,8 +8,8 @@ import (
 
 	"hearth/internal/base/cause"
 	"hearth/internal/data/seal"
+	"hearth/relay/automation"
 	"hearth/relay/protocol"
-	"hearth/relay/reflex"
 	"hearth/relay/store"
 	"hearth/relay/store/sqlite"
 )
@@ -18,7 +18,7 @@ import (
 const maxPending = 5000
 
 // owner publishes through the pipes, and installs the rules.
-var owner = reflex.Actor{Kind: reflex.User, ID: "owner"}
+var owner = automation.Actor{Kind: automation.User, ID: "owner"}
 
 // mark is the random part of the event IDs.
 var mark = store.Mark{0x5e, 0x1f, 0xa7, 0x3c, 0x90, 0xd4}
@@ -35,7 +35,7 @@ func newWriter(db *sqlite.Store) *writer {
 	return &writer{db: db, pending: make(map[string][]Event), sealer: seal.Sealer{Key: seal.GenerateKey(), Epoch: 1}}
 }
 
-func streamRef(name string) store.Ref { return store.Ref{Space: reflex.DefaultSpace, Name: name} }
+func streamRef(name string) store.Ref { return store.Ref{Space: automation.DefaultSpace, Name: name} }
 
 // add queues an event, and flushes if its stream's queue is full.
 func (w *writer) add(ctx context.Context, e Event) error {
@@ -113,9 +113,9 @@ func (w *writer) sealNotes(t *tail, notes []Event) error {
 func wrapEvents(t *tail, events []Event) error {
 	actor := owner
 	if t.stream.Name == Weather {
-		actor = reflex.Actor{Kind: reflex.Source, Name: Weather} // the hook
+		actor = automation.Actor{Kind: automation.Source, Name: Weather} // the hook
 	}
-	origin, err := reflex.Origin(t.stream.Name, actor, nil)
+	origin, err := automation.Origin(t.stream.Name, actor, nil)
 	if err != nil {
 		return err
 	}

@@ -21,8 +21,8 @@ import (
 	"hearth/internal/testutil/archivetest"
 	"hearth/relay"
 	"hearth/relay/admin"
+	"hearth/relay/automation"
 	"hearth/relay/internal/relaytest"
-	"hearth/relay/reflex"
 )
 
 // addHook returns the path of a new hook. The stream defaults to "house".
@@ -176,7 +176,7 @@ func TestHookTokenReplacesHostCheck(t *testing.T) {
 func TestHookTokenStaysSecret(t *testing.T) {
 	dir := t.TempDir()
 	log, err := os.Create(filepath.Join(dir, "log"))
-	f := start(t, dir, relay.Options{Logger: slog.New(slog.NewTextHandler(log, nil)), SystemEvents: []reflex.SystemEventKind{reflex.Refusals}})
+	f := start(t, dir, relay.Options{Logger: slog.New(slog.NewTextHandler(log, nil)), SystemEvents: []automation.SystemEventKind{automation.Refusals}})
 	f.check(err)
 	defer log.Close()
 	path := f.addHook(admin.HookSpec{Name: "a"})

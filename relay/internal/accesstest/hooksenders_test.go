@@ -9,7 +9,7 @@ import (
 
 	"hearth/relay"
 	"hearth/relay/admin"
-	"hearth/relay/reflex"
+	"hearth/relay/automation"
 	"hearth/relay/store"
 )
 
@@ -64,7 +64,7 @@ func TestHookSenders(t *testing.T) {
 
 		var stored []struct {
 			ID    string
-			Actor reflex.Actor
+			Actor automation.Actor
 			Event json.RawMessage
 		}
 		f.check(json.Unmarshal([]byte(f.do(f.OwnerToken(), "GET /reflex/v1/streams/"+stream+"/events", "").body), &stored))
@@ -131,9 +131,9 @@ func TestHookSendersMayShareIDs(t *testing.T) {
 				events = append(events, fmt.Sprintf(`{"type":"t","id":%q,"source":%q}`, c.id, source))
 			}
 			r := f.want(f.do("", "POST "+c.hook, "["+strings.Join(events, ",")+"]", "Content-Type", "application/cloudevents-batch+json"), 200, "")
-			var got []reflex.Published
+			var got []automation.Published
 			f.check(json.Unmarshal([]byte(r.body), &got))
-			if !slices.EqualFunc(got, c.want, func(p reflex.Published, seq uint64) bool { return p.Seq == seq && p.Duplicate == redelivery }) {
+			if !slices.EqualFunc(got, c.want, func(p automation.Published, seq uint64) bool { return p.Seq == seq && p.Duplicate == redelivery }) {
 				t.Errorf("request %d: got %s, want positions %v with duplicate = %t", i, r.body, c.want, redelivery)
 			}
 		}

@@ -19,14 +19,14 @@ import (
 	"hearth/internal/testutil/archivetest"
 	"hearth/relay"
 	"hearth/relay/admin"
+	"hearth/relay/automation"
 	"hearth/relay/internal/relaytest"
 	"hearth/relay/protocol"
-	"hearth/relay/reflex"
 )
 
 func TestRevocationEndsConnections(t *testing.T) {
 	dir := t.TempDir()
-	f := start(t, dir, relay.Options{SystemEvents: []reflex.SystemEventKind{reflex.Devices}})
+	f := start(t, dir, relay.Options{SystemEvents: []automation.SystemEventKind{automation.Devices}})
 	key, other := f.addKey(admin.KeyRequest{Name: "laptop"}), f.addKey(admin.KeyRequest{Name: "phone"})
 	const wait = "GET /v1/wait?watch=notes&timeout=60"
 	responses := make(chan response, 4)
@@ -158,7 +158,7 @@ func TestKeysStaySecret(t *testing.T) {
 	}
 	defer log.Close()
 	f := start(t, dir, relay.Options{
-		Logger: slog.New(slog.NewTextHandler(log, &slog.HandlerOptions{Level: slog.LevelDebug})), SystemEvents: reflex.SystemEventKinds(),
+		Logger: slog.New(slog.NewTextHandler(log, &slog.HandlerOptions{Level: slog.LevelDebug})), SystemEvents: automation.SystemEventKinds(),
 	})
 	key := f.addKey(admin.KeyRequest{Name: "laptop"})
 	for range 2 {

@@ -7,7 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"hearth/relay/reflex/reflexhttp"
+	"hearth/relay/automation/eventhttp"
 )
 
 // Every route of reflexr.v1 has an operation in the OpenAPI document, and every operation has a route.
@@ -22,7 +22,7 @@ func TestOperationsAreRoutes(t *testing.T) {
 
 	var described []string
 	ids := make(map[string]bool)
-	for _, o := range reflexhttp.Operations() {
+	for _, o := range eventhttp.Operations() {
 		described = append(described, o.Method+" "+o.Path)
 		if ids[o.ID] {
 			t.Errorf("two operations have the id %s", o.ID)

@@ -13,8 +13,8 @@ import (
 
 	"hearth/internal/base/input"
 	"hearth/relay/archive"
+	"hearth/relay/automation/actions"
 	"hearth/relay/durable"
-	"hearth/relay/reflex/actions"
 )
 
 // MaxFileSize limits each file that is backed up with the database, in bytes. The

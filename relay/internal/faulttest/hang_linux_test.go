@@ -14,11 +14,11 @@ import (
 	"hearth/internal/base/testhook"
 	"hearth/relay"
 	"hearth/relay/admin"
+	"hearth/relay/automation"
+	"hearth/relay/automation/actions"
 	"hearth/relay/backup"
 	"hearth/relay/internal/relaytest"
 	"hearth/relay/protocol"
-	"hearth/relay/reflex"
-	"hearth/relay/reflex/actions"
 )
 
 const (
@@ -91,7 +91,7 @@ func TestShareThatHangs(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			channel, reported := startChannel(t, "backup failed")
-			o := relay.Options{SystemEvents: []reflex.SystemEventKind{reflex.Backups}}
+			o := relay.Options{SystemEvents: []automation.SystemEventKind{automation.Backups}}
 			o.Automations.Actions.Channels = map[string]actions.Channel{"phone": {Type: admin.ChannelNtfy, URL: channel.URL, Topic: "house", Problems: true}}
 			r := startSharedRelay(t, o)
 			ctx := t.Context()

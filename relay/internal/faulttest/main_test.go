@@ -20,9 +20,9 @@ import (
 
 	"hearth/relay"
 	"hearth/relay/admin"
+	"hearth/relay/automation/actions"
 	"hearth/relay/backup"
 	"hearth/relay/internal/relaytest"
-	"hearth/relay/reflex/actions"
 )
 
 // envServeDir makes the test binary serve a data folder, so that tests can kill or trace

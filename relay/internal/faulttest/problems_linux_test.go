@@ -24,8 +24,8 @@ import (
 	"hearth/relay/admin/problem"
 	"hearth/relay/adminhttp"
 	"hearth/relay/adminservice"
+	"hearth/relay/automation/actions"
 	"hearth/relay/internal/relaytest"
-	"hearth/relay/reflex/actions"
 )
 
 // startChannel returns a push server and a function that reports whether it has received a

@@ -18,9 +18,9 @@ import (
 	"hearth/internal/testutil/needtest"
 	"hearth/relay"
 	"hearth/relay/admin"
+	"hearth/relay/automation"
 	"hearth/relay/backup"
 	"hearth/relay/internal/relaytest"
-	"hearth/relay/reflex"
 )
 
 // history is a household that has also erased a stream, restored a backup, synced and cleaned up a
@@ -89,7 +89,7 @@ func newHistory(t *testing.T, late bool) *history {
 func (h *history) start(t *testing.T) {
 	t.Helper()
 	h.srv = relaytest.Start(t, h.dir)
-	h.srv.SetSystemEvents([]reflex.SystemEventKind{reflex.StreamsCreated})
+	h.srv.SetSystemEvents([]automation.SystemEventKind{automation.StreamsCreated})
 }
 
 func (h *history) owner() admin.Service { return h.srv.Owner() }
@@ -185,9 +185,9 @@ func settleRules(t *testing.T, srv *relaytest.Server, streams ...string) {
 	for _, stream := range streams {
 		relaytest.Eventually(t, "the rules of "+stream+" are idle", func() bool {
 			response := srv.Reflex(t, http.MethodGet, "streams/"+stream+"/rules", "")
-			var list []reflex.RuleStatus
+			var list []automation.RuleStatus
 			noError(t, json.Unmarshal([]byte(strings.TrimPrefix(response, "200 ")), &list))
-			return !slices.ContainsFunc(list, func(s reflex.RuleStatus) bool { return s.Enabled && s.Lag+uint64(s.Waiting+s.Running) > 0 })
+			return !slices.ContainsFunc(list, func(s automation.RuleStatus) bool { return s.Enabled && s.Lag+uint64(s.Waiting+s.Running) > 0 })
 		})
 	}
 }

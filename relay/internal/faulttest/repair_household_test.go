@@ -17,10 +17,10 @@ import (
 	"zombiezen.com/go/sqlite/sqlitex"
 
 	"hearth/relay/admin"
+	"hearth/relay/automation"
 	"hearth/relay/backup"
 	"hearth/relay/internal/relaytest"
 	"hearth/relay/protocol"
-	"hearth/relay/reflex"
 )
 
 const pageSize = 4096
@@ -41,7 +41,7 @@ func newHousehold(t *testing.T) *household {
 	h := &household{dir: t.TempDir(), backups: t.TempDir(), backedUp: make(map[string]uint64)}
 	addStream(t, h.dir, "photos", keptText)
 	srv := relaytest.Start(t, h.dir)
-	srv.SetSystemEvents([]reflex.SystemEventKind{reflex.StreamsCreated})
+	srv.SetSystemEvents([]automation.SystemEventKind{automation.StreamsCreated})
 	owner := srv.Owner()
 	doors := relaytest.Ref("doors")
 

@@ -5,7 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"hearth/relay/reflex"
+	"hearth/relay/automation"
 	"hearth/relay/store"
 )
 
@@ -27,12 +27,12 @@ type causeCache struct {
 }
 
 type cachedCause struct {
-	reflex.Causation
+	automation.Causation
 	at time.Time
 }
 
 // record notes that a run publishes to a stream. The deepest unexpired causation wins.
-func (c *causeCache) record(ref store.Ref, by reflex.Causation) {
+func (c *causeCache) record(ref store.Ref, by automation.Causation) {
 	now := time.Now()
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -52,16 +52,16 @@ func (c *causeCache) record(ref store.Ref, by reflex.Causation) {
 }
 
 // lookup returns the causation of an event, or zero if no known run caused it.
-func (c *causeCache) lookup(space string, event reflex.SystemEvent) reflex.Causation {
-	moved, ok := event.(reflex.StreamMoved)
+func (c *causeCache) lookup(space string, event automation.SystemEvent) automation.Causation {
+	moved, ok := event.(automation.StreamMoved)
 	if !ok {
-		return reflex.Causation{}
+		return automation.Causation{}
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	found := c.byStream[store.Ref{Space: space, Name: moved.Stream}]
 	if time.Since(found.at) >= causeTTL {
-		return reflex.Causation{}
+		return automation.Causation{}
 	}
 	return found.Causation
 }

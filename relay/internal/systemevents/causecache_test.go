@@ -5,7 +5,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"hearth/relay/reflex"
+	"hearth/relay/automation"
 	"hearth/relay/store"
 )
 
@@ -14,7 +14,7 @@ import (
 func TestStreamMovedCausation(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		f := newFixture(t, reflex.StreamsMoved)
+		f := newFixture(t, automation.StreamsMoved)
 		ref := store.Ref{Space: "default", Name: "notes"}
 		move := func(streams ...string) {
 			for _, name := range streams {
@@ -23,8 +23,8 @@ func TestStreamMovedCausation(t *testing.T) {
 			time.Sleep(10 * time.Second)
 		}
 		move("notes", "lists")
-		f.publisher.causes.record(ref, reflex.Causation{FiringID: "f", RunID: "deep", Depth: 3})
-		f.publisher.causes.record(ref, reflex.Causation{FiringID: "f", RunID: "flat", Depth: 1})
+		f.publisher.causes.record(ref, automation.Causation{FiringID: "f", RunID: "deep", Depth: 3})
+		f.publisher.causes.record(ref, automation.Causation{FiringID: "f", RunID: "flat", Depth: 1})
 		move("notes", "lists")
 		move("notes")
 		time.Sleep(causeTTL)
@@ -44,12 +44,12 @@ func TestStreamMovedCausation(t *testing.T) {
 func TestDelayedStreamMovedCausation(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		f := newFixture(t, reflex.StreamsMoved)
+		f := newFixture(t, automation.StreamsMoved)
 		ref := store.Ref{Space: "default", Name: "sensor"}
 		f.publish(t, ref)
 		synctest.Wait()
 
-		f.publisher.ReportCause(ref, reflex.Causation{FiringID: "f", RunID: "r", Depth: 3})
+		f.publisher.ReportCause(ref, automation.Causation{FiringID: "f", RunID: "r", Depth: 3})
 		f.publish(t, ref)
 		time.Sleep(eventStreamInterval + 1500*time.Millisecond)
 

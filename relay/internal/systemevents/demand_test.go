@@ -6,12 +6,12 @@ import (
 	"testing/synctest"
 	"time"
 
-	"hearth/relay/reflex"
+	"hearth/relay/automation"
 )
 
 // newHoldingFixture returns a fixture without rules.
 func newHoldingFixture(t *testing.T) *fixture {
-	f := newFixture(t, reflex.StreamsMoved)
+	f := newFixture(t, automation.StreamsMoved)
 	synctest.Wait()
 	f.publisher.HasRule = func(string) bool { return false }
 	return f

@@ -18,9 +18,9 @@ import (
 	"hearth/internal/base/clock"
 	"hearth/internal/data/appstate"
 	"hearth/relay/admin"
+	"hearth/relay/automation"
 	"hearth/relay/durable"
 	"hearth/relay/protocol"
-	"hearth/relay/reflex"
 	"hearth/relay/store"
 )
 
@@ -83,7 +83,7 @@ func (b *Inbox) Start(ctx context.Context) error {
 	}
 	for _, space := range spaces {
 		// A stream that is missing or unreadable now is read from its beginning.
-		if s, err := b.store.Stream(ctx, store.Ref{Space: space, Name: reflex.RelayStream}); err == nil {
+		if s, err := b.store.Stream(ctx, store.Ref{Space: space, Name: automation.RelayStream}); err == nil {
 			b.state.Cursors[space] = protocol.Cursor{Stream: s.Identity, Seq: s.Head, Link: s.Link}.String()
 		}
 	}
@@ -184,7 +184,7 @@ func (b *Inbox) update(ctx context.Context) error {
 // read adds the alerts that follow a space's cursor.
 func (b *Inbox) read(ctx context.Context, space string) error {
 	for count := 0; count < maxInboxScan; {
-		request := store.Read{Ref: store.Ref{Space: space, Name: reflex.RelayStream}, Entries: 1000, Bytes: 1 << 20}
+		request := store.Read{Ref: store.Ref{Space: space, Name: automation.RelayStream}, Entries: 1000, Bytes: 1 << 20}
 		if cursor, err := protocol.ParseCursor(b.state.Cursors[space]); err == nil {
 			request.After = &cursor
 		}
@@ -269,7 +269,7 @@ func alertsIn(space string, page store.Page) (list []inboxAlert, err error) {
 		if err != nil {
 			return nil, err
 		}
-		var n reflex.Noticed
+		var n automation.Noticed
 		if e, err := store.ReadEnvelope(entry.Data); err == nil && string(e.Type) == `"noticed"` && json.Unmarshal(e.Event, &n) == nil {
 			alert := admin.Alert{
 				AlertRef: admin.AlertRef{Space: space, Position: entry.Seq}, At: e.TS, Title: n.Title, Text: n.Text, Rule: n.Rule,

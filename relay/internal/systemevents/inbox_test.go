@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"hearth/relay/admin"
-	"hearth/relay/reflex"
+	"hearth/relay/automation"
 	"hearth/relay/store/sqlite"
 	"hearth/relay/store/sqlite/sqlitetest"
 )
@@ -25,9 +25,9 @@ func addAlerts(t *testing.T, b *Inbox, space string, titles ...string) {
 	if err := b.Start(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	var events []reflex.SystemEvent
+	var events []automation.SystemEvent
 	for _, title := range titles {
-		events = append(events, reflex.Noticed{Title: title}, reflex.DiskOK{})
+		events = append(events, automation.Noticed{Title: title}, automation.DiskOK{})
 	}
 	if err := (&Publisher{store: b.store}).publish(space, events); err != nil {
 		t.Fatal(err)
@@ -71,7 +71,7 @@ func TestInboxKeepsAlertsUntilDismissed(t *testing.T) {
 
 func TestInboxSkipsNoticesThatPredateIt(t *testing.T) {
 	b := openInbox(t, filepath.Join(t.TempDir(), "alerts.json"))
-	if err := (&Publisher{store: b.store}).publish("default", []reflex.SystemEvent{reflex.Noticed{Title: "old"}}); err != nil {
+	if err := (&Publisher{store: b.store}).publish("default", []automation.SystemEvent{automation.Noticed{Title: "old"}}); err != nil {
 		t.Fatal(err)
 	}
 	wantAlerts(t, b, "")
@@ -107,9 +107,9 @@ func TestInboxKeepsNewestAlerts(t *testing.T) {
 func TestStormDoesNotDisplaceOtherRules(t *testing.T) {
 	b := openInbox(t, filepath.Join(t.TempDir(), "alerts.json"))
 	addAlerts(t, b, "default", "leak")
-	var storm []reflex.SystemEvent
+	var storm []automation.SystemEvent
 	for i := range 1200 { // more than one page
-		storm = append(storm, reflex.Noticed{Title: strconv.Itoa(i), Rule: "motion"})
+		storm = append(storm, automation.Noticed{Title: strconv.Itoa(i), Rule: "motion"})
 	}
 	for events := range slices.Chunk(storm, 400) {
 		if err := (&Publisher{store: b.store}).publish("default", events); err != nil {

@@ -5,9 +5,8 @@ import (
 	"encoding/json"
 	"slices"
 
-	"hearth/internal/automation"
 	"hearth/internal/base/cause"
-	"hearth/relay/reflex/rules"
+	"hearth/relay/automation/rules"
 	"hearth/relay/store"
 )
 
@@ -53,7 +52,7 @@ func (b *Inbox) lookUpRun(ctx context.Context, a *inboxAlert) error {
 	run, err := b.store.RuleRun(ctx, store.Ref{Space: a.Space, Name: a.Stream}, a.RunID)
 	switch {
 	case cause.Has[*store.UnknownRunError](err): // pruned, or omitted from a backup
-		a.Scope = automation.UnscopedKey
+		a.Scope = rules.UnscopedKey
 	case cause.Has[*store.CorruptError](err): // the alert stays
 	case err != nil:
 		return err

@@ -6,14 +6,14 @@ import (
 	"testing"
 
 	"hearth/internal/testutil/needtest"
-	"hearth/relay/reflex"
+	"hearth/relay/automation"
 )
 
 func TestCatchUpReachesNewestAlert(t *testing.T) {
 	needtest.Long(t, "publishes 100,000 events")
 	b := openInbox(t, filepath.Join(t.TempDir(), "alerts.json"))
 	addAlerts(t, b, "default", "a")
-	filler := slices.Repeat([]reflex.SystemEvent{reflex.DiskOK{}}, 1000)
+	filler := slices.Repeat([]automation.SystemEvent{automation.DiskOK{}}, 1000)
 	for range maxInboxScan / len(filler) {
 		if err := (&Publisher{store: b.store}).publish("default", filler); err != nil {
 			t.Fatal(err)

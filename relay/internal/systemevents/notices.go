@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"hearth/relay/admin"
-	"hearth/relay/reflex"
-	"hearth/relay/reflex/actions"
+	"hearth/relay/automation"
+	"hearth/relay/automation/actions"
 	"hearth/relay/store"
 )
 
@@ -33,18 +33,18 @@ func NewNotices(s Store, changed func()) *Notices { return &Notices{store: s, ch
 
 // Notify publishes a notice durably. It is idempotent for a notice ID.
 func (n *Notices) Notify(ctx context.Context, notice actions.Notice) error {
-	origin, err := reflex.Origin(reflex.RelayStream, notice.Actor, &notice.Cause)
+	origin, err := automation.Origin(automation.RelayStream, notice.Actor, &notice.Cause)
 	if err != nil {
 		return err
 	}
-	event, err := reflex.MarshalSystemEvent(reflex.Noticed{
+	event, err := automation.MarshalSystemEvent(automation.Noticed{
 		Title: notice.Title, Text: notice.Text, Stream: notice.Name, Rule: notice.Actor.Rule, RunID: notice.Actor.RunID,
 	})
 	if err != nil {
 		return err
 	}
 	_, err = n.store.Publish(ctx, store.Publish{
-		Ref: store.Ref{Space: notice.Space, Name: reflex.RelayStream}, Origin: origin, Events: []store.Event{{ID: notice.ID, JSON: event}},
+		Ref: store.Ref{Space: notice.Space, Name: automation.RelayStream}, Origin: origin, Events: []store.Event{{ID: notice.ID, JSON: event}},
 	})
 	if err != nil {
 		return fmt.Errorf("publish notice: %w", err)

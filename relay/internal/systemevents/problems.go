@@ -12,7 +12,7 @@ import (
 	"hearth/internal/base/testhook"
 	"hearth/internal/base/wake"
 	"hearth/relay/admin/problem"
-	"hearth/relay/reflex/actions"
+	"hearth/relay/automation/actions"
 )
 
 const (

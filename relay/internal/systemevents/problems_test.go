@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"hearth/relay/admin/problem"
-	"hearth/relay/reflex/actions"
+	"hearth/relay/automation/actions"
 )
 
 // A problem that comes and goes is retried until it is delivered, and then repeated daily.

@@ -17,7 +17,7 @@ import (
 	"time"
 
 	"hearth/internal/base/wake"
-	"hearth/relay/reflex"
+	"hearth/relay/automation"
 	"hearth/relay/store"
 )
 
@@ -67,11 +67,11 @@ type Publisher struct {
 	retryAt time.Time // end of the error backoff
 
 	mu         sync.Mutex
-	enabled    map[reflex.SystemEventKind]bool
+	enabled    map[automation.SystemEventKind]bool
 	spaces     map[string]*spaceQueue
 	swept      time.Time
 	demand     demand
-	broadcasts []reflex.SystemEvent // events for every space in use
+	broadcasts []automation.SystemEvent // events for every space in use
 }
 
 // spaceQueue holds the pending events of one space.
@@ -82,7 +82,7 @@ type spaceQueue struct {
 
 // New returns a Publisher for the given kinds of events. free returns the free
 // disk space in bytes, or 0 if it is unknown.
-func New(kinds []reflex.SystemEventKind, free func() uint64, log *slog.Logger) *Publisher {
+func New(kinds []automation.SystemEventKind, free func() uint64, log *slog.Logger) *Publisher {
 	p := &Publisher{
 		free: free, log: log, wakeup: make(chan struct{}, 1), stopping: make(chan struct{}), spaces: make(map[string]*spaceQueue),
 		releases: make(chan func()), demanded: make(chan struct{}, 1),
@@ -92,8 +92,8 @@ func New(kinds []reflex.SystemEventKind, free func() uint64, log *slog.Logger) *
 }
 
 // SetKinds selects the kinds of events to publish.
-func (p *Publisher) SetKinds(kinds []reflex.SystemEventKind) {
-	enabled := make(map[reflex.SystemEventKind]bool, len(kinds))
+func (p *Publisher) SetKinds(kinds []automation.SystemEventKind) {
+	enabled := make(map[automation.SystemEventKind]bool, len(kinds))
 	for _, k := range kinds {
 		enabled[k] = true
 	}
@@ -103,10 +103,10 @@ func (p *Publisher) SetKinds(kinds []reflex.SystemEventKind) {
 }
 
 // add queues an event for one space.
-func (p *Publisher) add(space string, event reflex.SystemEvent) {
+func (p *Publisher) add(space string, event automation.SystemEvent) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if !p.enabled[reflex.KindOf(event)] {
+	if !p.enabled[automation.KindOf(event)] {
 		return
 	}
 	if q := p.queue(time.Now(), space); q != nil {
@@ -116,10 +116,10 @@ func (p *Publisher) add(space string, event reflex.SystemEvent) {
 }
 
 // broadcast queues an event for every space in use.
-func (p *Publisher) broadcast(event reflex.SystemEvent) {
+func (p *Publisher) broadcast(event automation.SystemEvent) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.enabled[reflex.KindOf(event)] && len(p.broadcasts) < maxPending {
+	if p.enabled[automation.KindOf(event)] && len(p.broadcasts) < maxPending {
 		p.broadcasts = append(p.broadcasts, event)
 		p.wake()
 	}
@@ -314,7 +314,7 @@ func (p *Publisher) flushSpace(space string) (more bool, err error) {
 }
 
 // take removes and returns a space's ready events.
-func (p *Publisher) take(space string, q *spaceQueue, used bool) (events []reflex.SystemEvent, more bool) {
+func (p *Publisher) take(space string, q *spaceQueue, used bool) (events []automation.SystemEvent, more bool) {
 	ruled := p.HasRule == nil || p.HasRule(space)
 
 	p.mu.Lock()
@@ -332,9 +332,9 @@ func (p *Publisher) take(space string, q *spaceQueue, used bool) (events []refle
 
 // countDropped returns the number of events lost when list is dropped, including earlier
 // losses that it reports.
-func countDropped(list []reflex.SystemEvent) (count uint64) {
+func countDropped(list []automation.SystemEvent) (count uint64) {
 	for _, event := range list {
-		if before, ok := event.(reflex.LeftOut); ok {
+		if before, ok := event.(automation.LeftOut); ok {
 			count += before.Count
 		} else {
 			count++
@@ -343,11 +343,11 @@ func countDropped(list []reflex.SystemEvent) (count uint64) {
 	return count
 }
 
-var systemActor = reflex.Actor{Kind: reflex.System, Name: "relay"}
+var systemActor = automation.Actor{Kind: automation.System, Name: "relay"}
 
 // publish appends events to a space's _relay stream. Consecutive events with the same
 // cause share a batch.
-func (p *Publisher) publish(space string, list []reflex.SystemEvent) error {
+func (p *Publisher) publish(space string, list []automation.SystemEvent) error {
 	for len(list) > 0 {
 		cause, count := p.causes.lookup(space, list[0]), 1
 		for count < len(list) && p.causes.lookup(space, list[count]) == cause {
@@ -362,17 +362,17 @@ func (p *Publisher) publish(space string, list []reflex.SystemEvent) error {
 }
 
 // publishBatch appends events with one causation, which may be zero.
-func (p *Publisher) publishBatch(space string, list []reflex.SystemEvent, by reflex.Causation) (err error) {
-	var cause *reflex.Causation
-	if by != (reflex.Causation{}) {
+func (p *Publisher) publishBatch(space string, list []automation.SystemEvent, by automation.Causation) (err error) {
+	var cause *automation.Causation
+	if by != (automation.Causation{}) {
 		cause = &by
 	}
-	batch := store.Publish{Ref: store.Ref{Space: space, Name: reflex.RelayStream}, Events: make([]store.Event, len(list))}
-	if batch.Origin, err = reflex.Origin(reflex.RelayStream, systemActor, cause); err != nil {
+	batch := store.Publish{Ref: store.Ref{Space: space, Name: automation.RelayStream}, Events: make([]store.Event, len(list))}
+	if batch.Origin, err = automation.Origin(automation.RelayStream, systemActor, cause); err != nil {
 		return err
 	}
 	for i, event := range list {
-		if batch.Events[i].JSON, err = reflex.MarshalSystemEvent(event); err != nil {
+		if batch.Events[i].JSON, err = automation.MarshalSystemEvent(event); err != nil {
 			return err
 		}
 	}

@@ -22,9 +22,9 @@ import (
 	"hearth/internal/base/cause"
 	"hearth/internal/data/diskspace"
 	"hearth/relay/access"
+	"hearth/relay/automation"
 	"hearth/relay/backup"
 	"hearth/relay/protocol"
-	"hearth/relay/reflex"
 	"hearth/relay/store"
 	"hearth/relay/store/sqlite"
 )
@@ -38,7 +38,7 @@ type fixture struct {
 	full      atomic.Bool // makes Publish fail
 }
 
-func newFixture(t *testing.T, kinds ...reflex.SystemEventKind) *fixture {
+func newFixture(t *testing.T, kinds ...automation.SystemEventKind) *fixture {
 	f := new(fixture)
 	f.free.Store(10 * diskspace.Reserve)
 	f.publisher = New(kinds, f.free.Load, slog.New(slog.DiscardHandler))
@@ -84,7 +84,7 @@ func (f *fixture) append(t *testing.T, space, stream string) {
 // publish writes an event.
 func (f *fixture) publish(t *testing.T, ref store.Ref) {
 	t.Helper()
-	origin, err := reflex.Origin(ref.Name, systemActor, nil)
+	origin, err := automation.Origin(ref.Name, systemActor, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -97,7 +97,7 @@ func (f *fixture) publish(t *testing.T, ref store.Ref) {
 func readEnvelopes(t *testing.T, s *sqlite.Store, space string) (list []store.Envelope) {
 	t.Helper()
 	page, err := s.Page(context.Background(), store.Read{
-		Ref: store.Ref{Space: space, Name: reflex.RelayStream}, Entries: 100_000, Bytes: 100 << 20,
+		Ref: store.Ref{Space: space, Name: automation.RelayStream}, Entries: 100_000, Bytes: 100 << 20,
 	})
 	if cause.Has[*store.NotFoundError](err) {
 		return nil
@@ -146,7 +146,7 @@ func expectEvents(t *testing.T, s *sqlite.Store, space string, want ...string) {
 func TestEventStreamMoves(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		f := newFixture(t, reflex.StreamsMoved)
+		f := newFixture(t, automation.StreamsMoved)
 		ref := store.Ref{Space: "default", Name: "sensor"}
 		for range 12 {
 			f.publish(t, ref)
@@ -171,7 +171,7 @@ func TestEventStreamMoves(t *testing.T) {
 func TestStreamEvents(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		f := newFixture(t, reflex.StreamsCreated, reflex.StreamsMoved)
+		f := newFixture(t, automation.StreamsCreated, automation.StreamsMoved)
 		f.append(t, "default", "notes")
 		f.append(t, "attic", "boxes")
 		time.Sleep(time.Minute)
@@ -190,7 +190,7 @@ func TestStreamEvents(t *testing.T) {
 			t.Errorf("events = %q, want stream_created and at most two updates up to head 11", got)
 		}
 
-		f.publisher.SetKinds([]reflex.SystemEventKind{reflex.StreamsCreated})
+		f.publisher.SetKinds([]automation.SystemEventKind{automation.StreamsCreated})
 		f.append(t, "default", "notes")
 		f.append(t, "default", "tasks")
 		time.Sleep(time.Hour)
@@ -206,7 +206,7 @@ func TestStreamEvents(t *testing.T) {
 func TestFloodIsRateLimited(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		f := newFixture(t, reflex.StreamsCreated, reflex.StreamsMoved)
+		f := newFixture(t, automation.StreamsCreated, automation.StreamsMoved)
 		start := time.Now()
 		for range 3 {
 			for i := range 4 * burst {
@@ -241,7 +241,7 @@ func TestFloodIsRateLimited(t *testing.T) {
 func TestSpacesAreBounded(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		f := newFixture(t, reflex.SystemEventKinds()...)
+		f := newFixture(t, automation.SystemEventKinds()...)
 		for i := range 3 * maxSpaces {
 			f.publisher.ReportRefusal(access.Client{Space: fmt.Sprint("space-", i), Loopback: true}, "stream_not_found", "read", "notes")
 		}
@@ -252,7 +252,7 @@ func TestSpacesAreBounded(t *testing.T) {
 		for i := range 2 * maxSpaces {
 			f.append(t, fmt.Sprint("space-", i), "notes")
 		}
-		f.publisher.broadcast(reflex.DiskLow{})
+		f.publisher.broadcast(automation.DiskLow{})
 		time.Sleep(time.Hour)
 		used := 0
 		for i := range 2 * maxSpaces {
@@ -274,7 +274,7 @@ func TestSpacesAreBounded(t *testing.T) {
 func TestRefusalEvents(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		f := newFixture(t, reflex.Refusals)
+		f := newFixture(t, automation.Refusals)
 		f.append(t, "default", "notes")
 		local := access.Client{Space: "default", Loopback: true}
 		f.publisher.ReportRefusal(local, "epoch_behind", "write", "notes")
@@ -284,7 +284,7 @@ func TestRefusalEvents(t *testing.T) {
 			f.publisher.ReportRefusal(access.Client{Space: "default", Key: "k1"}, "too_large", "write", "notes")
 			f.publisher.ReportRefusal(access.Client{Space: "default"}, "too_large", "write", "notes") // from the network, without a key
 			f.publisher.ReportRefusal(access.Client{Loopback: true}, "host_refused", "other", "")     // not admitted
-			f.publisher.ReportRefusal(local, "forbidden", "write", reflex.RelayStream)
+			f.publisher.ReportRefusal(local, "forbidden", "write", automation.RelayStream)
 		}
 		time.Sleep(time.Hour)
 		got := readEvents(t, f.Store, "default")
@@ -304,7 +304,7 @@ func TestRefusalEvents(t *testing.T) {
 func TestDiskEvents(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		f := newFixture(t, reflex.DiskRoom, reflex.StreamsMoved, reflex.StreamsCreated)
+		f := newFixture(t, automation.DiskRoom, automation.StreamsMoved, automation.StreamsCreated)
 		f.free.Store(diskspace.Reserve - 1)
 		time.Sleep(time.Hour + diskCheckInterval/2) // no space is in use yet; wake between two checks
 		f.append(t, "default", "notes")
@@ -337,13 +337,13 @@ func TestDiskEvents(t *testing.T) {
 
 func TestBackupFailureReason(t *testing.T) {
 	t.Parallel()
-	for want, err := range map[reflex.BackupFailure]error{
-		reflex.FolderMissing:    &backup.MissingError{},
-		reflex.FolderForbidden:  &backup.AccessError{},
-		reflex.FolderOthers:     &backup.ForeignFolderError{},
-		reflex.FolderFull:       fmt.Errorf("writing: %w", syscall.ENOSPC),
-		reflex.BackupUnreadable: &backup.UnreadableError{},
-		reflex.BackupOther:      errors.New("anything else"),
+	for want, err := range map[automation.BackupFailure]error{
+		automation.FolderMissing:    &backup.MissingError{},
+		automation.FolderForbidden:  &backup.AccessError{},
+		automation.FolderOthers:     &backup.ForeignFolderError{},
+		automation.FolderFull:       fmt.Errorf("writing: %w", syscall.ENOSPC),
+		automation.BackupUnreadable: &backup.UnreadableError{},
+		automation.BackupOther:      errors.New("anything else"),
 	} {
 		if got := backupFailureReason(err); got != want {
 			t.Errorf("backupFailureReason(%v) = %s, want %s", err, got, want)
@@ -356,7 +356,7 @@ func TestBackupFailureReason(t *testing.T) {
 func BenchmarkReportHeads(b *testing.B) {
 	for _, streams := range []int{8, 100 * maxPending} {
 		b.Run(fmt.Sprint("streams=", streams), func(b *testing.B) {
-			f := New(reflex.SystemEventKinds(), func() uint64 { return 0 }, slog.New(slog.DiscardHandler))
+			f := New(automation.SystemEventKinds(), func() uint64 { return 0 }, slog.New(slog.DiscardHandler))
 			moves := make([]store.Moved, streams)
 			for i := range moves {
 				moves[i] = headChange(fmt.Sprint("stream-", i), 0, 1)

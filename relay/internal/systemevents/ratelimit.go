@@ -6,7 +6,7 @@ import (
 
 	"golang.org/x/time/rate"
 
-	"hearth/relay/reflex"
+	"hearth/relay/automation"
 	"hearth/relay/store"
 )
 
@@ -37,7 +37,7 @@ const (
 type pendingEvents struct {
 	streams  throttledQueue[string, streamUpdate]
 	refusals throttledQueue[refusalKey, refusalCount]
-	others   []reflex.SystemEvent // oldest first
+	others   []automation.SystemEvent // oldest first
 	dropped  uint64
 
 	limiter *rate.Limiter
@@ -49,7 +49,7 @@ func newPendingEvents() pendingEvents {
 
 // streamUpdate aggregates the unpublished changes of a stream.
 type streamUpdate struct {
-	created *reflex.StreamCreated
+	created *automation.StreamCreated
 	kind    store.Kind
 	head    uint64
 	moves   uint64
@@ -80,7 +80,7 @@ func (q *pendingEvents) addHead(now time.Time, m store.Moved, created, moves boo
 	}
 	switch {
 	case isNew:
-		s.created = &reflex.StreamCreated{Stream: m.Name, Holds: "entries", Identity: m.Stream.String(), Head: m.Head}
+		s.created = &automation.StreamCreated{Stream: m.Name, Holds: "entries", Identity: m.Stream.String(), Head: m.Head}
 		if m.Kind == store.Events {
 			s.created.Holds = "events"
 		}
@@ -103,7 +103,7 @@ func (q *pendingEvents) addRefusal(now time.Time, key refusalKey, action, stream
 }
 
 // add queues an event that is not coalesced.
-func (q *pendingEvents) add(event reflex.SystemEvent) {
+func (q *pendingEvents) add(event automation.SystemEvent) {
 	if len(q.others) == maxPending {
 		q.dropped++
 		return
@@ -113,17 +113,17 @@ func (q *pendingEvents) add(event reflex.SystemEvent) {
 
 // take removes and returns the events that the limits allow now, rarest kinds first, and
 // reports whether any remain.
-func (q *pendingEvents) take(now time.Time) (events []reflex.SystemEvent, more bool) {
+func (q *pendingEvents) take(now time.Time) (events []automation.SystemEvent, more bool) {
 	tokens := int(q.limiter.TokensAt(now))
 	if q.dropped > 0 && tokens > 0 {
-		events = append(events, reflex.LeftOut{Count: q.dropped})
+		events = append(events, automation.LeftOut{Count: q.dropped})
 		q.dropped = 0
 	}
 	others := min(len(q.others), max(0, tokens-len(events)))
 	events = append(events, q.others[:others]...)
 	q.others = slices.Delete(q.others, 0, others)
 	q.refusals.popReady(now, tokens-len(events), func(key refusalKey, r refusalCount) time.Duration {
-		events = append(events, reflex.DeviceRefused{Code: key.code, Action: r.action, Stream: r.stream, Key: key.key, Count: r.count})
+		events = append(events, automation.DeviceRefused{Code: key.code, Action: r.action, Stream: r.stream, Key: key.key, Count: r.count})
 		return refusalInterval
 	})
 	q.streams.popReady(now, tokens-len(events), func(name string, s streamUpdate) time.Duration {
@@ -132,7 +132,7 @@ func (q *pendingEvents) take(now time.Time) (events []reflex.SystemEvent, more b
 			return streamInterval
 		}
 
-		events = append(events, reflex.StreamMoved{Stream: name, Head: s.head, Moves: s.moves})
+		events = append(events, automation.StreamMoved{Stream: name, Head: s.head, Moves: s.moves})
 		if s.kind == store.Events {
 			return eventStreamInterval
 		}

@@ -8,7 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
-	"hearth/relay/reflex"
+	"hearth/relay/automation"
 	"hearth/relay/store"
 )
 
@@ -23,7 +23,7 @@ func headChange(name string, before, head uint64) store.Moved {
 func TestPendingEvents(t *testing.T) {
 	t.Parallel()
 	q := newPendingEvents()
-	expect := func(after time.Duration, more bool, want ...reflex.SystemEvent) {
+	expect := func(after time.Duration, more bool, want ...automation.SystemEvent) {
 		t.Helper()
 		got, later := q.take(startTime.Add(after))
 		if diff := cmp.Diff(want, got); diff != "" {
@@ -39,11 +39,11 @@ func TestPendingEvents(t *testing.T) {
 	q.addHead(startTime, headChange("notes", 0, 1), true, true)
 	q.addHead(startTime, headChange("notes", 1, 3), true, true)
 	q.addRefusal(startTime, key, "write", "notes")
-	q.add(reflex.DiskLow{Free: 7})
+	q.add(automation.DiskLow{Free: 7})
 	expect(0, false,
-		reflex.DiskLow{Free: 7},
-		reflex.DeviceRefused{Code: "epoch_behind", Action: "write", Stream: "notes", Key: "k1", Count: 1},
-		reflex.StreamCreated{Stream: "notes", Holds: "entries", Identity: "00000000000000000000000000000000", Head: 3},
+		automation.DiskLow{Free: 7},
+		automation.DeviceRefused{Code: "epoch_behind", Action: "write", Stream: "notes", Key: "k1", Count: 1},
+		automation.StreamCreated{Stream: "notes", Holds: "entries", Identity: "00000000000000000000000000000000", Head: 3},
 	)
 
 	q.addHead(startTime, headChange("notes", 3, 4), true, true)
@@ -51,9 +51,9 @@ func TestPendingEvents(t *testing.T) {
 	q.addRefusal(startTime, key, "write", "tasks")
 	q.addRefusal(startTime, key, "read", "notes")
 	expect(streamInterval-1, true)
-	expect(streamInterval, true, reflex.StreamMoved{Stream: "notes", Head: 9, Moves: 2})
+	expect(streamInterval, true, automation.StreamMoved{Stream: "notes", Head: 9, Moves: 2})
 	expect(refusalInterval-1, true)
-	expect(refusalInterval, false, reflex.DeviceRefused{Code: "epoch_behind", Action: "read", Stream: "notes", Key: "k1", Count: 2})
+	expect(refusalInterval, false, automation.DeviceRefused{Code: "epoch_behind", Action: "read", Stream: "notes", Key: "k1", Count: 2})
 	expect(time.Hour, false)
 
 	// Disabled kinds are ignored.
@@ -62,7 +62,7 @@ func TestPendingEvents(t *testing.T) {
 	q.addHead(later, headChange("tasks", 0, 1), false, false)
 	expect(time.Hour, false)
 	q.addHead(later, headChange("lists", 0, 2), false, true)
-	expect(time.Hour, false, reflex.StreamMoved{Stream: "lists", Head: 2, Moves: 1})
+	expect(time.Hour, false, automation.StreamMoved{Stream: "lists", Head: 2, Moves: 1})
 }
 
 // For any input, the rate and memory are bounded, and each occurrence is either published
@@ -97,18 +97,18 @@ func TestPendingEventsBounded(t *testing.T) {
 			}
 			for _, event := range got {
 				switch event := event.(type) {
-				case reflex.StreamCreated:
+				case automation.StreamCreated:
 					once(event.Stream, streamInterval)
 					gotMoves += event.Head - known[event.Stream]
 					known[event.Stream] = event.Head
-				case reflex.StreamMoved:
+				case automation.StreamMoved:
 					once(event.Stream, streamInterval)
 					gotMoves += event.Moves
 					known[event.Stream] = event.Head
-				case reflex.DeviceRefused:
+				case automation.DeviceRefused:
 					once("refusal "+event.Code, refusalInterval)
 					gotRefusals += event.Count
-				case reflex.LeftOut:
+				case automation.LeftOut:
 					dropped += event.Count
 				default:
 					gotOthers++
@@ -136,7 +136,7 @@ func TestPendingEventsBounded(t *testing.T) {
 			},
 			"other": func(t *rapid.T) {
 				for range rapid.IntRange(1, 3*maxPending).Draw(t, "times") {
-					q.add(reflex.DiskLow{})
+					q.add(automation.DiskLow{})
 					others++
 				}
 			},

@@ -10,8 +10,8 @@ import (
 	"hearth/internal/data/diskspace"
 	"hearth/relay/access"
 	"hearth/relay/admin"
+	"hearth/relay/automation"
 	"hearth/relay/backup"
-	"hearth/relay/reflex"
 	"hearth/relay/store"
 )
 
@@ -19,13 +19,13 @@ import (
 func (p *Publisher) ReportHeads(moves []store.Moved) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	created, moved := p.enabled[reflex.StreamsCreated], p.enabled[reflex.StreamsMoved]
+	created, moved := p.enabled[automation.StreamsCreated], p.enabled[automation.StreamsMoved]
 	if !created && !moved {
 		return
 	}
 	now := time.Now()
 	for _, m := range moves {
-		if m.Name == reflex.RelayStream {
+		if m.Name == automation.RelayStream {
 			continue
 		}
 		if q := p.queue(now, m.Space); q != nil {
@@ -40,12 +40,12 @@ func (p *Publisher) ReportHeads(moves []store.Moved) {
 // could cause refusals at no cost, and requests for _relay itself.
 func (p *Publisher) ReportRefusal(v access.Client, code, action, stream string) {
 	known := v.Space != "" && (v.Key != "" || v.Loopback)
-	if !known || stream == reflex.RelayStream {
+	if !known || stream == automation.RelayStream {
 		return
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if !p.enabled[reflex.Refusals] {
+	if !p.enabled[automation.Refusals] {
 		return
 	}
 	now := time.Now()
@@ -56,10 +56,10 @@ func (p *Publisher) ReportRefusal(v access.Client, code, action, stream string) 
 }
 
 // ReportKey reports that a key of a space was added or revoked.
-func (p *Publisher) ReportKey(space string, event reflex.SystemEvent) {
+func (p *Publisher) ReportKey(space string, event automation.SystemEvent) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if !p.enabled[reflex.Devices] {
+	if !p.enabled[automation.Devices] {
 		return
 	}
 	if q := p.queue(time.Now(), space); q != nil {
@@ -70,51 +70,51 @@ func (p *Publisher) ReportKey(space string, event reflex.SystemEvent) {
 }
 
 // ReportCause reports that a run publishes to a stream.
-func (p *Publisher) ReportCause(ref store.Ref, by reflex.Causation) { p.causes.record(ref, by) }
+func (p *Publisher) ReportCause(ref store.Ref, by automation.Causation) { p.causes.record(ref, by) }
 
 // ReportBackup reports the result of a backup. A guest's backup has no event, because a restore
 // would not choose it.
 func (p *Publisher) ReportBackup(made backup.Kept, offsite bool, err error) {
 	if err != nil {
-		p.broadcast(reflex.BackupFailed{Reason: backupFailureReason(err), Offsite: offsite})
+		p.broadcast(automation.BackupFailed{Reason: backupFailureReason(err), Offsite: offsite})
 		return
 	}
 	if made.Guest {
 		return
 	}
 
-	p.broadcast(reflex.BackupDone{
+	p.broadcast(automation.BackupDone{
 		File: made.Name, Streams: made.Streams, Entries: made.Entries, Bytes: made.Bytes,
 		Encrypted: made.Encrypted, Lacking: len(made.Lacking), Offsite: offsite,
 	})
 }
 
 // backupFailureReason maps a backup error to its reason code.
-func backupFailureReason(err error) reflex.BackupFailure {
+func backupFailureReason(err error) automation.BackupFailure {
 	switch {
 	case cause.Has[*backup.MissingError](err), cause.Has[*backup.NoFolderError](err), cause.Has[*backup.HangError](err):
-		return reflex.FolderMissing
+		return automation.FolderMissing
 	case cause.Has[*backup.AccessError](err), errors.Is(err, bucket.ErrDenied):
-		return reflex.FolderForbidden
+		return automation.FolderForbidden
 	case cause.Has[*backup.ForeignFolderError](err), errors.Is(err, bucket.ErrOtherCopy), errors.Is(err, bucket.ErrOtherRelay):
-		return reflex.FolderOthers
+		return automation.FolderOthers
 	case cause.Has[*backup.NoSpaceError](err), errors.Is(err, syscall.ENOSPC), errors.Is(err, bucket.ErrFull):
-		return reflex.FolderFull
+		return automation.FolderFull
 	case cause.Has[*backup.UnreadableError](err):
-		return reflex.BackupUnreadable
+		return automation.BackupUnreadable
 	default:
-		return reflex.BackupOther
+		return automation.BackupOther
 	}
 }
 
 // ReportVerification reports the result of verifying one stream, or all streams if only
 // is zero.
 func (p *Publisher) ReportVerification(only admin.StreamRef, v admin.Verification) {
-	event := reflex.Verified{
+	event := automation.Verified{
 		Stream: only.Name, Streams: v.Streams, Entries: v.Entries, Bytes: v.Bytes, Damaged: len(v.Damaged), Faults: len(v.Faults),
 	}
 	for _, d := range v.Damaged {
-		p.add(d.Space, reflex.StreamCorrupt{Stream: d.Name, Position: d.Position})
+		p.add(d.Space, automation.StreamCorrupt{Stream: d.Name, Position: d.Position})
 	}
 	if only == (admin.StreamRef{}) {
 		p.broadcast(event)
@@ -130,9 +130,9 @@ func (p *Publisher) checkDisk() {
 	case free == 0:
 	case !p.diskLow && free < diskspace.Reserve && p.hasStreams():
 		p.diskLow = true
-		p.broadcast(reflex.DiskLow{Free: free})
+		p.broadcast(automation.DiskLow{Free: free})
 	case p.diskLow && free >= diskspace.Recovered:
 		p.diskLow = false
-		p.broadcast(reflex.DiskOK{Free: free})
+		p.broadcast(automation.DiskOK{Free: free})
 	}
 }

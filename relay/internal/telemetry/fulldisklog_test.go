@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"hearth/relay/access"
+	"hearth/relay/automation"
+	"hearth/relay/automation/eventmcp"
 	"hearth/relay/internal/systemevents"
-	"hearth/relay/reflex"
-	"hearth/relay/reflex/reflexmcp"
 	"hearth/relay/store"
 )
 
@@ -24,7 +24,7 @@ func TestFullDiskIsLoggedOnceAMinute(t *testing.T) {
 		const rounds = 20 // in 140 seconds
 		for run := range rounds {
 			for _, err := range []error{&store.FullError{Err: io.ErrShortWrite}, io.ErrShortWrite} {
-				o.ToolCalled(t.Context(), access.Client{}, reflexmcp.Call{Rejection: reflex.Reject(err), Err: err})
+				o.ToolCalled(t.Context(), access.Client{}, eventmcp.Call{Rejection: automation.Reject(err), Err: err})
 				logger.With("run", run).Error("background", "error", err)
 			}
 			time.Sleep(7 * time.Second)

@@ -11,10 +11,10 @@ import (
 
 	"hearth/internal/data/diskspace"
 	"hearth/relay/admin/problem"
+	"hearth/relay/automation"
 	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/datadir"
 	"hearth/relay/protocol"
-	"hearth/relay/reflex"
 	"hearth/relay/store"
 )
 
@@ -66,7 +66,7 @@ func newMetrics() *metrics {
 	for _, code := range protocol.Codes() {
 		m.refusals.WithLabelValues(string(code))
 	}
-	for _, reason := range reflex.RejectionTypes() {
+	for _, reason := range automation.RejectionTypes() {
 		m.refusals.WithLabelValues(string(reason))
 		m.commands.WithLabelValues(string(reason))
 	}

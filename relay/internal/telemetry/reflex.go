@@ -10,10 +10,10 @@ import (
 
 	"hearth/relay/access"
 	"hearth/relay/admin"
+	"hearth/relay/automation"
+	"hearth/relay/automation/eventhttp"
+	"hearth/relay/automation/eventmcp"
 	"hearth/relay/guard"
-	"hearth/relay/reflex"
-	"hearth/relay/reflex/reflexhttp"
-	"hearth/relay/reflex/reflexmcp"
 	"hearth/relay/store"
 )
 
@@ -22,9 +22,9 @@ import (
 type reflexObserver struct{ *Observer }
 
 // Reflex returns o as an observer of reflexr.v1 requests.
-func (o *Observer) Reflex() reflexhttp.Observer { return reflexObserver{o} }
+func (o *Observer) Reflex() eventhttp.Observer { return reflexObserver{o} }
 
-// Published implements [reflexhttp.Observer].
+// Published implements [eventhttp.Observer].
 func (o *Observer) Published(ctx context.Context, v access.Client, ref store.Ref, events []store.Published, bytes int, took time.Duration) {
 	if len(events) == 0 {
 		return // empty request
@@ -56,14 +56,14 @@ const commandOK = "ok"
 // outcomePublished is the outcome type of publish commands.
 const outcomePublished = "published"
 
-// Commanded implements [reflexhttp.Observer].
-func (o *Observer) Commanded(ctx context.Context, v access.Client, ref store.Ref, r reflex.CommandResult, bytes int, took time.Duration) {
+// Commanded implements [eventhttp.Observer].
+func (o *Observer) Commanded(ctx context.Context, v access.Client, ref store.Ref, r automation.CommandResult, bytes int, took time.Duration) {
 	result := commandOK
 	if r.Rejection != nil {
 		result = string(r.Rejection.Type)
 	}
 	o.metrics.commands.WithLabelValues(result).Inc()
-	var p reflex.Published
+	var p automation.Published
 	if r.OK && json.Unmarshal(r.Outcome, &p) == nil && p.Type == outcomePublished {
 		added := 1
 		if p.Duplicate {
@@ -75,8 +75,8 @@ func (o *Observer) Commanded(ctx context.Context, v access.Client, ref store.Ref
 		slog.String("stream", truncateName(ref.Name)), slog.String("result", result), slog.Int("bytes", bytes), slog.Duration("took", took))
 }
 
-// Paged implements [reflexhttp.Observer].
-func (o *Observer) Paged(ctx context.Context, v access.Client, ref store.Ref, p reflex.Page, bytes int, took time.Duration, err error) {
+// Paged implements [eventhttp.Observer].
+func (o *Observer) Paged(ctx context.Context, v access.Client, ref store.Ref, p automation.Page, bytes int, took time.Duration, err error) {
 	o.countRead(v, ref.Name, p.Count, bytes, took)
 	o.metrics.eventsRead.Add(float64(p.Count))
 	attrs := []slog.Attr{
@@ -89,7 +89,7 @@ func (o *Observer) Paged(ctx context.Context, v access.Client, ref store.Ref, p 
 	o.logger.LogAttrs(ctx, readLevel(p.Count, err), "read events", attrs...)
 }
 
-// Following implements [reflexhttp.Observer].
+// Following implements [eventhttp.Observer].
 func (o *Observer) Following(ctx context.Context, v access.Client, ref store.Ref) {
 	o.following.Add(1)
 	o.activity.recordFollow(time.Now(), clientAddr(v), v.Key, ref.Name)
@@ -98,7 +98,7 @@ func (o *Observer) Following(ctx context.Context, v access.Client, ref store.Ref
 	o.changed()
 }
 
-// Followed implements [reflexhttp.Observer].
+// Followed implements [eventhttp.Observer].
 func (o *Observer) Followed(ctx context.Context, v access.Client, ref store.Ref, events uint64, code int, took time.Duration) {
 	o.following.Add(-1)
 	o.metrics.eventsSent.Add(float64(events))
@@ -108,17 +108,17 @@ func (o *Observer) Followed(ctx context.Context, v access.Client, ref store.Ref,
 }
 
 // eventActions maps reflexr.v1 actions to those of package admin.
-var eventActions = map[reflexhttp.Action]admin.Action{
-	reflexhttp.Publish: admin.ActionWrite,
-	reflexhttp.Command: admin.ActionWrite,
-	reflexhttp.Read:    admin.ActionRead,
-	reflexhttp.Follow:  admin.ActionFollow,
-	reflexhttp.Work:    admin.ActionWrite,
-	reflexhttp.Other:   admin.ActionOther,
+var eventActions = map[eventhttp.Action]admin.Action{
+	eventhttp.Publish: admin.ActionWrite,
+	eventhttp.Command: admin.ActionWrite,
+	eventhttp.Read:    admin.ActionRead,
+	eventhttp.Follow:  admin.ActionFollow,
+	eventhttp.Work:    admin.ActionWrite,
+	eventhttp.Other:   admin.ActionOther,
 }
 
-// Refused implements [reflexhttp.Observer].
-func (o reflexObserver) Refused(ctx context.Context, r reflexhttp.Refusal) {
+// Refused implements [eventhttp.Observer].
+func (o reflexObserver) Refused(ctx context.Context, r eventhttp.Refusal) {
 	out := admin.Refusal{
 		Code: string(r.Rejection.Type), Status: r.Rejection.Type.Status(), Message: r.Rejection.Message, Cause: r.Rejection.Cause,
 		Action: eventActions[r.Action], Stream: r.Stream, Hook: r.Hook, Limit: uint64(r.Rejection.Limit),
@@ -132,7 +132,7 @@ func (o reflexObserver) Refused(ctx context.Context, r reflexhttp.Refusal) {
 }
 
 // ToolCalled records an MCP tool call. Tools that write count as commands.
-func (o *Observer) ToolCalled(ctx context.Context, v access.Client, c reflexmcp.Call) {
+func (o *Observer) ToolCalled(ctx context.Context, v access.Client, c eventmcp.Call) {
 	ref := store.Ref{Space: v.Space, Name: c.Stream}
 	result := commandOK
 	if c.Rejection != nil {
@@ -140,19 +140,19 @@ func (o *Observer) ToolCalled(ctx context.Context, v access.Client, c reflexmcp.
 	}
 	o.logger.LogAttrs(ctx, slog.LevelInfo, "tool", slog.String("client", clientAddr(v)), slog.String("tool", c.Tool),
 		slog.String("stream", truncateName(c.Stream)), slog.String("result", result), slog.Int("bytes", len(c.Result)), slog.Duration("took", c.Took))
-	action := reflexhttp.Read
+	action := eventhttp.Read
 	switch {
 	case !c.Reads:
-		action = reflexhttp.Command
-		o.Commanded(ctx, v, ref, reflex.CommandResult{OK: c.Rejection == nil, Outcome: c.Result, Rejection: c.Rejection}, len(c.Result), c.Took)
+		action = eventhttp.Command
+		o.Commanded(ctx, v, ref, automation.CommandResult{OK: c.Rejection == nil, Outcome: c.Result, Rejection: c.Rejection}, len(c.Result), c.Took)
 	case c.Rejection == nil && c.Stream != "":
 		o.activity.recordRead(time.Now(), clientAddr(v), v.Key, c.Stream)
 		v.Grant.AddTraffic(len(c.Result))
 	}
 	if c.Rejection != nil {
-		o.Reflex().Refused(ctx, reflexhttp.Refusal{
+		o.Reflex().Refused(ctx, eventhttp.Refusal{
 			Visitor: v, Action: action, Stream: c.Stream, Rejection: c.Rejection, Err: c.Err,
-			Method: http.MethodPost, Path: reflexmcp.Path,
+			Method: http.MethodPost, Path: eventmcp.Path,
 		})
 	}
 }

@@ -8,7 +8,7 @@ import (
 
 	"hearth/relay/admin"
 	"hearth/relay/archive"
-	"hearth/relay/internal/hooks"
+	"hearth/relay/automation/hooks"
 	"hearth/relay/store"
 )
 

@@ -19,11 +19,11 @@ import (
 	"hearth/internal/base/cause"
 	"hearth/internal/data/appstate"
 	"hearth/relay/admin"
+	"hearth/relay/automation/hooks"
+	"hearth/relay/automation/rules"
 	"hearth/relay/backup"
 	"hearth/relay/durable"
 	"hearth/relay/internal/datadir"
-	"hearth/relay/internal/hooks"
-	"hearth/relay/reflex/rules"
 	"hearth/relay/store"
 	"hearth/relay/store/sqlite"
 )

@@ -7,8 +7,8 @@ import (
 
 	"hearth/internal/base/clock"
 	"hearth/relay/access"
-	"hearth/relay/reflex"
-	"hearth/relay/reflex/rules"
+	"hearth/relay/automation"
+	"hearth/relay/automation/rules"
 	"hearth/relay/store"
 )
 
@@ -109,7 +109,7 @@ func (r *RestoredRules) dueTicks() map[store.Ref][]*rules.Envelope {
 func tickEnvelope(schedule string, at, published time.Time) *rules.Envelope {
 	const tickType = "tick"
 
-	text, _ := reflex.PlainJSON(rules.Object{"type": tickType, "schedule": schedule, "at": at.UTC().Format(time.RFC3339Nano)}) // strings always encode
+	text, _ := automation.PlainJSON(rules.Object{"type": tickType, "schedule": schedule, "at": at.UTC().Format(time.RFC3339Nano)}) // strings always encode
 	event, _ := rules.ReadEvent(text)
 	return &rules.Envelope{TS: published.UnixMicro(), Type: tickType, Event: event}
 }

@@ -15,8 +15,8 @@ import (
 	"hearth/internal/base/input"
 	"hearth/internal/bucket"
 	"hearth/relay/archive"
+	"hearth/relay/automation"
 	"hearth/relay/internal/datadir"
-	"hearth/relay/reflex"
 )
 
 // mergedObjects lists the objects in the settings whose members are merged one by one. Any
@@ -69,7 +69,7 @@ func (r *RestoreJob) hasFile(name string) bool {
 // because the window starts the relay before it offers a restore.
 func (r *RestoreJob) isNewRelay(current *currentData) bool {
 	for ref := range current.streams {
-		if ref.Name != reflex.RelayStream {
+		if ref.Name != automation.RelayStream {
 			return false
 		}
 	}

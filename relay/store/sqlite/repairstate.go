@@ -3,7 +3,6 @@ package sqlite
 import (
 	"slices"
 
-	"hearth/internal/automation"
 	"hearth/relay/store"
 )
 
@@ -87,7 +86,7 @@ const scopeCount = "(SELECT count(*) FROM scope c WHERE c.stream = progress.stre
 
 // mendProgress makes the rules rebuild their lost state, and lowers their cursors to the heads.
 //
-// A rule with [automation.LostDefinition] gets its state back from the engine. With a cursor of 0,
+// A rule with [store.LostDefinition] gets its state back from the engine. With a cursor of 0,
 // it replays the stream up to silent_through. After a cut, its cursor is the head: its scopes know
 // what has fired in the lost events, and the remaining events do not.
 func (j *repairJob) mendProgress() error {
@@ -129,7 +128,7 @@ func (j *repairJob) addLostProgress(s *salvagedStream) error {
 	const insert = `INSERT OR IGNORE INTO progress (stream, rule, in_step, cursor, generation, definition, silent_through, scopes)
 		SELECT s.key, v.rule, 0, ?, ?, ?, s.head, 0 FROM stream s, ` + latestVersions + `
 		AND s.key = ? AND v.space = s.space AND s.name IN (SELECT value FROM json_each(` + specJSON + `, '$.streams'))`
-	return j.exec(insert, cursor, s.before, automation.LostDefinition, s.key)
+	return j.exec(insert, cursor, s.before, store.LostDefinition, s.key)
 }
 
 // planResets returns the new progress of each rule whose state is damaged or past the head, by the rule's key.
@@ -140,7 +139,7 @@ func (j *repairJob) planResets(s *salvagedStream) (map[int64]store.Progress, err
 	resets := make(map[int64]store.Progress)
 	err := j.each(query, func(c *columns) error {
 		rule := c.int()
-		retired := c.text() == automation.RetiredDefinition
+		retired := c.text() == store.RetiredDefinition
 		evaluated := c.uint() // the last position that the rule may have fired for
 		lacksSharedCursor := c.bool()
 		wantScopes := c.int()
@@ -152,7 +151,7 @@ func (j *repairJob) planResets(s *salvagedStream) (map[int64]store.Progress, err
 			return nil
 		}
 
-		p := store.Progress{Definition: automation.LostDefinition, SilentThrough: evaluated}
+		p := store.Progress{Definition: store.LostDefinition, SilentThrough: evaluated}
 		if pastHead || retired {
 			p.SilentThrough = s.Head
 		}
@@ -196,9 +195,9 @@ func (j *repairJob) addActiveScopes(s *salvagedStream) error {
 	return j.each(starts, func(c *columns) error {
 		rule := c.int()
 		scopeKey := c.text()
-		state := automation.ActiveState(c.text(), c.uint(), c.int())
+		state := store.ActiveState(c.text(), c.uint(), c.int())
 		return j.exec("INSERT OR IGNORE INTO scope VALUES (?, ?, ?, 0, ?)", s.key, rule, scopeKey, state)
-	}, s.key, automation.LostDefinition)
+	}, s.key, store.LostDefinition)
 }
 
 // forgetLostCommands deletes the results that are not older than the cut of a stream. They name

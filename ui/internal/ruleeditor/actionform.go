@@ -10,8 +10,8 @@ import (
 	"fyne.io/fyne/v2"
 	"github.com/go-json-experiment/json/jsontext"
 
-	"hearth/internal/automation"
 	"hearth/relay/admin"
+	"hearth/relay/automation/rules"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/phone"
 	"hearth/ui/internal/shell"
@@ -115,7 +115,7 @@ func priorityOptions(current string) []widgets.Option[string] {
 
 // showHints describes the defaults of the templates, with an event field as an example.
 func (v *actionForm) showHints(t trigger, field string) {
-	example := "{{" + automation.CELSelector(field) + "}}"
+	example := "{{" + rules.CELSelector(field) + "}}"
 	fieldHint := "Insert event fields like " + example
 	setHint(v.message, fieldHint)
 

@@ -6,8 +6,8 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
-	"hearth/internal/automation"
 	"hearth/internal/base/lazyregexp"
+	"hearth/relay/automation/rules"
 	"hearth/ui/internal/widgets"
 )
 
@@ -129,7 +129,7 @@ func parseCondition(filter jsontext.Value) (*condition, bool) {
 	var cel celJSON
 	if decode(filter, &cel) {
 		m := textComparison().FindStringSubmatch(cel.Expression)
-		for op, symbol := range automation.CELOperators {
+		for op, symbol := range rules.CELOperators {
 			if len(m) > 0 && m[2] == symbol {
 				c := &condition{field: parseSelector(m[1]), op: op, value: m[3], encoding: encodedEither}
 				if !c.isOrdering() {
@@ -174,7 +174,7 @@ func formatList(list jsontext.Value) string {
 func (c *condition) needsValue() bool { return c.op != opExists && c.op != opMissing }
 
 func (c *condition) isOrdering() bool {
-	return strings.ContainsAny(automation.CELOperators[c.op], "<>")
+	return strings.ContainsAny(rules.CELOperators[c.op], "<>")
 }
 
 func (c *condition) marshal() jsontext.Value {
@@ -183,7 +183,7 @@ func (c *condition) marshal() jsontext.Value {
 	case !c.needsValue():
 		w.Op, w.Value = opExists, encode(c.op == opExists)
 	case convert != "":
-		return encode(celJSON{"cel", automation.CELComparison(convert, w.Field, c.op, string(value))})
+		return encode(celJSON{"cel", rules.CELComparison(convert, w.Field, c.op, string(value))})
 	case c.op == opNotEqual && c.orMissing:
 		w.Op = opEqual
 		w.Value = c.operand(c.value)
@@ -219,7 +219,7 @@ func (c *condition) conversion() (function string, value jsontext.Value) {
 	switch {
 	case c.isOrdering() && c.encoding != encodedJSON:
 		value = parseValue(strings.Trim(c.value, `" `)) // suggestions for a text field are quoted
-	case automation.CELOperators[c.op] != "" && c.encoding == encodedEither:
+	case rules.CELOperators[c.op] != "" && c.encoding == encodedEither:
 		value = parseValue(c.value)
 	}
 	return map[jsontext.Kind]string{'0': "double", 't': "bool", 'f': "bool"}[value.Kind()], value

@@ -7,7 +7,7 @@ import (
 
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/automation/sender"
+	"hearth/relay/automation/sender"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/widgets"
 )

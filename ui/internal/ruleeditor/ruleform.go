@@ -10,8 +10,8 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/automation/sender"
 	"hearth/relay/admin"
+	"hearth/relay/automation/sender"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"
 )

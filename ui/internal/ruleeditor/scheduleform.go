@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"hearth/internal/automation"
+	"hearth/relay/automation/rules"
 	"hearth/ui/internal/widgets"
 )
 
@@ -28,7 +28,7 @@ func (f *form) addSchedule(s *simpleSchedule, applies func() bool) *widgets.Sugg
 	f.add("Days", "weekdays", is(ticksDaily)).weekdays(&s.weekdays)
 	f.add("Every", "every", is(ticksEvery)).duration(&s.every, "")
 	f.add("Expression", "cron", is(ticksCron)).entry(&s.cron, "minute hour day month weekday")
-	zones := slices.Compact([]string{cmp.Or(automation.LocalZone(), "UTC"), "UTC"})
+	zones := slices.Compact([]string{cmp.Or(rules.LocalZone(), "UTC"), "UTC"})
 	f.add("Time zone", "timezone", is(ticksDaily, ticksCron)).suggestEntry(&s.zone, "Such as Europe/Berlin", zones...)
 	addChoice(f.add("If missed", "catch_up", applies), &s.catchUp, catchUpNames)
 	return f.add("Stream", "streams", applies).suggestEntry(&s.streams, "Receives the tick events")

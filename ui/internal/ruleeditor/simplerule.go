@@ -8,8 +8,8 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
-	"hearth/internal/automation"
 	"hearth/relay/admin"
+	"hearth/relay/automation/rules"
 )
 
 // simpleRule is a rule as typed into the form. Lists are separated by commas.
@@ -220,11 +220,11 @@ func (r *simpleRule) suggestFromSave() {
 	}
 
 	alert := r.action.notify.Title + r.action.notify.Text
-	traits := automation.NewAbsence{
+	traits := rules.NewAbsence{
 		Notifies:   r.action.kind == actionNotify,
 		Expires:    strings.TrimSpace(r.expires) != "",
 		ByType:     len(r.conditions) == 0,
-		ReadsEvent: strings.Contains(alert, automation.ExpressionStart),
+		ReadsEvent: strings.Contains(alert, rules.ExpressionStart),
 	}
 	r.fromSave, _ = traits.Defaults()
 }

@@ -8,7 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"hearth/relay/reflex/rules"
+	"hearth/relay/automation/rules"
 )
 
 // randomRule returns a valid rule, sometimes with a schedule. Many do not fit the form.

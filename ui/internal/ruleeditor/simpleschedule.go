@@ -10,9 +10,9 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
-	"hearth/internal/automation"
 	"hearth/internal/base/lazyregexp"
 	"hearth/relay/admin"
+	"hearth/relay/automation/rules"
 	"hearth/ui/internal/format"
 )
 
@@ -63,7 +63,7 @@ type scheduleJSON struct {
 func newSchedule(space string) *simpleSchedule {
 	return &simpleSchedule{
 		streams: format.WithSpace(space, "clock"), clock: "07:00", weekdays: everyWeekday, every: "15 minutes", cron: "0 7 * * *",
-		zone: automation.LocalZone(), catchUp: catchUpLatest,
+		zone: rules.LocalZone(), catchUp: catchUpLatest,
 	}
 }
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
-	"hearth/internal/automation"
+	"hearth/relay/automation/rules"
 )
 
 // JSON names of the moments at which a state rule fires.
@@ -162,7 +162,7 @@ func (s *simpleState) limitsOverlap() bool {
 		return false
 	}
 
-	switch automation.CELOperators[s.is.op] + " " + automation.CELOperators[s.until.op] {
+	switch rules.CELOperators[s.is.op] + " " + rules.CELOperators[s.until.op] {
 	case "> <", "> <=", ">= <":
 		return end > start
 	case "< >", "< >=", "<= >":

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"hearth/relay/reflex/rules"
+	"hearth/relay/automation/rules"
 	"hearth/ui/internal/uitest"
 )
 

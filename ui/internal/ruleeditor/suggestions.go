@@ -10,9 +10,9 @@ import (
 	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 
-	"hearth/internal/automation/sender"
 	"hearth/internal/base/lazyregexp"
 	"hearth/relay/admin"
+	"hearth/relay/automation/sender"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 )

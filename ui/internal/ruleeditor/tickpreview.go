@@ -7,8 +7,8 @@ import (
 
 	"github.com/go-json-experiment/json"
 
-	"hearth/internal/automation"
 	"hearth/relay/admin"
+	"hearth/relay/automation/rules"
 	"hearth/ui/internal/shell"
 )
 
@@ -36,7 +36,7 @@ func droppedTickWarning(saved admin.Schedule, next, now time.Time) string {
 	var doc scheduleJSON
 	err := json.Unmarshal([]byte(saved.Text), &doc)
 	hasTimeOfDay := err == nil && doc.Cron != "" && !saved.Next.IsZero()
-	if !hasTimeOfDay || !automation.DropsTick(now, saved.Next, next) {
+	if !hasTimeOfDay || !rules.DropsTick(now, saved.Next, next) {
 		return ""
 	}
 	return warningLine + "This change drops the tick on " + saved.Next.Local().Format("Mon 15:04") +

@@ -13,8 +13,8 @@ import (
 
 	"fyne.io/fyne/v2"
 
-	"hearth/internal/automation"
 	"hearth/internal/testutil/housetest"
+	"hearth/relay/store"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 )
@@ -168,7 +168,7 @@ func TestCSVFollowsTheView(t *testing.T) {
 	}
 
 	count := len(rows) - 1
-	isRelayEvent := func(row []string) bool { return automation.IsReservedType(row[2]) }
+	isRelayEvent := func(row []string) bool { return store.IsReservedType(row[2]) }
 	if count != s.listing.count() || count >= int(s.stream.Head) || slices.ContainsFunc(rows, isRelayEvent) {
 		t.Errorf("saved %d of %d events, and listed %d", count, s.stream.Head, s.listing.count())
 	}

@@ -7,8 +7,8 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/automation"
 	"hearth/relay/browse"
+	"hearth/relay/store"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 )
@@ -82,7 +82,7 @@ func (s *rowSample) addNames(env *shell.Env, rows []row) {
 	for _, r := range rows {
 		s.types.add(nameLabel(r.Type))
 		s.epochs.add(format.Number(r.Epoch))
-		if !automation.IsReservedType(r.Type) { // the type says enough, and the content needs the room
+		if !store.IsReservedType(r.Type) { // the type says enough, and the content needs the room
 			s.writers.add(writerName(env, r.Record))
 		}
 	}

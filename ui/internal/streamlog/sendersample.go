@@ -1,7 +1,7 @@
 package streamlog
 
 import (
-	"hearth/internal/automation/sender"
+	"hearth/relay/automation/sender"
 	"hearth/relay/browse"
 )
 

@@ -15,9 +15,9 @@ import (
 	"hearth/app/internal/remote"
 	"hearth/internal/data/seal"
 	"hearth/relay/admin"
+	"hearth/relay/automation/eventhttp"
 	"hearth/relay/browse"
 	"hearth/relay/protocol"
-	"hearth/relay/reflex/reflexhttp"
 )
 
 const (
@@ -154,7 +154,7 @@ func (s entryStream) call(ctx context.Context, method, path string, body []byte,
 
 func (s entryStream) endpoint() (baseURL string, header http.Header, err error) {
 	baseURL, header, err = s.relay.Endpoint()
-	return strings.TrimSuffix(baseURL, reflexhttp.Prefix), header, err
+	return strings.TrimSuffix(baseURL, eventhttp.Prefix), header, err
 }
 
 func (s entryStream) entriesPath() string { return "/v1/streams/" + string(s.name) + "/entries" }

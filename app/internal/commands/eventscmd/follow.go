@@ -10,8 +10,8 @@ import (
 
 	"hearth/app/internal/remote"
 	"hearth/app/internal/terminal"
+	"hearth/relay/automation"
 	"hearth/relay/protocol"
-	"hearth/relay/reflex"
 )
 
 // Follow is the "hearth follow" command.
@@ -109,7 +109,7 @@ func (f *follower) startAtLast(ctx context.Context, n uint) error {
 		return err
 	}
 	for before := ""; n > 0; {
-		q := url.Values{"last": {strconv.FormatUint(uint64(min(n, reflex.MaxLimit)), 10)}}
+		q := url.Values{"last": {strconv.FormatUint(uint64(min(n, automation.MaxLimit)), 10)}}
 		if before != "" {
 			q.Set("before_seq", before)
 		}

@@ -17,7 +17,7 @@ import (
 
 	"hearth/app/internal/remote"
 	"hearth/internal/base/escape"
-	"hearth/relay/reflex"
+	"hearth/relay/automation"
 )
 
 const (
@@ -105,7 +105,7 @@ func (f *follower) connect(ctx context.Context) (conn *websocket.Conn, err error
 		path += "?data=none"
 	}
 	conn, response, err := websocket.Dial(ctx, baseURL+path, &websocket.DialOptions{
-		HTTPClient: &f.relay.HTTP, HTTPHeader: auth, Subprotocols: []string{reflex.Protocol},
+		HTTPClient: &f.relay.HTTP, HTTPHeader: auth, Subprotocols: []string{automation.Protocol},
 	})
 	if err != nil {
 		return nil, dialError(response, err)
@@ -133,7 +133,7 @@ func dialError(response *http.Response, err error) error {
 
 // handshake sends hello and handles the welcome.
 func (f *follower) handshake(ctx context.Context, conn *websocket.Conn) error {
-	hello := reflex.Hello{Type: "hello", Protocol: reflex.Protocol, ResumeAfterSeq: &f.after, ResumeCursor: f.cursor}
+	hello := automation.Hello{Type: "hello", Protocol: automation.Protocol, ResumeAfterSeq: &f.after, ResumeCursor: f.cursor}
 	if f.fromHead {
 		hello.FromHead = true
 		hello.ResumeAfterSeq = nil

@@ -4,8 +4,8 @@ import (
 	"fmt"
 
 	"hearth/internal/base/escape"
+	"hearth/relay/automation"
 	"hearth/relay/protocol"
-	"hearth/relay/reflex"
 )
 
 // resetHeader carries the reason why the relay has refused a cursor.
@@ -24,9 +24,9 @@ func (e *historyError) Error() string {
 	switch {
 	case e.found == protocol.Cursor{}:
 		return fmt.Sprintf("stream %s does not exist; it may have been erased, or lost in a restore", name)
-	case e.reason == reflex.StreamReplaced:
+	case e.reason == automation.StreamReplaced:
 		return fmt.Sprintf("stream %s was replaced, or the cursor belongs to another stream", name)
-	case e.reason == reflex.CursorAhead:
+	case e.reason == automation.CursorAhead:
 		return fmt.Sprintf("the history of stream %s has changed, possibly by a restore: it now ends before position %d", name, e.cursor.Seq)
 	default:
 		return fmt.Sprintf("the history of stream %s has changed, possibly by a restore: it differs at or before position %d", name, e.cursor.Seq)

@@ -16,8 +16,8 @@ import (
 	"hearth/app/internal/terminal"
 	"hearth/internal/base/escape"
 	"hearth/internal/base/input"
+	"hearth/relay/automation"
 	"hearth/relay/protocol"
-	"hearth/relay/reflex"
 	"hearth/relay/store"
 )
 
@@ -219,7 +219,7 @@ func collectBatch(in *inputQueue, batch []inputValue) (_ []inputValue, next *inp
 // first invalid value and publishes the values before it.
 func (p *publisher) publish(ctx context.Context, values []inputValue) error {
 	data, err := p.send(ctx, values)
-	if _, rejected := errors.AsType[*reflex.Rejection](err); rejected && len(values) > 1 {
+	if _, rejected := errors.AsType[*automation.Rejection](err); rejected && len(values) > 1 {
 		half := len(values) / 2
 		if err := p.publish(ctx, values[:half]); err != nil {
 			return err
@@ -264,8 +264,8 @@ func (p *publisher) send(ctx context.Context, values []inputValue) (data []byte,
 
 // mayBePublished is [mayBeStored] for the events API.
 func mayBePublished(err error) bool {
-	if rejection, ok := errors.AsType[*reflex.Rejection](err); ok {
-		return rejection.Type == reflex.Busy || rejection.Type == reflex.Internal
+	if rejection, ok := errors.AsType[*automation.Rejection](err); ok {
+		return rejection.Type == automation.Busy || rejection.Type == automation.Internal
 	}
 	return mayBeStored(err)
 }
@@ -288,13 +288,13 @@ func requestBody(values []inputValue) []byte {
 
 // inputError adds v's line number to err.
 func inputError(v inputValue, err error) error {
-	if rejection, ok := errors.AsType[*reflex.Rejection](err); ok && v.err == nil && v.batchable() {
+	if rejection, ok := errors.AsType[*automation.Rejection](err); ok && v.err == nil && v.batchable() {
 		trimLocations(rejection)
 	}
 	if v.line == 0 {
 		return remote.UserError(err)
 	}
-	if _, rejection := errors.AsType[*reflex.Rejection](err); !rejection && v.err == nil {
+	if _, rejection := errors.AsType[*automation.Rejection](err); !rejection && v.err == nil {
 		return err
 	}
 	return fmt.Errorf("line %d: %w", v.line, remote.UserError(err))
@@ -302,7 +302,7 @@ func inputError(v inputValue, err error) error {
 
 // trimLocations removes the request wrapper, which the user did not write, from the error
 // locations of a single event.
-func trimLocations(rejection *reflex.Rejection) {
+func trimLocations(rejection *automation.Rejection) {
 	for i, detail := range rejection.Errors {
 		if len(detail.Loc) >= 3 && detail.Loc[0] == "events" && detail.Loc[2] == "event" {
 			rejection.Errors[i].Loc = detail.Loc[3:]
@@ -323,7 +323,7 @@ func (p *publisher) print(ctx context.Context, data []byte) error {
 			text = fmt.Appendf(text, "%s\n", escape.TerminalJSON(raw))
 			continue
 		}
-		var event reflex.Published
+		var event automation.Published
 		if err := remote.DecodeResponse(raw, &event); err != nil {
 			return err
 		}

@@ -15,8 +15,8 @@ import (
 
 	"hearth/app/internal/terminal"
 	"hearth/internal/base/input"
+	"hearth/relay/automation"
 	"hearth/relay/protocol"
-	"hearth/relay/reflex"
 )
 
 const (
@@ -59,10 +59,10 @@ func (s *idSource) next() string {
 }
 
 // parseValue parses an input value and assigns missing IDs. The error is a
-// *reflex.Rejection.
+// *automation.Rejection.
 func (s *idSource) parseValue(text []byte) (v inputValue, err error) {
-	p, err := reflex.DecodePublication(slices.Clone(text))
-	if r, ok := errors.AsType[*reflex.Rejection](err); ok && len(r.Errors) > 0 && !strings.Contains(r.Message, r.Errors[0].Msg) {
+	p, err := automation.DecodePublication(slices.Clone(text))
+	if r, ok := errors.AsType[*automation.Rejection](err); ok && len(r.Errors) > 0 && !strings.Contains(r.Message, r.Errors[0].Msg) {
 		r.Errors = nil // they would replace a message that names their cause, such as a missing type
 	}
 	if err != nil {

@@ -16,9 +16,9 @@ import (
 	"hearth/app/internal/terminal"
 	"hearth/internal/base/escape"
 	"hearth/relay/admin"
+	"hearth/relay/automation"
 	"hearth/relay/browse"
 	"hearth/relay/protocol"
-	"hearth/relay/reflex"
 	"hearth/relay/store"
 )
 
@@ -330,7 +330,7 @@ func entriesPerPage(sample []store.Record) int64 {
 	}
 	fitting := max(pageBytes*len(sample)/size, 1)
 	grown := max(pageGrowth*len(sample), firstPageSize)
-	return int64(min(fitting, grown, reflex.DefaultLimit))
+	return int64(min(fitting, grown, automation.DefaultLimit))
 }
 
 // PositionAt implements [admin.Scanner].

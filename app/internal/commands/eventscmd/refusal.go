@@ -8,8 +8,8 @@ import (
 	"github.com/fxamacker/cbor/v2"
 
 	"hearth/app/internal/remote"
+	"hearth/relay/automation"
 	"hearth/relay/protocol"
-	"hearth/relay/reflex"
 )
 
 // refusalError is a refusal of protocol v1.
@@ -49,8 +49,8 @@ func hasCode(err error, codes ...protocol.Code) bool {
 
 // isStorageFull reports whether either API has refused a write, and stored none of it, because the disk is full.
 func isStorageFull(err error) bool {
-	rejection, ok := errors.AsType[*reflex.Rejection](err)
-	return ok && rejection.Type == reflex.StorageFull || hasCode(err, protocol.StorageFull)
+	rejection, ok := errors.AsType[*automation.Rejection](err)
+	return ok && rejection.Type == automation.StorageFull || hasCode(err, protocol.StorageFull)
 }
 
 // mayBeStored reports whether a batch can be on the relay although its request has failed. A link

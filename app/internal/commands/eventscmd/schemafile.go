@@ -7,11 +7,11 @@ import (
 
 	"hearth/app/internal/terminal"
 	"hearth/internal/base/input"
-	"hearth/relay/reflex"
+	"hearth/relay/automation"
 )
 
 // maxSchemaFile fits the largest schema in UTF-16, with a byte order mark.
-const maxSchemaFile = 2*reflex.MaxSchema + 2
+const maxSchemaFile = 2*automation.MaxSchema + 2
 
 // readSchema reads a schema file as UTF-8 and checks its JSON syntax.
 func readSchema(file string) ([]byte, error) {
@@ -21,8 +21,8 @@ func readSchema(file string) ([]byte, error) {
 	}
 	schema, err := input.Text(data)
 	switch {
-	case len(data) > maxSchemaFile || len(schema) > reflex.MaxSchema:
-		err = fmt.Errorf("the schema is larger than %d bytes", reflex.MaxSchema)
+	case len(data) > maxSchemaFile || len(schema) > automation.MaxSchema:
+		err = fmt.Errorf("the schema is larger than %d bytes", automation.MaxSchema)
 	case err == nil && len(bytes.TrimSpace(schema)) == 0:
 		return nil, terminal.WithHint(errors.New("the schema is empty"), `use {} to accept any event`)
 	case err == nil:

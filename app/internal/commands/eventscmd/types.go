@@ -11,8 +11,8 @@ import (
 
 	"hearth/app/internal/remote"
 	"hearth/app/internal/terminal"
-	"hearth/relay/reflex"
-	"hearth/relay/reflex/reflexhttp"
+	"hearth/relay/automation"
+	"hearth/relay/automation/eventhttp"
 )
 
 // Types is the "hearth types" command group.
@@ -41,12 +41,12 @@ type typesListCommand struct {
 
 // Run lists the types that have a schema.
 func (c typesListCommand) Run(ctx context.Context, out io.Writer) error {
-	var list []reflexhttp.TypeInfo
+	var list []eventhttp.TypeInfo
 	if err := typeRequest(ctx, c.Flags, http.MethodGet, "", nil, &list); err != nil {
 		return err
 	}
 	const empty = `No type has a schema. Add one with "hearth types add".`
-	return terminal.PrintList(out, c.JSON, list, empty, "TYPE\tCHANGED", func(t io.Writer, info reflexhttp.TypeInfo) {
+	return terminal.PrintList(out, c.JSON, list, empty, "TYPE\tCHANGED", func(t io.Writer, info eventhttp.TypeInfo) {
 		fmt.Fprintf(t, "%s\t%s\n", terminal.Printable(info.Name), terminal.FormatTime(info.ChangedAt))
 	})
 }
@@ -58,7 +58,7 @@ type typesShowCommand struct {
 
 // Run prints the schema of a type.
 func (c typesShowCommand) Run(ctx context.Context, out io.Writer) error {
-	var result reflex.EventType
+	var result automation.EventType
 	if err := typeRequest(ctx, c.Flags, http.MethodGet, c.Name, nil, &result); err != nil {
 		return err
 	}
@@ -77,7 +77,7 @@ func (c typesAddCommand) Run(ctx context.Context, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	var result reflex.EventType
+	var result automation.EventType
 	if err := typeRequest(ctx, c.Flags, http.MethodPut, c.Name, schema, &result); err != nil {
 		return err
 	}
@@ -95,7 +95,7 @@ type typesDeleteCommand struct {
 
 // Run deletes the schema of a type.
 func (c typesDeleteCommand) Run(ctx context.Context, out io.Writer) error {
-	if err := typeRequest(ctx, c.Flags, http.MethodDelete, c.Name, nil, new(reflexhttp.DroppedType)); err != nil {
+	if err := typeRequest(ctx, c.Flags, http.MethodDelete, c.Name, nil, new(eventhttp.DroppedType)); err != nil {
 		return err
 	}
 	_, err := fmt.Fprintf(out, "events of type %s are no longer validated\n", terminal.Printable(c.Name))
@@ -118,7 +118,7 @@ func typeRequest(ctx context.Context, f remote.Flags, method, name string, body 
 		path += "/" + url.PathEscape(name)
 	}
 	data, _, err := relay.Do(ctx, method, path, body)
-	if rejection, ok := errors.AsType[*reflex.Rejection](err); ok && rejection.Type == reflex.NotFound {
+	if rejection, ok := errors.AsType[*automation.Rejection](err); ok && rejection.Type == automation.NotFound {
 		return terminal.WithHint(
 			fmt.Errorf("type %q has no schema in space %q", name, relay.Space),
 			`run "hearth types list" to see the types with a schema`,

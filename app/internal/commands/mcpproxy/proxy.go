@@ -17,7 +17,7 @@ import (
 
 	"hearth/app/internal/remote"
 	"hearth/relay/access"
-	"hearth/relay/reflex/reflexmcp"
+	"hearth/relay/automation/eventmcp"
 )
 
 // Options configures [Serve].
@@ -51,13 +51,13 @@ func Serve(ctx context.Context, relay *remote.Client, o Options, in io.ReadClose
 func newProxy(relay *remote.Client, o Options) *proxy {
 	p := &proxy{relay: relay, options: o}
 	p.server = mcp.NewServer(&mcp.Implementation{Name: "hearth", Title: "Hearth", Version: o.Version}, &mcp.ServerOptions{
-		Instructions:              reflexmcp.ServerInstructions,
+		Instructions:              eventmcp.ServerInstructions,
 		SupportedProtocolVersions: protocolVersions(),
 		Capabilities:              &mcp.ServerCapabilities{Tools: new(mcp.ToolCapabilities), Resources: &mcp.ResourceCapabilities{Subscribe: true}},
 		SubscribeHandler:          p.subscribe,
 		UnsubscribeHandler:        p.unsubscribe,
 	})
-	tools, runs := reflexmcp.Catalog(o.EditRules) // listing needs no relay
+	tools, runs := eventmcp.Catalog(o.EditRules) // listing needs no relay
 	for _, tool := range tools {
 		p.server.AddTool(tool, p.callTool)
 	}
@@ -196,7 +196,7 @@ func (p *proxy) drop(s *mcp.ClientSession) {
 
 const (
 	// placeholderURL is replaced with the relay's current address in each request.
-	placeholderURL = "http://relay" + reflexmcp.Path
+	placeholderURL = "http://relay" + eventmcp.Path
 
 	// reconnectTimeout is how long a request waits for an unavailable relay. A restart
 	// takes about a second; after a longer outage the agent should get an error.
@@ -233,7 +233,7 @@ func (p *proxy) send(r *http.Request) (*http.Response, error) {
 	if run == nil {
 		return nil, &remote.UnavailableError{Err: remote.ErrNotRunning}
 	}
-	target, err := url.Parse(run.URL + reflexmcp.Path)
+	target, err := url.Parse(run.URL + eventmcp.Path)
 	if err != nil {
 		return nil, err
 	}
@@ -242,7 +242,7 @@ func (p *proxy) send(r *http.Request) (*http.Response, error) {
 	sent.Header.Set("Authorization", "Bearer "+run.Token)
 	sent.Header.Set(access.SpaceHeader, p.relay.Space)
 	if !p.options.EditRules {
-		sent.Header.Set(reflexmcp.RestrictedHeader, "true")
+		sent.Header.Set(eventmcp.RestrictedHeader, "true")
 	}
 	if r.GetBody != nil {
 		if sent.Body, err = r.GetBody(); err != nil {

@@ -8,21 +8,20 @@ import (
 
 	"hearth/app/internal/remote"
 	"hearth/app/internal/terminal"
-	"hearth/internal/automation"
-	"hearth/relay/reflex"
-	"hearth/relay/reflex/rules"
+	"hearth/relay/automation"
+	"hearth/relay/automation/rules"
 )
 
 // staysOn is the advice for a disabled rule with active scopes, as a clause to append.
 const staysOn = "; a device that it has switched on stays on until you enable the rule"
 
 // activeIn describes the active scopes of a rule in one stream, as in `active for "garage" in house`.
-func activeIn(stream string, active *reflex.ActiveScopes) string {
-	return automation.DescribeActiveScopes(active.Keys, active.Count) + " in " + stream
+func activeIn(stream string, active *automation.ActiveScopes) string {
+	return rules.DescribeActiveScopes(active.Keys, active.Count) + " in " + stream
 }
 
 // statusCache holds the statuses of the rules in the streams that have been read.
-type statusCache map[string][]reflex.RuleStatus
+type statusCache map[string][]automation.RuleStatus
 
 // statuses returns the status of a stored rule in each of its streams.
 func (r *client) statuses(ctx context.Context, rule rules.Rule, cache statusCache) (found []streamRuleStatus, err error) {
@@ -35,7 +34,7 @@ func (r *client) statuses(ctx context.Context, rule rules.Rule, cache statusCach
 			cache[stream] = list
 		}
 
-		if i := slices.IndexFunc(list, func(s reflex.RuleStatus) bool { return s.Rule == rule.Name }); i >= 0 {
+		if i := slices.IndexFunc(list, func(s automation.RuleStatus) bool { return s.Rule == rule.Name }); i >= 0 {
 			found = append(found, streamRuleStatus{stream, list[i]})
 		}
 	}

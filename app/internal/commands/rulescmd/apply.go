@@ -15,8 +15,8 @@ import (
 
 	"hearth/app/internal/remote"
 	"hearth/app/internal/terminal"
-	"hearth/relay/reflex"
-	"hearth/relay/reflex/rules"
+	"hearth/relay/automation"
+	"hearth/relay/automation/rules"
 )
 
 // applyFlags implements both "rules apply" and "schedules apply".
@@ -64,9 +64,9 @@ type planStep struct {
 
 	Defaults []rules.Default `json:"defaults,omitempty"` // chosen for omitted fields
 
-	NextTick time.Time       `json:"next_tick,omitzero"`      // of a changed schedule
-	Backlog  *reflex.Backlog `json:"waiting,omitempty"`       // of a rule that the change enables
-	Skips    bool            `json:"skips_waiting,omitempty"` // the rule does not fire for Backlog
+	NextTick time.Time           `json:"next_tick,omitzero"`      // of a changed schedule
+	Backlog  *automation.Backlog `json:"waiting,omitempty"`       // of a rule that the change enables
+	Skips    bool                `json:"skips_waiting,omitempty"` // the rule does not fire for Backlog
 
 	resetNote string   // what the reset means
 	notes     []string // what else the change does
@@ -155,7 +155,7 @@ func (r *client) existing(ctx context.Context) (map[string]json.RawMessage, erro
 	if _, err := r.asOwner().get(ctx, "/rules", &list); err != nil {
 		return nil, err
 	}
-	var schedules []reflex.ScheduleStatus
+	var schedules []automation.ScheduleStatus
 	if _, err := r.get(ctx, "/schedules", &schedules); err != nil {
 		return nil, err
 	}

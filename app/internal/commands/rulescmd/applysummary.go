@@ -11,7 +11,7 @@ import (
 
 	"hearth/app/internal/terminal"
 	"hearth/internal/base/escape"
-	"hearth/relay/reflex/rules"
+	"hearth/relay/automation/rules"
 )
 
 // After these times, apply starts no further dry run. In a busy stream, each takes up to a few seconds.

@@ -6,7 +6,7 @@ import (
 	"io"
 
 	"hearth/app/internal/terminal"
-	"hearth/relay/reflex"
+	"hearth/relay/automation"
 )
 
 // bulkResult collects the results of a command applied to several items.
@@ -19,7 +19,7 @@ type bulkResult struct {
 // record counts the result for one item. It collects rejections and returns any other
 // error, which aborts the command.
 func (b *bulkResult) record(name string, err error) error {
-	rejection, ok := errors.AsType[*reflex.Rejection](err)
+	rejection, ok := errors.AsType[*automation.Rejection](err)
 	if !ok {
 		if err == nil {
 			b.done++
@@ -27,7 +27,7 @@ func (b *bulkResult) record(name string, err error) error {
 		return err
 	}
 	err = automationError(err)
-	if rejection.Type != reflex.NotFound { // a not-found message already names the item
+	if rejection.Type != automation.NotFound { // a not-found message already names the item
 		err = fmt.Errorf("%s: %w", terminal.Printable(name), err)
 	}
 	b.rejected = append(b.rejected, err)

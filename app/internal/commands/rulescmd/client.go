@@ -12,7 +12,7 @@ import (
 
 	"hearth/app/internal/remote"
 	"hearth/app/internal/terminal"
-	"hearth/relay/reflex"
+	"hearth/relay/automation"
 )
 
 // clientFlags holds the flags that all commands in this package share.
@@ -56,8 +56,8 @@ func (r *client) get(ctx context.Context, path string, into any) (http.Header, e
 func (r *client) read(ctx context.Context, path string) ([]byte, http.Header, error) {
 	if r.OnAdministrator {
 		data, header, err := r.AsOwner().Do(ctx, http.MethodGet, path, nil)
-		rejection, refused := errors.AsType[*reflex.Rejection](err)
-		if !refused || rejection.Type != reflex.Forbidden {
+		rejection, refused := errors.AsType[*automation.Rejection](err)
+		if !refused || rejection.Type != automation.Forbidden {
 			return data, header, err
 		}
 	}
@@ -69,7 +69,7 @@ func (r *client) read(ctx context.Context, path string) ([]byte, http.Header, er
 func listAll[T any](ctx context.Context, r *client, path string, q url.Values, limit int) ([]T, error) {
 	var all []T
 	for len(all) < limit {
-		q.Set("limit", strconv.Itoa(min(limit-len(all), reflex.DefaultRuns)))
+		q.Set("limit", strconv.Itoa(min(limit-len(all), automation.DefaultRuns)))
 		var page []T
 		header, err := r.get(ctx, path+"?"+q.Encode(), &page)
 		if err != nil {
@@ -88,7 +88,7 @@ func listAll[T any](ctx context.Context, r *client, path string, q url.Values, l
 // sendCommand runs a command in a stream and decodes its outcome. Retries reuse the
 // command ID, so the command runs only once.
 func (r *client) sendCommand(ctx context.Context, stream string, command, outcome any) error {
-	frame, err := reflex.PlainJSON(struct {
+	frame, err := automation.PlainJSON(struct {
 		Type      string `json:"type"`
 		CommandID string `json:"command_id"`
 		Command   any    `json:"command"`
@@ -96,7 +96,7 @@ func (r *client) sendCommand(ctx context.Context, stream string, command, outcom
 	if err != nil {
 		return err
 	}
-	var result reflex.CommandResult
+	var result automation.CommandResult
 	err = r.Retry(ctx, func() error {
 		data, _, err := r.Do(ctx, http.MethodPost, remote.StreamPath(stream, "commands"), frame)
 		if err != nil {
@@ -158,7 +158,7 @@ func (f automationFlags) singleStream(ctx context.Context, r *client, rule strin
 
 // ruleVersion is a rule version with its decoded head.
 type ruleVersion struct {
-	reflex.RuleVersion
+	automation.RuleVersion
 	head ruleHead
 }
 
@@ -179,14 +179,14 @@ var listCommands = map[string]string{
 
 // automationError converts a rejection to a user-facing error with a hint.
 func automationError(err error) error {
-	rejection, ok := errors.AsType[*reflex.Rejection](err)
+	rejection, ok := errors.AsType[*automation.Rejection](err)
 	if !ok {
 		return err
 	}
 	switch list := listCommands[rejection.Entity]; {
-	case rejection.Type == reflex.NotFound && list != "":
+	case rejection.Type == automation.NotFound && list != "":
 		return terminal.WithHint(errors.New(rejection.Message), fmt.Sprintf("run %q to see what exists", list))
-	case rejection.Type == reflex.InvalidState:
+	case rejection.Type == automation.InvalidState:
 		return errors.New(rejection.Message)
 	}
 	return remote.UserError(err)

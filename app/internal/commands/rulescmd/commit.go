@@ -8,7 +8,7 @@ import (
 
 	"hearth/app/internal/remote"
 	"hearth/app/internal/terminal"
-	"hearth/relay/reflex"
+	"hearth/relay/automation"
 )
 
 // skipBacklogs skips the waiting events of the rules that a plan enables from now. Call it before
@@ -32,7 +32,7 @@ func (r *client) skipBacklogs(ctx context.Context, plan []*planStep) error {
 
 // commit applies the changes of a plan atomically and records the new rule versions.
 func (r *client) commit(ctx context.Context, plan []*planStep) error {
-	var request reflex.Definitions
+	var request automation.Definitions
 	sent := make(map[[2]string]*planStep) // by list and index in the request
 	for _, step := range plan {
 		if step.text == nil {
@@ -45,11 +45,11 @@ func (r *client) commit(ctx context.Context, plan []*planStep) error {
 		sent[[2]string{name, strconv.Itoa(len(*list))}] = step
 		*list = append(*list, step.text)
 	}
-	body, err := reflex.PlainJSON(request)
+	body, err := automation.PlainJSON(request)
 	if err != nil || len(sent) == 0 {
 		return err
 	}
-	var result reflex.Applied
+	var result automation.Applied
 	err = r.Retry(ctx, func() error {
 		data, _, err := r.AsOwner().Do(ctx, http.MethodPost, "/definitions", body)
 		if err != nil {
@@ -57,7 +57,7 @@ func (r *client) commit(ctx context.Context, plan []*planStep) error {
 		}
 		return remote.DecodeResponse(data, &result)
 	})
-	if rejection, ok := errors.AsType[*reflex.Rejection](err); ok {
+	if rejection, ok := errors.AsType[*automation.Rejection](err); ok {
 		return terminal.WithHint(commitError(rejection, sent), "nothing was changed")
 	}
 	for i, outcome := range result.Rules {
@@ -69,7 +69,7 @@ func (r *client) commit(ctx context.Context, plan []*planStep) error {
 }
 
 // commitError maps a rejection to the lines of the definitions that caused it.
-func commitError(rejection *reflex.Rejection, sent map[[2]string]*planStep) error {
+func commitError(rejection *automation.Rejection, sent map[[2]string]*planStep) error {
 	var list terminal.ErrorList
 	for _, e := range rejection.Errors {
 		var element [2]string

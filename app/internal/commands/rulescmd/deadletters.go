@@ -11,7 +11,7 @@ import (
 
 	"hearth/app/internal/remote"
 	"hearth/app/internal/terminal"
-	"hearth/relay/reflex"
+	"hearth/relay/automation"
 )
 
 // deadLetterFilter holds the flags that select dead letters.
@@ -23,7 +23,7 @@ type deadLetterFilter struct {
 // streamDeadLetter is the --json form of a dead letter.
 type streamDeadLetter struct {
 	Stream string `json:"stream_id"`
-	reflex.DeadLetter
+	automation.DeadLetter
 }
 
 // find returns up to limit matching dead letters, newest first.
@@ -38,7 +38,7 @@ func (f deadLetterFilter) find(ctx context.Context, r *client, limit int) ([]str
 		if f.Rule != "" {
 			q.Set("rule", f.Rule)
 		}
-		list, err := listAll[reflex.DeadLetter](ctx, r, remote.StreamPath(stream, "dead-letters"), q, limit)
+		list, err := listAll[automation.DeadLetter](ctx, r, remote.StreamPath(stream, "dead-letters"), q, limit)
 		if err != nil {
 			return nil, err
 		}
@@ -96,8 +96,8 @@ func (c rulesAcknowledgeCommand) selected(ctx context.Context, r *client, result
 	list = slices.DeleteFunc(list, func(l streamDeadLetter) bool { return !slices.Contains(c.Numbers, l.Number) })
 	for _, n := range c.Numbers {
 		if !slices.ContainsFunc(list, func(l streamDeadLetter) bool { return l.Number == n }) {
-			result.rejected = append(result.rejected, automationError(&reflex.Rejection{
-				Type: reflex.NotFound, Entity: "dead letter", Message: fmt.Sprintf("dead letter %d not found", n),
+			result.rejected = append(result.rejected, automationError(&automation.Rejection{
+				Type: automation.NotFound, Entity: "dead letter", Message: fmt.Sprintf("dead letter %d not found", n),
 			}))
 		}
 	}
@@ -126,8 +126,8 @@ func (c rulesAcknowledgeCommand) Run(ctx context.Context, out io.Writer) error {
 			return err
 		}
 		for _, l := range list {
-			ack := reflex.AcknowledgeDeadLetter{Type: "acknowledge_dead_letter", Number: l.Number}
-			err := relay.sendCommand(ctx, l.Stream, ack, new(reflex.DeadLetterOutcome))
+			ack := automation.AcknowledgeDeadLetter{Type: "acknowledge_dead_letter", Number: l.Number}
+			err := relay.sendCommand(ctx, l.Stream, ack, new(automation.DeadLetterOutcome))
 			if err == nil {
 				fmt.Fprintf(out, "%d acknowledged\n", l.Number)
 			}

@@ -9,10 +9,10 @@ import (
 
 	"hearth/app/internal/config"
 	"hearth/app/internal/terminal"
-	"hearth/relay/reflex"
-	"hearth/relay/reflex/actions"
-	"hearth/relay/reflex/rules"
-	"hearth/relay/reflex/tell"
+	"hearth/relay/automation"
+	"hearth/relay/automation/actions"
+	"hearth/relay/automation/describe"
+	"hearth/relay/automation/rules"
 )
 
 // definition is a rule or schedule parsed from a file.
@@ -35,9 +35,9 @@ func (def *definition) kind() string {
 // summary describes the definition in one sentence.
 func (def *definition) summary() string {
 	if def.Schedule {
-		return tell.Schedule(def.schedule)
+		return describe.Schedule(def.schedule)
 	}
-	return tell.Rule(def.rule)
+	return describe.Rule(def.rule)
 }
 
 // warnings returns the probable mistakes in the text.
@@ -181,7 +181,7 @@ func (def *definition) errorAt(loc []string, err error) fileError {
 
 // rejectionError maps the relay's rejection of the definition to lines in its file.
 func (def *definition) rejectionError(err error) error {
-	rejection, ok := errors.AsType[*reflex.Rejection](err)
+	rejection, ok := errors.AsType[*automation.Rejection](err)
 	if !ok {
 		return err
 	}

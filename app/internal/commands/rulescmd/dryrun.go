@@ -12,9 +12,8 @@ import (
 
 	"hearth/app/internal/remote"
 	"hearth/app/internal/terminal"
-	"hearth/internal/automation"
-	"hearth/relay/reflex"
-	"hearth/relay/reflex/rules"
+	"hearth/relay/automation"
+	"hearth/relay/automation/rules"
 )
 
 type rulesTestCommand struct {
@@ -38,7 +37,7 @@ Examples:
 type dryRunResult struct {
 	Rule   string `json:"rule"`
 	Stream string `json:"stream_id"`
-	reflex.DryRunResult
+	automation.DryRunResult
 }
 
 // Run dry-runs each rule in the file.
@@ -77,7 +76,7 @@ func (c rulesTestCommand) Run(ctx context.Context, out io.Writer) error {
 
 // dryRun evaluates a rule against the events of a stream that follow the position from.
 func (r *client) dryRun(ctx context.Context, stream string, def *definition, from uint64) (result dryRunResult, err error) {
-	body, err := reflex.PlainJSON(reflex.DryRunRequest{Rule: def.JSON, FromSeq: from})
+	body, err := automation.PlainJSON(automation.DryRunRequest{Rule: def.JSON, FromSeq: from})
 	if err != nil {
 		return result, err
 	}
@@ -137,7 +136,7 @@ func sinceSuffix(t time.Time) string {
 }
 
 // printFirings prints firings as a table.
-func printFirings(out io.Writer, firings []reflex.Firing) error {
+func printFirings(out io.Writer, firings []automation.Firing) error {
 	if len(firings) == 0 {
 		return nil
 	}
@@ -162,10 +161,10 @@ func formatFired(at time.Time, active *bool) string {
 
 // formatScope formats a scope key as a comma-separated list of values.
 func formatScope(key string) string {
-	if key == automation.UnscopedKey {
+	if key == rules.UnscopedKey {
 		return "-"
 	}
-	return terminal.Printable(automation.FormatScope(key))
+	return terminal.Printable(rules.FormatScope(key))
 }
 
 // maxPositions is the number of positions that fit on a line.
@@ -207,7 +206,7 @@ func (c rulesExplainCommand) Run(ctx context.Context, out io.Writer) error {
 		if err != nil {
 			return err
 		}
-		var result reflex.Explanation
+		var result automation.Explanation
 		path := remote.StreamPath(stream, strings.TrimPrefix(rulePath(c.Name), "/")+"/explain?seq="+strconv.FormatUint(c.Seq, 10))
 		if _, err := relay.get(ctx, path, &result); err != nil {
 			return err

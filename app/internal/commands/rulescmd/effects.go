@@ -9,11 +9,10 @@ import (
 
 	"hearth/app/internal/remote"
 	"hearth/app/internal/terminal"
-	"hearth/internal/automation"
 	"hearth/internal/base/clock"
 	"hearth/relay/admin"
-	"hearth/relay/reflex"
-	"hearth/relay/reflex/rules"
+	"hearth/relay/automation"
+	"hearth/relay/automation/rules"
 )
 
 // addEffects adds to the steps what their changes do to devices, and prints the warnings that depend
@@ -45,7 +44,7 @@ func (s *planStep) addNextTick(warnings io.Writer, now time.Time) {
 	if err != nil || old.Cron == nil { // a new schedule, or an interval, which has no time of day
 		return
 	}
-	if tick := old.Next(now); automation.DropsTick(now.In(old.Zone), tick, s.NextTick) {
+	if tick := old.Next(now); rules.DropsTick(now.In(old.Zone), tick, s.NextTick) {
 		const format = "this change drops the tick at %s, and the next tick is at %s; if a rule switches a device off at that tick, switch it off yourself"
 		warning := fmt.Errorf(format, formatTick(old, tick), formatTick(s.def.schedule, s.NextTick))
 		terminal.PrintWarning(warnings, s.def.errorAt(nil, warning).Error())
@@ -79,7 +78,7 @@ func (r *client) addRuleEffects(ctx context.Context, step *planStep, cache statu
 	}
 
 	backlog, err := r.backlogOf(ctx, step)
-	if err != nil || backlog == (reflex.Backlog{}) {
+	if err != nil || backlog == (automation.Backlog{}) {
 		return err
 	}
 
@@ -108,13 +107,13 @@ func editAdvice(old, next rules.Rule, changed []string) string {
 
 // backlogOf counts the events that wait for the new version of a rule. The count is zero if
 // this computer may not change rules.
-func (r *client) backlogOf(ctx context.Context, step *planStep) (reflex.Backlog, error) {
+func (r *client) backlogOf(ctx context.Context, step *planStep) (automation.Backlog, error) {
 	attached, _ := remote.AttachIfOwner(ctx, r.Folder)
 	if attached == nil {
-		return reflex.Backlog{}, nil
+		return automation.Backlog{}, nil
 	}
 	defer attached.Close()
 
 	backlog, err := attached.RuleBacklog(ctx, admin.BacklogQuery{RuleRef: admin.RuleRef{Space: r.Space}, Text: string(step.text)})
-	return reflex.Backlog{Events: backlog.Events, Partial: backlog.Partial}, err
+	return automation.Backlog{Events: backlog.Events, Partial: backlog.Partial}, err
 }

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"hearth/relay/reflex/rules"
+	"hearth/relay/automation/rules"
 )
 
 func TestWarnsOfDroppedTick(t *testing.T) {

@@ -7,8 +7,8 @@ import (
 	"io"
 
 	"hearth/app/internal/terminal"
-	"hearth/relay/reflex"
-	"hearth/relay/reflex/rules"
+	"hearth/relay/automation"
+	"hearth/relay/automation/rules"
 )
 
 type rulesEnableCommand struct {
@@ -55,12 +55,12 @@ func (c rulesEnableCommand) enable(ctx context.Context, r *client, name string) 
 	if err != nil {
 		return "", err
 	}
-	var backlog reflex.Backlog
+	var backlog automation.Backlog
 	if _, err := r.get(ctx, rulePath(name)+"/backlog", &backlog); err != nil {
 		return "", err
 	}
 
-	waits := backlog != reflex.Backlog{}
+	waits := backlog != automation.Backlog{}
 	catchesUp := c.CatchUp || rule.CatchesUp()
 	skips := c.FromNow || waits && !catchesUp // skipping also restarts a count or a sequence
 	if skips {
@@ -75,7 +75,7 @@ func (c rulesEnableCommand) enable(ctx context.Context, r *client, name string) 
 	return note, r.setEnabled(ctx, latest, true)
 }
 
-func (c rulesEnableCommand) describe(backlog reflex.Backlog, skipped bool) string {
+func (c rulesEnableCommand) describe(backlog automation.Backlog, skipped bool) string {
 	count := formatBacklog(backlog)
 	switch {
 	case skipped:
@@ -86,7 +86,7 @@ func (c rulesEnableCommand) describe(backlog reflex.Backlog, skipped bool) strin
 	return "  catching up on " + count + "; to skip waiting events, enable with --from-now\n"
 }
 
-func formatBacklog(backlog reflex.Backlog) string {
+func formatBacklog(backlog automation.Backlog) string {
 	count := terminal.Plural(backlog.Events, "waiting event", "waiting events")
 	if backlog.Partial {
 		return "at least " + count
@@ -96,9 +96,9 @@ func formatBacklog(backlog reflex.Backlog) string {
 
 // skipBacklog makes a rule pass the waiting events of all its streams without firing.
 func (r *client) skipBacklog(ctx context.Context, rule ruleHead) error {
-	skip := reflex.ReplayRule{Type: "replay_rule", Rule: rule.Name, Mode: reflex.Skip}
+	skip := automation.ReplayRule{Type: "replay_rule", Rule: rule.Name, Mode: automation.Skip}
 	for _, stream := range rule.Streams {
-		err := r.asOwner().sendCommand(ctx, stream, skip, new(reflex.RuleOutcome))
+		err := r.asOwner().sendCommand(ctx, stream, skip, new(automation.RuleOutcome))
 		if err != nil && !isNotFound(err, "stream") {
 			return err
 		}
@@ -108,8 +108,8 @@ func (r *client) skipBacklog(ctx context.Context, rule ruleHead) error {
 
 // isNotFound reports whether the relay has answered that an entity of the given kind is missing.
 func isNotFound(err error, entity string) bool {
-	rejection, ok := errors.AsType[*reflex.Rejection](err)
-	return ok && rejection.Type == reflex.NotFound && rejection.Entity == entity
+	rejection, ok := errors.AsType[*automation.Rejection](err)
+	return ok && rejection.Type == automation.NotFound && rejection.Entity == entity
 }
 
 type rulesDisableCommand struct{ ruleNames }

@@ -11,10 +11,9 @@ import (
 
 	"hearth/app/internal/remote"
 	"hearth/app/internal/terminal"
-	"hearth/internal/automation"
-	"hearth/relay/reflex"
-	"hearth/relay/reflex/rules"
-	"hearth/relay/reflex/tell"
+	"hearth/relay/automation"
+	"hearth/relay/automation/describe"
+	"hearth/relay/automation/rules"
 )
 
 // Rules is the "hearth rules" command group.
@@ -52,7 +51,7 @@ type rulesListCommand struct {
 // streamRuleStatus is the --json form of a rule's status in one stream.
 type streamRuleStatus struct {
 	Stream string `json:"stream_id"`
-	reflex.RuleStatus
+	automation.RuleStatus
 }
 
 // Run lists the rules.
@@ -64,7 +63,7 @@ func (c rulesListCommand) Run(ctx context.Context, out io.Writer) error {
 		}
 		all := []streamRuleStatus{}
 		for _, stream := range streams {
-			var list []reflex.RuleStatus
+			var list []automation.RuleStatus
 			if _, err := relay.get(ctx, remote.StreamPath(stream, "rules"), &list); err != nil {
 				return err
 			}
@@ -91,7 +90,7 @@ func (c rulesListCommand) Run(ctx context.Context, out io.Writer) error {
 // printRuleNotes prints what is too long for the table: the active scopes, and the warnings.
 func printRuleNotes(out io.Writer, all []streamRuleStatus) {
 	for _, status := range all {
-		if active := status.Active; active != nil && !slices.Contains(active.Keys, automation.UnscopedKey) {
+		if active := status.Active; active != nil && !slices.Contains(active.Keys, rules.UnscopedKey) {
 			fmt.Fprintf(out, "%s is %s\n", terminal.Printable(status.Rule), activeIn(status.Stream, active))
 		}
 	}
@@ -103,13 +102,13 @@ func printRuleNotes(out io.Writer, all []streamRuleStatus) {
 }
 
 // formatState formats the STATUS column.
-func formatState(status reflex.RuleStatus) string {
+func formatState(status automation.RuleStatus) string {
 	switch status.Absence {
-	case reflex.AbsenceWaiting:
+	case automation.AbsenceWaiting:
 		return "on, waiting for the first event"
-	case reflex.AbsenceArmed:
+	case automation.AbsenceArmed:
 		return "on, due " + terminal.FormatTime(status.Due)
-	case reflex.AbsenceOverdue:
+	case automation.AbsenceOverdue:
 		return "on, overdue"
 	}
 
@@ -168,12 +167,12 @@ const maxHistory = 10_000
 // Run prints a rule.
 func (c rulesShowCommand) Run(ctx context.Context, out io.Writer) error {
 	return c.withClient(ctx, func(relay *client) error {
-		var versions []reflex.RuleVersion
+		var versions []automation.RuleVersion
 		var err error
 		if c.History {
-			versions, err = listAll[reflex.RuleVersion](ctx, relay, rulePath(c.Name)+"/history", url.Values{}, maxHistory)
+			versions, err = listAll[automation.RuleVersion](ctx, relay, rulePath(c.Name)+"/history", url.Values{}, maxHistory)
 		} else {
-			versions = make([]reflex.RuleVersion, 1)
+			versions = make([]automation.RuleVersion, 1)
 			_, err = relay.get(ctx, rulePath(c.Name), &versions[0])
 		}
 		switch {
@@ -194,7 +193,7 @@ func (c rulesShowCommand) Run(ctx context.Context, out io.Writer) error {
 			}
 			fmt.Fprintf(out, "# Version %d%s, %s.\n", v.Version, archivedSuffix(v), terminal.FormatTime(v.At))
 			if rule, err := rules.Parse(v.Rule); err == nil {
-				fmt.Fprintf(out, "# %s\n", terminal.Printable(tell.Rule(rule)))
+				fmt.Fprintf(out, "# %s\n", terminal.Printable(describe.Rule(rule)))
 			}
 			if _, err := out.Write(text); err != nil {
 				return err
@@ -205,7 +204,7 @@ func (c rulesShowCommand) Run(ctx context.Context, out io.Writer) error {
 }
 
 // archivedSuffix returns the note for an archived version, or "".
-func archivedSuffix(v reflex.RuleVersion) string {
+func archivedSuffix(v automation.RuleVersion) string {
 	switch {
 	case !v.Archived:
 		return ""

@@ -7,8 +7,8 @@ import (
 	"io"
 
 	"hearth/app/internal/terminal"
-	"hearth/relay/reflex"
-	"hearth/relay/reflex/rules"
+	"hearth/relay/automation"
+	"hearth/relay/automation/rules"
 )
 
 // ruleNames holds the arguments of commands that act on several rules.
@@ -39,12 +39,12 @@ func (r *client) activeRule(ctx context.Context, name string) (ruleVersion, erro
 }
 
 // update stores a new version of a rule. A nonzero version must still be the latest.
-func (r *client) update(ctx context.Context, rule rules.Rule, version uint64) (result reflex.RuleVersionOutcome, err error) {
+func (r *client) update(ctx context.Context, rule rules.Rule, version uint64) (result automation.RuleVersionOutcome, err error) {
 	text, err := json.Marshal(rule)
 	if err != nil {
 		return result, err
 	}
-	err = r.asOwner().sendCommand(ctx, rule.Streams[0], reflex.UpdateRule{Type: "update_rule", Rule: text, ExpectedVersion: version}, &result)
+	err = r.asOwner().sendCommand(ctx, rule.Streams[0], automation.UpdateRule{Type: "update_rule", Rule: text, ExpectedVersion: version}, &result)
 	return result, err
 }
 
@@ -69,8 +69,8 @@ func (c rulesArchiveCommand) Run(ctx context.Context, out io.Writer) error {
 		}
 
 		active := r.stopNote(ctx, result.Rule, "cancels", "")
-		archive := reflex.ArchiveRule{Type: "archive_rule", Rule: name, ExpectedVersion: result.Version, Reason: c.Reason}
-		if err := r.asOwner().sendCommand(ctx, result.head.Streams[0], archive, new(reflex.RuleVersionOutcome)); err != nil {
+		archive := automation.ArchiveRule{Type: "archive_rule", Rule: name, ExpectedVersion: result.Version, Reason: c.Reason}
+		if err := r.asOwner().sendCommand(ctx, result.head.Streams[0], archive, new(automation.RuleVersionOutcome)); err != nil {
 			return err
 		}
 		_, err = fmt.Fprintf(out, "%s is archived\n%s%s", terminal.Printable(name), active, archiveNote(result.Rule))
@@ -111,11 +111,11 @@ func (c rulesReplayCommand) Run(ctx context.Context, out io.Writer) error {
 		if err != nil {
 			return err
 		}
-		replay := reflex.ReplayRule{Type: "replay_rule", Rule: c.Name, FromSeq: c.From, Mode: reflex.Rebuild}
+		replay := automation.ReplayRule{Type: "replay_rule", Rule: c.Name, FromSeq: c.From, Mode: automation.Rebuild}
 		if c.Refire {
-			replay.Mode = reflex.Refire
+			replay.Mode = automation.Refire
 		}
-		var result reflex.RuleOutcome
+		var result automation.RuleOutcome
 		if err := relay.sendCommand(ctx, stream, replay, &result); err != nil {
 			return err
 		}

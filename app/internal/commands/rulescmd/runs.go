@@ -10,7 +10,7 @@ import (
 
 	"hearth/app/internal/remote"
 	"hearth/app/internal/terminal"
-	"hearth/relay/reflex"
+	"hearth/relay/automation"
 )
 
 // Runs is the "hearth runs" command group.
@@ -49,7 +49,7 @@ type runFilter struct {
 // streamRun is the --json form of a run.
 type streamRun struct {
 	Stream string `json:"stream_id"`
-	reflex.Run
+	automation.Run
 }
 
 // find returns up to limit matching runs, newest first.
@@ -71,7 +71,7 @@ func (f runFilter) find(ctx context.Context, r *client, limit int) ([]streamRun,
 	all := []streamRun{}
 	for _, stream := range streams {
 		q.Del("before")
-		list, err := listAll[reflex.Run](ctx, r, remote.StreamPath(stream, "runs"), q, limit)
+		list, err := listAll[automation.Run](ctx, r, remote.StreamPath(stream, "runs"), q, limit)
 		if err != nil {
 			return nil, err
 		}
@@ -82,7 +82,7 @@ func (f runFilter) find(ctx context.Context, r *client, limit int) ([]streamRun,
 
 // mergeRuns merges the runs of a stream into all. Both are newest first and keep their
 // order, which differs from that of their times if the clock was set back.
-func mergeRuns(all []streamRun, stream string, runs []reflex.Run) []streamRun {
+func mergeRuns(all []streamRun, stream string, runs []automation.Run) []streamRun {
 	merged := make([]streamRun, 0, len(all)+len(runs))
 	for _, run := range runs {
 		for len(all) > 0 && !all[0].CreatedAt.Before(run.CreatedAt) {
@@ -120,7 +120,7 @@ func (c runsListCommand) Run(ctx context.Context, out io.Writer) error {
 }
 
 // formatStatus returns a run's status and whether it is held.
-func formatStatus(run reflex.Run) string {
+func formatStatus(run automation.Run) string {
 	if run.Held {
 		return run.Status + ", held"
 	}
@@ -143,19 +143,19 @@ func truncateError(text *string) string {
 }
 
 // findRun looks up a run by ID in the selected streams.
-func (f automationFlags) findRun(ctx context.Context, r *client, id string) (stream string, run reflex.Run, err error) {
+func (f automationFlags) findRun(ctx context.Context, r *client, id string) (stream string, run automation.Run, err error) {
 	streams, err := f.streams(ctx, r)
 	if err != nil {
 		return "", run, err
 	}
 	for _, stream := range streams {
 		_, err := r.get(ctx, remote.StreamPath(stream, "runs/"+url.PathEscape(id)), &run)
-		if rejection, ok := errors.AsType[*reflex.Rejection](err); ok && rejection.Type == reflex.NotFound && len(streams) > 1 {
+		if rejection, ok := errors.AsType[*automation.Rejection](err); ok && rejection.Type == automation.NotFound && len(streams) > 1 {
 			continue
 		}
 		return stream, run, err
 	}
-	return "", run, &reflex.Rejection{Type: reflex.NotFound, Entity: "run", Message: fmt.Sprintf("run %q not found", id)}
+	return "", run, &automation.Rejection{Type: automation.NotFound, Entity: "run", Message: fmt.Sprintf("run %q not found", id)}
 }
 
 type runsShowCommand struct {
@@ -188,7 +188,7 @@ func (c runsShowCommand) Run(ctx context.Context, out io.Writer) error {
 	})
 }
 
-func printRun(out io.Writer, stream string, run reflex.Run) error {
+func printRun(out io.Writer, stream string, run automation.Run) error {
 	t := terminal.NewTable(out)
 	fmt.Fprintf(t, "run\t%s\n", terminal.Printable(run.ID))
 	fmt.Fprintf(t, "rule\t%s\n", terminal.Printable(run.Rule))

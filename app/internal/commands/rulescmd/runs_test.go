@@ -5,13 +5,15 @@ import (
 	"testing"
 	"time"
 
-	"hearth/relay/reflex"
+	"hearth/relay/automation"
 )
 
 func TestRunsKeepTheirOrderAfterClockChange(t *testing.T) {
-	run := func(id string, second int64) reflex.Run { return reflex.Run{ID: id, CreatedAt: time.Unix(second, 0)} }
-	all := mergeRuns(nil, "lamp", []reflex.Run{run("on", 3), run("off", 7), run("dim", 2)})
-	all = mergeRuns(all, "door", []reflex.Run{run("shut", 9), run("open", 1)})
+	run := func(id string, second int64) automation.Run {
+		return automation.Run{ID: id, CreatedAt: time.Unix(second, 0)}
+	}
+	all := mergeRuns(nil, "lamp", []automation.Run{run("on", 3), run("off", 7), run("dim", 2)})
+	all = mergeRuns(all, "door", []automation.Run{run("shut", 9), run("open", 1)})
 
 	var got []string
 	for _, r := range all {

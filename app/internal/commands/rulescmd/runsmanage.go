@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"hearth/app/internal/terminal"
-	"hearth/relay/reflex"
+	"hearth/relay/automation"
 	"hearth/relay/store"
 )
 
@@ -52,12 +52,12 @@ func (c runSelection) selected(ctx context.Context, r *client, command any, resu
 	}
 	if c.All && len(c.Status) == 0 && !c.Held {
 		c.Status = []string{store.DeadLettered.String()}
-		if _, cancel := command.(reflex.CancelRun); cancel {
+		if _, cancel := command.(automation.CancelRun); cancel {
 			c.Status = append(c.Status, store.Pending.String(), store.Running.String(), store.Retrying.String())
 		}
 	}
 	runs, err = c.find(ctx, r, maxSelected)
-	if _, retry := command.(reflex.RetryRun); retry {
+	if _, retry := command.(automation.RetryRun); retry {
 		slices.Reverse(runs) // oldest first; skip and cancel go newest first, so that no blocked run starts
 	}
 	return runs, err
@@ -79,14 +79,14 @@ func (c runSelection) each(ctx context.Context, out io.Writer, command func(id s
 			return err
 		}
 
-		if _, retry := command("").(reflex.RetryRun); retry && len(c.IDs) == 0 {
+		if _, retry := command("").(automation.RetryRun); retry && len(c.IDs) == 0 {
 			runs, err = c.leaveOutdated(ctx, out, relay, runs)
 			if err != nil {
 				return err
 			}
 		}
 		for _, run := range runs {
-			var outcome reflex.RunOutcome
+			var outcome automation.RunOutcome
 			err := relay.sendCommand(ctx, run.Stream, command(run.ID), &outcome)
 			if err == nil {
 				fmt.Fprintf(out, "%s %s is %s\n", terminal.Printable(run.ID), terminal.Printable(run.Rule), outcome.Run.Status)
@@ -108,7 +108,7 @@ func (runsRetryCommand) Help() string {
 
 // Run retries the selected runs.
 func (c runsRetryCommand) Run(ctx context.Context, out io.Writer) error {
-	return c.each(ctx, out, func(id string) any { return reflex.RetryRun{Type: "retry_run", RunID: id} })
+	return c.each(ctx, out, func(id string) any { return automation.RetryRun{Type: "retry_run", RunID: id} })
 }
 
 type runsSkipCommand struct {
@@ -118,7 +118,7 @@ type runsSkipCommand struct {
 
 // Run skips the selected runs.
 func (c runsSkipCommand) Run(ctx context.Context, out io.Writer) error {
-	return c.each(ctx, out, func(id string) any { return reflex.SkipRun{Type: "skip_run", RunID: id, Reason: c.Reason} })
+	return c.each(ctx, out, func(id string) any { return automation.SkipRun{Type: "skip_run", RunID: id, Reason: c.Reason} })
 }
 
 type runsCancelCommand struct {
@@ -128,5 +128,5 @@ type runsCancelCommand struct {
 
 // Run cancels the selected runs.
 func (c runsCancelCommand) Run(ctx context.Context, out io.Writer) error {
-	return c.each(ctx, out, func(id string) any { return reflex.CancelRun{Type: "cancel_run", RunID: id, Reason: c.Reason} })
+	return c.each(ctx, out, func(id string) any { return automation.CancelRun{Type: "cancel_run", RunID: id, Reason: c.Reason} })
 }

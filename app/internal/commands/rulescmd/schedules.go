@@ -9,7 +9,7 @@ import (
 
 	"hearth/app/internal/remote"
 	"hearth/app/internal/terminal"
-	"hearth/relay/reflex"
+	"hearth/relay/automation"
 )
 
 // Schedules is the "hearth schedules" command group.
@@ -42,7 +42,7 @@ type schedulesListCommand struct {
 // Run lists the schedules.
 func (c schedulesListCommand) Run(ctx context.Context, out io.Writer) error {
 	return c.withClient(ctx, func(relay *client) error {
-		list := []reflex.ScheduleStatus{}
+		list := []automation.ScheduleStatus{}
 		if _, err := relay.get(ctx, "/schedules", &list); err != nil {
 			return err
 		}
@@ -104,15 +104,15 @@ func (c schedulesDeleteCommand) Run(ctx context.Context, out io.Writer) error {
 			var s scheduleHead
 			text := known["schedule "+name]
 			if text == nil {
-				return &reflex.Rejection{
-					Type: reflex.NotFound, Entity: "schedule", Message: fmt.Sprintf("schedule %q not found", name),
+				return &automation.Rejection{
+					Type: automation.NotFound, Entity: "schedule", Message: fmt.Sprintf("schedule %q not found", name),
 				}
 			}
 			if err := remote.DecodeResponse(text, &s); err != nil {
 				return err
 			}
-			drop := reflex.DropSchedule{Type: "drop_schedule", Schedule: name}
-			if err := relay.asOwner().sendCommand(ctx, s.Streams[0], drop, new(reflex.ScheduleOutcome)); err != nil {
+			drop := automation.DropSchedule{Type: "drop_schedule", Schedule: name}
+			if err := relay.asOwner().sendCommand(ctx, s.Streams[0], drop, new(automation.ScheduleOutcome)); err != nil {
 				return err
 			}
 			fmt.Fprintf(out, "%s deleted\n", terminal.Printable(name))

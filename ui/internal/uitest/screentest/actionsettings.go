@@ -5,7 +5,7 @@ import (
 
 	"hearth/relay"
 	"hearth/relay/admin"
-	"hearth/relay/reflex/actions"
+	"hearth/relay/automation/actions"
 )
 
 // ActionSettings implements [admin.ActionSettings] for a relay without a settings file.

@@ -1,0 +1,281 @@
+package engine
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"hearth/internal/base/clock"
+	"hearth/relay/automation/rules"
+	"hearth/relay/store"
+)
+
+// load reads the stored progress and reconciles it with new, changed, disabled and
+// retired rules. It loads nothing if the stream is missing or opaque.
+func (v *evaluator) load(ctx context.Context) error {
+	set := v.engine.rules(v.ref.Space)
+	stream, err := v.engine.store.Stream(ctx, v.ref)
+	if _, missing := errors.AsType[*store.NotFoundError](err); missing {
+		v.missing = true
+		return v.createStream(ctx, set)
+	}
+	if err != nil {
+		return fmt.Errorf("looking up stream %q: %w", v.ref.Name, err)
+	}
+	if stream.Kind != store.Events || set == nil {
+		return nil
+	}
+	if v.clock.Last.IsZero() && stream.Head > 0 {
+		at, err := historyReader{v.engine.store}.eventTime(ctx, v.ref, stream.Head)
+		if err != nil {
+			return err
+		}
+		v.clock = clock.Stream{Last: at, Wall: at, Mono: time.Now()} // any lead must be recorded again
+	}
+	status, err := v.engine.store.Standing(ctx, v.ref)
+	if err != nil {
+		return fmt.Errorf("reading rule progress: %w", err)
+	}
+	l := loader{evaluator: v, set: set, stream: stream, status: status}
+	if err := l.reconcile(ctx); err != nil {
+		return err
+	}
+	v.loaded, v.set, v.cursor, v.missing = true, set, l.cursor, false
+	v.synced, v.unsynced = newGroup(nil), l.members
+	v.regroup()
+	return nil
+}
+
+// loader reconciles the stored progress of a stream with its ruleset.
+type loader struct {
+	*evaluator
+	set    *ruleset
+	stream store.Stream
+	status store.Standing
+	cursor uint64 // the new shared cursor
+
+	members    []*activeRule
+	anySynced  bool // at least one member stays synced
+	updates    []store.RuleProgress
+	reaction   store.Reaction
+	stateBytes int // estimated size of the initial states in updates
+}
+
+func (l *loader) reconcile(ctx context.Context) error {
+	l.reaction = store.Reaction{Ref: l.ref, Revision: l.set.revision}
+	rows := make(map[string]store.Progress, len(l.status.Rules))
+	for _, row := range l.status.Rules {
+		rows[row.Rule] = row.Progress
+	}
+	for _, rule := range l.set.streams[l.ref.Name] {
+		row, seen := rows[rule.Name]
+		if rule.Archived {
+			continue
+		}
+		delete(rows, rule.Name)
+		if !rule.active() || l.engine.corruption(l.ref, rule.Name, rule.Version) != nil {
+			l.pause(rule.Name, row)
+		} else if err := l.activate(ctx, rule, row, seen); err != nil {
+			return err
+		}
+	}
+	for name, row := range rows {
+		if rule := l.set.rules[name]; rule != nil && rule.err != nil {
+			l.pause(name, row) // unparsable, so its streams are unknown
+		} else {
+			l.retire(name, row)
+		}
+	}
+	return l.write(ctx)
+}
+
+// pause detaches a rule from the shared cursor.
+func (l *loader) pause(rule string, row store.Progress) {
+	if row.InStep {
+		now := row
+		now.InStep = false
+		l.updates = append(l.updates, store.RuleProgress{Rule: rule, Was: row, Now: now})
+	}
+}
+
+// retire drops the state of a rule that no longer applies to the stream.
+func (l *loader) retire(rule string, row store.Progress) {
+	if row.Definition != store.RetiredDefinition {
+		now := store.Progress{Cursor: row.Cursor, Generation: row.Generation, Definition: store.RetiredDefinition}
+		l.updates = append(l.updates, store.RuleProgress{Rule: rule, Was: row, Now: now, DropStates: true})
+	}
+}
+
+// activate adds a rule to the members. A new rule gets its start position, and a changed
+// one is reset.
+func (l *loader) activate(ctx context.Context, rule *version, row store.Progress, seen bool) error {
+	m := &activeRule{version: rule, stored: row, state: newStateCache(l.evaluator, &rule.spec), warnings: &rule.statusIn(l.ref.Name).warnings}
+	m.progress = rules.Progress{
+		Cursor: row.Cursor, Generation: int(row.Generation), Definition: row.Definition, SilentThrough: row.SilentThrough,
+	}
+	l.members = append(l.members, m)
+	update := store.RuleProgress{Rule: rule.Name, Was: row}
+	switch {
+	case !seen:
+		start, err := l.start(ctx, rule)
+		if err != nil {
+			return err
+		}
+		m.progress = rule.spec.Begin(start.Cursor)
+		m.progress.SilentThrough = start.SilentThrough
+		states, err := l.arm(ctx, rule, 0)
+		if err != nil {
+			return err
+		}
+		update.States, err = encodeStates(rule.Name, maps.Keys(states), states)
+		if err != nil {
+			return err
+		}
+	case rule.spec.Changed(m.progress):
+		states, err := l.restart(ctx, m)
+		if err != nil {
+			return err
+		}
+		update.DropStates = true
+		update.States = states
+	default:
+		l.anySynced = l.anySynced || row.InStep
+	}
+	l.updates = append(l.updates, update)
+	return nil
+}
+
+// restart resets a rule whose condition has changed or whose state is lost, and returns its
+// initial states.
+func (l *loader) restart(ctx context.Context, m *activeRule) (states []store.ScopeState, err error) {
+	r := reset{engine: l.engine, stream: l.stream, rule: m.version, was: m.stored, size: l.stateBytes}
+	r.stream.Head = l.status.Head
+	reason := reasonChanged
+	switch {
+	case r.was.Definition == store.LostDefinition && r.keepsStates():
+		reason = reasonReplayed
+		err = r.recover(ctx)
+		l.stateBytes = r.size
+	case r.was.Definition == store.LostDefinition:
+		reason = reasonReplayed
+		r.progress = m.spec.Rebuild(m.progress, 0, r.was.SilentThrough)
+		r.states, err = l.arm(ctx, m.version, 0)
+	case m.isState():
+		err = r.change(ctx)
+		l.stateBytes = r.size
+	default:
+		r.progress = m.spec.Reset(m.progress, l.status.Head)
+		r.states, err = l.arm(ctx, m.version, l.status.Head)
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	m.progress = r.progress
+	return r.record(&l.reaction, reactor, reason)
+}
+
+// start returns the initial progress of a new rule: the beginning of a stream created
+// after it, or else the position that its start setting selects.
+func (l *loader) start(ctx context.Context, rule *version) (begin rules.Progress, err error) {
+	if l.missing {
+		return begin, nil
+	}
+	return historyReader{l.engine.store}.start(ctx, l.stream, rule)
+}
+
+// start returns the progress with which a rule has begun in an existing stream.
+func (h historyReader) start(ctx context.Context, stream store.Stream, rule *version) (rules.Progress, error) {
+	list, err := h.versions(ctx, stream.Ref, rule.Name)
+	if err != nil {
+		return rules.Progress{}, err
+	}
+	first, _, err := h.firstGeneration(ctx, stream, sinceArchived(list))
+	return first.Progress, err
+}
+
+// sinceArchived returns the versions after the last archived one. For a rule without progress in
+// a stream, the earlier versions never evaluated it.
+func sinceArchived(list []versionInfo) []versionInfo {
+	for i, e := range slices.Backward(list) {
+		if e.archived {
+			return list[i+1:]
+		}
+	}
+	return list
+}
+
+// write commits the progress that changed.
+func (l *loader) write(ctx context.Context) error {
+	l.cursor = l.status.Cursor
+	if !l.anySynced {
+		l.fastForward()
+	}
+	byName := make(map[string]*activeRule, len(l.members))
+	for _, m := range l.members {
+		byName[m.Name] = m
+	}
+	for _, update := range l.updates {
+		if m := byName[update.Rule]; m != nil {
+			update.Now = m.storedProgress(l.cursor)
+		}
+		if update.Now != update.Was || update.DropStates {
+			l.reaction.Rules = append(l.reaction.Rules, update)
+		}
+	}
+	if len(l.reaction.Rules) == 0 && l.cursor == l.status.Cursor {
+		return nil
+	}
+	l.reaction.Stream = &store.StreamProgress{Was: l.status.Cursor, Now: l.cursor}
+	if _, err := l.engine.store.React(ctx, l.reaction); err != nil {
+		return fmt.Errorf("updating rule progress: %w", err)
+	}
+	return nil
+}
+
+// fastForward moves the shared cursor to the nearest rule ahead of it. It is called if no
+// rule is synced, so none needs the events in between.
+func (l *loader) fastForward() {
+	ahead := uint64(never)
+	for _, m := range l.members {
+		if m.progress.Cursor > l.cursor {
+			ahead = min(ahead, m.progress.Cursor)
+		}
+	}
+	if ahead != never {
+		l.cursor = ahead
+	}
+}
+
+// regroup partitions the rules into synced and unsynced after a commit, and drops their
+// caches if these exceed maxCachedState.
+func (v *evaluator) regroup() {
+	size, changed := 0, false
+	all := slices.Concat(v.synced.members, v.unsynced)
+	var synced, unsynced []*activeRule
+	for _, m := range all {
+		was := m.stored.InStep
+		m.stored = m.storedProgress(v.cursor)
+		changed = changed || m.stored.InStep != was
+		if m.stored.InStep {
+			synced = append(synced, m)
+		} else {
+			unsynced = append(unsynced, m)
+		}
+		size += m.state.size
+	}
+	if size > maxCachedState {
+		for _, m := range all {
+			m.state.reset()
+		}
+	}
+	if changed || len(synced) != len(v.synced.members) {
+		slices.SortFunc(synced, func(a, b *activeRule) int { return compareRules(a.version, b.version) })
+		v.synced = newGroup(synced)
+	}
+	slices.SortFunc(unsynced, func(a, b *activeRule) int { return compareRules(a.version, b.version) })
+	v.unsynced = unsynced
+}

@@ -1,0 +1,132 @@
+package engine
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+
+	"hearth/relay/automation"
+	"hearth/relay/automation/rules"
+)
+
+// keepsStates reports whether a rule continues with its stored states after a repair. A replay
+// would repeat the start of a state. After a cut, which leaves the cursor at the head, it would also
+// repeat the deadlines that have fired in the lost events.
+func (r *reset) keepsStates() bool {
+	return r.rule.isState() || r.rule.isAbsence() && r.was.Cursor > 0
+}
+
+// recover continues a rule with the states that a repair has left. They may name lost events.
+func (r *reset) recover(ctx context.Context) error {
+	r.progress = r.rule.spec.Rebuild(r.previous(), r.was.Cursor, r.was.SilentThrough)
+	stored := make(map[string]*rules.State)
+	err := r.eachState(ctx, func(key string, s *rules.State) { stored[key] = s })
+	if err != nil {
+		return err
+	}
+
+	if r.rule.isState() {
+		return r.recoverHeld(ctx, stored)
+	}
+	return r.recoverAbsence(ctx, stored)
+}
+
+// isLost reports whether the last event of a state is past the cut.
+func (r *reset) isLost(s *rules.State) bool {
+	return len(s.Members) > 0 && s.Members[0].Seq > r.was.SilentThrough
+}
+
+// recoverHeld keeps each active state, so that the next report can end it. A wait ends with its report.
+func (r *reset) recoverHeld(ctx context.Context, stored map[string]*rules.State) error {
+	now, err := historyReader{r.engine.store}.eventTime(ctx, r.stream.Ref, r.stream.Head)
+	if err != nil {
+		return err
+	}
+
+	if r.was.Cursor == 0 {
+		if err := r.addStarted(ctx, stored); err != nil {
+			return err
+		}
+	}
+
+	through := r.was.SilentThrough
+	for _, key := range slices.Sorted(maps.Keys(stored)) {
+		s := stored[key]
+		if r.isLost(s) {
+			s.Members[0].Seq = through
+			*s = rules.State{Scope: s.Scope, Members: s.Members, Chain: s.Chain, Active: s.Active, Began: min(s.Began, through), Unfired: s.Unfired}
+		}
+		if r.rule.spec.CarriedKey(s) == key && s.Carry(through, now.UnixMicro(), false) {
+			r.keep(key, s)
+		}
+	}
+	return nil
+}
+
+// addStarted adds an active state for each lost scope whose last firing in the log is a start. The
+// replay then continues from that report.
+func (r *reset) addStarted(ctx context.Context, stored map[string]*rules.State) error {
+	started := make(map[string]*rules.State)
+	head := r.stream.Head
+	err := historyReader{r.engine.store}.search(ctx, r.stream.Ref, head-min(head, scanLimit(r.stream)), head, func(e *envelope) error {
+		if e.Type != ruleFired {
+			return nil
+		}
+		var fired struct {
+			automation.RuleFired
+			Scope rules.Object `json:"scope"`
+		}
+		if err := json.Unmarshal(e.text, &fired); err != nil {
+			return fmt.Errorf("decoding event %d: %w", e.Seq, err)
+		}
+		if fired.Rule != r.rule.Name || fired.Active == nil || len(fired.Matched) != 1 {
+			return nil
+		}
+
+		started[fired.ScopeKey] = &rules.State{Scope: fired.Scope, Active: *fired.Active, Members: []rules.Member{{Seq: fired.Matched[0], TS: e.TS}}}
+		return nil
+	})
+
+	for key, s := range started {
+		if s.Active && stored[key] == nil {
+			stored[key] = s
+		}
+	}
+	return err
+}
+
+// recoverAbsence keeps the stored deadlines. If the last match of a scope is lost, its latest
+// remaining match stands in. A scope without a state has fired, unless that match is recent.
+func (r *reset) recoverAbsence(ctx context.Context, stored map[string]*rules.State) error {
+	history := historyReader{r.engine.store}
+	states, err := history.rearm(ctx, r.stream, r.rule, r.was.SilentThrough, nil)
+	if err != nil {
+		return err
+	}
+	now, err := history.streamTime(ctx, r.stream, r.engine.now())
+	if err != nil {
+		return err
+	}
+
+	maps.DeleteFunc(states, func(key string, s *rules.State) bool { return stored[key] == nil && s.Deadline <= now.UnixMicro() })
+	for key, s := range stored {
+		if r.isLost(s) {
+			s.Members = nil
+			if remaining := states[key]; remaining != nil {
+				s.Members = remaining.Members
+			}
+		}
+
+		states[key] = s
+		if s.Deadline != 0 && len(s.Members) == 0 && !r.rule.absence().FromSave {
+			delete(states, key) // a firing needs an event
+		}
+	}
+
+	for _, key := range slices.Sorted(maps.Keys(states)) {
+		r.keep(key, states[key])
+	}
+	return nil
+}

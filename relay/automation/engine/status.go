@@ -1,0 +1,218 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"hearth/relay/automation"
+	"hearth/relay/automation/rules"
+	"hearth/relay/store"
+)
+
+// maxActiveKeys limits the scopes that [automation.ActiveScopes] lists.
+const maxActiveKeys = 20
+
+// streamStatus is the in-memory status of a rule version in one stream.
+type streamStatus struct {
+	warnings warningLog
+	recall   sync.Once                 // see Engine.recallWarnings
+	savedAt  atomic.Pointer[time.Time] // cached by historyReader.savedAt
+}
+
+func (v *version) statusIn(stream string) *streamStatus {
+	s, ok := v.statuses.Load(stream)
+	if !ok {
+		s, _ = v.statuses.LoadOrStore(stream, &streamStatus{warnings: warningLog{fields: v.spec.NewFieldCheck()}})
+	}
+	return s.(*streamStatus)
+}
+
+// Warn records a warning about the event at seq for [Engine.RuleHealth].
+func (e *Engine) Warn(ctx context.Context, ref store.Ref, rule string, seq uint64, warning string) error {
+	set, err := e.current(ctx, ref.Space)
+	if err != nil {
+		return err
+	}
+	if v := set.rules[rule]; v != nil {
+		v.statusIn(ref.Name).warnings.set(seq, warning)
+	}
+	return nil
+}
+
+// RuleHealth implements [automation.RuleOperator].
+func (e *Engine) RuleHealth(ctx context.Context, ref store.Ref, rule string, lastFired time.Time) (health automation.RuleHealth, err error) {
+	set, err := e.current(ctx, ref.Space)
+	if err != nil {
+		return health, err
+	}
+	v := set.rules[rule]
+	if v == nil || v.Archived {
+		return health, nil
+	}
+
+	var lastReport time.Time
+	health.Active, lastReport, err = e.activeScopes(ctx, ref, v)
+	if err != nil || !v.active() {
+		return health, err
+	}
+
+	health.Warning, err = e.warning(ctx, ref, v, lastFired, lastReport)
+	if err != nil || !v.spec.Waits() {
+		return health, err
+	}
+
+	next, err := e.store.DueStates(ctx, ref, rule, time.UnixMicro(never), 1)
+	if err != nil {
+		return health, fmt.Errorf("reading deadlines: %w", err)
+	}
+	if len(next) > 0 {
+		health.Due = e.wallTime(ref, next[0].Deadline)
+	}
+	switch {
+	case v.isState():
+	case len(next) > 0:
+		health.Absence = automation.AbsenceArmed
+	default:
+		health.Absence, err = e.unarmedStatus(ctx, ref, v, lastFired)
+	}
+	return health, err
+}
+
+// activeScopes returns the scopes of a state rule that have started and not ended, or nil. It also
+// returns the time of the newest report in any state.
+func (e *Engine) activeScopes(ctx context.Context, ref store.Ref, v *version) (active *automation.ActiveScopes, lastReport time.Time, err error) {
+	if !v.isState() {
+		return nil, time.Time{}, nil
+	}
+
+	var scopes automation.ActiveScopes
+	var newest int64
+	err = e.store.EachState(ctx, ref, v.Name, func(stored store.ScopeState) bool {
+		var s rules.State
+		_ = json.Unmarshal(stored.State, &s) // the evaluator reports corrupt state
+		if len(s.Members) > 0 {
+			newest = max(newest, s.Members[0].TS)
+		}
+		if !s.Active && s.Owed == nil {
+			return true
+		}
+
+		scopes.Count++
+		if len(scopes.Keys) < maxActiveKeys {
+			scopes.Keys = append(scopes.Keys, stored.Scope)
+		}
+		return true
+	})
+	if err != nil {
+		return nil, time.Time{}, fmt.Errorf("reading states: %w", err)
+	}
+
+	if scopes.Count > 0 {
+		active = &scopes
+	}
+	return active, time.UnixMicro(newest), nil
+}
+
+// warning returns the warning of an enabled rule, or "". The relay forgets at a restart that the
+// rule has found its fields, but a firing or a report since the last edit of the condition proves it.
+func (e *Engine) warning(ctx context.Context, ref store.Ref, v *version, lastFired, lastReport time.Time) (string, error) {
+	proof := lastFired
+	if v.spec.Waits() { // it can also fire for a report from before the edit
+		proof = lastReport
+	}
+
+	status := v.statusIn(ref.Name)
+	log := &status.warnings
+	if _, refutable := log.latest(); refutable || v.isState() {
+		status.recall.Do(func() { e.recallWarnings(ctx, ref, v) })
+	}
+
+	if _, refutable := log.latest(); refutable {
+		saved, err := historyReader{e.store}.savedAt(ctx, ref, v)
+		if err != nil {
+			return "", err
+		}
+		if proof.After(saved) {
+			log.confirmStart()
+		}
+	}
+
+	warning, _ := log.latest()
+	return cmp.Or(warning, firstWarning(v.spec.Warnings)), nil
+}
+
+// Limits of recallWarnings. They keep the first status quick, and let a rare fault be forgotten.
+const (
+	maxRecalledEvents = 5000
+	maxRecalledAge    = 7 * 24 * time.Hour
+)
+
+// recallWarnings adds recent events to a rule's warnings. Otherwise a restart or an edit would hide
+// a state's warning until the next report, which a sensor may send only at a change. And the first
+// event of another device would make the fields of a right rule look wrong.
+//
+// The other events can only refute a warning: those before the rule's start, and all events of
+// a rule that is not a state.
+func (e *Engine) recallWarnings(ctx context.Context, ref store.Ref, v *version) {
+	stream, err := e.store.Stream(ctx, ref)
+	if err != nil || stream.Kind != store.Events {
+		return
+	}
+
+	start, err := historyReader{e.store}.start(ctx, stream, v)
+	if err != nil {
+		return
+	}
+
+	from := stream.Head - min(stream.Head, maxRecalledEvents)
+	oldest := e.now().Add(-maxRecalledAge).UnixMicro()
+	sim := simulation{version: v, progress: v.spec.Begin(from), maxDepth: rules.NoDepth}
+	log := &v.statusIn(ref.Name).warnings
+
+	sc := scanner{store: e.store, ref: ref}
+	_ = sc.scan(ctx, from, stream.Head, func(event *envelope) error { // the evaluator reports unreadable events
+		if event.TS < oldest {
+			return nil
+		}
+		outcome, err := sim.step(event)
+		if !v.isState() || event.Seq <= start.Cursor {
+			outcome.Diagnostics.Warning = ""
+			outcome.Diagnostics.WrongType = ""
+		}
+		log.add(event, &outcome)
+		return err
+	})
+}
+
+// unarmedStatus returns the status of an absence rule without a deadline.
+func (e *Engine) unarmedStatus(ctx context.Context, ref store.Ref, v *version, lastFired time.Time) (string, error) {
+	saved, err := historyReader{e.store}.savedAt(ctx, ref, v)
+	if err != nil || !lastFired.Before(saved) {
+		return automation.AbsenceOverdue, err
+	}
+
+	var first rules.State
+	err = e.store.EachState(ctx, ref, v.Name, func(stored store.ScopeState) bool {
+		return json.Unmarshal(stored.State, &first) != nil
+	})
+	if first.Overdue {
+		return automation.AbsenceOverdue, err
+	}
+	return automation.AbsenceWaiting, err
+}
+
+// wallTime converts a deadline in a stream to the wall clock.
+func (e *Engine) wallTime(ref store.Ref, deadline time.Time) time.Time {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	at := deadline.UnixMicro()
+	if v := e.evaluators[ref]; v != nil {
+		at = v.wallTime(at)
+	}
+	return time.UnixMicro(at).UTC()
+}

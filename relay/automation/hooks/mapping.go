@@ -1,0 +1,165 @@
+package hooks
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"fmt"
+	"mime"
+	"net/http"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/go-json-experiment/json/jsontext"
+
+	"hearth/internal/base/escape"
+	"hearth/relay/admin"
+	"hearth/relay/automation"
+	"hearth/relay/store"
+)
+
+// gitHubEvent is the header with the event type of GitHub and Gitea. Their forms hold the JSON
+// in the field "payload".
+const gitHubEvent = "X-Github-Event"
+
+// maxWithCopies is the largest event, in bytes, that repeats its body in another form. A type's
+// schema cannot validate a larger one.
+const maxWithCopies = 2 << 20
+
+// request holds the parts of an HTTP request that determine its events.
+type request struct {
+	signal    signal
+	header    http.Header
+	query     string
+	body      []byte
+	truncated bool // body is the end of a longer one
+	noCopies  bool // omit the other forms of the body
+}
+
+// message holds the parts of a request that become one event.
+type message struct {
+	payload
+	header     http.Header // nil for a structured CloudEvent, which is self-contained
+	query      []byte      // JSON object, or nil
+	attributes []byte      // JSON object of CloudEvents attributes, or nil
+}
+
+// mapRequest converts a request to events. They do not alias its body. Errors are returned as
+// a *automation.Rejection.
+func mapRequest(spec *admin.HookSpec, r *request) ([]automation.NewEvent, error) {
+	messages, err := splitRequest(r)
+	if err != nil {
+		return nil, err
+	}
+	events := make([]automation.NewEvent, len(messages))
+	for i := range messages {
+		if events[i], err = messages[i].event(spec, r); err != nil {
+			return nil, err
+		}
+	}
+	return events, nil
+}
+
+func splitRequest(r *request) ([]message, error) {
+	c := parseContentType(r.header.Get("Content-Type"))
+	p, err := decodePayload(c, r.body)
+	if err != nil {
+		return nil, err
+	}
+	if c.isCloudEvents() && !p.invalid {
+		return splitCloudEvents(p.data)
+	}
+
+	if c.media == formType && r.header.Get(gitHubEvent) != "" {
+		if value := jsontext.Value(field(p.data, "payload")); value.IsValid() {
+			p.embedded = value
+			p.source = nil // a third copy
+		}
+	}
+
+	m := message{payload: p, header: r.header, attributes: binaryAttributes(r.header)}
+	m.query, err = decodeForm(r.query)
+	if m.data == nil {
+		m.data, m.query = m.query, nil
+	}
+	return []message{m}, err
+}
+
+func (m *message) event(spec *admin.HookSpec, r *request) (automation.NewEvent, error) {
+	name := m.find("type", gitHubEvent, spec.TypeField, spec.TypeHeader)
+	id := r.signal.eventID(m.find("id", "X-Github-Delivery", spec.IDField, spec.IDHeader))
+
+	o := make(object, 0, len(m.data)+len(m.attributes)+64)
+	o.addText("type", r.signal.eventType(cmp.Or(eventType(name), spec.Type)))
+	o.add("exit_status", r.signal.exitStatus)
+	m.addTo(&o)
+	if r.truncated {
+		o.add("truncated", []byte("true"))
+	}
+	o.add("query", m.query)
+	o.addText("title", unescape(cmp.Or(m.header.Get("Title"), m.header.Get("X-Title")), titleDecoder.DecodeHeader))
+	o.add("cloudevent", m.attributes)
+
+	if event, ok := m.withCopies(o); ok && !r.noCopies {
+		return automation.NewEvent{Event: event, ID: id}, nil
+	}
+	p, err := automation.DecodePublication(o.close()) // removes white space and limits nesting
+	if err != nil {
+		return automation.NewEvent{}, err
+	}
+	return automation.NewEvent{Event: p.Events[0].Event, ID: id}, nil
+}
+
+// withCopies completes the open event o with the other forms of the body. It fails if there
+// are none, or if they make the event too large or too deep. It does not change o.
+func (m *message) withCopies(o object) (_ automation.Event, ok bool) {
+	if m.source == nil && m.embedded == nil {
+		return automation.Event{}, false
+	}
+
+	o = slices.Clone(o)
+	o.addText("body", string(m.source))
+	o.add("payload", m.embedded)
+	p, err := automation.DecodePublication(o.close())
+	if err != nil || len(p.Events[0].Event.JSON) > maxWithCopies {
+		return automation.Event{}, false
+	}
+	return p.Events[0].Event, true
+}
+
+// titleDecoder reads RFC 2047, with which senders put non-ASCII text into a header.
+var titleDecoder mime.WordDecoder
+
+// find returns the first value that the message has in these places, or "".
+func (m *message) find(attribute, standardHeader, path, header string) string {
+	return cmp.Or(
+		field(m.attributes, attribute), m.header.Get(standardHeader),
+		field(m.data, path), field(m.query, path), m.header.Get(header),
+	)
+}
+
+// eventType makes a sender's type valid. A refusal would lose the event, because the owner
+// can rarely change what a sender calls it.
+func eventType(name string) string {
+	name = strings.TrimSpace(strings.Map(func(r rune) rune {
+		if unicode.IsControl(r) {
+			return ' '
+		}
+		return r
+	}, name))
+	if len(name) > automation.MaxTypeName {
+		name = strings.TrimSpace(escape.Truncate(name, automation.MaxTypeName))
+	}
+	if automation.IsReservedType(name) {
+		return "hook." + name
+	}
+	return name
+}
+
+// eventID replaces an invalid ID with its hash, which still detects a redelivery.
+func eventID(id string) string {
+	if store.ValidID(id) {
+		return id
+	}
+	return fmt.Sprintf("sha256:%x", sha256.Sum256([]byte(id)))
+}

@@ -1,0 +1,188 @@
+package rules
+
+import (
+	"slices"
+	"strings"
+
+	"cel.dev/cel-go/common/ast"
+
+	"hearth/relay/automation/sender"
+)
+
+// moveToIs is the cure for a filter that drops the end of a state.
+const moveToIs = `move that test to "is", and add an "until" without it, as in the recipe "Motion light"`
+
+// warnOfReports warns if the filter of a state rule hides a start or an end, or if a state or an absence
+// mixes the reports of several senders. It sets r.outline, which checkDropped needs later.
+func (p node) warnOfReports(r *Rule) {
+	if !r.Waits() {
+		return
+	}
+	r.outline = outline(r.When.Filter)
+
+	h, isState := r.When.Pattern.(Holds)
+	filter := p.child("when", nil, true).child("filter", nil, true)
+	if isState && slices.ContainsFunc(slices.Concat(conjuncts(r.When.Filter), conjuncts(r.outline)), h.hiddenBy) {
+		filter.warn("state", "must pass the reports that start the state and the reports that end it")
+	}
+	if isState && inputsOf(r.When.Filter).time {
+		filter.warn("state", "tests the time, so a state stays active if its end comes at another time; "+moveToIs)
+	}
+
+	if types := r.sharedTypes(); types != "" {
+		filter.warn("state", "%s", r.describeShared(types, "type"))
+	}
+}
+
+// conjuncts returns the filters that must all match for f to match.
+func conjuncts(f Filter) (parts []Filter) {
+	all, ok := f.(All)
+	if !ok {
+		return []Filter{f}
+	}
+	for _, part := range all.Of {
+		parts = append(parts, conjuncts(part)...)
+	}
+	return parts
+}
+
+// hiddenBy reports whether a filter is certain to keep the state from starting or from ending.
+func (p *Holds) hiddenBy(f Filter) bool {
+	if on, ok := f.(On); ok {
+		return !p.canCycle(on)
+	}
+	return Text(f.canonical()) == Text(p.Is.canonical())
+}
+
+// canCycle reports whether events of the given types can both start and end the state.
+func (p *Holds) canCycle(on On) bool {
+	all := on.types()
+	starts := all.intersect(p.Is.types())
+	if p.Until != nil {
+		return len(starts) > 0 && len(all.intersect(p.Until.types())) > 0
+	}
+	_, byType := p.Is.(On)
+	return len(starts) > 0 && (!byType || len(starts) < len(all))
+}
+
+// warnOfActive warns if the action at p reads the variable active, whose value cannot vary in r.
+func (p node) warnOfActive(r *Rule) {
+	h, isState := r.When.Pattern.(Holds)
+	if h.Fire == FireBoth || r.Then.Name == "worker" { // a worker's expressions are not evaluated
+		return
+	}
+
+	templates := p.child("params", r.Then.Params, true).templates()
+	i := slices.IndexFunc(templates, func(template node) bool { return slices.Contains(template.pathsWith("active"), "active") })
+	switch {
+	case i < 0:
+	case isState:
+		templates[i].warn("active", "active is always %t, because the rule fires only at the %s of the state; add fire: both to the pattern", h.Fire == FireStart, h.Fire)
+	default:
+		templates[i].warn("active", "active has a value only in a rule with the pattern state and fire: both")
+	}
+}
+
+// pathsWith returns the variables and dotted paths of the expressions in the string p that mention
+// a name.
+func (p node) pathsWith(name string) (paths []string) {
+	for _, tree := range p.expressionsWith(name) {
+		paths = append(paths, celPaths(tree)...)
+	}
+	return paths
+}
+
+// expressionsWith parses the expressions in the string p that contain part. It skips invalid
+// expressions, which the action refuses.
+func (p node) expressionsWith(part string) (trees []ast.Expr) {
+	text, _ := p.value.(string)
+	for {
+		_, text, _ = strings.Cut(text, ExpressionStart)
+		expression, rest, found := CutExpression(text)
+		if !found {
+			return trees
+		}
+		text = rest
+
+		if !strings.Contains(expression, part) || runeCount(expression) > MaxExpression {
+			continue
+		}
+		if tree := filterLanguage.parse(expression); tree != nil {
+			trees = append(trees, tree)
+		}
+	}
+}
+
+// checkOverlap warns if a report that passes Until also passes Is, as with swapped limits.
+func (p *Holds) checkOverlap(e *Envelope) {
+	probe := *e // keeps the diagnostics and the budget of e
+	if result, err := p.Is.test(&probe); result == isTrue && err == nil {
+		e.warn("the report passes both is and until, so its repeats start and end the state in turn")
+	}
+}
+
+// checkDropped warns if the envelope, which the filter has dropped, would end an active scope.
+func (v *evaluation) checkDropped(p *Holds) error {
+	probe := *v.envelope // keeps the diagnostics and the budget of the envelope
+	if result, err := p.test(&probe, true); result != isTrue || err != nil {
+		return nil //nolint:nilerr // the filter has spared the rule this failure
+	}
+
+	cause := droppingPart(v.rule.outline, &probe)
+	if cause == nil {
+		return nil
+	}
+
+	key, err := v.rule.scopeKey(&probe)
+	if err != nil {
+		return nil //nolint:nilerr // the envelope belongs to no scope
+	}
+	s, err := v.memory.Load(key)
+	if s == nil || !s.Active || s.Since != 0 {
+		return err
+	}
+
+	v.envelope.warn("the filter dropped a report that would end the state, because %s; %s; if the test selects a sender, add its field to the scope instead",
+		mismatch(cause, &probe), moveToIs)
+	return nil
+}
+
+// droppingPart returns the part of f that rejects the envelope, which does not match f. It returns
+// nil if f probably rejects the envelope on purpose.
+func droppingPart(f Filter, e *Envelope) (cause Filter) {
+	switch f := f.(type) {
+	case nil: // the rule was not parsed
+	case All:
+		for _, part := range slices.Backward(f.Of) {
+			if ok, _ := part.matches(e); ok {
+				continue
+			}
+			if cause = droppingPart(part, e); cause == nil {
+				return nil
+			}
+		}
+	case Any:
+		for _, part := range f.Of {
+			if cause := droppingPart(part, e); cause != nil {
+				return cause
+			}
+		}
+	default:
+		if !dropsOnPurpose(f, e.Event) {
+			return f
+		}
+	}
+	return cause
+}
+
+// dropsOnPurpose reports whether f probably rejects the event because another sender has
+// published it, or because its sensor is offline.
+func dropsOnPurpose(f Filter, e *Event) bool {
+	return slices.ContainsFunc(inputsOf(f).fields, func(field string) bool {
+		value, _, _ := e.field(field) // an unreadable field has no value
+		selectsSender := sender.IsField(field) && !isStateWord(value) && !slices.ContainsFunc(literals(f), isStateWord)
+		return selectsSender || isOffline(value)
+	})
+}
+
+func isStateWord(v any) bool { return kindOf(v) != "" && !sender.IsName(plainText(v)) }

@@ -1,0 +1,32 @@
+package main
+
+import (
+	"regexp"
+	"strings"
+	"sync"
+
+	"github.com/invopop/jsonschema"
+
+	"hearth/internal/base/escape"
+)
+
+// Markup that is removed from descriptions: references to the docs, and doc links.
+var (
+	reference = regexp.MustCompile(`\s\(docs/[^)]*\)`)
+	link      = regexp.MustCompile(`\[(\w+)\]`)
+)
+
+// goComments returns the comments on types and fields in the parent of the working
+// directory.
+var goComments = sync.OnceValues(func() (map[string]string, error) {
+	var r jsonschema.Reflector
+	if err := r.AddGoComments("hearth/relay/automation/schemas", "..", jsonschema.WithFullComment()); err != nil {
+		return nil, err
+	}
+	for name, comment := range r.CommentMap {
+		comment = reference.ReplaceAllString(comment, "")
+		comment = link.ReplaceAllString(comment, "$1")
+		r.CommentMap[name] = escape.Sentence(strings.Join(strings.Fields(comment), " "))
+	}
+	return r.CommentMap, nil
+})
