@@ -236,13 +236,13 @@ linters:
           deny: [{pkg: hearth}, {pkg: io/fs}, {pkg: net$}, {pkg: os}, {pkg: syscall}]
         storage:
           list-mode: lax
-          files: ["${config-path}/relay/store/**", "${config-path}/relay/access/**", "${config-path}/relay/archive/**", "${config-path}/relay/backup/**", "${config-path}/relay/notify/**", "!$test", "!**/sqlitetest/**"]
-          allow: [hearth/internal, hearth/relay/archive$, hearth/relay/durable$, hearth/relay/internal/blobstore$, hearth/relay/protocol$, hearth/relay/store$]
+          files: ["${config-path}/relay/store/**", "${config-path}/relay/access/**", "${config-path}/relay/store/archive/**", "${config-path}/relay/backup/**", "${config-path}/relay/store/**", "!$test", "!**/sqlitetest/**"]
+          allow: [hearth/internal, hearth/relay/store/archive$, hearth/relay/durable$, hearth/relay/store/blobstore$, hearth/relay/protocol$, hearth/relay/store$]
           deny: [{pkg: hearth}]
         services:
           list-mode: lax
           files: ["${config-path}/relay/automation/**", "${config-path}/relay/streamhttp/**", "${config-path}/relay/adminhttp/**", "!$test"]
-          allow: [hearth/internal, hearth/relay/access$, hearth/relay/admin$, hearth/relay/admin/render$, hearth/relay/guard$, hearth/relay/internal/blobstore$, hearth/relay/internal/httpkit$, hearth/relay/automation/outbox$, hearth/relay/notify$, hearth/relay/protocol$, hearth/relay/automation, hearth/relay/store$]
+          allow: [hearth/internal, hearth/relay/access$, hearth/relay/admin$, hearth/relay/admin/render$, hearth/relay/guard$, hearth/relay/store/blobstore$, hearth/relay/internal/httpkit$, hearth/relay/automation/outbox$, hearth/relay/store$, hearth/relay/protocol$, hearth/relay/automation, hearth/relay/store$]
           deny: [{pkg: hearth}]
         transport-free:
           list-mode: lax

@@ -19,8 +19,8 @@ import (
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
 	"hearth/relay/admin"
-	"hearth/relay/archive"
 	"hearth/relay/durable"
+	"hearth/relay/store/archive"
 )
 
 // archiveSuffix is the default file extension of an export.

@@ -8,7 +8,7 @@ import (
 	"hearth/app/internal/config"
 	"hearth/app/internal/remote"
 	"hearth/app/internal/terminal"
-	"hearth/internal/data/datafolder"
+	"hearth/relay/datafolder"
 )
 
 // noteFolder precedes every command. It warns if the data folder may not hold the data that the user expects.

@@ -17,9 +17,9 @@ import (
 	"hearth/app/internal/terminal"
 	"hearth/internal/base/cause"
 	"hearth/internal/base/version"
-	"hearth/internal/data/datafolder"
 	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
+	"hearth/relay/datafolder"
 )
 
 type statusCommand struct {

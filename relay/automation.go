@@ -20,8 +20,8 @@ import (
 	"hearth/relay/automation/engine"
 	"hearth/relay/automation/outbox"
 	"hearth/relay/automation/runs"
+	"hearth/relay/datafolder"
 	"hearth/relay/guard"
-	"hearth/relay/internal/datadir"
 	"hearth/relay/internal/systemevents"
 	"hearth/relay/store"
 )
@@ -67,7 +67,7 @@ func (r *Relay) initAutomation(pages guard.Room) {
 	a.service = automation.New(automation.Options{
 		Store: r.eventStore(), Hub: r.hub, Pages: pages, Caused: r.systemEvents.ReportCause, Moves: r.systemEvents, Fetched: r.fetches.Note,
 	})
-	a.inbox = systemevents.NewInbox(r.store, filepath.Join(r.dir, datadir.AlertsFile), r.hub.Nudge)
+	a.inbox = systemevents.NewInbox(r.store, filepath.Join(r.dir, datafolder.AlertsFile), r.hub.Nudge)
 	a.settings.Store(&r.options.Automations.Actions)
 	a.actions = actions.New(actions.Options{
 		Log: r.store, Publish: a.service, Notify: a.notify, Warn: r.warnRule, Settings: a.actionSettings,
@@ -88,7 +88,7 @@ func (r *Relay) initAutomation(pages guard.Room) {
 	engineOptions := engine.Options{
 		Store: r.store, Hub: r.hub, Now: clock.Now, Logger: r.options.Logger, Actions: a.actions,
 		PreviewAlert: withoutSecrets.PreviewAlert,
-		Restored:     datadir.RestoreTime(r.dir, r.options.Logger),
+		Restored:     datafolder.RestoreTime(r.dir, r.options.Logger),
 		Fired:        func() { a.runs.Wake() },
 		Changed: func(string) {
 			a.hasRules.Store(true)

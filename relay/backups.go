@@ -8,11 +8,12 @@ import (
 	"slices"
 
 	"hearth/internal/data/diskspace"
-	"hearth/relay/archive"
+	"hearth/relay/access"
 	"hearth/relay/backup"
-	"hearth/relay/internal/blobstore"
-	"hearth/relay/internal/datadir"
-	"hearth/relay/internal/transfer"
+	"hearth/relay/datafolder"
+	"hearth/relay/maintenance"
+	"hearth/relay/store/archive"
+	"hearth/relay/store/blobstore"
 	"hearth/relay/store/sqlite"
 )
 
@@ -26,25 +27,25 @@ func BackupFolder(dir string) string { return filepath.Join(dir, "backups") }
 // newBackupManagers returns the managers of a data folder's backups in a folder and in a bucket.
 // Only a running relay has changed and idle. Unless it is idle, its backups are throttled like
 // background verification.
-func newBackupManagers(dir string, source *sqlite.Reader, readKeys transfer.KeyReader, readHooks transfer.HookReader,
+func newBackupManagers(dir string, source *sqlite.Reader, readKeys maintenance.KeyReader, readHooks maintenance.HookReader,
 	blobs *blobstore.Service, id string, o Options, changed func(), idle func() bool,
 ) (local, offsite *backup.Manager) {
-	ownFiles := datadir.BackupFiles(dir)
+	ownFiles := maintenance.BackupFiles(dir)
 	m := backup.Maker{
 		Source: source, Relay: id, Version: o.Version, Free: func(folder string) uint64 { return availableBytes(dir, folder) },
-		Dir: dir, FolderID: func() (string, error) { return datadir.FolderID(dir) },
+		Dir: dir, FolderID: func() (string, error) { return datafolder.FolderID(dir) },
 		Blobs: blobs.Store, HoldBlobs: blobs.Hold,
-		AcceptedID: func() string { return datadir.AcceptedID(dir) },
+		AcceptedID: func() string { return access.AcceptedID(dir) },
 		Files: func(encrypted bool) ([]archive.File, error) {
 			files, err := ownFiles(encrypted)
 			if err != nil {
 				return nil, err
 			}
-			keys, err := transfer.BackUpKeys(context.Background(), readKeys)
+			keys, err := maintenance.BackUpKeys(context.Background(), readKeys)
 			if err != nil {
 				return nil, err
 			}
-			hooks, err := transfer.BackUpHooks(context.Background(), readHooks)
+			hooks, err := maintenance.BackUpHooks(context.Background(), readHooks)
 			return append(files, keys, hooks), err
 		},
 	}
@@ -70,7 +71,7 @@ func (r *Relay) backUpWithdrawal() {
 // availableBytes returns the disk space that backups may use in folder, or 0 if it is
 // unknown. On a disk of the relay, it leaves the reserve.
 func availableBytes(dir, folder string) uint64 {
-	free := datadir.FreeBytes(folder)
+	free := datafolder.FreeBytes(folder)
 	if free == 0 || !sharesDisk(dir, folder) {
 		return free
 	}
@@ -82,7 +83,7 @@ func availableBytes(dir, folder string) uint64 {
 
 // sharesDisk reports whether folder is on the disk of the data folder dir, of its database or of its blobs.
 func sharesDisk(dir, folder string) bool {
-	return slices.ContainsFunc([]string{".", datadir.DatabaseFile, datadir.BlobsDir}, func(name string) bool {
+	return slices.ContainsFunc([]string{".", datafolder.DatabaseFile, datafolder.BlobsDir}, func(name string) bool {
 		return diskspace.SameDisk(filepath.Join(dir, name), folder)
 	})
 }

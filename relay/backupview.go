@@ -14,8 +14,7 @@ import (
 	"hearth/relay/admin"
 	"hearth/relay/backup"
 	"hearth/relay/guard"
-	"hearth/relay/internal/transfer"
-	"hearth/relay/notify"
+	"hearth/relay/maintenance"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 	"hearth/relay/streamhttp"
@@ -40,9 +39,9 @@ type BackupView struct {
 	URL  string            // of the server
 	Keys map[string]string // access keys, by space
 
-	view     *transfer.View
+	view     *maintenance.View
 	download *backup.Download // nil for a file
-	hub      notify.Hub
+	hub      store.Hub
 	server   http.Server
 	observer viewObserver
 }
@@ -67,7 +66,7 @@ func (o Restore) View(ctx context.Context, dir string) (_ *BackupView, err error
 		}
 	}()
 
-	b := transfer.Backup{File: o.Source, Identities: o.Identities, Progress: o.Progress}
+	b := maintenance.Backup{File: o.Source, Identities: o.Identities, Progress: o.Progress}
 	if o.Bucket.URL == "" {
 		v.Source = o.Source.Name()
 	} else {
@@ -79,7 +78,7 @@ func (o Restore) View(ctx context.Context, dir string) (_ *BackupView, err error
 		b.Blobs = v.download.Blobs
 	}
 
-	v.view, err = transfer.OpenView(ctx, dir, b)
+	v.view, err = maintenance.OpenView(ctx, dir, b)
 	if v.download != nil {
 		v.download.Explain(ctx, err)
 	}

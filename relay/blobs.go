@@ -4,13 +4,13 @@ import (
 	"context"
 
 	"hearth/internal/data/diskspace"
-	"hearth/relay/internal/blobstore"
-	"hearth/relay/internal/transfer"
+	"hearth/relay/maintenance"
 	"hearth/relay/protocol"
+	"hearth/relay/store/blobstore"
 )
 
 // newBlobService returns the service for the blobs in live. The relay also starts without its store.
-func newBlobService(ctx context.Context, dir string, live *transfer.LiveBlobs, db blobstore.Database) *blobstore.Service {
+func newBlobService(ctx context.Context, dir string, live *maintenance.LiveBlobs, db blobstore.Database) *blobstore.Service {
 	disk := func() (free, total uint64) { return 0, 0 }
 	if files, ok := live.Store.(*blobstore.Directory); ok {
 		_ = files.RemoveTemp(ctx)
@@ -20,7 +20,7 @@ func newBlobService(ctx context.Context, dir string, live *transfer.LiveBlobs, d
 	return &blobstore.Service{
 		Store: live.Store, Database: db, Disk: disk,
 		Protected: func(ctx context.Context, s blobstore.Stream) (map[protocol.BlobID]bool, error) {
-			return transfer.ProtectedBlobs(ctx, dir, s)
+			return maintenance.ProtectedBlobs(ctx, dir, s)
 		},
 	}
 }

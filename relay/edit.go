@@ -10,10 +10,10 @@ import (
 	"hearth/relay/adminservice"
 	"hearth/relay/automation/hooks"
 	"hearth/relay/backup"
-	"hearth/relay/internal/datadir"
+	"hearth/relay/datafolder"
 	"hearth/relay/internal/keyring"
 	"hearth/relay/internal/systemevents"
-	"hearth/relay/internal/transfer"
+	"hearth/relay/maintenance"
 	"hearth/relay/store"
 	"hearth/relay/store/sqlite"
 )
@@ -21,13 +21,13 @@ import (
 // Edit calls edit with the stopped relay in dir, which it creates if needed. Unlike [Open],
 // whose errors it shares, it runs no automations and publishes no system events.
 func Edit(ctx context.Context, dir string, edit func(admin.StoppedEditor) error) (err error) {
-	lock, err := datadir.LockDatabase(ctx, dir)
+	lock, err := datafolder.LockDatabase(ctx, dir)
 	if err != nil {
 		return lockError(ctx, dir, err)
 	}
 	defer func() { err = errors.Join(err, lock.Close()) }()
 
-	if _, err := transfer.FinishRestore(dir); err != nil {
+	if _, err := maintenance.FinishRestore(dir); err != nil {
 		return err
 	}
 	s, err := openDatabase(ctx, dir, DatabaseMissing(dir), sqlite.Options{})
@@ -52,7 +52,7 @@ func Edit(ctx context.Context, dir string, edit func(admin.StoppedEditor) error)
 
 	editErr := edit(stoppedEditor{
 		Editor: adminservice.Editor{Keyring: keys, Registry: registry, Store: s},
-		Inbox:  systemevents.NewInbox(s, filepath.Join(dir, datadir.AlertsFile), func() {}),
+		Inbox:  systemevents.NewInbox(s, filepath.Join(dir, datafolder.AlertsFile), func() {}),
 		dir:    dir,
 	})
 	if !withdrawn {
@@ -74,7 +74,7 @@ type stoppedEditor struct {
 }
 
 func (e stoppedEditor) EraseStream(ctx context.Context, stream admin.StreamRef) error {
-	return transfer.Erase(ctx, e.dir, e.Store, store.Ref(stream))
+	return maintenance.Erase(ctx, e.dir, e.Store, store.Ref(stream))
 }
 
 func (e stoppedEditor) ReplaceCA(ctx context.Context) (admin.ReplacedCA, error) {

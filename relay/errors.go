@@ -5,10 +5,9 @@ import (
 	"errors"
 	"fmt"
 
-	"hearth/internal/data/datafolder"
 	"hearth/relay/admin"
 	"hearth/relay/backup"
-	"hearth/relay/internal/datadir"
+	"hearth/relay/datafolder"
 )
 
 // InUseError reports that another process has locked the data folder or its database.
@@ -22,7 +21,7 @@ func (e *InUseError) Error() string {
 
 // databaseInUseError is an [*InUseError] whose message names the linked database.
 type databaseInUseError struct {
-	*datadir.DatabaseInUseError
+	*datafolder.DatabaseInUseError
 	dir string
 }
 
@@ -46,7 +45,7 @@ func (e *FolderError) Unwrap() error { return e.Err }
 
 // lockError converts a failure to lock dir to this package's error types.
 func lockError(ctx context.Context, dir string, err error) error {
-	switch database, linked := errors.AsType[*datadir.DatabaseInUseError](err); {
+	switch database, linked := errors.AsType[*datafolder.DatabaseInUseError](err); {
 	case linked:
 		return databaseInUseError{DatabaseInUseError: database, dir: dir}
 	case errors.Is(err, datafolder.ErrInUse):

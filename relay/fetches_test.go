@@ -18,7 +18,7 @@ import (
 	"hearth/relay/admin/problem"
 	"hearth/relay/automation"
 	"hearth/relay/client"
-	"hearth/relay/internal/datadir"
+	"hearth/relay/datafolder"
 	"hearth/relay/internal/relaytest"
 )
 
@@ -219,7 +219,7 @@ func TestFetchesThatDoNotFitAreDropped(t *testing.T) {
 		f.get(f.header(), "/v1/streams/notes/entries")
 		f.Stop(t)
 
-		path := filepath.Join(f.dir, datadir.FetchesFile)
+		path := filepath.Join(f.dir, datafolder.FetchesFile)
 		data, err := os.ReadFile(path)
 		if err != nil {
 			t.Fatal(err)

@@ -1,7 +1,7 @@
 package relay
 
-import "hearth/relay/internal/datadir"
+import "hearth/relay/datafolder"
 
 // FolderID identifies an existing data folder. It changes when the folder is copied, moved or
 // restored elsewhere. The relay may be running or stopped.
-func FolderID(dir string) (string, error) { return datadir.FolderID(dir) }
+func FolderID(dir string) (string, error) { return datafolder.FolderID(dir) }

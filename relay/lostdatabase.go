@@ -6,21 +6,21 @@ import (
 	"path/filepath"
 
 	"hearth/internal/base/clock"
-	"hearth/relay/internal/datadir"
+	"hearth/relay/datafolder"
 	"hearth/relay/store/sqlite"
 )
 
 // openDatabase opens or creates the database in dir. missing is the earlier result of
 // [DatabaseMissing], and makes the relay warn of the loss.
 func openDatabase(ctx context.Context, dir string, missing bool, o sqlite.Options) (*sqlite.Store, error) {
-	db, err := sqlite.Open(ctx, filepath.Join(dir, datadir.DatabaseFile), o)
+	db, err := sqlite.Open(ctx, filepath.Join(dir, datafolder.DatabaseFile), o)
 	if err != nil || !missing {
 		return db, err
 	}
 
 	lineage, err := db.Lineage(context.WithoutCancel(ctx)) // the next start would not notice the loss
 	if err == nil {
-		err = datadir.RecordLoss(dir, datadir.Loss{Time: clock.Now(), Timeline: lineage[0].ID})
+		err = datafolder.RecordLoss(dir, datafolder.Loss{Time: clock.Now(), Timeline: lineage[0].ID})
 	}
 	if err != nil {
 		return nil, errors.Join(err, db.Close())
@@ -29,4 +29,4 @@ func openDatabase(ctx context.Context, dir string, missing bool, o sqlite.Option
 }
 
 // AcceptDatabaseLoss ends the warning that the relay in dir has started without its database.
-func AcceptDatabaseLoss(dir string) error { return datadir.ForgetLoss(dir) }
+func AcceptDatabaseLoss(dir string) error { return datafolder.ForgetLoss(dir) }

@@ -16,16 +16,16 @@ import (
 	"hearth/relay/adminservice"
 	"hearth/relay/automation/hooks"
 	"hearth/relay/backup"
+	"hearth/relay/datafolder"
 	"hearth/relay/guard"
-	"hearth/relay/internal/blobstore"
-	"hearth/relay/internal/datadir"
 	"hearth/relay/internal/fetches"
 	"hearth/relay/internal/keyring"
 	"hearth/relay/internal/sharing"
 	"hearth/relay/internal/systemevents"
 	"hearth/relay/internal/telemetry"
-	"hearth/relay/internal/transfer"
-	"hearth/relay/notify"
+	"hearth/relay/maintenance"
+	"hearth/relay/store"
+	"hearth/relay/store/blobstore"
 	"hearth/relay/store/sqlite"
 )
 
@@ -46,7 +46,7 @@ func Open(ctx context.Context, dir string, o Options) (_ *Relay, err error) {
 	}
 
 	r := &Relay{
-		dir: dir, options: o, hub: new(notify.Hub), token: access.NewOwnerToken(), started: time.Now(),
+		dir: dir, options: o, hub: new(store.Hub), token: access.NewOwnerToken(), started: time.Now(),
 		servers: make(map[net.Listener]*http.Server),
 	}
 	r.activity.started = r.started
@@ -64,7 +64,7 @@ func Open(ctx context.Context, dir string, o Options) (_ *Relay, err error) {
 		return nil, err
 	}
 
-	r.lock, err = datadir.LockDatabase(ctx, dir)
+	r.lock, err = datafolder.LockDatabase(ctx, dir)
 	if err != nil {
 		return nil, lockError(ctx, dir, err)
 	}
@@ -102,21 +102,21 @@ func (r *Relay) openStorage(ctx context.Context) error {
 	dir := r.dir
 	o := r.options
 
-	if _, err := transfer.FinishRestore(dir); err != nil {
+	if _, err := maintenance.FinishRestore(dir); err != nil {
 		return err
 	}
-	if err := datadir.CheckLinks(dir); err != nil {
+	if err := datafolder.CheckLinks(dir); err != nil {
 		return err
 	}
-	if err := transfer.RemoveSpool(dir); err != nil {
+	if err := maintenance.RemoveSpool(dir); err != nil {
 		return &FolderError{Dir: dir, Err: err}
 	}
 
-	_, err := datadir.FindDatabase(dir)
+	_, err := datafolder.FindDatabase(dir)
 	created := errors.Is(err, fs.ErrNotExist)
 	databaseMissing := DatabaseMissing(dir) // a new relay has no identity yet
 
-	r.identity, err = access.OpenIdentity(filepath.Join(dir, datadir.IdentityFile))
+	r.identity, err = access.OpenIdentity(filepath.Join(dir, datafolder.IdentityFile))
 	if err != nil {
 		return err
 	}
@@ -125,8 +125,8 @@ func (r *Relay) openStorage(ctx context.Context) error {
 		return err
 	}
 
-	r.systemEvents = systemevents.New(o.SystemEvents, func() uint64 { return datadir.DatabaseFreeBytes(dir) }, o.Logger)
-	storage := sqlite.Options{Publish: r.onCommit, Logger: o.Logger, Quotas: o.Quotas, DiskSpace: datadir.DatabaseDiskFunc(dir)}
+	r.systemEvents = systemevents.New(o.SystemEvents, func() uint64 { return datafolder.DatabaseFreeBytes(dir) }, o.Logger)
+	storage := sqlite.Options{Publish: r.onCommit, Logger: o.Logger, Quotas: o.Quotas, DiskSpace: datafolder.DatabaseDiskFunc(dir)}
 	r.store, err = openDatabase(ctx, dir, databaseMissing, storage)
 	if err != nil {
 		return err
@@ -135,14 +135,14 @@ func (r *Relay) openStorage(ctx context.Context) error {
 	if created && !databaseMissing {
 		o.Logger.Info("created a new relay", "data", dir, "id", r.ID())
 	}
-	datadir.AdoptID(dir, r.ID(), o.Logger)
+	access.AdoptID(dir, r.ID(), o.Logger)
 	for _, w := range adminservice.LossWarnings(ctx, dir, r.store.Reader) {
 		o.Logger.Warn("the database was missing, so the relay started empty", "advice", w.Advice)
 	}
 
-	r.liveBlobs = transfer.OpenBlobs(dir, r.store)
+	r.liveBlobs = maintenance.OpenBlobs(dir, r.store)
 	if blobstore.PropertiesOf(r.liveBlobs.Store).OnDisk {
-		return transfer.ForgetBucket(dir)
+		return maintenance.ForgetBucket(dir)
 	}
 	return nil
 }

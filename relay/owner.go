@@ -6,7 +6,7 @@ import (
 
 	"hearth/relay/admin"
 	"hearth/relay/adminservice"
-	"hearth/relay/internal/transfer"
+	"hearth/relay/maintenance"
 )
 
 func (r *Relay) newService() *adminservice.Service {
@@ -16,7 +16,7 @@ func (r *Relay) newService() *adminservice.Service {
 		Offsite: r.offsite, Live: r.liveBlobs, Fetches: r.fetches, CA: r.certificates, QuotaSpaces: slices.Sorted(maps.Keys(r.options.Quotas)),
 		Editor:   adminservice.Editor{Keyring: r.keys, Registry: r.hooks, Store: r.store},
 		Tester:   adminservice.ActionTester{Actions: r.automation.actions, Delivered: r.automation.retryChannels},
-		Importer: &transfer.Importer{Dir: r.dir, Store: r.store, Blobs: r.blobs, Logger: r.options.Logger},
+		Importer: &maintenance.Importer{Dir: r.dir, Store: r.store, Blobs: r.blobs, Logger: r.options.Logger},
 		Inbox:    r.automation.inbox, Notices: r.automation.notices, Reflex: r.automation.service, Engine: r.automation.engine,
 		Runs: r.automation.runs, Outbox: r.automation.outbox, Reporter: r.automation.problems, Syncs: r.syncMonitor, Failure: r.failure,
 		IsOpen: r.open.Load, RequiresKeys: r.requireKeys.Load, LastVerified: r.lastVerified.Load, OnVerified: r.recordVerification,

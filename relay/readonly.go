@@ -6,13 +6,14 @@ import (
 	"log/slog"
 	"sync"
 
+	"hearth/relay/access"
 	"hearth/relay/admin"
 	"hearth/relay/adminservice"
 	"hearth/relay/backup"
-	"hearth/relay/internal/blobstore"
-	"hearth/relay/internal/datadir"
+	"hearth/relay/datafolder"
 	"hearth/relay/internal/telemetry"
-	"hearth/relay/internal/transfer"
+	"hearth/relay/maintenance"
+	"hearth/relay/store/blobstore"
 	"hearth/relay/store/sqlite"
 )
 
@@ -24,9 +25,9 @@ type storeView = adminservice.StoreView
 type ReadOnlyRelay struct {
 	storeView
 	reader  *sqlite.Reader
-	lock    *datadir.Locks
+	lock    *datafolder.Locks
 	dir     string
-	blobs   *transfer.LiveBlobs
+	blobs   *maintenance.LiveBlobs
 	backups *backup.Manager
 	offsite *backup.Manager
 	listed  sync.Once
@@ -39,14 +40,14 @@ type ReadOnlyRelay struct {
 // [*UnfinishedError] after an interrupted restore, and fs.ErrNotExist if the folder has
 // no database.
 func OpenReadOnly(ctx context.Context, dir string) (_ *ReadOnlyRelay, err error) {
-	if transfer.RestoreInterrupted(dir) {
+	if maintenance.RestoreInterrupted(dir) {
 		return nil, &UnfinishedError{Dir: dir}
 	}
-	path, err := datadir.FindDatabase(dir)
+	path, err := datafolder.FindDatabase(dir)
 	if err != nil {
 		return nil, err
 	}
-	lock, err := datadir.LockDatabaseShared(ctx, dir)
+	lock, err := datafolder.LockDatabaseShared(ctx, dir)
 	if err != nil {
 		return nil, lockError(ctx, dir, err)
 	}
@@ -59,11 +60,11 @@ func OpenReadOnly(ctx context.Context, dir string) (_ *ReadOnlyRelay, err error)
 	if err != nil {
 		return nil, err
 	}
-	id, err := datadir.RelayID(dir)
+	id, err := access.RelayID(dir)
 	if err != nil {
 		return nil, errors.Join(err, r.Close())
 	}
-	blobs := transfer.OpenBlobs(dir, r)
+	blobs := maintenance.OpenBlobs(dir, r)
 	backups, offsite := newBackupManagers(dir, r, r.AccessKeys, r.Hooks, &blobstore.Service{Store: blobs.Store}, id, Options{}, nil, nil)
 	return &ReadOnlyRelay{
 		storeView: adminservice.NewStoreView(id, dir, r, blobs, backups, offsite),

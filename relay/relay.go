@@ -26,16 +26,15 @@ import (
 	"hearth/relay/automation/eventmcp"
 	"hearth/relay/automation/hooks"
 	"hearth/relay/backup"
-	"hearth/relay/internal/blobstore"
-	"hearth/relay/internal/datadir"
+	"hearth/relay/datafolder"
 	"hearth/relay/internal/fetches"
 	"hearth/relay/internal/keyring"
 	"hearth/relay/internal/sharing"
 	"hearth/relay/internal/systemevents"
 	"hearth/relay/internal/telemetry"
-	"hearth/relay/internal/transfer"
-	"hearth/relay/notify"
+	"hearth/relay/maintenance"
 	"hearth/relay/store"
+	"hearth/relay/store/blobstore"
 	"hearth/relay/store/sqlite"
 	"hearth/relay/streamhttp"
 )
@@ -94,19 +93,19 @@ type Options struct {
 type Relay struct {
 	dir            string
 	options        Options
-	lock           *datadir.Locks
+	lock           *datafolder.Locks
 	identity       access.Identity
 	certificates   *sharing.Certificates
 	sharing        *sharing.Service
 	token          string
 	store          *sqlite.Store
-	liveBlobs      *transfer.LiveBlobs
+	liveBlobs      *maintenance.LiveBlobs
 	blobs          *blobstore.Service
 	keys           *keyring.Keyring
 	localUsers     *localuser.Policy
 	keyAddresses   *keyring.Addresses
 	hooks          *hooks.Registry
-	hub            *notify.Hub
+	hub            *store.Hub
 	backups        *backup.Manager
 	offsite        *backup.Manager
 	observer       *telemetry.Observer

@@ -8,9 +8,9 @@ import (
 	"hearth/relay/admin"
 	"hearth/relay/adminservice"
 	"hearth/relay/backup"
-	"hearth/relay/internal/blobstore"
-	"hearth/relay/internal/datadir"
-	"hearth/relay/internal/transfer"
+	"hearth/relay/datafolder"
+	"hearth/relay/maintenance"
+	"hearth/relay/store/blobstore"
 )
 
 // RepairDatabase replaces the damaged database of the stopped relay in dir with a verified one,
@@ -22,24 +22,24 @@ import (
 // Errors include [*InUseError], fs.ErrNotExist, and the three with which a repair refuses:
 // [admin.ErrRepairLoses], [admin.ErrOtherStreams] and [admin.ErrRestoreOnly].
 func RepairDatabase(ctx context.Context, dir string, backups iter.Seq[backup.RepairSource], r admin.DatabaseRepairRequest) (_ admin.DatabaseRepair, err error) {
-	if _, err := datadir.FindDatabase(dir); err != nil && !transfer.RestoreInterrupted(dir) {
+	if _, err := datafolder.FindDatabase(dir); err != nil && !maintenance.RestoreInterrupted(dir) {
 		return admin.DatabaseRepair{}, err
 	}
 
-	lock, err := datadir.LockDatabase(ctx, dir)
+	lock, err := datafolder.LockDatabase(ctx, dir)
 	if err != nil {
 		return admin.DatabaseRepair{}, lockError(ctx, dir, err)
 	}
 	defer func() { err = errors.Join(err, lock.Close()) }()
 
-	if _, err := transfer.FinishRestore(dir); err != nil {
+	if _, err := maintenance.FinishRestore(dir); err != nil {
 		return admin.DatabaseRepair{}, err
 	}
-	return transfer.Repair(ctx, dir, backups, r)
+	return maintenance.Repair(ctx, dir, backups, r)
 }
 
 func (e stoppedEditor) Verify(ctx context.Context, only admin.StreamRef, progress func(done, total uint64)) (admin.Verification, error) {
-	live := transfer.OpenBlobs(e.dir, e.Store)
+	live := maintenance.OpenBlobs(e.dir, e.Store)
 	defer live.Close()
 
 	view := adminservice.NewStoreView("", e.dir, e.Store, live, nil, nil)
@@ -47,7 +47,7 @@ func (e stoppedEditor) Verify(ctx context.Context, only admin.StreamRef, progres
 }
 
 func (e stoppedEditor) RepairBlobs(ctx context.Context, r admin.RepairRequest) (admin.Repair, error) {
-	live := transfer.OpenBlobs(e.dir, e.Store)
+	live := maintenance.OpenBlobs(e.dir, e.Store)
 	defer live.Close()
 
 	return adminservice.Repair(ctx, e.dir, newBlobService(ctx, e.dir, live, e.Store), r)

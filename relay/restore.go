@@ -10,12 +10,13 @@ import (
 	"time"
 
 	"hearth/internal/bucket"
+	"hearth/relay/access"
 	"hearth/relay/admin"
-	"hearth/relay/archive"
 	"hearth/relay/automation"
 	"hearth/relay/backup"
-	"hearth/relay/internal/datadir"
-	"hearth/relay/internal/transfer"
+	"hearth/relay/datafolder"
+	"hearth/relay/maintenance"
+	"hearth/relay/store/archive"
 )
 
 // Restore describes a restore from the backup in File.
@@ -110,13 +111,13 @@ type Fate string
 // The first three fates keep clients' cursors valid. For the others, the comment names
 // the refusal that clients receive.
 const (
-	FateSame     Fate = transfer.Unchanged // unchanged
-	FateForward  Fate = transfer.Extended  // extended
-	FateNew      Fate = transfer.Created   // created
-	FateBack     Fate = transfer.Truncated // truncated: cursor_ahead
-	FateDiverged Fate = transfer.Diverged  // different history: cursor_diverged
-	FateReplaced Fate = transfer.Replaced  // different identity: stream_replaced
-	FateGone     Fate = transfer.Removed   // removed: stream_not_found
+	FateSame     Fate = maintenance.Unchanged // unchanged
+	FateForward  Fate = maintenance.Extended  // extended
+	FateNew      Fate = maintenance.Created   // created
+	FateBack     Fate = maintenance.Truncated // truncated: cursor_ahead
+	FateDiverged Fate = maintenance.Diverged  // different history: cursor_diverged
+	FateReplaced Fate = maintenance.Replaced  // different identity: stream_replaced
+	FateGone     Fate = maintenance.Removed   // removed: stream_not_found
 )
 
 // Noticed reports whether the change invalidates cursors, so that clients must read from
@@ -150,9 +151,9 @@ func (o Restore) Run(ctx context.Context, dir string) (done Restored, err error)
 		}
 		defer o.Source.Close()
 	}
-	var lock *datadir.Locks
+	var lock *datafolder.Locks
 	if _, err := os.Stat(dir); err == nil { // a missing folder is created only for a valid backup
-		if lock, err = datadir.LockDatabase(ctx, dir); err != nil {
+		if lock, err = datafolder.LockDatabase(ctx, dir); err != nil {
 			return Restored{}, lockError(ctx, dir, err)
 		}
 	}
@@ -162,12 +163,12 @@ func (o Restore) Run(ctx context.Context, dir string) (done Restored, err error)
 		}
 	}()
 	if lock != nil {
-		if _, err := transfer.FinishRestore(dir); err != nil {
+		if _, err := maintenance.FinishRestore(dir); err != nil {
 			return Restored{}, err
 		}
 	}
 	ctx = bucket.Patient(ctx)
-	job, err := o.prepare(ctx, dir, o.Progress, transfer.PrepareRestore)
+	job, err := o.prepare(ctx, dir, o.Progress, maintenance.PrepareRestore)
 	if err != nil {
 		return Restored{}, err
 	}
@@ -183,14 +184,14 @@ func (o Restore) Run(ctx context.Context, dir string) (done Restored, err error)
 		return Restored{}, &NewerError{Dir: dir, Streams: done.Streams}
 	}
 	if lock == nil {
-		if lock, err = datadir.LockDatabase(ctx, dir); err != nil {
+		if lock, err = datafolder.LockDatabase(ctx, dir); err != nil {
 			return Restored{}, lockError(ctx, dir, err)
 		}
 	}
 	done.Aside, err = job.Apply(ctx)
 	done.LackingBlobs = lackingBlobs(job) // only a download shows that a blob in a bucket is corrupt
 	done.HeldRules = job.Rules.Held()     // more ticks may have passed meanwhile
-	if errors.Is(err, transfer.ErrIncomplete) {
+	if errors.Is(err, maintenance.ErrIncomplete) {
 		err = &IncompleteError{LackingBlobs: done.LackingBlobs, Streams: done.Streams}
 	}
 	if err != nil {
@@ -202,19 +203,19 @@ func (o Restore) Run(ctx context.Context, dir string) (done Restored, err error)
 		_ = backup.SaveDamage(dir, job.download != nil, lost) // the restore is committed, and the relay reports its lost blobs
 	}
 
-	done.ID, err = datadir.RelayID(dir)
+	done.ID, err = access.RelayID(dir)
 	return done, err
 }
 
 // Preview verifies the backup in o.Source or o.Bucket and returns what Run would do to the existing
 // data folder of a stopped relay. It changes nothing and ignores o.File and o.Force.
 func (o Restore) Preview(ctx context.Context, dir string) (Restored, error) {
-	lock, err := datadir.LockDatabase(ctx, dir)
+	lock, err := datafolder.LockDatabase(ctx, dir)
 	if err != nil {
 		return Restored{}, lockError(ctx, dir, err)
 	}
 	defer lock.Close()
-	job, err := o.prepare(ctx, dir, o.previewProgress, transfer.PrepareRestore)
+	job, err := o.prepare(ctx, dir, o.previewProgress, maintenance.PrepareRestore)
 	if err != nil {
 		return Restored{}, err
 	}
@@ -224,8 +225,8 @@ func (o Restore) Preview(ctx context.Context, dir string) (Restored, error) {
 
 // PreviewRestore is like [Restore.Preview] for a running relay.
 func (r *Relay) PreviewRestore(ctx context.Context, o Restore) (Restored, error) {
-	job, err := o.prepare(ctx, r.dir, o.previewProgress, func(ctx context.Context, dir string, b transfer.Backup) (*transfer.RestoreJob, error) {
-		return transfer.PreviewRestore(ctx, dir, r.store.Reader, b)
+	job, err := o.prepare(ctx, r.dir, o.previewProgress, func(ctx context.Context, dir string, b maintenance.Backup) (*maintenance.RestoreJob, error) {
+		return maintenance.PreviewRestore(ctx, dir, r.store.Reader, b)
 	})
 	if err != nil {
 		return Restored{}, err
@@ -236,7 +237,7 @@ func (r *Relay) PreviewRestore(ctx context.Context, o Restore) (Restored, error)
 
 // restoreJob is a verified backup.
 type restoreJob struct {
-	*transfer.RestoreJob
+	*maintenance.RestoreJob
 	download *backup.Download // nil for a file
 }
 
@@ -251,9 +252,9 @@ func (j restoreJob) close() {
 
 // prepare downloads the backup if it is in a bucket, and passes it to verify.
 func (o Restore) prepare(ctx context.Context, dir string, progress func(done, total uint64),
-	verify func(context.Context, string, transfer.Backup) (*transfer.RestoreJob, error),
+	verify func(context.Context, string, maintenance.Backup) (*maintenance.RestoreJob, error),
 ) (job restoreJob, err error) {
-	b := transfer.Backup{File: o.Source, Identities: o.Identities, Progress: progress, AsCaller: o.AsCaller, Force: o.Force}
+	b := maintenance.Backup{File: o.Source, Identities: o.Identities, Progress: progress, AsCaller: o.AsCaller, Force: o.Force}
 	if b.AsCaller == nil {
 		b.AsCaller = func(read func() error) error { return read() }
 	}
@@ -280,7 +281,7 @@ func (o Restore) prepare(ctx context.Context, dir string, progress func(done, to
 
 func (o Restore) previewProgress(done, total uint64) {
 	if o.Progress != nil {
-		o.Progress(done, total/transfer.RestorePasses)
+		o.Progress(done, total/maintenance.RestorePasses)
 	}
 }
 
@@ -300,9 +301,9 @@ func describeRestore(dir string, job restoreJob) Restored {
 	if job.download != nil {
 		r.URL = job.download.URL
 	}
-	r.OldID, _ = datadir.RelayID(dir) // a corrupt key must not prevent the restore
+	r.OldID, _ = access.RelayID(dir) // a corrupt key must not prevent the restore
 	r.ID = r.OldID
-	if slices.ContainsFunc(job.Contents.Files, func(f archive.File) bool { return f.Name == datadir.IdentityFile }) {
+	if slices.ContainsFunc(job.Contents.Files, func(f archive.File) bool { return f.Name == datafolder.IdentityFile }) {
 		r.ID = job.Contents.Relay
 	}
 	r.StateRules = job.Rules.States()
@@ -311,7 +312,7 @@ func describeRestore(dir string, job restoreJob) Restored {
 	r.ActiveKeys = job.Keys.Active
 
 	// A restore that keeps the identity key moves only the database aside, so the backup that undoes it names no relay.
-	isUndo := job.Contents.Relay == "" && transfer.HasAside(dir)
+	isUndo := job.Contents.Relay == "" && maintenance.HasAside(dir)
 	r.PairAgain = job.Keys.Active > 0 && r.ID != job.Contents.Relay && !isUndo
 	return r
 }
@@ -326,9 +327,9 @@ func lackingBlobs(job restoreJob) (list []admin.StreamRef) {
 // DatabaseMissing reports whether dir has a relay's identity but not its database, in which
 // case [Open] creates an empty one and warns of the loss.
 func DatabaseMissing(dir string) bool {
-	if _, err := os.Lstat(filepath.Join(dir, datadir.DatabaseFile)); !errors.Is(err, fs.ErrNotExist) {
+	if _, err := os.Lstat(filepath.Join(dir, datafolder.DatabaseFile)); !errors.Is(err, fs.ErrNotExist) {
 		return false
 	}
-	_, err := os.Lstat(filepath.Join(dir, datadir.IdentityFile))
-	return err == nil && !transfer.RestoreInterrupted(dir)
+	_, err := os.Lstat(filepath.Join(dir, datafolder.IdentityFile))
+	return err == nil && !maintenance.RestoreInterrupted(dir)
 }

@@ -10,34 +10,33 @@ import (
 	"path/filepath"
 
 	"hearth/internal/base/clock"
-	"hearth/internal/data/datafolder"
 	"hearth/relay/access"
 	"hearth/relay/admin"
 	"hearth/relay/backup"
+	"hearth/relay/datafolder"
 	"hearth/relay/durable"
-	"hearth/relay/internal/datadir"
-	"hearth/relay/internal/transfer"
+	"hearth/relay/maintenance"
 )
 
 // RestoreIdentity takes the identity key of the stopped relay in dir from the first backup that has
 // the key that the owner has accepted. If dir has neither that record nor a valid key, it takes the
 // first key. It keeps the replaced file, and changes nothing else.
 func RestoreIdentity(ctx context.Context, dir string, backups iter.Seq[backup.RepairSource]) (r admin.IdentityRepair, err error) {
-	if transfer.RestoreInterrupted(dir) {
+	if maintenance.RestoreInterrupted(dir) {
 		return r, &UnfinishedError{Dir: dir}
 	}
-	if _, err := datadir.FindDatabase(dir); err != nil {
+	if _, err := datafolder.FindDatabase(dir); err != nil {
 		return r, err
 	}
 
-	lock, err := datadir.LockDatabase(ctx, dir)
+	lock, err := datafolder.LockDatabase(ctx, dir)
 	if err != nil {
 		return r, lockError(ctx, dir, err)
 	}
 	defer lock.Close()
 
-	current, _ := datadir.RelayID(dir) // empty for a damaged key
-	r.ID = cmp.Or(datadir.AcceptedID(dir), current)
+	current, _ := access.RelayID(dir) // empty for a damaged key
+	r.ID = cmp.Or(access.AcceptedID(dir), current)
 	if current != "" && current == r.ID {
 		r.Intact = true
 		return r, nil
@@ -83,7 +82,7 @@ func readIdentityKey(ctx context.Context, source backup.RepairSource) (key []byt
 		if record.File == nil { // the files come first
 			return nil, "", nil
 		}
-		if record.File.Name != datadir.IdentityFile {
+		if record.File.Name != datafolder.IdentityFile {
 			continue
 		}
 
@@ -98,10 +97,10 @@ func readIdentityKey(ctx context.Context, source backup.RepairSource) (key []byt
 // replaceIdentityKey writes the identity file, and returns the new path of the earlier file, if any.
 // It renames that file, which may be unreadable, once the disk has accepted the key.
 func replaceIdentityKey(dir string, key []byte) (kept string, err error) {
-	if err := datafolder.CheckUnshared(dir, datadir.IdentityFile); err != nil {
+	if err := datafolder.CheckUnshared(dir, datafolder.IdentityFile); err != nil {
 		return "", err
 	}
-	path, err := durable.Resolve(filepath.Join(dir, datadir.IdentityFile))
+	path, err := durable.Resolve(filepath.Join(dir, datafolder.IdentityFile))
 	if err != nil {
 		return "", err
 	}

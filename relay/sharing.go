@@ -12,10 +12,10 @@ import (
 	"hearth/internal/connect/pairing"
 	"hearth/relay/access"
 	"hearth/relay/admin"
-	"hearth/relay/internal/datadir"
+	"hearth/relay/datafolder"
 	"hearth/relay/internal/httpkit"
 	"hearth/relay/internal/sharing"
-	"hearth/relay/internal/transfer"
+	"hearth/relay/maintenance"
 )
 
 // HasShortCode reports whether code belongs to one of the relay's pairings.
@@ -77,16 +77,16 @@ func (r *Relay) hostNames() []string {
 // CA returns the PEM certificate of a stopped relay's local CA, creating the CA if needed.
 // Errors include those of [OpenReadOnly].
 func CA(ctx context.Context, dir string) (_ string, err error) {
-	if transfer.RestoreInterrupted(dir) {
+	if maintenance.RestoreInterrupted(dir) {
 		return "", &UnfinishedError{Dir: dir}
 	}
-	if _, err := datadir.FindDatabase(dir); err != nil {
+	if _, err := datafolder.FindDatabase(dir); err != nil {
 		return "", err
 	}
 
-	lockFolder := datadir.LockDatabase
-	if _, err := os.Stat(filepath.Join(dir, datadir.CAFile)); err == nil { // the folder may be a read-only snapshot
-		lockFolder = datadir.LockDatabaseShared
+	lockFolder := datafolder.LockDatabase
+	if _, err := os.Stat(filepath.Join(dir, datafolder.CAFile)); err == nil { // the folder may be a read-only snapshot
+		lockFolder = datafolder.LockDatabaseShared
 	}
 	lock, err := lockFolder(ctx, dir)
 	if err != nil {
@@ -106,7 +106,7 @@ func CA(ctx context.Context, dir string) (_ string, err error) {
 
 // openCertificates loads a stopped relay's certificates. The caller holds the lock on dir.
 func openCertificates(dir, tlsCert, tlsKey string) (*sharing.Certificates, error) {
-	identity, err := access.OpenIdentity(filepath.Join(dir, datadir.IdentityFile))
+	identity, err := access.OpenIdentity(filepath.Join(dir, datafolder.IdentityFile))
 	if err != nil {
 		return nil, err
 	}

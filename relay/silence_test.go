@@ -18,11 +18,11 @@ import (
 	"hearth/relay/admin"
 	"hearth/relay/automation"
 	"hearth/relay/automation/actions"
-	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/keyring"
 	"hearth/relay/internal/systemevents"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
+	"hearth/relay/store/blobstore"
 )
 
 // suspend moves the wall clock by d, as a sleep of the host does.

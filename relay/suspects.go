@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"hearth/internal/data/appstate"
-	"hearth/relay/internal/datadir"
+	"hearth/relay/datafolder"
 	"hearth/relay/store"
 )
 
@@ -16,7 +16,7 @@ const suspectsTimeout = 10 * time.Second
 // verifySuspects verifies what was corrupt when the relay last ran, so that a restart neither hides
 // the problem nor accepts writes to such a stream. The data may have been restored since.
 func (r *Relay) verifySuspects(ctx context.Context) {
-	suspects := appstate.ReadOptional[[]store.Ref](r.dir, datadir.SuspectsFile, r.options.Logger)
+	suspects := appstate.ReadOptional[[]store.Ref](r.dir, datafolder.SuspectsFile, r.options.Logger)
 	ctx, cancel := context.WithTimeout(ctx, suspectsTimeout)
 	defer cancel()
 
@@ -38,9 +38,9 @@ func (r *Relay) saveSuspects() {
 
 	var err error
 	if len(suspects) > 0 {
-		err = appstate.WriteJSON(r.dir, datadir.SuspectsFile, suspects)
+		err = appstate.WriteJSON(r.dir, datafolder.SuspectsFile, suspects)
 	} else if r.lastVerified.Load() != nil {
-		err = appstate.Remove(filepath.Join(r.dir, datadir.SuspectsFile))
+		err = appstate.Remove(filepath.Join(r.dir, datafolder.SuspectsFile))
 	}
 	if err != nil {
 		r.options.Logger.Warn("cannot save which streams are corrupt", "error", err)

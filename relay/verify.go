@@ -10,8 +10,8 @@ import (
 	"hearth/internal/base/testhook"
 	"hearth/relay/admin"
 	"hearth/relay/adminservice"
-	"hearth/relay/internal/blobstore"
 	"hearth/relay/store"
+	"hearth/relay/store/blobstore"
 )
 
 const (

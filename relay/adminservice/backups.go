@@ -19,8 +19,8 @@ import (
 	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
 	"hearth/relay/backup"
-	"hearth/relay/internal/blobstore"
-	"hearth/relay/internal/transfer"
+	"hearth/relay/maintenance"
+	"hearth/relay/store/blobstore"
 )
 
 // Backups implements [admin.Relay].
@@ -165,9 +165,9 @@ func (svc *Service) Export(ctx context.Context, to io.Writer, streams []admin.St
 }
 
 // readAdopted returns a function that reads the adopted blobs of a data folder once.
-func readAdopted(dir string) func() []transfer.AdoptedBlobs {
-	return sync.OnceValue(func() []transfer.AdoptedBlobs {
-		list, _ := transfer.ReadAdopted(dir) // a deletion reports the error
+func readAdopted(dir string) func() []maintenance.AdoptedBlobs {
+	return sync.OnceValue(func() []maintenance.AdoptedBlobs {
+		list, _ := maintenance.ReadAdopted(dir) // a deletion reports the error
 		return list
 	})
 }
@@ -180,7 +180,7 @@ func (sv StoreView) addAdopted(ctx context.Context, o *admin.Overview, current [
 	}
 
 	dirs := blobstore.KnownDirs(ctx, sv.blobs.Store)
-	size, removed := transfer.AdoptedBytes(sv.dir, dirs, adopted, current)
+	size, removed := maintenance.AdoptedBytes(sv.dir, dirs, adopted, current)
 	o.AdoptedBytes = size
 
 	// Computers recreate a removed stream at once, and "hearth erase" would erase the new one too.

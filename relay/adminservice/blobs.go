@@ -12,10 +12,10 @@ import (
 	"hearth/internal/data/diskspace"
 	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
-	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/keyring"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
+	"hearth/relay/store/blobstore"
 )
 
 // addBlobTotals sets the blob counts and sizes of streams.

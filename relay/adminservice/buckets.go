@@ -9,7 +9,7 @@ import (
 	"hearth/internal/bucket"
 	"hearth/relay/admin"
 	"hearth/relay/backup"
-	"hearth/relay/internal/blobstore"
+	"hearth/relay/store/blobstore"
 )
 
 var errNoBucket = errors.New("no bucket is set up")

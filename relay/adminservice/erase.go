@@ -8,13 +8,13 @@ import (
 	"fmt"
 	"slices"
 
-	"hearth/internal/data/datafolder"
 	"hearth/internal/data/seal"
 	"hearth/relay/admin"
 	"hearth/relay/automation/hooks"
 	"hearth/relay/automation/rules"
 	"hearth/relay/backup"
-	"hearth/relay/internal/transfer"
+	"hearth/relay/datafolder"
+	"hearth/relay/maintenance"
 	"hearth/relay/store"
 )
 
@@ -35,7 +35,7 @@ func (sv StoreView) PreviewErasure(ctx context.Context, name admin.StreamRef) (a
 		return admin.Erasure{}, lookupErr
 	}
 
-	asides, err := transfer.AsidesWith(ctx, sv.dir, ref)
+	asides, err := maintenance.AsidesWith(ctx, sv.dir, ref)
 	if err != nil {
 		return admin.Erasure{}, err
 	}

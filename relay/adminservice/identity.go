@@ -5,14 +5,15 @@ import (
 	"errors"
 	"fmt"
 
+	"hearth/relay/access"
 	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
-	"hearth/relay/internal/datadir"
+	"hearth/relay/datafolder"
 )
 
 // identityWarnings reports that the relay's key is not the accepted key, or will not be after the next start.
 func (sv StoreView) identityWarnings() []admin.Warning {
-	accepted := datadir.AcceptedID(sv.dir)
+	accepted := access.AcceptedID(sv.dir)
 
 	var title string
 	switch {
@@ -21,7 +22,7 @@ func (sv StoreView) identityWarnings() []admin.Warning {
 	case sv.id != accepted && sv.id != "":
 		title = fmt.Sprintf("The relay's identity has changed from %.8s to %.8s, so the devices that were paired before cannot connect.", accepted, sv.id)
 	case !sv.hasKeyFile():
-		title = "The relay's identity key in " + datadir.IdentityFile + " is missing or has changed, so paired devices cannot connect after the next start."
+		title = "The relay's identity key in " + datafolder.IdentityFile + " is missing or has changed, so paired devices cannot connect after the next start."
 	default:
 		return nil
 	}
@@ -30,7 +31,7 @@ func (sv StoreView) identityWarnings() []admin.Warning {
 
 // hasKeyFile reports whether the identity file holds the key that the relay uses.
 func (sv StoreView) hasKeyFile() bool {
-	id, err := datadir.RelayID(sv.dir)
+	id, err := access.RelayID(sv.dir)
 	return err == nil && id != "" && id == sv.id
 }
 
@@ -39,7 +40,7 @@ func (sv StoreView) AcceptIdentity(context.Context) error {
 	if !sv.hasKeyFile() {
 		return errors.New("the relay has not loaded its new identity key: start or restart the relay, then accept the key")
 	}
-	return datadir.AcceptID(sv.dir, sv.id)
+	return access.AcceptID(sv.dir, sv.id)
 }
 
 // AcceptIdentity implements [admin.Reader]. It notifies other windows.

@@ -5,14 +5,14 @@ import (
 	"time"
 
 	"hearth/relay/admin"
-	"hearth/relay/internal/datadir"
+	"hearth/relay/datafolder"
 	"hearth/relay/store/sqlite"
 )
 
 // LossWarnings reports that the database in dir has replaced a missing one. A restore ends that,
 // and so does putting the former database back.
 func LossWarnings(ctx context.Context, dir string, db *sqlite.Reader) []admin.Warning {
-	loss, found := datadir.ReadLoss(dir)
+	loss, found := datafolder.ReadLoss(dir)
 	if !found {
 		return nil
 	}
@@ -21,8 +21,8 @@ func LossWarnings(ctx context.Context, dir string, db *sqlite.Reader) []admin.Wa
 		return []admin.Warning{{
 			Code:  admin.WarningDatabaseLost,
 			Title: "The relay once started without its database, and the record of that is damaged.",
-			Advice: "If data is still missing, stop the relay, and put " + datadir.DatabaseFile + " back or restore a backup. " +
-				"To end this warning, delete " + datadir.LossFile + " in the data folder.",
+			Advice: "If data is still missing, stop the relay, and put " + datafolder.DatabaseFile + " back or restore a backup. " +
+				"To end this warning, delete " + datafolder.LossFile + " in the data folder.",
 		}}
 	}
 
@@ -33,7 +33,7 @@ func LossWarnings(ctx context.Context, dir string, db *sqlite.Reader) []admin.Wa
 	return []admin.Warning{{
 		Code:  admin.WarningDatabaseLost,
 		Title: "The database was missing on " + loss.Time.Local().Format(time.DateOnly) + ", so the relay started empty.",
-		Advice: "Stop the relay, and put " + datadir.DatabaseFile + " back or restore a backup. The earlier backups are being kept. " +
-			"If you meant to start empty, delete " + datadir.LossFile + " in the data folder.",
+		Advice: "Stop the relay, and put " + datafolder.DatabaseFile + " back or restore a backup. The earlier backups are being kept. " +
+			"If you meant to start empty, delete " + datafolder.LossFile + " in the data folder.",
 	}}
 }

@@ -8,7 +8,7 @@ import (
 	"hearth/internal/bucket"
 	"hearth/relay/admin"
 	"hearth/relay/backup"
-	"hearth/relay/internal/datadir"
+	"hearth/relay/datafolder"
 )
 
 // locate returns the manager for a place, and a plan with only its destination.
@@ -42,7 +42,7 @@ func (sv StoreView) DeleteOtherBackups(ctx context.Context, d admin.BackupDeleti
 	if err := mgr.DeleteOthers(ctx, place, d.Names); err != nil {
 		return err
 	}
-	return datadir.ForgetLoss(sv.dir)
+	return datafolder.ForgetLoss(sv.dir)
 }
 
 // DeleteOtherBackups implements [admin.Reader]. Shutdown cancels it.

@@ -12,7 +12,7 @@ import (
 	"hearth/internal/bucket"
 	"hearth/relay/admin"
 	"hearth/relay/backup"
-	"hearth/relay/internal/datadir"
+	"hearth/relay/datafolder"
 	"hearth/relay/store"
 )
 
@@ -99,7 +99,7 @@ func (sv StoreView) protection(ctx context.Context, states []backup.State, awake
 		p = admin.Protection{State: admin.ProtectionEmpty, Summary: "There is no data to back up yet."}
 	}
 
-	p = judgeCopies(p, recipient, datadir.ReadRecoveryCopies(sv.dir))
+	p = judgeCopies(p, recipient, datafolder.ReadRecoveryCopies(sv.dir))
 	p.HasRecoveryKey = recipient != ""
 	if p.State != admin.ProtectionNoBackup || p.HasRecoveryKey { // setting up backups comes first
 		p.Uncovered = uncovered

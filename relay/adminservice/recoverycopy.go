@@ -8,7 +8,7 @@ import (
 
 	"hearth/internal/data/recovery"
 	"hearth/relay/admin"
-	"hearth/relay/internal/datadir"
+	"hearth/relay/datafolder"
 )
 
 // maxCopyPath is the longest path of Linux, in bytes.
@@ -47,14 +47,14 @@ func (sv StoreView) RecordRecoveryCopy(_ context.Context, file admin.RecoveryCop
 	copiesMu.Lock()
 	defer copiesMu.Unlock()
 
-	copies := datadir.ReadRecoveryCopies(sv.dir)
+	copies := datafolder.ReadRecoveryCopies(sv.dir)
 	elsewhere := admin.RecoveryCopy{PublicKey: file.PublicKey}
 	if slices.Contains(copies, elsewhere) {
 		return nil
 	}
 
 	copies = slices.DeleteFunc(copies, func(c admin.RecoveryCopy) bool { return c.PublicKey == file.PublicKey })
-	return datadir.WriteRecoveryCopies(sv.dir, append(copies, file))
+	return datafolder.WriteRecoveryCopies(sv.dir, append(copies, file))
 }
 
 // RecordRecoveryCopy implements [admin.Reader]. It notifies other windows.

@@ -12,8 +12,8 @@ import (
 	"hearth/internal/bucket"
 	"hearth/relay/admin"
 	"hearth/relay/backup"
-	"hearth/relay/internal/blobstore"
 	"hearth/relay/store"
+	"hearth/relay/store/blobstore"
 )
 
 // RepairBlobs implements [admin.Service]. Shutdown cancels the repair.

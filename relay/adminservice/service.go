@@ -20,13 +20,12 @@ import (
 	"hearth/relay/automation/outbox"
 	"hearth/relay/automation/runs"
 	"hearth/relay/backup"
-	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/fetches"
 	"hearth/relay/internal/systemevents"
 	"hearth/relay/internal/telemetry"
-	"hearth/relay/internal/transfer"
-	"hearth/relay/notify"
+	"hearth/relay/maintenance"
 	"hearth/relay/store"
+	"hearth/relay/store/blobstore"
 )
 
 // Relay holds the parts of a running relay that a Service uses.
@@ -37,12 +36,12 @@ type Relay struct {
 	Context           context.Context // cancelled when shutdown begins
 	QuotaSpaces       []string        // the spaces that have a quota, sorted
 
-	Hub      *notify.Hub
+	Hub      *store.Hub
 	Backups  *backup.Manager
 	Offsite  *backup.Manager
 	Blobs    *blobstore.Service
-	Live     *transfer.LiveBlobs // holds the store of Blobs
-	Importer *transfer.Importer
+	Live     *maintenance.LiveBlobs // holds the store of Blobs
+	Importer *maintenance.Importer
 	Observer *telemetry.Observer
 	Fetches  *fetches.Table
 	Notices  *systemevents.Notices

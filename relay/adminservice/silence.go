@@ -14,10 +14,10 @@ import (
 	"hearth/relay/access"
 	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
-	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/keyring"
 	"hearth/relay/internal/systemevents"
 	"hearth/relay/store"
+	"hearth/relay/store/blobstore"
 )
 
 // syncPause is the shortest time between two checks, so that they do not follow the request rate.

@@ -11,15 +11,15 @@ import (
 
 	"hearth/internal/base/cause"
 	"hearth/relay/admin"
-	"hearth/relay/archive"
 	"hearth/relay/backup"
-	"hearth/relay/internal/blobstore"
-	"hearth/relay/internal/datadir"
+	"hearth/relay/datafolder"
 	"hearth/relay/internal/fetches"
 	"hearth/relay/internal/keyring"
-	"hearth/relay/internal/transfer"
+	"hearth/relay/maintenance"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
+	"hearth/relay/store/archive"
+	"hearth/relay/store/blobstore"
 )
 
 // Reader is the read-only part of a store that a StoreView needs.
@@ -53,16 +53,16 @@ type StoreView struct {
 	dir         string
 	store       Reader
 	workers     int // hashing goroutines for Verify, in addition to the reader
-	blobs       *transfer.LiveBlobs
+	blobs       *maintenance.LiveBlobs
 	backups     *backup.Manager
 	offsite     *backup.Manager
 	fetches     *fetches.Table // nil for a stopped relay
-	adopted     func() []transfer.AdoptedBlobs
+	adopted     func() []maintenance.AdoptedBlobs
 }
 
 // NewStoreView returns a view of the stopped relay with the given ID and data
 // folder.
-func NewStoreView(id, dir string, r Reader, blobs *transfer.LiveBlobs, backups, offsite *backup.Manager) StoreView {
+func NewStoreView(id, dir string, r Reader, blobs *maintenance.LiveBlobs, backups, offsite *backup.Manager) StoreView {
 	return StoreView{
 		id: id, dir: dir, store: r, workers: runtime.GOMAXPROCS(0),
 		blobs: blobs, backups: backups, offsite: offsite, adopted: readAdopted(dir),
@@ -177,7 +177,7 @@ func (sv StoreView) Overview(ctx context.Context) (admin.Overview, error) {
 		Streams: t.Streams, Entries: t.Entries, Bytes: t.Bytes, DiskUsed: t.Disk,
 		Damaged: toDamage(sv.store.Damaged()), Warnings: sv.identityWarnings(),
 	}
-	o.DiskFree, o.DiskSize = datadir.DatabaseDisk(sv.dir)
+	o.DiskFree, o.DiskSize = datafolder.DatabaseDisk(sv.dir)
 	list, err := sv.store.BlobStreams(ctx)
 	if err != nil {
 		return o, err
@@ -286,5 +286,5 @@ func ToVerification(v store.Verified) admin.Verification {
 
 // Export implements [admin.Archives].
 func (sv StoreView) Export(ctx context.Context, to io.Writer, streams []admin.StreamRef) error {
-	return mapNotFound(transfer.Export(ctx, sv.store, sv.blobs.Store, to, streams, archive.Manifest{Relay: sv.id, Version: sv.version}))
+	return mapNotFound(maintenance.Export(ctx, sv.store, sv.blobs.Store, to, streams, archive.Manifest{Relay: sv.id, Version: sv.version}))
 }

@@ -8,9 +8,9 @@ import (
 	"hearth/internal/data/recovery"
 	"hearth/relay/admin"
 	"hearth/relay/backup"
-	"hearth/relay/internal/blobstore"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
+	"hearth/relay/store/blobstore"
 )
 
 // StreamBackup says how much of a stream, which need not exist, the newest backups hold. Any

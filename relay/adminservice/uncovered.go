@@ -13,10 +13,10 @@ import (
 	"hearth/internal/data/recovery"
 	"hearth/relay/access"
 	"hearth/relay/admin"
-	"hearth/relay/internal/blobstore"
-	"hearth/relay/internal/datadir"
+	"hearth/relay/datafolder"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
+	"hearth/relay/store/blobstore"
 )
 
 // recoveryPageBytes is how much of a recovery stream is read at once.
@@ -54,7 +54,7 @@ func (sv StoreView) coverage(ctx context.Context, recipient string) (covered []c
 		return nil, nil, err
 	}
 
-	declined := datadir.ReadDeclined(sv.dir)
+	declined := datafolder.ReadDeclined(sv.dir)
 	for _, space := range spaces {
 		if len(space.entries) == 0 && sv.isAppSpace(ctx, space.name) {
 			continue
@@ -221,7 +221,7 @@ func (sv StoreView) DeclineRecovery(ctx context.Context, folders []admin.Uncover
 		wanted[store.Ref(f.StreamRef)] = true
 	}
 
-	before := datadir.ReadDeclined(sv.dir)
+	before := datafolder.ReadDeclined(sv.dir)
 	var after []string // without the folders that no longer exist
 	for _, space := range spaces {
 		for _, f := range space.folders {
@@ -235,7 +235,7 @@ func (sv StoreView) DeclineRecovery(ctx context.Context, folders []admin.Uncover
 	for ref := range wanted {
 		return fmt.Errorf("space %q has no folder with the stream %q", ref.Space, ref.Name)
 	}
-	return datadir.WriteDeclined(sv.dir, after)
+	return datafolder.WriteDeclined(sv.dir, after)
 }
 
 // DeclineRecovery implements [admin.Reader]. It notifies other windows.

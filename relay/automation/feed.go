@@ -8,7 +8,6 @@ import (
 	"sync"
 
 	"hearth/relay/guard"
-	"hearth/relay/notify"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 )
@@ -24,9 +23,9 @@ const (
 	readReservation = protocol.MaxBody + 1<<20
 )
 
-// Hub reports new stream heads; see [notify.Hub].
+// Hub reports new stream heads; see [store.Hub].
 type Hub interface {
-	Subscribe(refs ...store.Ref) *notify.Subscription
+	Subscribe(refs ...store.Ref) *store.Subscription
 }
 
 type feedKey struct {
@@ -97,7 +96,7 @@ func (f *feedRegistry) remove(d *feed) {
 }
 
 // run follows the stream until ctx is canceled or a read fails.
-func (d *feed) run(ctx context.Context, sub *notify.Subscription) {
+func (d *feed) run(ctx context.Context, sub *store.Subscription) {
 	defer sub.Stop()
 	defer func() {
 		if value := recover(); value != nil {

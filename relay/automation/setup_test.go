@@ -11,7 +11,6 @@ import (
 	"hearth/internal/testutil/fasttest"
 	"hearth/relay/automation"
 	"hearth/relay/guard"
-	"hearth/relay/notify"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 	"hearth/relay/store/sqlite"
@@ -41,7 +40,7 @@ func TestMain(m *testing.M) {
 type testService struct {
 	*automation.Service
 	store *sqlite.Store
-	hub   *notify.Hub
+	hub   *store.Hub
 	path  string
 }
 
@@ -54,7 +53,7 @@ func newService(t testing.TB) *testService {
 // openService returns a service on the store at path, creating it if necessary.
 func openService(t testing.TB, path string) *testService {
 	t.Helper()
-	hub := new(notify.Hub)
+	hub := new(store.Hub)
 	s := sqlitetest.Open(t, path, sqlite.Options{Publish: hub.Publish})
 	service := automation.New(automation.Options{Store: s, Hub: hub, Pages: guard.NewBudget(64 << 20)})
 	return &testService{service, s, hub, path}

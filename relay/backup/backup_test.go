@@ -15,10 +15,10 @@ import (
 	"pgregory.net/rapid"
 
 	"hearth/internal/testutil/archivetest"
-	"hearth/relay/archive"
 	"hearth/relay/backup"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
+	"hearth/relay/store/archive"
 	"hearth/relay/store/sqlite"
 )
 

@@ -11,10 +11,10 @@ import (
 	"slices"
 
 	"hearth/internal/bucket"
-	"hearth/relay/archive"
-	"hearth/relay/internal/blobstore"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
+	"hearth/relay/store/archive"
+	"hearth/relay/store/blobstore"
 )
 
 // Each incremental backup rereads a share of the older copies, so that a number of runs

@@ -15,10 +15,10 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"hearth/relay/archive"
 	"hearth/relay/backup"
-	"hearth/relay/internal/blobstore"
 	"hearth/relay/protocol"
+	"hearth/relay/store/archive"
+	"hearth/relay/store/blobstore"
 	"hearth/relay/store/sqlite"
 	"hearth/relay/store/sqlite/sqlitetest"
 )

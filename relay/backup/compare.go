@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"hearth/internal/bucket"
-	"hearth/relay/internal/blobstore"
 	"hearth/relay/protocol"
+	"hearth/relay/store/blobstore"
 )
 
 const (

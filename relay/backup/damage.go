@@ -9,7 +9,7 @@ import (
 
 	"hearth/internal/bucket"
 	"hearth/internal/data/appstate"
-	"hearth/internal/data/datafolder"
+	"hearth/relay/datafolder"
 	"hearth/relay/protocol"
 )
 

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"hearth/internal/bucket"
-	"hearth/relay/internal/blobstore"
+	"hearth/relay/store/blobstore"
 )
 
 const (

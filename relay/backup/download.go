@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"hearth/internal/bucket"
-	"hearth/relay/internal/blobstore"
+	"hearth/relay/store/blobstore"
 )
 
 // Download is a local copy of a backup in a bucket. Its blobs stay there.

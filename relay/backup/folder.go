@@ -18,7 +18,7 @@ import (
 
 	"hearth/internal/bucket"
 	"hearth/relay/durable"
-	"hearth/relay/internal/blobstore"
+	"hearth/relay/store/blobstore"
 )
 
 const (

@@ -2,8 +2,8 @@ package backup
 
 import (
 	"hearth/relay/admin"
-	"hearth/relay/internal/blobstore"
 	"hearth/relay/store"
+	"hearth/relay/store/blobstore"
 )
 
 const (

@@ -13,10 +13,10 @@ import (
 	"go.uber.org/goleak"
 
 	"hearth/internal/testutil/fasttest"
-	"hearth/relay/archive"
 	"hearth/relay/backup"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
+	"hearth/relay/store/archive"
 	"hearth/relay/store/sqlite"
 	"hearth/relay/store/sqlite/sqlitetest"
 )

@@ -7,9 +7,9 @@ import (
 	"errors"
 	"slices"
 
-	"hearth/relay/archive"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
+	"hearth/relay/store/archive"
 )
 
 // lineageFile is the file record that holds a backup's lineage. Older versions skip it.

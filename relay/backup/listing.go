@@ -9,8 +9,8 @@ import (
 
 	"hearth/internal/base/input"
 	"hearth/internal/bucket"
-	"hearth/internal/data/datafolder"
 	"hearth/internal/data/diskspace"
+	"hearth/relay/datafolder"
 )
 
 const (

@@ -16,10 +16,10 @@ import (
 
 	"hearth/internal/base/clock"
 	"hearth/internal/bucket"
-	"hearth/relay/archive"
-	"hearth/relay/internal/blobstore"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
+	"hearth/relay/store/archive"
+	"hearth/relay/store/blobstore"
 )
 
 // Source is the read-only part of a store that a backup needs.

@@ -13,7 +13,7 @@ import (
 
 	"hearth/internal/base/lazyregexp"
 	"hearth/internal/bucket"
-	"hearth/relay/internal/blobstore"
+	"hearth/relay/store/blobstore"
 )
 
 const (

@@ -15,9 +15,9 @@ import (
 	"hearth/internal/bucket"
 	"hearth/internal/testutil/needtest"
 	"hearth/relay/backup"
-	"hearth/relay/internal/blobstore"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
+	"hearth/relay/store/blobstore"
 	"hearth/relay/store/sqlite"
 )
 

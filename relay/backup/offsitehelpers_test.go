@@ -16,10 +16,10 @@ import (
 	"filippo.io/age"
 
 	"hearth/internal/bucket/buckettest"
-	"hearth/relay/archive"
 	"hearth/relay/backup"
-	"hearth/relay/internal/blobstore"
 	"hearth/relay/protocol"
+	"hearth/relay/store/archive"
+	"hearth/relay/store/blobstore"
 )
 
 const prefix = "relay/"

@@ -11,8 +11,8 @@ import (
 
 	"hearth/internal/bucket"
 	"hearth/internal/retention"
-	"hearth/relay/internal/blobstore"
 	"hearth/relay/protocol"
+	"hearth/relay/store/blobstore"
 )
 
 // pruner deletes backups and copies of blobs. Nothing else does, except that a failed backup

@@ -12,8 +12,8 @@ import (
 	"filippo.io/age"
 
 	"hearth/internal/data/recovery"
-	"hearth/relay/archive"
 	"hearth/relay/store"
+	"hearth/relay/store/archive"
 )
 
 // The starts of a file that is encrypted with age, and of an archive of any version.

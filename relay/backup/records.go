@@ -5,8 +5,8 @@ import (
 	"io"
 	"slices"
 
-	"hearth/relay/archive"
 	"hearth/relay/store"
+	"hearth/relay/store/archive"
 )
 
 const (

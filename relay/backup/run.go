@@ -10,7 +10,7 @@ import (
 
 	"hearth/internal/bucket"
 	"hearth/relay/durable"
-	"hearth/relay/internal/blobstore"
+	"hearth/relay/store/blobstore"
 )
 
 // progressInterval is the minimum time between progress notifications.

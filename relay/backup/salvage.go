@@ -3,8 +3,8 @@ package backup
 import (
 	"context"
 
-	"hearth/relay/internal/blobstore"
 	"hearth/relay/protocol"
+	"hearth/relay/store/blobstore"
 )
 
 const (

@@ -13,8 +13,8 @@ import (
 	"strings"
 
 	"hearth/internal/bucket"
-	"hearth/relay/internal/blobstore"
 	"hearth/relay/protocol"
+	"hearth/relay/store/blobstore"
 )
 
 // Search reads backups to find copies of lost blobs. Hashes prove the content, so it ignores

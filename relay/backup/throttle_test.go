@@ -10,8 +10,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"hearth/relay/internal/blobstore"
 	"hearth/relay/protocol"
+	"hearth/relay/store/blobstore"
 )
 
 // slowCopies has the empty blob, and takes a minute to open it.

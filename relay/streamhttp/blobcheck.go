@@ -4,9 +4,9 @@ import (
 	"net/http"
 	"strings"
 
-	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/httpkit"
 	"hearth/relay/protocol"
+	"hearth/relay/store/blobstore"
 )
 
 // checkBlobs responds with the conditions of blobs.

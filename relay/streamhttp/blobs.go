@@ -10,9 +10,9 @@ import (
 
 	"hearth/relay/access"
 	"hearth/relay/guard"
-	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/httpkit"
 	"hearth/relay/protocol"
+	"hearth/relay/store/blobstore"
 )
 
 // The routes of this file are described in docs/protocol/blobs.md.

@@ -9,11 +9,10 @@ import (
 
 	"hearth/relay/access"
 	"hearth/relay/guard"
-	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/httpkit"
-	"hearth/relay/notify"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
+	"hearth/relay/store/blobstore"
 )
 
 // Store is the part of [store.Store] that the handler uses.
@@ -23,10 +22,10 @@ type Store interface {
 	Heads(ctx context.Context, space string, names []string) ([]store.State, error)
 }
 
-// Hub is the part of [notify.Hub] that long polls need. The handler calls only Subscribe.
+// Hub is the part of [store.Hub] that long polls need. The handler calls only Subscribe.
 type Hub interface {
-	Subscribe(refs ...store.Ref) *notify.Subscription
-	SubscribeFunc(callback func(), refs ...store.Ref) *notify.Subscription
+	Subscribe(refs ...store.Ref) *store.Subscription
+	SubscribeFunc(callback func(), refs ...store.Ref) *store.Subscription
 }
 
 // Shared is a memory budget with a share per client, such as [guard.Budget].

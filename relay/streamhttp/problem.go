@@ -7,10 +7,10 @@ import (
 	"hearth/internal/base/cause"
 	"hearth/relay/access"
 	"hearth/relay/guard"
-	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/httpkit"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
+	"hearth/relay/store/blobstore"
 )
 
 // requestError is a validation error with its protocol code.

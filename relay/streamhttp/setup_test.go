@@ -26,7 +26,6 @@ import (
 	"hearth/relay/access"
 	"hearth/relay/guard"
 	"hearth/relay/internal/relaytest"
-	"hearth/relay/notify"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 	"hearth/relay/store/sqlite"
@@ -177,7 +176,7 @@ func (r *recorder) takeRefusals() []streamhttp.Refusal {
 // relay is the full request path, from the guard to a real store.
 type relay struct {
 	store   *sqlite.Store
-	hub     notify.Hub
+	hub     store.Hub
 	records recorder
 	open    atomic.Bool // admit remote clients without a key
 	closing atomic.Bool

@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"hearth/app/internal/config"
-	"hearth/internal/data/datafolder"
+	"hearth/relay/datafolder"
 )
 
 // LoginEntry is an in-memory autostart entry.

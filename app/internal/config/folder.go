@@ -14,7 +14,7 @@ import (
 
 	"hearth/app/internal/terminal"
 	"hearth/internal/base/input"
-	"hearth/internal/data/datafolder"
+	"hearth/relay/datafolder"
 )
 
 // FolderFlag selects the data folder.

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"hearth/app/internal/terminal"
-	"hearth/internal/data/datafolder"
 	"hearth/relay/admin"
+	"hearth/relay/datafolder"
 	"hearth/relay/durable"
 )
 

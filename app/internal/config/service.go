@@ -7,7 +7,7 @@ import (
 	"sync"
 
 	"hearth/app/internal/terminal"
-	"hearth/internal/data/datafolder"
+	"hearth/relay/datafolder"
 )
 
 // serviceFolder is the data folder of the system service. Tests set it with the linker.

@@ -8,10 +8,10 @@ import (
 	"hearth/app/internal/restore"
 	"hearth/app/internal/server"
 	"hearth/internal/base/cause"
-	"hearth/internal/data/datafolder"
 	"hearth/relay"
 	"hearth/relay/admin"
 	"hearth/relay/backup"
+	"hearth/relay/datafolder"
 )
 
 // The window finds these in ui.Options.Restorer.

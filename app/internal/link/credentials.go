@@ -12,7 +12,7 @@ import (
 	"hearth/app/internal/terminal"
 	"hearth/internal/connect/pairing"
 	"hearth/internal/data/appstate"
-	"hearth/internal/data/datafolder"
+	"hearth/relay/datafolder"
 	"hearth/relay/durable"
 )
 

@@ -7,8 +7,8 @@ import (
 	"github.com/gofrs/flock"
 
 	"hearth/app/internal/remote"
-	"hearth/internal/data/datafolder"
 	"hearth/relay"
+	"hearth/relay/datafolder"
 )
 
 // lockFolder creates the data folder if needed and locks it. A link and a relay exclude each other,

@@ -15,7 +15,7 @@ import (
 	"hearth/internal/connect/locate"
 	"hearth/internal/connect/netkit"
 	"hearth/internal/connect/pairing"
-	"hearth/internal/data/datafolder"
+	"hearth/relay/datafolder"
 	"hearth/relay/protocol"
 )
 

@@ -8,8 +8,8 @@ import (
 	"hearth/app/internal/config"
 	"hearth/internal/base/cause"
 	"hearth/internal/data/appstate"
-	"hearth/internal/data/datafolder"
 	"hearth/relay/adminhttp"
+	"hearth/relay/datafolder"
 )
 
 // attachTimeout limits the request that checks whether a relay is running.

@@ -10,7 +10,7 @@ import (
 
 	"hearth/app/internal/terminal"
 	"hearth/internal/data/appstate"
-	"hearth/internal/data/datafolder"
+	"hearth/relay/datafolder"
 )
 
 // RunFileName is the name of the run file in the data folder.

@@ -7,8 +7,8 @@ import (
 
 	"hearth/internal/bucket"
 	"hearth/relay"
-	"hearth/relay/archive"
 	"hearth/relay/backup"
+	"hearth/relay/store/archive"
 )
 
 // ErrDamaged reports that a backup was read to its end, but lacks data.

@@ -11,9 +11,9 @@ import (
 	"hearth/app/internal/remote"
 	"hearth/relay"
 	"hearth/relay/admin"
-	"hearth/relay/archive"
 	"hearth/relay/backup"
 	"hearth/relay/protocol"
+	"hearth/relay/store/archive"
 )
 
 // reportTimeout limits the wait for a linked relay, which may be away.

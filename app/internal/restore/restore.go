@@ -14,10 +14,10 @@ import (
 	"hearth/app/internal/config"
 	"hearth/app/internal/runas"
 	"hearth/internal/data/appstate"
-	"hearth/internal/data/datafolder"
 	"hearth/internal/data/recovery"
 	"hearth/relay"
 	"hearth/relay/admin"
+	"hearth/relay/datafolder"
 )
 
 // summaryName is the file in the data folder that describes the latest restore.

@@ -12,7 +12,7 @@ import (
 	"strconv"
 	"syscall"
 
-	"hearth/internal/data/datafolder"
+	"hearth/relay/datafolder"
 )
 
 // noGroup is a group that owns no files.

@@ -3,8 +3,8 @@ package server
 import (
 	"log/slog"
 
-	"hearth/internal/data/datafolder"
 	"hearth/relay/admin/problem"
+	"hearth/relay/datafolder"
 )
 
 // NoteStart records where a relay or link has started, or warns that its data folder is a copy.

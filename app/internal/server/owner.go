@@ -12,10 +12,10 @@ import (
 	"hearth/app/internal/remote"
 	"hearth/app/internal/terminal"
 	"hearth/internal/base/escape"
-	"hearth/internal/data/datafolder"
 	"hearth/relay"
 	"hearth/relay/admin"
 	"hearth/relay/adminhttp"
+	"hearth/relay/datafolder"
 )
 
 // Mode selects how [WithOwner] opens a stopped relay.

@@ -6,10 +6,10 @@ import (
 	"slices"
 
 	"hearth/app/internal/config"
-	"hearth/internal/data/datafolder"
 	"hearth/relay/access"
 	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
+	"hearth/relay/datafolder"
 )
 
 // Overview returns the relay's overview with its current name and URLs. It adds this computer's

@@ -14,7 +14,7 @@ import (
 	"hearth/relay/automation/actions"
 	"hearth/relay/automation/engine"
 	"hearth/relay/automation/runs"
-	"hearth/relay/notify"
+	"hearth/relay/store"
 	"hearth/relay/store/sqlite"
 )
 
@@ -53,7 +53,7 @@ type engineRun struct {
 }
 
 // startAutomation sets the clock of the process to start, and starts the engine.
-func startAutomation(ctx context.Context, db *sqlite.Store, hub *notify.Hub, start time.Time) *engineRun {
+func startAutomation(ctx context.Context, db *sqlite.Store, hub *store.Hub, start time.Time) *engineRun {
 	offset := testhook.ClockOffset.Swap(int64(time.Until(start)))
 
 	logger := slog.New(slog.DiscardHandler)

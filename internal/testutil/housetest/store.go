@@ -7,7 +7,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"hearth/relay/notify"
+	"hearth/relay/store"
 	"hearth/relay/store/sqlite"
 )
 
@@ -21,7 +21,7 @@ func (h House) Store(ctx context.Context, dir string) error {
 		return err
 	}
 
-	hub := new(notify.Hub)
+	hub := new(store.Hub)
 	db, err := sqlite.Open(ctx, filepath.Join(dir, "hearth.db"), sqlite.Options{Publish: hub.Publish})
 	if err != nil {
 		return err
@@ -49,7 +49,7 @@ func (h House) write(ctx context.Context, w *writer) error {
 }
 
 // writeWithRules is like write, but waits for the rules at each event that may fire a rule.
-func (h House) writeWithRules(ctx context.Context, w *writer, hub *notify.Hub) error {
+func (h House) writeWithRules(ctx context.Context, w *writer, hub *store.Hub) error {
 	a := startAutomation(ctx, w.db, hub, h.start())
 	defer a.stop()
 	if err := a.install(ctx); err != nil {

@@ -24,7 +24,6 @@ import (
 	"hearth/relay/automation/outbox"
 	"hearth/relay/automation/rules"
 	"hearth/relay/guard"
-	notifier "hearth/relay/notify"
 	"hearth/relay/store"
 	"hearth/relay/store/sqlite"
 	"hearth/relay/store/sqlite/sqlitetest"
@@ -94,7 +93,7 @@ func newFixture(t *testing.T, settings Settings) *fixture {
 	if err := settings.Check(); err != nil {
 		t.Fatal(err)
 	}
-	hub := new(notifier.Hub)
+	hub := new(store.Hub)
 	s := sqlitetest.Open(t, filepath.Join(t.TempDir(), "hearth.db"), sqlite.Options{Publish: hub.Publish})
 	p := &fixture{t: t, store: s, settings: settings}
 	p.Set = New(Options{

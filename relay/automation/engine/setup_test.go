@@ -15,7 +15,6 @@ import (
 	"hearth/internal/testutil/fasttest"
 	"hearth/relay/automation"
 	"hearth/relay/automation/rules"
-	"hearth/relay/notify"
 	"hearth/relay/store"
 	"hearth/relay/store/sqlite"
 	"hearth/relay/store/sqlite/sqlitetest"
@@ -45,7 +44,7 @@ type testEngine struct {
 	*Engine
 	t        testing.TB
 	store    *sqlite.Store
-	hub      *notify.Hub
+	hub      *store.Hub
 	versions map[string]uint64 // latest version by rule name
 }
 
@@ -58,7 +57,7 @@ func newTestEngine(t testing.TB, maxDepth int) *testEngine {
 // openTestEngine returns an engine on the store at path, which is created if needed.
 func openTestEngine(t testing.TB, path string, maxDepth int) *testEngine {
 	t.Helper()
-	hub := new(notify.Hub)
+	hub := new(store.Hub)
 	s := sqlitetest.Open(t, path, sqlite.Options{Publish: hub.Publish})
 	e := New(Options{Store: s, Hub: hub, Now: time.Now, Logger: slog.New(slog.DiscardHandler), MaxDepth: maxDepth})
 	return &testEngine{Engine: e, t: t, store: s, hub: hub, versions: make(map[string]uint64)}

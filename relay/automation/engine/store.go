@@ -4,7 +4,6 @@ import (
 	"context"
 	"time"
 
-	"hearth/relay/notify"
 	"hearth/relay/store"
 )
 
@@ -26,7 +25,7 @@ type Store interface {
 	Schedules(ctx context.Context, space string) ([]store.Schedule, error)
 }
 
-// Hub is the subset of [notify.Hub] that the engine uses.
+// Hub is the subset of [store.Hub] that the engine uses.
 type Hub interface {
-	Subscribe(refs ...store.Ref) *notify.Subscription
+	Subscribe(refs ...store.Ref) *store.Subscription
 }

@@ -24,7 +24,6 @@ import (
 	"hearth/relay/automation/eventhttp"
 	"hearth/relay/guard"
 	"hearth/relay/internal/relaytest"
-	"hearth/relay/notify"
 	"hearth/relay/store"
 	"hearth/relay/store/sqlite"
 )
@@ -86,7 +85,7 @@ func (s bubbleStore) Page(ctx context.Context, r store.Read) (store.Page, error)
 func newBubble(t *testing.T) *bubble {
 	t.Helper()
 	b := &bubble{t: t, budget: guard.NewBudget(budgetSize), listener: relaytest.NewPipeListener()}
-	hub := new(notify.Hub)
+	hub := new(store.Hub)
 	var err error
 	b.store, err = sqlite.Open(t.Context(), filepath.Join(t.TempDir(), "hearth.db"), sqlite.Options{Publish: hub.Publish})
 	if err != nil {

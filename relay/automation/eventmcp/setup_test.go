@@ -22,7 +22,6 @@ import (
 	"hearth/relay/automation/eventhttp"
 	"hearth/relay/automation/eventmcp"
 	"hearth/relay/guard"
-	"hearth/relay/notify"
 	"hearth/relay/store"
 	"hearth/relay/store/sqlite"
 	"hearth/relay/store/sqlite/sqlitetest"
@@ -53,7 +52,7 @@ func (nopObserver) Refused(context.Context, eventhttp.Refusal) {}
 // start serves a relay until the test ends.
 func start(t testing.TB) *relay {
 	t.Helper()
-	hub := new(notify.Hub)
+	hub := new(store.Hub)
 	s := sqlitetest.Open(t, filepath.Join(t.TempDir(), "hearth.db"), sqlite.Options{Publish: hub.Publish})
 	r := &relay{t: t, store: s}
 	budget := guard.NewBudget(1 << 30)

@@ -22,7 +22,6 @@ import (
 	"hearth/relay/automation/actions"
 	"hearth/relay/automation/engine"
 	"hearth/relay/automation/runs"
-	"hearth/relay/notify"
 	"hearth/relay/store"
 	"hearth/relay/store/sqlite"
 	"hearth/relay/store/sqlite/sqlitetest"
@@ -93,7 +92,7 @@ func newTestPool(t testing.TB, do testActions) *testPool {
 // openTestPool starts a pool on the store at path, which is created if needed.
 func openTestPool(t testing.TB, path string, do testActions) *testPool {
 	t.Helper()
-	hub := new(notify.Hub)
+	hub := new(store.Hub)
 	s := sqlitetest.Open(t, path, sqlite.Options{Publish: hub.Publish})
 	logger := slog.New(slog.DiscardHandler)
 	e := engine.New(engine.Options{Store: s, Hub: hub, Now: time.Now, Logger: logger})

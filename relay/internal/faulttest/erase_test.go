@@ -20,9 +20,9 @@ import (
 	"hearth/internal/testutil/needtest"
 	"hearth/relay"
 	"hearth/relay/admin"
-	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/relaytest"
 	"hearth/relay/store"
+	"hearth/relay/store/blobstore"
 	"hearth/relay/store/sqlite"
 )
 

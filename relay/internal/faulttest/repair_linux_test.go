@@ -14,14 +14,14 @@ import (
 	"hearth/internal/testutil/mounttest"
 	"hearth/internal/testutil/needtest"
 	"hearth/relay/admin"
-	"hearth/relay/internal/transfer"
+	"hearth/relay/maintenance"
 )
 
 // checkOldOrRepaired finishes an interrupted repair as a start does, and reports whether it had
 // committed. The damaged database must survive either way, and the repair must be repeatable.
 func (h *household) checkOldOrRepaired(t *testing.T, dir string, damaged []byte) (repaired bool) {
 	t.Helper()
-	_, err := transfer.FinishRestore(dir)
+	_, err := maintenance.FinishRestore(dir)
 	noError(t, err)
 	repaired = !hasDatabase(dir, damaged)
 	if !repaired {

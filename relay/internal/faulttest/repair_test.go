@@ -23,7 +23,7 @@ import (
 	"hearth/relay/admin"
 	"hearth/relay/backup"
 	"hearth/relay/internal/relaytest"
-	"hearth/relay/internal/transfer"
+	"hearth/relay/maintenance"
 )
 
 const timelines = "SELECT id FROM timeline ORDER BY seq"
@@ -285,7 +285,7 @@ func (h *household) testHeadsAndInventory(t *testing.T) {
 	wantEqual(t, "cut", report.Cut, nil)
 	wantEqual(t, "own backups", h.ownBackups(t, dir), 3)
 
-	adopted, err := transfer.ReadAdopted(dir)
+	adopted, err := maintenance.ReadAdopted(dir)
 	noError(t, err)
 	wantEqual(t, "streams with protected blobs", len(adopted), 1)
 

@@ -11,8 +11,8 @@ import (
 
 	"hearth/internal/data/appstate"
 	"hearth/relay/admin"
+	"hearth/relay/datafolder"
 	"hearth/relay/durable"
-	"hearth/relay/internal/datadir"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 )
@@ -22,7 +22,7 @@ import (
 // often, to spare the disk.
 const (
 	saveInterval     = time.Minute
-	timeSaveInterval = datadir.IdleSaveInterval
+	timeSaveInterval = datafolder.IdleSaveInterval
 )
 
 // file is the state of the saved table.
@@ -53,10 +53,10 @@ func Load(ctx context.Context, dir string, s Store, logger *slog.Logger, changed
 		rows:     make(map[rowID]*Row),
 		refusals: make(map[refusalID]Refused),
 		changed:  changed,
-		file:     file{path: filepath.Join(dir, datadir.FetchesFile), logger: logger},
+		file:     file{path: filepath.Join(dir, datafolder.FetchesFile), logger: logger},
 	}
 
-	records := appstate.ReadOptional[[]record](dir, datadir.FetchesFile, logger)
+	records := appstate.ReadOptional[[]record](dir, datafolder.FetchesFile, logger)
 	var erased map[store.Ref]time.Time
 	if len(records) > 0 {
 		erased, _ = s.ErasedNames(ctx) // a failing database fails Heads too

@@ -8,7 +8,7 @@ import (
 
 	"hearth/internal/data/appstate"
 	"hearth/relay/access"
-	"hearth/relay/internal/datadir"
+	"hearth/relay/datafolder"
 )
 
 // Addresses holds the address from which each key was last used. They are in a file, because
@@ -24,7 +24,7 @@ type Addresses struct {
 // LoadAddresses returns the addresses of the data folder dir. A damaged file counts as empty. The logger may be nil.
 func LoadAddresses(dir string, logger *slog.Logger) *Addresses {
 	a := &Addresses{dir: dir, byKey: make(map[string]netip.Addr)}
-	maps.Copy(a.byKey, appstate.ReadOptional[map[string]netip.Addr](dir, datadir.AddressesFile, logger))
+	maps.Copy(a.byKey, appstate.ReadOptional[map[string]netip.Addr](dir, datafolder.AddressesFile, logger))
 	return a
 }
 
@@ -64,7 +64,7 @@ func (a *Addresses) Save(logger *slog.Logger) {
 		return
 	}
 
-	if err := appstate.WriteJSON(a.dir, datadir.AddressesFile, byKey); err != nil {
+	if err := appstate.WriteJSON(a.dir, datafolder.AddressesFile, byKey); err != nil {
 		logger.Warn("cannot save the addresses of the devices", "error", err)
 		a.mu.Lock()
 		a.unsaved = true

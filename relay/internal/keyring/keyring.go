@@ -15,12 +15,12 @@ import (
 	"hearth/internal/base/escape"
 	"hearth/relay/access"
 	"hearth/relay/admin"
-	"hearth/relay/internal/datadir"
+	"hearth/relay/datafolder"
 	"hearth/relay/store"
 )
 
 // saveInterval is how often usage is saved, and so how much of it a crash can lose. Times that
-// only idle polls have changed wait for [datadir.IdleSaveInterval].
+// only idle polls have changed wait for [datafolder.IdleSaveInterval].
 const saveInterval = 5 * time.Minute
 
 // Store persists keys.
@@ -352,7 +352,7 @@ func (k *Keyring) isIdle() bool {
 func (k *Keyring) Run(ctx context.Context, logger *slog.Logger) {
 	ticker := time.NewTicker(saveInterval)
 	defer ticker.Stop()
-	idle := time.Tick(datadir.IdleSaveInterval)
+	idle := time.Tick(datafolder.IdleSaveInterval)
 	for running := true; running; {
 		select {
 		case <-ticker.C:

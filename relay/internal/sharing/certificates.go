@@ -19,8 +19,8 @@ import (
 	"hearth/internal/connect/certs"
 	"hearth/internal/connect/pairing"
 	"hearth/relay/access"
+	"hearth/relay/datafolder"
 	"hearth/relay/durable"
-	"hearth/relay/internal/datadir"
 )
 
 // Certificates holds a relay's TLS certificates. It is safe for concurrent use.
@@ -37,7 +37,7 @@ type Certificates struct {
 // OpenCertificates returns the certificates of the relay in dir, which the caller must
 // have locked. certFile and keyFile are optional and name the owner's certificate.
 func OpenCertificates(dir string, identity access.Identity, certFile, keyFile string, log *slog.Logger) (c *Certificates, err error) {
-	c = &Certificates{caPath: filepath.Join(dir, datadir.CAFile), host: certs.HostName(identity.RelayID()), log: log}
+	c = &Certificates{caPath: filepath.Join(dir, datafolder.CAFile), host: certs.HostName(identity.RelayID()), log: log}
 	if c.identity, err = certs.Identity(identity.Key); err != nil {
 		return nil, err
 	}

@@ -10,7 +10,7 @@ import (
 
 	"hearth/internal/connect/certs"
 	"hearth/internal/connect/pairing"
-	"hearth/relay/internal/datadir"
+	"hearth/relay/datafolder"
 )
 
 const sampleHost = "hearth-abababab.local"
@@ -26,7 +26,7 @@ func must[T any](value T, err error) T {
 
 // certificatesIn returns the certificates of a relay that has just started in dir.
 func certificatesIn(dir, host string) *Certificates {
-	return &Certificates{caPath: filepath.Join(dir, datadir.CAFile), host: host, log: slog.New(slog.DiscardHandler)}
+	return &Certificates{caPath: filepath.Join(dir, datafolder.CAFile), host: host, log: slog.New(slog.DiscardHandler)}
 }
 
 // corruptCertificates returns certificates whose CA file holds the text "corrupt".

@@ -9,11 +9,10 @@ import (
 	"os"
 	"path/filepath"
 
-	"hearth/internal/data/datafolder"
 	"hearth/relay/access"
 	"hearth/relay/admin"
+	"hearth/relay/datafolder"
 	"hearth/relay/durable"
-	"hearth/relay/internal/datadir"
 )
 
 var errRemoteReplace = errors.New(`an administrator cannot replace the CA: run "hearth ca --replace" on the relay's computer`)
@@ -26,7 +25,7 @@ func (c *Certificates) ReplaceCA(ctx context.Context) (admin.ReplacedCA, error) 
 		return admin.ReplacedCA{}, errRemoteReplace
 	}
 
-	if err := datafolder.CheckUnshared(filepath.Dir(c.caPath), datadir.CAFile); err != nil {
+	if err := datafolder.CheckUnshared(filepath.Dir(c.caPath), datafolder.CAFile); err != nil {
 		return admin.ReplacedCA{}, err
 	}
 

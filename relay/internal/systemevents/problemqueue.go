@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"hearth/internal/data/appstate"
-	"hearth/relay/internal/datadir"
+	"hearth/relay/datafolder"
 )
 
 // Unsent is a message that a channel has not accepted.
@@ -48,7 +48,7 @@ type unsentQueue struct {
 }
 
 func loadUnsent(dir string, log *slog.Logger) *unsentQueue {
-	return &unsentQueue{dir: dir, messages: appstate.ReadOptional[[]Unsent](dir, datadir.UnsentFile, log)}
+	return &unsentQueue{dir: dir, messages: appstate.ReadOptional[[]Unsent](dir, datafolder.UnsentFile, log)}
 }
 
 func (q *unsentQueue) list() []Unsent {
@@ -102,9 +102,9 @@ func (q *unsentQueue) save() (changed bool, err error) {
 	}
 
 	if len(q.messages) == 0 {
-		err = appstate.Remove(filepath.Join(q.dir, datadir.UnsentFile))
+		err = appstate.Remove(filepath.Join(q.dir, datafolder.UnsentFile))
 	} else {
-		err = appstate.WriteJSON(q.dir, datadir.UnsentFile, q.messages)
+		err = appstate.WriteJSON(q.dir, datafolder.UnsentFile, q.messages)
 	}
 
 	changed = q.changed

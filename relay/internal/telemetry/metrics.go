@@ -12,10 +12,10 @@ import (
 	"hearth/internal/data/diskspace"
 	"hearth/relay/admin/problem"
 	"hearth/relay/automation"
-	"hearth/relay/internal/blobstore"
-	"hearth/relay/internal/datadir"
+	"hearth/relay/datafolder"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
+	"hearth/relay/store/blobstore"
 )
 
 // metrics holds the Prometheus metrics. No label names a stream or a client, so
@@ -113,7 +113,7 @@ func (o *Observer) registerGauges(dir string, s Store) {
 	m.gauge("disk_bytes", "Bytes of the database files.", total(func(t store.Totals) float64 { return float64(t.Disk) }))
 	m.gauge("log_bytes", "Bytes of the write-ahead log.", total(func(t store.Totals) float64 { return float64(t.Log) }))
 	m.gauge("disk_free_bytes", "Free bytes on the database's disk.", func() float64 {
-		free, _ := datadir.DatabaseDisk(dir)
+		free, _ := datafolder.DatabaseDisk(dir)
 		return float64(free)
 	})
 
@@ -130,7 +130,7 @@ func (o *Observer) registerGauges(dir string, s Store) {
 	m.gauge("blob_bytes", "Bytes of all intact blobs.", blobs(func(u blobstore.Usage) uint64 { return u.Bytes }))
 	m.gauge("blobs_lost", "Blobs that are missing or corrupt.", blobs(func(u blobstore.Usage) uint64 { return u.Lost }))
 	m.gauge("blob_disk_free_bytes", "Free bytes on the blob store's disk.", func() float64 {
-		free, _ := diskspace.Of(filepath.Join(dir, datadir.BlobsDir))
+		free, _ := diskspace.Of(filepath.Join(dir, datafolder.BlobsDir))
 		return float64(free)
 	})
 }

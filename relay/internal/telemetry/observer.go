@@ -12,11 +12,11 @@ import (
 	"hearth/internal/base/escape"
 	"hearth/relay/access"
 	"hearth/relay/admin"
-	"hearth/relay/internal/blobstore"
 	"hearth/relay/internal/fetches"
 	"hearth/relay/internal/systemevents"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
+	"hearth/relay/store/blobstore"
 )
 
 // Observer records the requests of all APIs. It is safe for concurrent use.

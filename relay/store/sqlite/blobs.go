@@ -3,9 +3,9 @@ package sqlite
 import (
 	"context"
 
-	"hearth/relay/internal/blobstore"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
+	"hearth/relay/store/blobstore"
 )
 
 // BlobStreams lists the streams that have blobs enabled, ordered by space and name.

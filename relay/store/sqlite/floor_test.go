@@ -7,9 +7,9 @@ import (
 	"testing"
 
 	"hearth/internal/base/cause"
-	"hearth/relay/internal/blobstore"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
+	"hearth/relay/store/blobstore"
 	"hearth/relay/store/sqlite"
 )
 

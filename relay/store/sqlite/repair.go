@@ -13,11 +13,11 @@ import (
 	"zombiezen.com/go/sqlite/sqlitex"
 
 	"hearth/relay/admin"
-	"hearth/relay/archive"
 	"hearth/relay/durable"
-	"hearth/relay/internal/blobstore"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
+	"hearth/relay/store/archive"
+	"hearth/relay/store/blobstore"
 )
 
 // Repair builds a new database from the readable rows of a damaged database, and from backups.

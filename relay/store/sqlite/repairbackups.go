@@ -5,10 +5,10 @@ import (
 	"slices"
 
 	"hearth/relay/admin"
-	"hearth/relay/archive"
-	"hearth/relay/internal/blobstore"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
+	"hearth/relay/store/archive"
+	"hearth/relay/store/blobstore"
 )
 
 // errFilled ends the reading of a backup when nothing is missing any more.

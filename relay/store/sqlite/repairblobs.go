@@ -6,9 +6,9 @@ import (
 
 	"hearth/internal/base/clock"
 	"hearth/relay/admin"
-	"hearth/relay/internal/blobstore"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
+	"hearth/relay/store/blobstore"
 )
 
 // blobTotals counts the records of a stream, and the bytes of its intact blobs.

@@ -7,7 +7,7 @@ import (
 
 	"zombiezen.com/go/sqlite"
 
-	"hearth/relay/archive"
+	"hearth/relay/store/archive"
 )
 
 // definition is a line in the file of lost rules, schedules and event types.

@@ -9,8 +9,8 @@ import (
 	"sync"
 
 	"hearth/internal/base/clock"
-	"hearth/relay/internal/blobstore"
 	"hearth/relay/store"
+	"hearth/relay/store/blobstore"
 )
 
 // Restore implements [store.Store].

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"hearth/internal/data/appstate"
-	"hearth/internal/data/datafolder"
+	"hearth/relay/datafolder"
 )
 
 // causeRefusals waits for the window's relay. It then writes as an outdated app, and as a script

@@ -18,9 +18,9 @@ import (
 	"hearth/internal/base/escape"
 	"hearth/internal/base/input"
 	"hearth/internal/bucket"
-	"hearth/internal/data/datafolder"
 	"hearth/relay"
 	"hearth/relay/admin"
+	"hearth/relay/datafolder"
 )
 
 // Backup is the backup command.

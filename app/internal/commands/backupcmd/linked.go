@@ -9,8 +9,8 @@ import (
 	"hearth/app/internal/restore"
 	"hearth/app/internal/terminal"
 	"hearth/internal/base/escape"
-	"hearth/internal/data/datafolder"
 	"hearth/relay/admin"
+	"hearth/relay/datafolder"
 )
 
 // RefuseIfLinked is for commands that need a stopped relay. If a link runs on the folder, it

@@ -18,8 +18,8 @@ import (
 	"hearth/internal/bucket"
 	"hearth/relay"
 	"hearth/relay/admin"
-	"hearth/relay/archive"
 	"hearth/relay/backup"
+	"hearth/relay/store/archive"
 )
 
 // stoppedRepair repairs the identity key and the database, which needs a stopped relay.

@@ -10,8 +10,8 @@ import (
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
 	"hearth/internal/bucket"
-	"hearth/internal/data/datafolder"
 	"hearth/relay/admin"
+	"hearth/relay/datafolder"
 )
 
 // Takeover is the takeover command.

@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"hearth/internal/data/datafolder"
+	"hearth/relay/datafolder"
 )
 
 // StateDir returns the directory in the data folder that holds the state of dir. It is named after

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"hearth/internal/data/appstate"
-	"hearth/internal/data/datafolder"
+	"hearth/relay/datafolder"
 )
 
 // Limits in bytes. Earlier releases read no larger marker.

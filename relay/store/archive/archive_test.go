@@ -1,0 +1,298 @@
+package archive_test
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
+	"pgregory.net/rapid"
+
+	"hearth/relay/protocol"
+	"hearth/relay/store"
+	"hearth/relay/store/archive"
+)
+
+// contents is a decoded archive.
+type contents struct {
+	Manifest   archive.Manifest
+	Files      []archive.File
+	Types      []store.Type
+	Commands   []store.SavedResult
+	Streams    []store.Stream
+	Segments   [][]store.Segment         // per stream
+	Blobs      map[string][]archive.Blob // of the streams that have blobs enabled
+	Automation [][]store.AutomationRecord
+	Spaces     []store.AutomationRecord
+	Keyed      []uint64 // positions of sealed batches and of events with client-supplied IDs
+}
+
+// drawContents generates valid archive contents.
+func drawContents(t *rapid.T) contents {
+	m := contents{Manifest: archive.Manifest{
+		Made: time.UnixMilli(rapid.Int64Range(0, 1<<40).Draw(t, "made")).UTC(), Relay: rapid.String().Draw(t, "relay"),
+	}}
+	m.Manifest.Compressed = rapid.Bool().Draw(t, "compressed")
+	for range rapid.IntRange(0, 2).Draw(t, "files") {
+		m.Files = append(m.Files, archive.File{
+			Name: rapid.StringMatching(`[a-z.]{1,20}`).Draw(t, "file"), Data: rapid.SliceOf(rapid.Byte()).Draw(t, "data"),
+		})
+	}
+	for _, name := range rapid.SliceOfNDistinct(rapid.StringMatching(`[a-zé.]{1,20}`), 0, 2, rapid.ID).Draw(t, "types") {
+		schema := []byte(rapid.SampledFrom([]string{"true", "{}", "{ \"type\": \"object\" }"}).Draw(t, "schema"))
+		m.Types = append(m.Types, store.Type{Space: "default", Name: name, Schema: schema, ChangedAt: time.UnixMilli(8).UTC()})
+	}
+	for i := range rapid.IntRange(0, 2).Draw(t, "commands") {
+		m.Commands = append(m.Commands, store.SavedResult{
+			Seq: uint64(i + 1), Key: [16]byte(rapid.SliceOfN(rapid.Byte(), 16, 16).Draw(t, "key")),
+			At: time.UnixMilli(rapid.Int64Range(0, 1<<40).Draw(t, "at")).UTC(), Result: []byte(`{"outcome":{}}`),
+		})
+	}
+	for _, name := range rapid.SliceOfNDistinct(rapid.StringMatching(`[a-z]{1,64}`), 0, 3, rapid.ID).Draw(t, "names") {
+		stream, segments, keyed := drawStream(t, name)
+		m.Streams, m.Segments, m.Keyed = append(m.Streams, stream), append(m.Segments, segments), append(m.Keyed, keyed...)
+		m.Automation = append(m.Automation, drawAutomation(t, stream))
+	}
+	m.Spaces = drawSpaces(t)
+	drawBlobs(t, &m)
+	return m
+}
+
+func drawStream(t *rapid.T, name string) (s store.Stream, segments []store.Segment, keyed []uint64) {
+	s = store.Stream{
+		Ref: store.Ref{Space: "default", Name: name}, Kind: store.Kind(rapid.IntRange(0, 1).Draw(t, "kind")),
+		Identity:  protocol.Identity(rapid.SliceOfN(rapid.Byte(), 16, 16).Draw(t, "identity")),
+		CreatedAt: time.UnixMilli(5).UTC(), WrittenAt: time.UnixMilli(6).UTC(),
+	}
+	chain := protocol.NewChain(0, protocol.Genesis(s.Identity))
+	for range rapid.IntRange(1, 4).Draw(t, "batches") {
+		count := rapid.IntRange(1, 5).Draw(t, "entries")
+		seal := rapid.Bool().Draw(t, "keyed")
+		if s.Kind == store.Entries {
+			s.Epoch += rapid.Uint32Range(0, 2).Draw(t, "epoch")
+			if seal {
+				keyed = append(keyed, chain.Seq()+1)
+			}
+		}
+		for i := range count {
+			data := rapid.SliceOf(rapid.ByteRange(0, 9)).Draw(t, "data")
+			switch {
+			case s.Kind == store.Events:
+				id := string(store.Mark{}.AppendID(nil, chain.Seq()+1))
+				if seal {
+					id = rapid.StringMatching(`["é\\a-z]{1,9}`).Draw(t, "id")
+					keyed = append(keyed, chain.Seq()+1)
+				}
+				data = event(name, chain.Seq()+1, id, time.UnixMicro(int64(chain.Seq())), fmt.Sprintf(`{"type":"said","what":"%x"}`, data))
+			case seal:
+				data = append([]byte("S\x01"), data...)
+			}
+			if len(segments) == 0 || rapid.Bool().Draw(t, "new segment") {
+				segments = append(segments, store.Segment{
+					First: chain.Seq() + 1, WrittenAt: time.UnixMilli(7).UTC(), Writer: rapid.StringMatching("[0-9a-f]{0,8}").Draw(t, "writer"),
+				})
+			}
+			e := protocol.Entry{Epoch: s.Epoch, Data: data, EndsBatch: i == count-1}
+			e.Link = chain.Next(e.Epoch, data)
+			e.Seq = chain.Seq()
+			r := &segments[len(segments)-1]
+			r.Count, r.Bytes, r.Wire = r.Count+1, r.Bytes+len(data), e.Append(r.Wire)
+			s.Bytes += uint64(len(data))
+		}
+	}
+	s.Head, s.Link = chain.Seq(), chain.Link()
+	return s, segments, keyed
+}
+
+// event returns an encoded event envelope.
+func event(stream string, seq uint64, id string, ts time.Time, event string) []byte {
+	origin := fmt.Appendf(nil, `"stream_id":%q,"actor":{"kind":"user","id":"local"},"causation":null`, stream)
+	quoted := store.AppendID(nil, id)
+	return store.AppendEnvelope(nil, seq, quoted, store.AppendTime(nil, ts), origin, quoted, []byte(event))
+}
+
+// write encodes the archive.
+func (m contents) write(t fataler) []byte {
+	var out bytes.Buffer
+	w, err := archive.NewWriter(&out, m.Manifest)
+	for _, f := range m.Files {
+		err = errors.Join(err, w.File(f))
+	}
+	for _, typ := range m.Types {
+		err = errors.Join(err, w.Type(typ))
+	}
+	for _, c := range m.Commands {
+		err = errors.Join(err, w.Command(c))
+	}
+	for i, s := range m.Streams {
+		if blobs, enabled := m.Blobs[s.Name]; enabled {
+			err = errors.Join(err, w.BlobStream(s))
+			for _, b := range blobs {
+				err = errors.Join(err, w.Blob(b))
+			}
+		} else {
+			err = errors.Join(err, w.Stream(s))
+		}
+		for _, r := range m.Segments[i] {
+			err = errors.Join(err, w.Segment(r))
+		}
+		for _, c := range m.Automation[i] {
+			err = errors.Join(err, w.Automation(c))
+		}
+	}
+	for _, c := range m.Spaces {
+		err = errors.Join(err, w.Automation(c))
+	}
+	if err = errors.Join(err, w.Close()); err != nil {
+		t.Fatal(err)
+	}
+	return out.Bytes()
+}
+
+type fataler interface{ Fatal(args ...any) }
+
+// read decodes an archive.
+func read(in io.Reader) (m contents, err error) {
+	r, err := archive.NewReader(in)
+	if err != nil {
+		return m, err
+	}
+	m.Manifest = r.Manifest()
+	m.Blobs = make(map[string][]archive.Blob)
+	for {
+		record, err := r.Next()
+		switch {
+		case errors.Is(err, io.EOF):
+			return m, nil
+		case err != nil:
+			return m, err
+		case record.File != nil:
+			m.Files = append(m.Files, *record.File)
+		case record.Type != nil:
+			m.Types = append(m.Types, *record.Type)
+		case record.Command != nil:
+			m.Commands = append(m.Commands, *record.Command)
+		case record.Stream != nil:
+			m.Streams, m.Segments, m.Automation = append(m.Streams, *record.Stream), append(m.Segments, nil), append(m.Automation, nil)
+			if record.BlobsEnabled {
+				m.Blobs[record.Stream.Name] = nil
+			}
+		case record.Blob != nil:
+			name := m.Streams[len(m.Streams)-1].Name
+			record.Blob.Data = bytes.Clone(record.Blob.Data)
+			record.Blob.Damaged = bytes.Clone(record.Blob.Damaged)
+			m.Blobs[name] = append(m.Blobs[name], *record.Blob)
+		case record.Automation != nil && (record.Automation.Rule != nil || record.Automation.Schedule != nil):
+			m.Spaces = append(m.Spaces, *record.Automation)
+		case record.Automation != nil:
+			m.Automation[len(m.Automation)-1] = append(m.Automation[len(m.Automation)-1], *record.Automation)
+		default:
+			run := *record.Segment
+			run.Wire = bytes.Clone(run.Wire)
+			last := len(m.Segments) - 1
+			m.Segments[last] = append(m.Segments[last], run)
+			for _, b := range record.Keyed {
+				m.Keyed = append(m.Keyed, b.First)
+			}
+		}
+	}
+}
+
+// equateBytes compares non-empty byte slices directly. Diffing them element by
+// element would dominate the test time.
+var equateBytes = cmp.FilterValues(func(a, b []byte) bool { return len(a)+len(b) > 0 }, cmp.Comparer(bytes.Equal))
+
+func TestRoundTrip(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		want := drawContents(t)
+		got, err := read(bytes.NewReader(want.write(t)))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if diff := cmp.Diff(want, got, cmpopts.EquateEmpty(), equateBytes); diff != "" {
+			t.Fatalf("(-in +out):\n%s", diff)
+		}
+	})
+}
+
+// Version 1 archives stay readable but must not contain type, command, automation or
+// blob records.
+func TestVersion1(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		want := drawContents(t)
+		want.Manifest.Compressed = false
+		data := want.write(t)
+		data[14] = 1 // the version
+		sum := sha256.Sum256(data[:len(data)-sha256.Size])
+		copy(data[len(data)-sha256.Size:], sum[:])
+		got, err := read(bytes.NewReader(data))
+		if len(want.Types)+len(want.Commands)+len(want.Spaces)+len(slices.Concat(want.Automation...)) > 0 || want.Manifest.Blobs > 0 {
+			if err == nil {
+				t.Fatal("accepted version 2 records in a version 1 archive")
+			}
+			return
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		if diff := cmp.Diff(want, got, cmpopts.EquateEmpty(), equateBytes); diff != "" {
+			t.Fatalf("(-in +out):\n%s", diff)
+		}
+	})
+}
+
+// Bit flips, truncation and trailing data are detected.
+func TestCorruption(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		valid := drawContents(t).write(t)
+		corrupt := bytes.Clone(valid)
+		at := rapid.IntRange(0, len(valid)-1).Draw(t, "where")
+		switch rapid.IntRange(0, 2).Draw(t, "how") {
+		case 0:
+			corrupt[at] ^= 1 << rapid.IntRange(0, 7).Draw(t, "bit")
+		case 1:
+			corrupt = corrupt[:at]
+		case 2:
+			corrupt = append(corrupt, corrupt[:at+1]...)
+		}
+		_, err := read(bytes.NewReader(corrupt))
+		if _, ok := errors.AsType[*archive.CorruptError](err); !ok {
+			t.Fatalf("corruption at %d of %d: got %v, want a *CorruptError", at, len(valid), err)
+		}
+	})
+}
+
+// I/O errors are not reported as corruption.
+func TestReadError(t *testing.T) {
+	ioErr := errors.New("disk failure")
+	if _, err := read(io.MultiReader(bytes.NewReader(contents{}.write(t)[:20]), errReader{ioErr})); !errors.Is(err, ioErr) {
+		t.Errorf("got %v, want the I/O error", err)
+	}
+}
+
+type errReader struct{ err error }
+
+func (f errReader) Read([]byte) (int, error) { return 0, f.err }
+
+func FuzzReader(f *testing.F) {
+	f.Add(contents{}.write(f))
+	f.Add(withBlobs().write(f))
+	f.Add(compressed(withBlobs()).write(f))
+	f.Add(zeroEntries(3).write(f))
+	f.Add(withFile(make([]byte, 10_000)).write(f))
+	for _, data := range invalidBlocks(f) {
+		f.Add(data)
+	}
+	f.Fuzz(func(t *testing.T, data []byte) {
+		_, err := read(bytes.NewReader(data))
+		if _, isCorrupt := errors.AsType[*archive.CorruptError](err); err != nil && !isCorrupt {
+			t.Fatal(err)
+		}
+	})
+}
