@@ -173,7 +173,7 @@ linters:
         house-not-in-program:
           list-mode: lax
           files: ["!$test", "!**/uitest/**", "!${config-path}/bench/**", "!${config-path}/scripts/**"]
-          deny: [{pkg: hearth/internal/testutil/housetest}]
+          deny: [{pkg: hearth/relay/relaytest/housetest}]
         fyne-only-in-ui:
           list-mode: lax
           files: ["!${config-path}/ui/**"]
@@ -242,7 +242,7 @@ linters:
         services:
           list-mode: lax
           files: ["${config-path}/relay/automation/**", "${config-path}/relay/streamhttp/**", "${config-path}/relay/adminhttp/**", "!$test"]
-          allow: [hearth/internal, hearth/relay/access$, hearth/relay/admin$, hearth/relay/admin/render$, hearth/relay/guard$, hearth/relay/store/blobstore$, hearth/relay/internal/httpkit$, hearth/relay/automation/outbox$, hearth/relay/store$, hearth/relay/protocol$, hearth/relay/automation, hearth/relay/store$]
+          allow: [hearth/internal, hearth/relay/access$, hearth/relay/admin$, hearth/relay/admin/render$, hearth/relay/guard$, hearth/relay/store/blobstore$, hearth/relay/httpkit$, hearth/relay/automation/outbox$, hearth/relay/store$, hearth/relay/protocol$, hearth/relay/automation, hearth/relay/store$]
           deny: [{pkg: hearth}]
         transport-free:
           list-mode: lax
@@ -282,7 +282,7 @@ linters:
         bench:
           list-mode: lax
           files: ["${config-path}/bench/**", "!$test"]
-          allow: [hearth/bench/internal/measure$, hearth/internal/testutil/housetest$, hearth/relay/protocol$]
+          allow: [hearth/bench/internal/measure$, hearth/relay/relaytest/housetest$, hearth/relay/protocol$]
           deny: [{pkg: hearth}]
 
   exclusions:

@@ -22,8 +22,8 @@ import (
 	"hearth/relay/automation/runs"
 	"hearth/relay/datafolder"
 	"hearth/relay/guard"
-	"hearth/relay/internal/systemevents"
 	"hearth/relay/store"
+	"hearth/relay/systemevents"
 )
 
 // AutomationOptions configures rule actions and run retention.

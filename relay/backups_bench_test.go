@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"hearth/relay"
-	"hearth/relay/internal/relaytest"
 	"hearth/relay/protocol"
+	"hearth/relay/relaytest"
 )
 
 // BenchmarkBackup measures how a 256 MiB backup to the same disk affects four writers of

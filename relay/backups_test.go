@@ -10,7 +10,7 @@ import (
 
 	"hearth/relay"
 	"hearth/relay/backup"
-	"hearth/relay/internal/relaytest"
+	"hearth/relay/relaytest"
 )
 
 // Only encrypted backups include secrets. Unencrypted ones keep the other settings, or

@@ -12,8 +12,8 @@ import (
 
 	"hearth/relay"
 	"hearth/relay/admin"
-	"hearth/relay/internal/relaytest"
 	"hearth/relay/protocol"
+	"hearth/relay/relaytest"
 )
 
 // listen runs serve on a loopback listener until the benchmark ends.

@@ -14,7 +14,7 @@ import (
 	"hearth/internal/bucket/buckettest"
 	"hearth/relay"
 	"hearth/relay/admin"
-	"hearth/relay/internal/relaytest"
+	"hearth/relay/relaytest"
 )
 
 func TestBucketBlobRequests(t *testing.T) {

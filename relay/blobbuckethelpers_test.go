@@ -19,7 +19,7 @@ import (
 	"hearth/relay"
 	"hearth/relay/admin"
 	"hearth/relay/adminservice"
-	"hearth/relay/internal/relaytest"
+	"hearth/relay/relaytest"
 )
 
 const (

@@ -12,7 +12,7 @@ import (
 	"hearth/relay"
 	"hearth/relay/admin"
 	"hearth/relay/backup"
-	"hearth/relay/internal/relaytest"
+	"hearth/relay/relaytest"
 )
 
 // encryptedBackup makes an incremental backup in a folder, which includes the bucket's key.

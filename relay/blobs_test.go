@@ -21,8 +21,8 @@ import (
 	"hearth/relay"
 	"hearth/relay/admin"
 	"hearth/relay/adminhttp"
-	"hearth/relay/internal/relaytest"
 	"hearth/relay/protocol"
+	"hearth/relay/relaytest"
 )
 
 // blobRelay is a relay with the stream "photos".

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"hearth/relay/internal/relaytest"
+	"hearth/relay/relaytest"
 	"hearth/relay/store"
 )
 

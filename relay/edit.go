@@ -6,16 +6,16 @@ import (
 	"fmt"
 	"path/filepath"
 
+	"hearth/relay/access/keyring"
 	"hearth/relay/admin"
 	"hearth/relay/adminservice"
 	"hearth/relay/automation/hooks"
 	"hearth/relay/backup"
 	"hearth/relay/datafolder"
-	"hearth/relay/internal/keyring"
-	"hearth/relay/internal/systemevents"
 	"hearth/relay/maintenance"
 	"hearth/relay/store"
 	"hearth/relay/store/sqlite"
+	"hearth/relay/systemevents"
 )
 
 // Edit calls edit with the stopped relay in dir, which it creates if needed. Unlike [Open],

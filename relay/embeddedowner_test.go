@@ -9,7 +9,7 @@ import (
 	"hearth/relay/admin/problem"
 	"hearth/relay/adminhttp"
 	"hearth/relay/adminservice"
-	"hearth/relay/internal/relaytest"
+	"hearth/relay/relaytest"
 )
 
 func TestEmbeddedRelayRefusesSettings(t *testing.T) {

@@ -19,7 +19,7 @@ import (
 	"hearth/relay/automation"
 	"hearth/relay/client"
 	"hearth/relay/datafolder"
-	"hearth/relay/internal/relaytest"
+	"hearth/relay/relaytest"
 )
 
 // fetchTest is a relay with four entries in "notes", and the access key "desktop".

@@ -4,9 +4,9 @@ import (
 	"context"
 
 	"hearth/relay/access"
+	"hearth/relay/access/keyring"
 	"hearth/relay/admin"
 	"hearth/relay/automation"
-	"hearth/relay/internal/keyring"
 )
 
 // SetShared sets whether network clients are admitted with a key over TLS.

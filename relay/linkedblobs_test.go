@@ -13,7 +13,7 @@ import (
 
 	"hearth/relay"
 	"hearth/relay/admin"
-	"hearth/relay/internal/relaytest"
+	"hearth/relay/relaytest"
 )
 
 // copyWithLinkedBlobs returns a stopped relay whose blobs have moved to another disk, and a copy

@@ -14,7 +14,7 @@ import (
 	"hearth/relay"
 	"hearth/relay/admin"
 	"hearth/relay/automation"
-	"hearth/relay/internal/relaytest"
+	"hearth/relay/relaytest"
 )
 
 // sensorRelay is a relay in fake time with a sensor that has reported for five minutes. The last

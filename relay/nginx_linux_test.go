@@ -18,7 +18,7 @@ import (
 
 	"hearth/internal/testutil/needtest"
 	"hearth/relay"
-	"hearth/relay/internal/relaytest"
+	"hearth/relay/relaytest"
 )
 
 // nginxConfig takes a socket path and a location block. The Test-Client header sets the

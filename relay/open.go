@@ -13,20 +13,20 @@ import (
 
 	"hearth/internal/connect/localuser"
 	"hearth/relay/access"
+	"hearth/relay/access/keyring"
 	"hearth/relay/adminservice"
 	"hearth/relay/automation/hooks"
 	"hearth/relay/backup"
 	"hearth/relay/datafolder"
 	"hearth/relay/guard"
-	"hearth/relay/internal/fetches"
-	"hearth/relay/internal/keyring"
-	"hearth/relay/internal/sharing"
-	"hearth/relay/internal/systemevents"
-	"hearth/relay/internal/telemetry"
 	"hearth/relay/maintenance"
+	"hearth/relay/sharing"
 	"hearth/relay/store"
 	"hearth/relay/store/blobstore"
 	"hearth/relay/store/sqlite"
+	"hearth/relay/systemevents"
+	"hearth/relay/telemetry"
+	"hearth/relay/telemetry/fetches"
 )
 
 // Open starts a relay on the data folder dir, creating it if needed, and completes any

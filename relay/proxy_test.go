@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"hearth/relay/internal/relaytest"
+	"hearth/relay/relaytest"
 )
 
 func TestRefusalNamesHeader(t *testing.T) {

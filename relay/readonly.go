@@ -11,10 +11,10 @@ import (
 	"hearth/relay/adminservice"
 	"hearth/relay/backup"
 	"hearth/relay/datafolder"
-	"hearth/relay/internal/telemetry"
 	"hearth/relay/maintenance"
 	"hearth/relay/store/blobstore"
 	"hearth/relay/store/sqlite"
+	"hearth/relay/telemetry"
 )
 
 // storeView lets ReadOnlyRelay embed the view without exporting a field.

@@ -25,7 +25,7 @@ import (
 	"hearth/relay"
 	"hearth/relay/admin"
 	"hearth/relay/automation"
-	"hearth/relay/internal/relaytest"
+	"hearth/relay/relaytest"
 )
 
 // reportInterval is slightly over a minute, so that a test never wakes at the instant of a deadline.

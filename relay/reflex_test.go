@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"hearth/relay/internal/relaytest"
+	"hearth/relay/relaytest"
 )
 
 // Event requests appear in the metrics and the activity history.

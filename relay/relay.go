@@ -18,6 +18,7 @@ import (
 
 	"hearth/internal/connect/localuser"
 	"hearth/relay/access"
+	"hearth/relay/access/keyring"
 	"hearth/relay/admin"
 	"hearth/relay/adminhttp"
 	"hearth/relay/adminservice"
@@ -27,16 +28,15 @@ import (
 	"hearth/relay/automation/hooks"
 	"hearth/relay/backup"
 	"hearth/relay/datafolder"
-	"hearth/relay/internal/fetches"
-	"hearth/relay/internal/keyring"
-	"hearth/relay/internal/sharing"
-	"hearth/relay/internal/systemevents"
-	"hearth/relay/internal/telemetry"
 	"hearth/relay/maintenance"
+	"hearth/relay/sharing"
 	"hearth/relay/store"
 	"hearth/relay/store/blobstore"
 	"hearth/relay/store/sqlite"
 	"hearth/relay/streamhttp"
+	"hearth/relay/systemevents"
+	"hearth/relay/telemetry"
+	"hearth/relay/telemetry/fetches"
 )
 
 // Options configures a relay. All fields are optional.

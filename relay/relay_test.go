@@ -14,7 +14,7 @@ import (
 
 	"hearth/relay"
 	"hearth/relay/admin"
-	"hearth/relay/internal/relaytest"
+	"hearth/relay/relaytest"
 )
 
 // Only one relay can use a data folder. Shutdown releases it and leaves a single database

@@ -14,7 +14,7 @@ import (
 	"hearth/relay"
 	"hearth/relay/admin"
 	"hearth/relay/backup"
-	"hearth/relay/internal/relaytest"
+	"hearth/relay/relaytest"
 )
 
 // repair verifies and repairs the relay, and checks the counts of "photos".

@@ -14,7 +14,7 @@ import (
 
 	"hearth/internal/connect/localuser"
 	"hearth/relay/guard"
-	"hearth/relay/internal/httpkit"
+	"hearth/relay/httpkit"
 	"hearth/relay/protocol"
 )
 

@@ -13,9 +13,9 @@ import (
 	"hearth/relay/access"
 	"hearth/relay/admin"
 	"hearth/relay/datafolder"
-	"hearth/relay/internal/httpkit"
-	"hearth/relay/internal/sharing"
+	"hearth/relay/httpkit"
 	"hearth/relay/maintenance"
+	"hearth/relay/sharing"
 )
 
 // HasShortCode reports whether code belongs to one of the relay's pairings.

@@ -20,7 +20,7 @@ import (
 	"hearth/internal/connect/pairing"
 	"hearth/relay"
 	"hearth/relay/admin"
-	"hearth/relay/internal/relaytest"
+	"hearth/relay/relaytest"
 )
 
 // tlsClient returns a client that sends every request to srv, and its number of dials.

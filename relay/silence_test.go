@@ -15,14 +15,14 @@ import (
 	"time"
 
 	"hearth/internal/base/testhook"
+	"hearth/relay/access/keyring"
 	"hearth/relay/admin"
 	"hearth/relay/automation"
 	"hearth/relay/automation/actions"
-	"hearth/relay/internal/keyring"
-	"hearth/relay/internal/systemevents"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 	"hearth/relay/store/blobstore"
+	"hearth/relay/systemevents"
 )
 
 // suspend moves the wall clock by d, as a sleep of the host does.

@@ -19,8 +19,8 @@ import (
 	"hearth/relay/admin"
 	"hearth/relay/automation"
 	"hearth/relay/backup"
-	"hearth/relay/internal/relaytest"
 	"hearth/relay/protocol"
+	"hearth/relay/relaytest"
 	"hearth/relay/store"
 )
 

@@ -16,8 +16,8 @@ import (
 	"hearth/relay"
 	"hearth/relay/admin"
 	"hearth/relay/backup"
-	"hearth/relay/internal/relaytest"
 	"hearth/relay/protocol"
+	"hearth/relay/relaytest"
 )
 
 func (r blobRelay) newKey() string {

@@ -19,7 +19,7 @@ import (
 	"hearth/relay"
 	"hearth/relay/admin"
 	"hearth/relay/adminhttp"
-	"hearth/relay/internal/relaytest"
+	"hearth/relay/relaytest"
 )
 
 // enableVerification undoes the setting of relaytest for a test that is not parallel.

@@ -12,10 +12,10 @@ import (
 
 	"hearth/bench/internal/measure"
 	"hearth/internal/series" //nolint:depguard // no command draws a chart
-	"hearth/internal/testutil/housetest"
 	"hearth/relay/admin"
 	"hearth/relay/adminhttp"
 	"hearth/relay/browse"
+	"hearth/relay/relaytest/housetest"
 )
 
 // hourlyQuery selects the hourly extremes of a field for each device.

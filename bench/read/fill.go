@@ -10,7 +10,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"hearth/internal/testutil/housetest"
+	"hearth/relay/relaytest/housetest"
 )
 
 // house supplies the events. Its stream mqtt gets about 17,000 a day. The end is fixed, so that

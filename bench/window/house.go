@@ -10,7 +10,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"hearth/internal/testutil/housetest"
+	"hearth/relay/relaytest/housetest"
 )
 
 // houseDays gives the stream mqtt a million events.

@@ -41,10 +41,10 @@ SOAK_SEEDS ?= 20
 SOAK_STEPS ?= 300
 
 soak: ## Check for data loss after SOAK_KILLS kills, SOAK_SEEDS series of SOAK_STEPS mishaps, and each kind of damage
-	HEARTH_KILLS=$(SOAK_KILLS) $(GO_TEST) -race -count 1 -timeout 3h -v -run '^TestKill$$' ./relay/internal/faulttest
+	HEARTH_KILLS=$(SOAK_KILLS) $(GO_TEST) -race -count 1 -timeout 3h -v -run '^TestKill$$' ./relay/relaytest/faulttest
 	$(BUILD_HEADLESS) -o .cache/soak/hearth ./app
 	HEARTH_BIN=$(CURDIR)/.cache/soak/hearth HEARTH_PAGE_FLIPS=5 \
-		$(GO_TEST) -count 1 -timeout 3h -v -run '^TestRepair(EachPage|InterruptedAtEachStep)$$' ./relay/internal/faulttest
+		$(GO_TEST) -count 1 -timeout 3h -v -run '^TestRepair(EachPage|InterruptedAtEachStep)$$' ./relay/relaytest/faulttest
 	HEARTH_BIN=$(CURDIR)/.cache/soak/hearth HEARTH_MISHAP_SEEDS=$(SOAK_SEEDS) HEARTH_MISHAP_STEPS=$(SOAK_STEPS) \
 		$(GO_TEST) -count 1 -timeout 3h -v -run '^TestMishaps$$' $(MISHAPS)
 	HEARTH_BIN=$(CURDIR)/.cache/soak/hearth HEARTH_DAMAGE_ALL=1 $(GO_TEST) -count 1 -timeout 3h -v -run '^TestDamage$$' $(MISHAPS)

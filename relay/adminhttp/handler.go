@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"hearth/relay/admin"
-	"hearth/relay/internal/httpkit"
+	"hearth/relay/httpkit"
 )
 
 // Prefix is the path prefix of all routes.

@@ -16,7 +16,7 @@ import (
 	"hearth/internal/base/input"
 	"hearth/relay/access"
 	"hearth/relay/admin"
-	"hearth/relay/internal/httpkit"
+	"hearth/relay/httpkit"
 )
 
 const (

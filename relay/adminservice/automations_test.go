@@ -11,7 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"hearth/relay/admin"
-	"hearth/relay/internal/relaytest"
+	"hearth/relay/relaytest"
 )
 
 // The owner reports rule status per stream, runs, attempts, dead letters and notices.

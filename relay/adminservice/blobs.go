@@ -10,9 +10,9 @@ import (
 
 	"hearth/internal/bucket"
 	"hearth/internal/data/diskspace"
+	"hearth/relay/access/keyring"
 	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
-	"hearth/relay/internal/keyring"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 	"hearth/relay/store/blobstore"

@@ -1,9 +1,9 @@
 package adminservice
 
 import (
+	"hearth/relay/access/keyring"
 	"hearth/relay/admin"
 	"hearth/relay/automation/hooks"
-	"hearth/relay/internal/keyring"
 	"hearth/relay/store/sqlite"
 )
 

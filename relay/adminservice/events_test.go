@@ -15,7 +15,7 @@ import (
 	"hearth/relay"
 	"hearth/relay/admin"
 	"hearth/relay/automation"
-	"hearth/relay/internal/relaytest"
+	"hearth/relay/relaytest"
 	"hearth/relay/store"
 	"hearth/relay/store/sqlite"
 )

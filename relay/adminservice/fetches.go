@@ -9,11 +9,11 @@ import (
 	"time"
 
 	"hearth/internal/base/clock"
+	"hearth/relay/access/keyring"
 	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
-	"hearth/relay/internal/fetches"
-	"hearth/relay/internal/keyring"
 	"hearth/relay/store"
+	"hearth/relay/telemetry/fetches"
 )
 
 // Fetches implements [admin.Reader].

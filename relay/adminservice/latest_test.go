@@ -8,7 +8,7 @@ import (
 
 	"hearth/internal/testutil/needtest"
 	"hearth/relay/browse"
-	"hearth/relay/internal/relaytest"
+	"hearth/relay/relaytest"
 )
 
 func TestLatestBy(t *testing.T) {

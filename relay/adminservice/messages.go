@@ -10,7 +10,7 @@ import (
 	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
 	"hearth/relay/automation/outbox"
-	"hearth/relay/internal/systemevents"
+	"hearth/relay/systemevents"
 )
 
 // Awake returns the time since the relay started or its computer woke.

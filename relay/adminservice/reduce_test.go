@@ -23,7 +23,7 @@ import (
 	"hearth/internal/series"
 	"hearth/relay/admin"
 	"hearth/relay/browse"
-	"hearth/relay/internal/relaytest"
+	"hearth/relay/relaytest"
 )
 
 var errNoAnswer = errors.New("no answer")

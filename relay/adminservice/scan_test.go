@@ -21,7 +21,7 @@ import (
 	"hearth/relay/admin"
 	"hearth/relay/adminhttp"
 	"hearth/relay/browse"
-	"hearth/relay/internal/relaytest"
+	"hearth/relay/relaytest"
 )
 
 // readingOwner has only the operations of its Reader. The others panic.

@@ -20,12 +20,12 @@ import (
 	"hearth/relay/automation/outbox"
 	"hearth/relay/automation/runs"
 	"hearth/relay/backup"
-	"hearth/relay/internal/fetches"
-	"hearth/relay/internal/systemevents"
-	"hearth/relay/internal/telemetry"
 	"hearth/relay/maintenance"
 	"hearth/relay/store"
 	"hearth/relay/store/blobstore"
+	"hearth/relay/systemevents"
+	"hearth/relay/telemetry"
+	"hearth/relay/telemetry/fetches"
 )
 
 // Relay holds the parts of a running relay that a Service uses.

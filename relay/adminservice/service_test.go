@@ -14,8 +14,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"hearth/relay/admin"
-	"hearth/relay/internal/relaytest"
 	"hearth/relay/protocol"
+	"hearth/relay/relaytest"
 )
 
 // The owner signals a write and reports every field of it.

@@ -12,12 +12,12 @@ import (
 	"hearth/internal/base/clock"
 	"hearth/internal/base/wake"
 	"hearth/relay/access"
+	"hearth/relay/access/keyring"
 	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
-	"hearth/relay/internal/keyring"
-	"hearth/relay/internal/systemevents"
 	"hearth/relay/store"
 	"hearth/relay/store/blobstore"
+	"hearth/relay/systemevents"
 )
 
 // syncPause is the shortest time between two checks, so that they do not follow the request rate.

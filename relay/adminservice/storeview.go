@@ -10,16 +10,16 @@ import (
 	"time"
 
 	"hearth/internal/base/cause"
+	"hearth/relay/access/keyring"
 	"hearth/relay/admin"
 	"hearth/relay/backup"
 	"hearth/relay/datafolder"
-	"hearth/relay/internal/fetches"
-	"hearth/relay/internal/keyring"
 	"hearth/relay/maintenance"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 	"hearth/relay/store/archive"
 	"hearth/relay/store/blobstore"
+	"hearth/relay/telemetry/fetches"
 )
 
 // Reader is the read-only part of a store that a StoreView needs.

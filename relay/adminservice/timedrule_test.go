@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"hearth/relay/admin"
-	"hearth/relay/internal/relaytest"
+	"hearth/relay/relaytest"
 )
 
 func TestPutRuleWithScheduleIsAtomic(t *testing.T) {

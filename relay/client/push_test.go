@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"hearth/relay"
-	"hearth/relay/internal/relaytest"
+	"hearth/relay/relaytest"
 )
 
 func TestLargeItems(t *testing.T) {

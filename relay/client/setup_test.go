@@ -17,7 +17,7 @@ import (
 
 	"hearth/internal/testutil/fasttest"
 	"hearth/relay"
-	"hearth/relay/internal/relaytest"
+	"hearth/relay/relaytest"
 )
 
 func init() {

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"hearth/relay"
-	"hearth/relay/internal/relaytest"
+	"hearth/relay/relaytest"
 	"hearth/relay/store"
 	"hearth/relay/store/sqlite"
 )

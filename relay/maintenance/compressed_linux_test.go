@@ -8,7 +8,7 @@ import (
 	"hearth/internal/testutil/mounttest"
 	"hearth/relay"
 	"hearth/relay/backup"
-	"hearth/relay/internal/relaytest"
+	"hearth/relay/relaytest"
 	"hearth/relay/store"
 )
 

@@ -7,7 +7,7 @@ import (
 
 	"hearth/relay"
 	"hearth/relay/admin"
-	"hearth/relay/internal/relaytest"
+	"hearth/relay/relaytest"
 )
 
 // seedEvents adds events, a type and commands. It returns the responses to a set of

@@ -20,7 +20,7 @@ import (
 	"hearth/internal/testutil/needtest"
 	"hearth/relay"
 	"hearth/relay/admin"
-	"hearth/relay/internal/relaytest"
+	"hearth/relay/relaytest"
 	"hearth/relay/store"
 	"hearth/relay/store/archive"
 )

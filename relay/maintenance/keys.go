@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"hearth/relay/access"
+	"hearth/relay/access/keyring"
 	"hearth/relay/admin"
-	"hearth/relay/internal/keyring"
 	"hearth/relay/store"
 	"hearth/relay/store/archive"
 )

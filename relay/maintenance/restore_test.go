@@ -18,7 +18,7 @@ import (
 	"hearth/relay"
 	"hearth/relay/admin"
 	"hearth/relay/backup"
-	"hearth/relay/internal/relaytest"
+	"hearth/relay/relaytest"
 	"hearth/relay/store/archive"
 )
 

@@ -10,8 +10,8 @@ import (
 	"testing"
 
 	"hearth/relay"
-	"hearth/relay/internal/relaytest"
 	"hearth/relay/maintenance"
+	"hearth/relay/relaytest"
 )
 
 // A dangling link is reported by name, and no file is created in its place.

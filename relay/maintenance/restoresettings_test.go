@@ -12,7 +12,7 @@ import (
 
 	"hearth/relay"
 	"hearth/relay/backup"
-	"hearth/relay/internal/relaytest"
+	"hearth/relay/relaytest"
 )
 
 func writeSettings(t *testing.T, dir, text string) {

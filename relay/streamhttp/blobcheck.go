@@ -4,7 +4,7 @@ import (
 	"net/http"
 	"strings"
 
-	"hearth/relay/internal/httpkit"
+	"hearth/relay/httpkit"
 	"hearth/relay/protocol"
 	"hearth/relay/store/blobstore"
 )

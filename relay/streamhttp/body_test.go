@@ -14,7 +14,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"hearth/relay/internal/relaytest"
+	"hearth/relay/relaytest"
 )
 
 const postHead = "POST /v1/streams/notes/entries HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/cbor\r\n"

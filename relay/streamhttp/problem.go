@@ -7,7 +7,7 @@ import (
 	"hearth/internal/base/cause"
 	"hearth/relay/access"
 	"hearth/relay/guard"
-	"hearth/relay/internal/httpkit"
+	"hearth/relay/httpkit"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 	"hearth/relay/store/blobstore"

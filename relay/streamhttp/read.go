@@ -4,7 +4,7 @@ import (
 	"net/http"
 
 	"hearth/internal/data/seal"
-	"hearth/relay/internal/httpkit"
+	"hearth/relay/httpkit"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 )

@@ -9,7 +9,7 @@ import (
 
 	"hearth/relay/access"
 	"hearth/relay/admin"
-	"hearth/relay/internal/httpkit"
+	"hearth/relay/httpkit"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 )

@@ -1,8 +1,6 @@
 package streamhttp
 
-import (
-	"hearth/relay/internal/httpkit"
-)
+import "hearth/relay/httpkit"
 
 type endpoint struct {
 	serve  func(*request) error

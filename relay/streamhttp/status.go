@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"hearth/relay/access"
-	"hearth/relay/internal/httpkit"
+	"hearth/relay/httpkit"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 )

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"hearth/relay/internal/httpkit"
+	"hearth/relay/httpkit"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 )

@@ -6,7 +6,7 @@ import (
 
 	"hearth/relay/admin"
 	"hearth/relay/guard"
-	"hearth/relay/internal/httpkit"
+	"hearth/relay/httpkit"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 )

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"hearth/app/internal/apptest"
-	"hearth/internal/testutil/housetest"
+	"hearth/relay/relaytest/housetest"
 )
 
 // An encrypted stream is unlocked, searched and saved in a window that is attached to a service.

@@ -20,7 +20,7 @@ import (
 	"hearth/relay/access"
 	"hearth/relay/automation"
 	"hearth/relay/guard"
-	"hearth/relay/internal/httpkit"
+	"hearth/relay/httpkit"
 )
 
 // Prefix is the path prefix of reflexr.v1. It is separate from /v1, which uses CBOR.

@@ -6,7 +6,7 @@ import (
 	"net/http"
 
 	"hearth/relay/automation"
-	"hearth/relay/internal/httpkit"
+	"hearth/relay/httpkit"
 )
 
 // openAPI is the OpenAPI document, generated from [Operations] and the schemas.

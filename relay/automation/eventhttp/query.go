@@ -4,7 +4,7 @@ import (
 	"math"
 
 	"hearth/relay/automation"
-	"hearth/relay/internal/httpkit"
+	"hearth/relay/httpkit"
 )
 
 // paramData selects whether opaque entries include their data.

@@ -8,7 +8,7 @@ import (
 	"strconv"
 
 	"hearth/relay/automation"
-	"hearth/relay/internal/httpkit"
+	"hearth/relay/httpkit"
 )
 
 // Query parameters of a page.

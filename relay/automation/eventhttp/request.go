@@ -6,7 +6,7 @@ import (
 
 	"hearth/relay/access"
 	"hearth/relay/automation"
-	"hearth/relay/internal/httpkit"
+	"hearth/relay/httpkit"
 )
 
 // request holds the state of one HTTP request.

@@ -6,7 +6,7 @@ import (
 
 	"hearth/internal/base/cause"
 	"hearth/relay/automation"
-	"hearth/relay/internal/httpkit"
+	"hearth/relay/httpkit"
 )
 
 type endpoint struct {

@@ -20,7 +20,7 @@ import (
 	"hearth/internal/base/testhook"
 	"hearth/internal/testutil/fasttest"
 	"hearth/relay"
-	"hearth/relay/internal/relaytest"
+	"hearth/relay/relaytest"
 )
 
 func init() { fasttest.CopyDatabases() }

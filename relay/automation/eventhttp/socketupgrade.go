@@ -15,7 +15,7 @@ import (
 	"hearth/relay/access"
 	"hearth/relay/automation"
 	"hearth/relay/guard"
-	"hearth/relay/internal/httpkit"
+	"hearth/relay/httpkit"
 	"hearth/relay/store"
 )
 

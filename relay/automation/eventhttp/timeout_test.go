@@ -23,7 +23,7 @@ import (
 	"hearth/relay/automation"
 	"hearth/relay/automation/eventhttp"
 	"hearth/relay/guard"
-	"hearth/relay/internal/relaytest"
+	"hearth/relay/relaytest"
 	"hearth/relay/store"
 	"hearth/relay/store/sqlite"
 )

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"hearth/relay/automation"
-	"hearth/relay/internal/httpkit"
+	"hearth/relay/httpkit"
 )
 
 // TypeInfo summarizes an event type that has a schema.

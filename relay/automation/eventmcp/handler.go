@@ -13,7 +13,7 @@ import (
 	"hearth/relay/access"
 	"hearth/relay/automation"
 	"hearth/relay/guard"
-	"hearth/relay/internal/httpkit"
+	"hearth/relay/httpkit"
 )
 
 // Path is the URL path of the MCP endpoint.

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"hearth/relay/automation"
-	"hearth/relay/internal/httpkit"
+	"hearth/relay/httpkit"
 )
 
 const (

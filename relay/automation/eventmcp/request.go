@@ -13,7 +13,7 @@ import (
 	"hearth/internal/base/input"
 	"hearth/relay/automation"
 	"hearth/relay/guard"
-	"hearth/relay/internal/httpkit"
+	"hearth/relay/httpkit"
 	"hearth/relay/protocol"
 )
 

@@ -17,7 +17,7 @@ import (
 	"hearth/relay/automation"
 	"hearth/relay/automation/eventhttp"
 	"hearth/relay/guard"
-	"hearth/relay/internal/httpkit"
+	"hearth/relay/httpkit"
 	"hearth/relay/store"
 )
 

@@ -9,9 +9,9 @@ import (
 	"golang.org/x/net/http/httpguts"
 
 	"hearth/relay/access"
+	"hearth/relay/access/keyring"
 	"hearth/relay/admin"
 	"hearth/relay/automation"
-	"hearth/relay/internal/keyring"
 	"hearth/relay/protocol"
 )
 

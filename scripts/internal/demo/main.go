@@ -22,7 +22,7 @@ import (
 
 	"golang.org/x/term"
 
-	"hearth/internal/testutil/housetest"
+	"hearth/relay/relaytest/housetest"
 )
 
 const instructions = `

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/testutil/housetest"
 	"hearth/relay/admin"
+	"hearth/relay/relaytest/housetest"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 )

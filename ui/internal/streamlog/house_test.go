@@ -13,7 +13,7 @@ import (
 
 	"fyne.io/fyne/v2"
 
-	"hearth/internal/testutil/housetest"
+	"hearth/relay/relaytest/housetest"
 	"hearth/relay/store"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
