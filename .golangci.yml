@@ -192,7 +192,7 @@ linters:
           deny: [{pkg: github.com/invopop/jsonschema}]
         leaves:
           list-mode: lax
-          files: ["${config-path}/assets/**", "${config-path}/discovery/**", "${config-path}/internal/bucket/**", "${config-path}/internal/e2e/**", "${config-path}/internal/manual/**", "${config-path}/internal/retention/**", "${config-path}/internal/series/**", "${config-path}/internal/testutil/**", "${config-path}/relay/durable/**", "${config-path}/relay/guard/**", "${config-path}/relay/automation/rules/**", "!**/housetest/**", "!$test"]
+          files: ["${config-path}/assets/**", "${config-path}/discovery/**", "${config-path}/internal/bucket/**", "${config-path}/internal/e2e/**", "${config-path}/internal/manual/**", "${config-path}/internal/retention/**", "${config-path}/internal/series/**", "${config-path}/internal/testutil/**", "${config-path}/internal/base/durable/**", "${config-path}/relay/guard/**", "${config-path}/relay/automation/rules/**", "!**/housetest/**", "!$test"]
           allow: [hearth/internal]
           deny: [{pkg: hearth}]
         base:
@@ -203,7 +203,7 @@ linters:
         data:
           list-mode: lax
           files: ["${config-path}/internal/data/**", "!$test"]
-          allow: [hearth/internal/base, hearth/internal/data, hearth/relay/admin$, hearth/relay/durable$]
+          allow: [hearth/internal/base, hearth/internal/data, hearth/relay/admin$, hearth/internal/base/durable$]
           deny: [{pkg: hearth}]
         connect:
           list-mode: lax
@@ -237,7 +237,7 @@ linters:
         storage:
           list-mode: lax
           files: ["${config-path}/relay/store/**", "${config-path}/relay/access/**", "${config-path}/relay/store/archive/**", "${config-path}/relay/backup/**", "${config-path}/relay/store/**", "!$test", "!**/sqlitetest/**"]
-          allow: [hearth/internal, hearth/relay/store/archive$, hearth/relay/durable$, hearth/relay/store/blobstore$, hearth/relay/protocol$, hearth/relay/store$]
+          allow: [hearth/internal, hearth/relay/store/archive$, hearth/internal/base/durable$, hearth/relay/store/blobstore$, hearth/relay/protocol$, hearth/relay/store$]
           deny: [{pkg: hearth}]
         services:
           list-mode: lax
@@ -256,12 +256,12 @@ linters:
         client:
           list-mode: lax
           files: ["${config-path}/relay/client/**", "!$test"]
-          allow: [hearth/internal, hearth/discovery$, hearth/relay/client, hearth/relay/durable$, hearth/relay/protocol$]
+          allow: [hearth/internal, hearth/discovery$, hearth/relay/client, hearth/internal/base/durable$, hearth/relay/protocol$]
           deny: [{pkg: hearth}]
         ui:
           list-mode: lax
           files: ["${config-path}/ui/**", "!$test", "!**/uitest/**"]
-          allow: [hearth/internal, hearth/assets$, hearth/ui, hearth/relay/admin$, hearth/relay/admin/render$, hearth/relay/durable$]
+          allow: [hearth/internal, hearth/assets$, hearth/ui, hearth/relay/admin$, hearth/relay/admin/render$, hearth/internal/base/durable$]
           deny: [{pkg: hearth}, {pkg: net/http}, {pkg: github.com/fxamacker/cbor}]
         commands:
           list-mode: lax

@@ -18,8 +18,8 @@ import (
 	"hearth/app/internal/runas"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/durable"
 	"hearth/relay/admin"
-	"hearth/relay/durable"
 	"hearth/relay/store/archive"
 )
 

@@ -70,7 +70,7 @@ windows-mishaps: headless/linux/amd64 # the part of test-windows that needs no p
 
 smoke-windows: headless/windows/amd64 headless/linux/amd64 ## Test the headless Windows program under Wine; needs root
 	@scripts/apt-install.sh $(WINE_PACKAGES)
-	CGO_ENABLED=0 GOOS=windows go test -c -vet=off -o .cache/$@/ ./internal/connect/localuser ./relay/durable ./relay/automation/actions
+	CGO_ENABLED=0 GOOS=windows go test -c -vet=off -o .cache/$@/ ./internal/connect/localuser ./internal/base/durable ./relay/automation/actions
 	$(WINE_TEST) packaging/wine/headless.sh bin/hearth-windows-amd64.exe bin/hearth-linux-amd64 .cache/$@
 
 folders-windows: ## Run the folder tests under Wine, or those that RUN matches; needs root

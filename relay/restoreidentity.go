@@ -10,11 +10,11 @@ import (
 	"path/filepath"
 
 	"hearth/internal/base/clock"
+	"hearth/internal/base/durable"
 	"hearth/relay/access"
 	"hearth/relay/admin"
 	"hearth/relay/backup"
 	"hearth/relay/datafolder"
-	"hearth/relay/durable"
 	"hearth/relay/maintenance"
 )
 

@@ -12,10 +12,10 @@ import (
 	"filippo.io/age"
 
 	"hearth/internal/data/foldername"
-	"hearth/internal/data/recovery"
 	"hearth/relay"
 	"hearth/relay/admin"
 	"hearth/relay/backup"
+	"hearth/relay/backup/recovery"
 	"hearth/relay/protocol"
 	"hearth/relay/relaytest"
 )

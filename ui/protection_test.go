@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
-	"hearth/internal/data/recovery"
 	"hearth/relay/admin"
 	"hearth/relay/backup"
+	"hearth/relay/backup/recovery"
 	"hearth/ui/internal/backups"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"

@@ -11,7 +11,7 @@ import (
 	"fmt"
 	"io/fs"
 
-	"hearth/relay/durable"
+	"hearth/internal/base/durable"
 )
 
 // Identity is the key pair that identifies a relay.

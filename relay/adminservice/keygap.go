@@ -1,9 +1,9 @@
 package adminservice
 
 import (
-	"hearth/internal/data/recovery"
 	"hearth/relay/admin"
 	"hearth/relay/backup"
+	"hearth/relay/backup/recovery"
 )
 
 // judgeKeys says whether the current recovery file opens the newest backup of a destination, and

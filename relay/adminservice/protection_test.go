@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"hearth/internal/bucket"
-	"hearth/internal/data/recovery"
 	"hearth/relay/admin"
 	"hearth/relay/backup"
+	"hearth/relay/backup/recovery"
 )
 
 func TestJudgeDestination(t *testing.T) {

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"sync"
 
-	"hearth/internal/data/recovery"
 	"hearth/relay/admin"
+	"hearth/relay/backup/recovery"
 	"hearth/relay/datafolder"
 )
 

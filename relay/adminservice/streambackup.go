@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"hearth/internal/base/cause"
-	"hearth/internal/data/recovery"
 	"hearth/relay/admin"
 	"hearth/relay/backup"
+	"hearth/relay/backup/recovery"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 	"hearth/relay/store/blobstore"

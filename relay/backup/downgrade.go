@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"hearth/relay/durable"
+	"hearth/internal/base/durable"
 )
 
 // A plan has no recipient if the owner has never chosen one, but also if the settings are lost. Only

@@ -10,7 +10,7 @@ import (
 
 	"hearth/internal/base/cause"
 	"hearth/internal/base/macos"
-	"hearth/internal/data/recovery"
+	"hearth/relay/backup/recovery"
 )
 
 // ErrRunning is returned when another backup is in progress.

@@ -16,8 +16,8 @@ import (
 
 	"github.com/rogpeppe/go-internal/robustio"
 
+	"hearth/internal/base/durable"
 	"hearth/internal/bucket"
-	"hearth/relay/durable"
 	"hearth/relay/store/blobstore"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"filippo.io/age"
 
-	"hearth/internal/data/recovery"
+	"hearth/relay/backup/recovery"
 )
 
 // recipientOf returns the public key that the marker records for a backup, or "".

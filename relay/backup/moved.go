@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"hearth/internal/base/escape"
-	"hearth/internal/data/recovery"
+	"hearth/relay/backup/recovery"
 )
 
 // A copy of the recovery file may name a place that no longer gets backups. So a change of the

@@ -11,8 +11,8 @@ import (
 	"strings"
 	"time"
 
+	"hearth/internal/base/durable"
 	"hearth/internal/bucket"
-	"hearth/relay/durable"
 )
 
 // A backup folder belongs to one data folder. Another copy of the relay is a guest there: it may

@@ -11,7 +11,7 @@ import (
 
 	"github.com/dustin/go-humanize"
 
-	"hearth/relay/durable"
+	"hearth/internal/base/durable"
 )
 
 const (

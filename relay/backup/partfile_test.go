@@ -7,7 +7,7 @@ import (
 	"syscall"
 	"testing"
 
-	"hearth/relay/durable"
+	"hearth/internal/base/durable"
 )
 
 // Windows reports the limit of FAT32 as a full disk.

@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"time"
 
-	"hearth/internal/bucket"
-	"hearth/internal/data/recovery"
-
 	"filippo.io/age"
+
+	"hearth/internal/bucket"
+	"hearth/relay/backup/recovery"
 )
 
 const (

@@ -11,7 +11,7 @@ import (
 
 	"filippo.io/age"
 
-	"hearth/internal/data/recovery"
+	"hearth/relay/backup/recovery"
 	"hearth/relay/store"
 	"hearth/relay/store/archive"
 )

@@ -7,7 +7,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"hearth/relay/durable"
+	"hearth/internal/base/durable"
 )
 
 // These files in the data folder exist while a request is open.

@@ -8,8 +8,8 @@ import (
 	"sync"
 	"time"
 
+	"hearth/internal/base/durable"
 	"hearth/internal/bucket"
-	"hearth/relay/durable"
 	"hearth/relay/store/blobstore"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"hearth/internal/base/clock"
 	"hearth/internal/base/testhook"
-	"hearth/internal/data/recovery"
+	"hearth/relay/backup/recovery"
 )
 
 const (

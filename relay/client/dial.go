@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"hearth/internal/connect/locate"
+	"hearth/discovery/locate"
 	"hearth/internal/connect/netkit"
 	"hearth/relay/protocol"
 )

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"hearth/discovery"
-	"hearth/internal/connect/locate"
+	"hearth/discovery/locate"
 	"hearth/internal/connect/pairing"
 )
 

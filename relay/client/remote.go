@@ -17,9 +17,9 @@ import (
 
 	"github.com/fxamacker/cbor/v2"
 
+	"hearth/discovery/locate"
 	"hearth/internal/base/lazyregexp"
 	"hearth/internal/connect/certs"
-	"hearth/internal/connect/locate"
 	"hearth/internal/connect/throttle"
 	"hearth/internal/data/seal"
 	"hearth/relay/protocol"

@@ -7,7 +7,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"hearth/relay/durable"
+	"hearth/internal/base/durable"
 )
 
 // Names of the files in a data folder.

@@ -10,9 +10,9 @@ import (
 	"path/filepath"
 	"sync"
 
+	"hearth/internal/base/durable"
 	"hearth/internal/base/input"
 	"hearth/internal/data/appstate"
-	"hearth/relay/durable"
 )
 
 var folderIDMu sync.Mutex

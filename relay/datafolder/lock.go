@@ -13,8 +13,8 @@ import (
 
 	"github.com/gofrs/flock"
 
+	"hearth/internal/base/durable"
 	"hearth/internal/data/appstate"
-	"hearth/relay/durable"
 )
 
 // Names of files in a data folder.

@@ -5,9 +5,9 @@ import (
 	"os"
 	"path/filepath"
 
+	"hearth/internal/base/durable"
 	"hearth/internal/base/input"
 	"hearth/internal/data/appstate"
-	"hearth/relay/durable"
 )
 
 // pathFile holds the path at which a relay or link last started, unless that was in a copy.

@@ -3,8 +3,8 @@ package datafolder
 import (
 	"path/filepath"
 
+	"hearth/internal/base/durable"
 	"hearth/internal/data/diskspace"
-	"hearth/relay/durable"
 )
 
 // FreeBytes returns the disk space available to this user in dir, or 0 if it is unknown. A

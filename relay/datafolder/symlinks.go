@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"path/filepath"
 
-	"hearth/relay/durable"
+	"hearth/internal/base/durable"
 )
 
 // LinkedDatabase returns the file to which the database in dir is a symbolic link, or "".

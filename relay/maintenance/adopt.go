@@ -9,9 +9,9 @@ import (
 	"slices"
 
 	"hearth/internal/base/clock"
+	"hearth/internal/base/durable"
 	"hearth/internal/data/appstate"
 	"hearth/relay/datafolder"
-	"hearth/relay/durable"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 	"hearth/relay/store/blobstore"

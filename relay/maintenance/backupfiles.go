@@ -11,10 +11,10 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
+	"hearth/internal/base/durable"
 	"hearth/internal/base/input"
 	"hearth/relay/automation/actions"
 	"hearth/relay/datafolder"
-	"hearth/relay/durable"
 	"hearth/relay/store/archive"
 )
 

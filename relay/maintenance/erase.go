@@ -15,8 +15,8 @@ import (
 	"github.com/rogpeppe/go-internal/robustio"
 
 	"hearth/internal/base/cause"
+	"hearth/internal/base/durable"
 	"hearth/relay/datafolder"
-	"hearth/relay/durable"
 	"hearth/relay/store"
 	"hearth/relay/store/blobstore"
 	"hearth/relay/store/sqlite"

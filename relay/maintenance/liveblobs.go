@@ -12,11 +12,11 @@ import (
 	"path/filepath"
 	"strings"
 
+	"hearth/internal/base/durable"
 	"hearth/internal/bucket"
 	"hearth/relay/access"
 	"hearth/relay/backup"
 	"hearth/relay/datafolder"
-	"hearth/relay/durable"
 	"hearth/relay/store/blobstore"
 )
 

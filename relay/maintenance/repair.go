@@ -17,13 +17,13 @@ import (
 	"github.com/rogpeppe/go-internal/robustio"
 
 	"hearth/internal/base/cause"
+	"hearth/internal/base/durable"
 	"hearth/internal/data/appstate"
 	"hearth/relay/admin"
 	"hearth/relay/automation/hooks"
 	"hearth/relay/automation/rules"
 	"hearth/relay/backup"
 	"hearth/relay/datafolder"
-	"hearth/relay/durable"
 	"hearth/relay/store"
 	"hearth/relay/store/sqlite"
 )

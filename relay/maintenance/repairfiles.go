@@ -14,9 +14,9 @@ import (
 
 	"github.com/rogpeppe/go-internal/robustio"
 
+	"hearth/internal/base/durable"
 	"hearth/internal/base/escape"
 	"hearth/relay/admin"
-	"hearth/relay/durable"
 )
 
 // A repair stages what it cannot keep in these files. They end up beside the damaged database.

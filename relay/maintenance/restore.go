@@ -14,10 +14,10 @@ import (
 	"github.com/rogpeppe/go-internal/robustio"
 
 	"hearth/internal/base/clock"
+	"hearth/internal/base/durable"
 	"hearth/relay/access"
 	"hearth/relay/backup"
 	"hearth/relay/datafolder"
-	"hearth/relay/durable"
 	"hearth/relay/store"
 	"hearth/relay/store/archive"
 	"hearth/relay/store/blobstore"

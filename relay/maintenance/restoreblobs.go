@@ -11,10 +11,10 @@ import (
 
 	"github.com/dustin/go-humanize"
 
+	"hearth/internal/base/durable"
 	"hearth/internal/data/diskspace"
 	"hearth/relay/backup"
 	"hearth/relay/datafolder"
-	"hearth/relay/durable"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 	"hearth/relay/store/archive"

@@ -8,8 +8,8 @@ import (
 	"path/filepath"
 	"strings"
 
+	"hearth/internal/base/durable"
 	"hearth/relay/datafolder"
-	"hearth/relay/durable"
 )
 
 // A file in the data folder may be a symbolic link to another disk, and a rename cannot

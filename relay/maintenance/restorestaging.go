@@ -12,9 +12,9 @@ import (
 
 	"github.com/rogpeppe/go-internal/robustio"
 
+	"hearth/internal/base/durable"
 	"hearth/internal/data/appstate"
 	"hearth/relay/datafolder"
-	"hearth/relay/durable"
 )
 
 // A restore uses three subfolders of the data folder, each named with a prefix and a

@@ -8,8 +8,8 @@ import (
 	"path/filepath"
 	"sync"
 
+	"hearth/internal/base/durable"
 	"hearth/relay/backup"
-	"hearth/relay/durable"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 	"hearth/relay/store/archive"

@@ -16,11 +16,11 @@ import (
 	"sync"
 
 	"hearth/internal/base/clock"
+	"hearth/internal/base/durable"
 	"hearth/internal/connect/certs"
 	"hearth/internal/connect/pairing"
 	"hearth/relay/access"
 	"hearth/relay/datafolder"
-	"hearth/relay/durable"
 )
 
 // Certificates holds a relay's TLS certificates. It is safe for concurrent use.

@@ -9,10 +9,10 @@ import (
 	"os"
 	"path/filepath"
 
+	"hearth/internal/base/durable"
 	"hearth/relay/access"
 	"hearth/relay/admin"
 	"hearth/relay/datafolder"
-	"hearth/relay/durable"
 )
 
 var errRemoteReplace = errors.New(`an administrator cannot replace the CA: run "hearth ca --replace" on the relay's computer`)

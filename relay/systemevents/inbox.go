@@ -16,10 +16,10 @@ import (
 
 	"hearth/internal/base/cause"
 	"hearth/internal/base/clock"
+	"hearth/internal/base/durable"
 	"hearth/internal/data/appstate"
 	"hearth/relay/admin"
 	"hearth/relay/automation"
-	"hearth/relay/durable"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 )

@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"hearth/internal/base/cause"
+	"hearth/internal/base/durable"
 	"hearth/internal/base/wake"
 	"hearth/internal/data/appstate"
 	"hearth/relay/admin"
-	"hearth/relay/durable"
 )
 
 const (

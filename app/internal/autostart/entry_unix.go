@@ -13,8 +13,8 @@ import (
 
 	"github.com/adrg/xdg"
 
+	"hearth/internal/base/durable"
 	"hearth/internal/data/appstate"
-	"hearth/relay/durable"
 )
 
 // desktopEntry is a file as defined by the freedesktop.org Desktop Application Autostart

@@ -9,8 +9,8 @@ import (
 	"os"
 	"path/filepath"
 
+	"hearth/internal/base/durable"
 	"hearth/internal/data/appstate"
-	"hearth/relay/durable"
 )
 
 // agentLabel names the launch agent and its file.

@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/durable"
 	"hearth/relay/admin"
-	"hearth/relay/durable"
 )
 
 const (

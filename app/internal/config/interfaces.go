@@ -11,7 +11,7 @@ import (
 	"unicode/utf8"
 
 	"hearth/discovery"
-	"hearth/internal/connect/locate"
+	"hearth/discovery/locate"
 )
 
 const (

@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/durable"
 	"hearth/relay/admin"
 	"hearth/relay/datafolder"
-	"hearth/relay/durable"
 )
 
 // Save rereads the settings file and applies change to it, so that edits made since [Load]

@@ -8,8 +8,8 @@ import (
 
 	"github.com/gofrs/flock"
 
+	"hearth/internal/base/durable"
 	"hearth/relay"
-	"hearth/relay/durable"
 )
 
 const lockName = "window.lock"

@@ -13,8 +13,8 @@ import (
 
 	"github.com/adrg/xdg"
 
+	"hearth/internal/base/durable"
 	"hearth/internal/data/appstate"
-	"hearth/relay/durable"
 )
 
 const (

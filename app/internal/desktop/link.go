@@ -10,7 +10,7 @@ import (
 	"hearth/app/internal/link"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
-	"hearth/internal/connect/locate"
+	"hearth/discovery/locate"
 	"hearth/relay/admin"
 )
 

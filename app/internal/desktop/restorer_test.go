@@ -17,9 +17,9 @@ import (
 
 	"hearth/app/internal/server"
 	"hearth/internal/bucket/buckettest"
-	"hearth/internal/data/recovery"
 	"hearth/relay"
 	"hearth/relay/admin"
+	"hearth/relay/backup/recovery"
 	"hearth/relay/protocol"
 )
 

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"hearth/discovery"
+	"hearth/discovery/locate"
 	"hearth/internal/base/wake"
-	"hearth/internal/connect/locate"
 )
 
 // headStart is how long an address at home may take before the others are tried too (RFC 8305, section 5).

@@ -15,7 +15,7 @@ import (
 
 	"hearth/app/internal/apptest"
 	"hearth/app/internal/config"
-	"hearth/internal/connect/locate"
+	"hearth/discovery/locate"
 	"hearth/relay/admin"
 )
 

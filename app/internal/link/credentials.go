@@ -10,10 +10,10 @@ import (
 	"reflect"
 
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/durable"
 	"hearth/internal/connect/pairing"
 	"hearth/internal/data/appstate"
 	"hearth/relay/datafolder"
-	"hearth/relay/durable"
 )
 
 const fileName = datafolder.LinkFile

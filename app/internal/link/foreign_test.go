@@ -10,7 +10,7 @@ import (
 
 	"hearth/app/internal/apptest"
 	"hearth/app/internal/config"
-	"hearth/internal/connect/locate"
+	"hearth/discovery/locate"
 	"hearth/relay/access"
 	"hearth/relay/admin"
 	"hearth/relay/protocol"

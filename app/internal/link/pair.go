@@ -10,9 +10,9 @@ import (
 	"strings"
 
 	"hearth/app/internal/terminal"
+	"hearth/discovery/locate"
 	"hearth/internal/base/macos"
 	"hearth/internal/connect/certs"
-	"hearth/internal/connect/locate"
 	"hearth/internal/connect/netkit"
 	"hearth/internal/connect/pairing"
 	"hearth/relay/datafolder"

@@ -11,11 +11,11 @@ import (
 	"syscall"
 
 	"hearth/discovery"
+	"hearth/discovery/locate"
 	"hearth/internal/base/cause"
 	"hearth/internal/base/escape"
 	"hearth/internal/base/macos"
 	"hearth/internal/connect/certs"
-	"hearth/internal/connect/locate"
 	"hearth/internal/connect/netkit"
 	"hearth/relay/admin"
 )

@@ -9,9 +9,9 @@ import (
 	"testing"
 
 	"hearth/app/internal/terminal"
+	"hearth/discovery/locate"
 	"hearth/internal/base/cause"
 	"hearth/internal/connect/certs"
-	"hearth/internal/connect/locate"
 	"hearth/internal/testutil/porttest"
 	"hearth/relay/admin"
 )

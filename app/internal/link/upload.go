@@ -5,9 +5,9 @@ import (
 	"net"
 	"net/http/httptrace"
 
+	"hearth/discovery/locate"
 	"hearth/internal/base/wake"
 	"hearth/internal/connect/localuser"
-	"hearth/internal/connect/locate"
 )
 
 // connKey is the context key of a request's local [net.Conn].

@@ -15,9 +15,9 @@ import (
 
 	"github.com/fxamacker/cbor/v2"
 
+	"hearth/discovery/locate"
 	"hearth/internal/base/version"
 	"hearth/internal/connect/certs"
-	"hearth/internal/connect/locate"
 	"hearth/relay/admin"
 	"hearth/relay/protocol"
 )

@@ -7,7 +7,7 @@ import (
 	"os"
 	"time"
 
-	"hearth/relay/durable"
+	"hearth/internal/base/durable"
 )
 
 const (

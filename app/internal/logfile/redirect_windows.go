@@ -7,7 +7,7 @@ import (
 
 	"golang.org/x/sys/windows"
 
-	"hearth/relay/durable"
+	"hearth/internal/base/durable"
 )
 
 // Redirect appends all output of the process, including crashes, to a file in a data

@@ -5,7 +5,7 @@ import (
 
 	"hearth/app/internal/config"
 	"hearth/discovery"
-	"hearth/internal/connect/locate"
+	"hearth/discovery/locate"
 )
 
 // Announcement describes what to announce and on which interfaces.

@@ -10,8 +10,8 @@ import (
 	"sync"
 	"time"
 
+	"hearth/discovery/locate"
 	"hearth/internal/base/wake"
-	"hearth/internal/connect/locate"
 	"hearth/relay/admin"
 )
 

@@ -7,8 +7,8 @@ import (
 
 	"hearth/app/internal/config"
 	"hearth/discovery"
+	"hearth/discovery/locate"
 	"hearth/internal/base/escape"
-	"hearth/internal/connect/locate"
 	"hearth/relay/admin"
 )
 

@@ -11,12 +11,12 @@ import (
 	"slices"
 	"strings"
 
+	"hearth/internal/base/durable"
 	"hearth/internal/bucket"
 	"hearth/relay"
 	"hearth/relay/admin"
 	"hearth/relay/backup"
 	"hearth/relay/client"
-	"hearth/relay/durable"
 )
 
 // Backup is an open backup whose folders can be read without restoring it. It changes neither the

@@ -20,10 +20,10 @@ import (
 	"hearth/app/internal/folders/foldersync"
 	"hearth/internal/bucket"
 	"hearth/internal/bucket/buckettest"
-	"hearth/internal/data/recovery"
 	"hearth/internal/testutil/needtest"
 	"hearth/relay/admin"
 	"hearth/relay/backup"
+	"hearth/relay/backup/recovery"
 	"hearth/relay/client"
 )
 

@@ -8,9 +8,9 @@ import (
 	"slices"
 	"time"
 
-	"hearth/internal/data/recovery"
 	"hearth/relay/admin"
 	"hearth/relay/backup"
+	"hearth/relay/backup/recovery"
 )
 
 // listTimeout limits the search for a backup's neighbors, which only adds advice.

@@ -5,10 +5,10 @@ import (
 	"testing"
 
 	"hearth/internal/bucket/buckettest"
-	"hearth/internal/data/recovery"
 	"hearth/relay"
 	"hearth/relay/admin"
 	"hearth/relay/backup"
+	"hearth/relay/backup/recovery"
 )
 
 func TestOldRecoveryFile(t *testing.T) {

@@ -13,10 +13,10 @@ import (
 	"testing"
 
 	"hearth/app/internal/folders/foldersync"
-	"hearth/internal/data/recovery"
 	"hearth/internal/testutil/needtest"
 	"hearth/relay/admin"
 	"hearth/relay/backup"
+	"hearth/relay/backup/recovery"
 	"hearth/relay/client"
 )
 

@@ -8,9 +8,9 @@ import (
 	"slices"
 
 	"hearth/app/internal/folders/foldersync"
-	"hearth/internal/data/recovery"
 	"hearth/relay"
 	"hearth/relay/admin"
+	"hearth/relay/backup/recovery"
 	"hearth/relay/client"
 )
 

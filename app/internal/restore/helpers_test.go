@@ -15,11 +15,11 @@ import (
 
 	"hearth/app/internal/folders/foldersync"
 	"hearth/internal/bucket/buckettest"
-	"hearth/internal/data/recovery"
 	"hearth/internal/testutil/fasttest"
 	"hearth/relay"
 	"hearth/relay/admin"
 	"hearth/relay/backup"
+	"hearth/relay/backup/recovery"
 	"hearth/relay/client"
 )
 

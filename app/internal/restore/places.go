@@ -5,8 +5,8 @@ import (
 
 	"hearth/app/internal/config"
 	"hearth/app/internal/remote"
-	"hearth/internal/data/recovery"
 	"hearth/relay/admin"
+	"hearth/relay/backup/recovery"
 )
 
 // missingPlaces describes the places in which the relay of a data folder keeps its backups, but

@@ -14,9 +14,9 @@ import (
 	"hearth/app/internal/config"
 	"hearth/app/internal/runas"
 	"hearth/internal/data/appstate"
-	"hearth/internal/data/recovery"
 	"hearth/relay"
 	"hearth/relay/admin"
+	"hearth/relay/backup/recovery"
 	"hearth/relay/datafolder"
 )
 

@@ -17,9 +17,9 @@ import (
 	"hearth/app/internal/runas"
 	"hearth/internal/base/escape"
 	"hearth/internal/bucket"
-	"hearth/internal/data/recovery"
 	"hearth/relay/admin"
 	"hearth/relay/backup"
+	"hearth/relay/backup/recovery"
 )
 
 // folderTimeout is how long a backup folder that a recovery file names may take to answer. A NAS

@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"hearth/internal/bucket/buckettest"
-	"hearth/internal/data/recovery"
 	"hearth/relay/admin"
 	"hearth/relay/backup"
+	"hearth/relay/backup/recovery"
 )
 
 func (h *home) locate(r admin.RestoreRequest) (Source, error) {

@@ -14,7 +14,7 @@ import (
 	"github.com/gofrs/flock"
 
 	"hearth/app/internal/folders/foldersync"
-	"hearth/relay/durable"
+	"hearth/internal/base/durable"
 )
 
 const (

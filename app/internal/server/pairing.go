@@ -1,6 +1,6 @@
 package server
 
-import "hearth/internal/connect/locate"
+import "hearth/discovery/locate"
 
 // OwnRelay describes the relay to a pairing of this computer, which must not link to itself.
 func (srv *Server) OwnRelay() locate.OwnRelay {

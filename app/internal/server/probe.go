@@ -15,9 +15,9 @@ import (
 	"time"
 
 	"hearth/app/internal/config"
+	"hearth/discovery/locate"
 	"hearth/internal/base/escape"
 	"hearth/internal/connect/certs"
-	"hearth/internal/connect/locate"
 	"hearth/relay/admin"
 	"hearth/relay/protocol"
 )

@@ -8,7 +8,7 @@ import (
 
 	"hearth/app/internal/apptest"
 	"hearth/internal/bucket/buckettest"
-	"hearth/internal/data/recovery"
+	"hearth/relay/backup/recovery"
 )
 
 // TestMain keeps the developer's bucket key away from the programs that the tests start.

@@ -10,7 +10,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"hearth/relay/durable"
+	"hearth/internal/base/durable"
 )
 
 // maxSize limits a state file, in bytes. The largest files list blobs or paths.

@@ -6,7 +6,7 @@ import (
 	"errors"
 	"path/filepath"
 
-	"hearth/relay/durable"
+	"hearth/internal/base/durable"
 	"hearth/relay/protocol"
 )
 

@@ -14,7 +14,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/robustio"
 
-	"hearth/relay/durable"
+	"hearth/internal/base/durable"
 	"hearth/relay/protocol"
 )
 

@@ -1,7 +1,7 @@
 package blobstore
 
 import (
-	"hearth/relay/durable"
+	"hearth/internal/base/durable"
 	"hearth/relay/store"
 )
 

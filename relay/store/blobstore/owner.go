@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"hearth/relay/durable"
+	"hearth/internal/base/durable"
 )
 
 // A copy of a data folder shares the store that its folder blobs links to. So the marker of a

@@ -18,8 +18,8 @@ import (
 	"zombiezen.com/go/sqlite/sqlitex"
 
 	"hearth/internal/base/cause"
+	"hearth/internal/base/durable"
 	"hearth/internal/base/testhook"
-	"hearth/relay/durable"
 )
 
 // Layout of the database header (SQLite file format, section 1.3).

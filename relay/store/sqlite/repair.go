@@ -12,8 +12,8 @@ import (
 	"zombiezen.com/go/sqlite"
 	"zombiezen.com/go/sqlite/sqlitex"
 
+	"hearth/internal/base/durable"
 	"hearth/relay/admin"
-	"hearth/relay/durable"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 	"hearth/relay/store/archive"

@@ -9,10 +9,10 @@ import (
 	"slices"
 	"time"
 
+	"hearth/internal/base/durable"
 	"hearth/internal/data/appstate"
 	"hearth/relay/admin"
 	"hearth/relay/datafolder"
-	"hearth/relay/durable"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 )

@@ -10,9 +10,9 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/data/recovery"
 	"hearth/relay/admin"
 	"hearth/relay/backup"
+	"hearth/relay/backup/recovery"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 	"hearth/ui/internal/widgets"

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"hearth/internal/data/foldername"
-	"hearth/internal/data/recovery"
 	"hearth/relay/admin"
+	"hearth/relay/backup/recovery"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 )

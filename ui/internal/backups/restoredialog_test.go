@@ -10,8 +10,8 @@ import (
 
 	"fyne.io/fyne/v2"
 
-	"hearth/internal/data/recovery"
 	"hearth/relay/admin"
+	"hearth/relay/backup/recovery"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 )

@@ -6,9 +6,9 @@ import (
 	"path/filepath"
 	"strings"
 
-	"hearth/internal/data/recovery"
 	"hearth/relay/admin"
 	"hearth/relay/admin/render"
+	"hearth/relay/backup/recovery"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"

@@ -4,7 +4,7 @@ import (
 	"net"
 	"net/url"
 
-	"hearth/internal/connect/locate"
+	"hearth/discovery/locate"
 	"hearth/internal/connect/netkit"
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"

@@ -9,7 +9,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/connect/locate"
+	"hearth/discovery/locate"
 	"hearth/internal/connect/pairing"
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"

@@ -8,7 +8,7 @@ import (
 
 	"fyne.io/fyne/v2/test"
 
-	"hearth/internal/connect/locate"
+	"hearth/discovery/locate"
 	"hearth/relay/admin"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"

@@ -11,8 +11,8 @@ import (
 	"hearth/internal/base/escape"
 	"hearth/internal/base/input"
 	"hearth/internal/data/foldername"
-	"hearth/internal/data/recovery"
 	"hearth/relay/admin"
+	"hearth/relay/backup/recovery"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
 )

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"hearth/internal/connect/locate"
+	"hearth/discovery/locate"
 	"hearth/internal/data/foldername"
 	"hearth/relay/admin"
 )

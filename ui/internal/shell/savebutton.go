@@ -13,8 +13,8 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
+	"hearth/internal/base/durable"
 	"hearth/relay/admin/render"
-	"hearth/relay/durable"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/widgets"
 )

@@ -6,7 +6,7 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"hearth/relay/durable"
+	"hearth/internal/base/durable"
 )
 
 // stateFile is a JSON file that the UI thread changes and other goroutines write. The zero value

@@ -8,8 +8,8 @@ import (
 	"path/filepath"
 	"strings"
 
+	"hearth/internal/base/durable"
 	"hearth/relay/browse"
-	"hearth/relay/durable"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"

@@ -12,8 +12,8 @@ import (
 	"os"
 	"strings"
 
+	"hearth/internal/base/durable"
 	"hearth/relay/admin"
-	"hearth/relay/durable"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"

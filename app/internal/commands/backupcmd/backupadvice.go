@@ -7,8 +7,8 @@ import (
 	"os"
 
 	"hearth/app/internal/terminal"
-	"hearth/internal/data/recovery"
 	"hearth/relay/admin"
+	"hearth/relay/backup/recovery"
 )
 
 // adviser explains what a change of the backup settings means for the recovery file.

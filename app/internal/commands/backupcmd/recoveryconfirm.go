@@ -11,8 +11,8 @@ import (
 	"hearth/app/internal/remote"
 	"hearth/app/internal/runas"
 	"hearth/app/internal/server"
-	"hearth/internal/data/recovery"
 	"hearth/relay/admin"
+	"hearth/relay/backup/recovery"
 )
 
 type recoveryConfirmCommand struct {

@@ -9,7 +9,7 @@ import (
 
 	"hearth/app/internal/runas"
 	"hearth/app/internal/terminal"
-	"hearth/relay/durable"
+	"hearth/internal/base/durable"
 	"hearth/relay/protocol"
 )
 

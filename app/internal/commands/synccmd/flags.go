@@ -16,7 +16,7 @@ import (
 	"hearth/internal/base/cause"
 	"hearth/internal/base/lazyregexp"
 	"hearth/internal/data/appstate"
-	"hearth/internal/data/recovery"
+	"hearth/relay/backup/recovery"
 	"hearth/relay/client"
 )
 

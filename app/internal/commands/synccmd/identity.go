@@ -13,8 +13,8 @@ import (
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/runas"
 	"hearth/app/internal/terminal"
-	"hearth/internal/data/recovery"
-	"hearth/relay/durable"
+	"hearth/internal/base/durable"
+	"hearth/relay/backup/recovery"
 )
 
 func readRecoveryFile(path string) (file *recovery.File, err error) {

@@ -10,7 +10,7 @@ import (
 
 	"hearth/app/internal/folders/folderrelay"
 	"hearth/app/internal/folders/foldersync"
-	"hearth/internal/data/recovery"
+	"hearth/relay/backup/recovery"
 )
 
 // chooseRecoveryFile covers the folders of a data folder, and returns the file's path and public key.

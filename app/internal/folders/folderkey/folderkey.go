@@ -16,8 +16,8 @@ import (
 
 	"github.com/zalando/go-keyring"
 
+	"hearth/internal/base/durable"
 	"hearth/internal/data/appstate"
-	"hearth/relay/durable"
 )
 
 const (

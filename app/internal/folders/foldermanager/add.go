@@ -13,11 +13,11 @@ import (
 	"hearth/app/internal/folders/folderkey"
 	"hearth/app/internal/folders/folderrelay"
 	"hearth/app/internal/folders/foldersync"
+	"hearth/internal/base/durable"
 	"hearth/internal/base/input"
 	"hearth/internal/data/foldername"
 	"hearth/relay/admin"
 	"hearth/relay/client"
-	"hearth/relay/durable"
 )
 
 var errTaken = errors.New(`the relay does not accept this folder's name. If the folder is already there, use "Join by name". ` +

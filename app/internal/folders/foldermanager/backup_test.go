@@ -16,7 +16,7 @@ import (
 	"hearth/app/internal/config"
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/link"
-	"hearth/internal/connect/locate"
+	"hearth/discovery/locate"
 	"hearth/relay/admin"
 )
 

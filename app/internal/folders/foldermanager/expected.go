@@ -6,8 +6,8 @@ import (
 	"path/filepath"
 
 	"hearth/app/internal/folders/foldersync"
+	"hearth/internal/base/durable"
 	"hearth/internal/data/appstate"
-	"hearth/relay/durable"
 )
 
 // expectedFile, in a folder's state directory, is empty. It marks a folder that should always sync.

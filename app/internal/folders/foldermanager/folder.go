@@ -15,11 +15,11 @@ import (
 	"hearth/app/internal/folders/folderrelay"
 	"hearth/app/internal/folders/foldersync"
 	"hearth/internal/base/cause"
+	"hearth/internal/base/durable"
 	"hearth/internal/base/wake"
 	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
 	"hearth/relay/client"
-	"hearth/relay/durable"
 )
 
 // reopenInterval is how often a stopped folder checks whether its disk or relay is back.

@@ -10,8 +10,8 @@ import (
 
 	"hearth/app/internal/folders/folderrelay"
 	"hearth/app/internal/folders/foldersync"
-	"hearth/internal/data/recovery"
 	"hearth/relay/admin"
+	"hearth/relay/backup/recovery"
 	"hearth/relay/client"
 )
 

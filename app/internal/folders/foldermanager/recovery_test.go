@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"hearth/app/internal/apptest"
-	"hearth/internal/data/recovery"
 	"hearth/relay/admin"
+	"hearth/relay/backup/recovery"
 	"hearth/relay/client"
 )
 

@@ -14,11 +14,11 @@ import (
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/remote"
 	"hearth/internal/base/cause"
+	"hearth/internal/base/durable"
 	"hearth/internal/connect/certs"
 	"hearth/internal/data/appstate"
 	"hearth/relay/access"
 	"hearth/relay/client"
-	"hearth/relay/durable"
 )
 
 // pinFile, in the state directory, ties a folder to its relay. Any other relay would look wiped and

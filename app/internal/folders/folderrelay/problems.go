@@ -11,7 +11,7 @@ import (
 
 	"hearth/app/internal/config"
 	"hearth/app/internal/folders/foldersync"
-	"hearth/internal/connect/locate"
+	"hearth/discovery/locate"
 	"hearth/internal/data/appstate"
 	"hearth/relay/admin"
 	"hearth/relay/admin/problem"

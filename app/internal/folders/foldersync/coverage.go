@@ -8,8 +8,8 @@ import (
 	"slices"
 
 	"hearth/app/internal/folders/folderkey"
-	"hearth/internal/data/recovery"
 	"hearth/relay/admin"
+	"hearth/relay/backup/recovery"
 	"hearth/relay/client"
 	"hearth/relay/protocol"
 )

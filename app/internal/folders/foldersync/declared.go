@@ -5,8 +5,8 @@ import (
 	"errors"
 	"slices"
 
-	"hearth/internal/data/recovery"
 	"hearth/relay/admin"
+	"hearth/relay/backup/recovery"
 	"hearth/relay/client"
 	"hearth/relay/protocol"
 )

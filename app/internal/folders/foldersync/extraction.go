@@ -5,8 +5,8 @@ import (
 	"errors"
 	"os"
 
+	"hearth/internal/base/durable"
 	"hearth/relay/admin"
-	"hearth/relay/durable"
 )
 
 var (

@@ -14,10 +14,10 @@ import (
 
 	"github.com/gofrs/flock"
 
+	"hearth/internal/base/durable"
 	"hearth/internal/data/appstate"
 	"hearth/relay/admin"
 	"hearth/relay/client"
-	"hearth/relay/durable"
 	"hearth/relay/protocol"
 )
 

@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"hearth/relay/durable"
+	"hearth/internal/base/durable"
 )
 
 // localFile returns the local ignore file, which has no name if it does not exist.

@@ -10,9 +10,9 @@ import (
 	"slices"
 	"strings"
 
+	"hearth/internal/base/durable"
 	"hearth/internal/data/appstate"
 	"hearth/relay/client"
-	"hearth/relay/durable"
 )
 
 // Files in the data folder. They are separate, so that a sync that learns of a loss cannot undo a choice.

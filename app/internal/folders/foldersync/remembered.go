@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"strings"
 
-	"hearth/relay/durable"
+	"hearth/internal/base/durable"
 	"hearth/relay/protocol"
 )
 

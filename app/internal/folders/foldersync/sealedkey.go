@@ -15,8 +15,8 @@ import (
 	"filippo.io/age"
 
 	"hearth/internal/base/escape"
-	"hearth/internal/data/recovery"
 	"hearth/relay/admin"
+	"hearth/relay/backup/recovery"
 	"hearth/relay/client"
 	"hearth/relay/protocol"
 )

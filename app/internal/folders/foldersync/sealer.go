@@ -15,8 +15,8 @@ import (
 	"hearth/internal/base/escape"
 	"hearth/internal/data/appstate"
 	"hearth/internal/data/foldername"
-	"hearth/internal/data/recovery"
 	"hearth/relay/admin"
+	"hearth/relay/backup/recovery"
 	"hearth/relay/client"
 	"hearth/relay/protocol"
 )

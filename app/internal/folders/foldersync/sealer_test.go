@@ -13,10 +13,10 @@ import (
 
 	"filippo.io/age"
 
-	"hearth/internal/data/recovery"
 	"hearth/internal/testutil/needtest"
 	"hearth/relay"
 	"hearth/relay/admin"
+	"hearth/relay/backup/recovery"
 	"hearth/relay/client"
 	"hearth/relay/protocol"
 )

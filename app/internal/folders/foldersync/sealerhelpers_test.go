@@ -11,8 +11,8 @@ import (
 
 	"filippo.io/age"
 
-	"hearth/internal/data/recovery"
 	"hearth/relay/admin"
+	"hearth/relay/backup/recovery"
 	"hearth/relay/client"
 )
 

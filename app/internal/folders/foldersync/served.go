@@ -15,7 +15,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
-	"hearth/relay/durable"
+	"hearth/internal/base/durable"
 )
 
 // Errors of [Served] and [Upload]. Each failure matches one of them.

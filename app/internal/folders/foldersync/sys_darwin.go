@@ -6,7 +6,7 @@ import (
 	"os"
 	"syscall"
 
-	"hearth/relay/durable"
+	"hearth/internal/base/durable"
 )
 
 func changeTime(info fs.FileInfo) int64 { return info.Sys().(*syscall.Stat_t).Ctimespec.Nano() }

@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"hearth/relay/durable"
+	"hearth/internal/base/durable"
 )
 
 // maxSingleSyncs is the number of concurrent fsync calls. For more files, syncing the whole

@@ -14,7 +14,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"hearth/relay/durable"
+	"hearth/internal/base/durable"
 )
 
 // selfSigned returns the data folder's certificate for host, and creates it if necessary. It names

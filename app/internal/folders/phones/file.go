@@ -14,7 +14,7 @@ import (
 	"strings"
 	"time"
 
-	"hearth/relay/durable"
+	"hearth/internal/base/durable"
 )
 
 // Files in the data folder.

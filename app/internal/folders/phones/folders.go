@@ -15,9 +15,9 @@ import (
 
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/durable"
 	"hearth/internal/base/escape"
 	"hearth/internal/base/lazyregexp"
-	"hearth/relay/durable"
 )
 
 // idFile, in a folder's state directory, identifies the folder. It stays when the folder moves,

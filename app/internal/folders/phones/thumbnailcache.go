@@ -12,8 +12,8 @@ import (
 	"golang.org/x/sync/semaphore"
 
 	"hearth/app/internal/folders/foldersync"
+	"hearth/internal/base/durable"
 	"hearth/internal/data/diskspace"
-	"hearth/relay/durable"
 )
 
 const (

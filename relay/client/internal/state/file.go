@@ -16,7 +16,7 @@ import (
 	"zombiezen.com/go/sqlite/sqlitex"
 
 	"hearth/internal/base/cause"
-	"hearth/relay/durable"
+	"hearth/internal/base/durable"
 )
 
 const (

@@ -17,8 +17,8 @@ import (
 
 	"filippo.io/age"
 
+	"hearth/internal/base/durable"
 	"hearth/internal/base/input"
-	"hearth/relay/durable"
 )
 
 // MaxFileSize limits a recovery file, in bytes. A typical one has a thousand.

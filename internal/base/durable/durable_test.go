@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"hearth/relay/durable"
+	"hearth/internal/base/durable"
 )
 
 // MakeFolder creates parents with mode 0700, keeps existing modes, and fails below a
