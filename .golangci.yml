@@ -278,7 +278,7 @@ linters:
         folder-engine:
           list-mode: lax
           files: ["${config-path}/app/internal/folders/foldersync/**", "!$test"]
-          deny: [{pkg: hearth/app/internal/link}, {pkg: hearth/app/internal/remote}, {pkg: hearth/relay/adminhttp}]
+          deny: [{pkg: hearth/app/internal/link}, {pkg: hearth/app/internal/attach}, {pkg: hearth/relay/adminhttp}]
         bench:
           list-mode: lax
           files: ["${config-path}/bench/**", "!$test"]

@@ -13,8 +13,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"hearth/app/internal/apptest"
+	"hearth/app/internal/attach"
 	"hearth/app/internal/mdns"
-	"hearth/app/internal/remote"
 	"hearth/internal/testutil/needtest"
 )
 
@@ -167,7 +167,7 @@ func (s *namespaceRelay) stop(t *testing.T) {
 func (s *namespaceRelay) waitForHosts(t *testing.T, hosts ...string) {
 	t.Helper()
 	for deadline := time.Now().Add(apptest.Timeout); ; time.Sleep(50 * time.Millisecond) {
-		run, err := remote.ReadRunFile(s.folder)
+		run, err := attach.ReadRunFile(s.folder)
 		if err != nil || run == nil {
 			t.Fatalf("no run file: %v", err)
 		}

@@ -11,8 +11,8 @@ import (
 	"testing"
 
 	"hearth/app/internal/apptest"
-	"hearth/app/internal/folders/folderrelay"
-	"hearth/app/internal/remote"
+	"hearth/app/internal/attach"
+	"hearth/app/internal/folders/localrelay"
 )
 
 const relayVPNAddr = "100.64.0.1"
@@ -28,9 +28,9 @@ func connectVPN(t *testing.T, relay, laptop apptest.Computer) {
 	}
 }
 
-func linkState(t *testing.T, c apptest.Computer) remote.LinkState {
+func linkState(t *testing.T, c apptest.Computer) attach.LinkState {
 	t.Helper()
-	var status struct{ Link remote.LinkState }
+	var status struct{ Link attach.LinkState }
 	if err := json.Unmarshal(c.Run(0, "", "status", "--json"), &status); err != nil {
 		t.Fatal(err)
 	}
@@ -43,7 +43,7 @@ func awaitLinkAt(t *testing.T, c apptest.Computer, host string) {
 		s := linkState(t, c)
 		return s.Status == "connected" && s.Address == host+":2451"
 	})
-	if away := folderrelay.Away(c.Folder); away != (host == relayVPNAddr) {
+	if away := localrelay.Away(c.Folder); away != (host == relayVPNAddr) {
 		t.Errorf("at %s, away is %v", host, away)
 	}
 }
@@ -178,7 +178,7 @@ func TestHomeAddressThroughVPNIsAway(t *testing.T) {
 
 	_, linkPrints := laptop.Start("link", pairingCode(t, home), "--relay", apptest.HomeAddr)
 	linkPrints("msg=connected")
-	if s := linkState(t, laptop); s.Address != apptest.HomeAddr+":2451" || !folderrelay.Away(laptop.Folder) {
+	if s := linkState(t, laptop); s.Address != apptest.HomeAddr+":2451" || !localrelay.Away(laptop.Folder) {
 		t.Errorf("the link at %s is not away at the home address", s.Address)
 	}
 }

@@ -6,8 +6,8 @@ import (
 	"io"
 	"io/fs"
 
+	"hearth/app/internal/attach"
 	"hearth/app/internal/config"
-	"hearth/app/internal/remote"
 	"hearth/app/internal/terminal"
 	"hearth/relay"
 )
@@ -60,12 +60,12 @@ func (c caCommand) Run(ctx context.Context, out io.Writer) error {
 }
 
 func (c caCommand) readCA(ctx context.Context, folder string) (string, error) {
-	client, _, err := remote.AttachOwner(ctx, folder)
+	client, _, err := attach.AttachOwner(ctx, folder)
 	if err != nil {
 		return "", err
 	}
 	if client == nil {
-		if err := remote.RefuseLeftover(folder); err != nil {
+		if err := attach.RefuseLeftover(folder); err != nil {
 			return "", err
 		}
 		if config.HasDatabase(folder) {

@@ -7,7 +7,7 @@ import (
 	"io"
 	"os"
 
-	"hearth/app/internal/remote"
+	"hearth/app/internal/attach"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
 	"hearth/relay/admin"
@@ -48,7 +48,7 @@ func replaceCA(ctx context.Context, out io.Writer, relay admin.CAReplacer) error
 
 // checkReplaceable fails if folder has no relay data, or belongs to a linked computer.
 func (c caCommand) checkReplaceable(ctx context.Context, folder string) error {
-	linked := remote.FindLink(ctx, folder)
+	linked := attach.FindLink(ctx, folder)
 	if linked != nil {
 		return linked
 	}

@@ -7,9 +7,9 @@ import (
 	"io"
 	"slices"
 
+	"hearth/app/internal/attach"
 	"hearth/app/internal/commands/backupcmd"
 	"hearth/app/internal/config"
-	"hearth/app/internal/remote"
 	"hearth/app/internal/restore"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
@@ -62,7 +62,7 @@ func (c eraseCommand) Run(ctx context.Context, out io.Writer) error {
 			return err
 		}
 		if err := server.Erase(ctx, folder, name); err != nil {
-			return remote.AlreadyRunning(folder, err)
+			return attach.AlreadyRunning(folder, err)
 		}
 	}
 
@@ -95,7 +95,7 @@ func (c eraseCommand) release(ctx context.Context, out io.Writer, name admin.Str
 
 // preview prints what would be lost. It returns false if the stream is already erased.
 func (c eraseCommand) preview(ctx context.Context, out io.Writer, folder string, name admin.StreamRef) (pending bool, err error) {
-	client, _, err := remote.AttachRunning(ctx, folder)
+	client, _, err := attach.AttachRunning(ctx, folder)
 	if err != nil {
 		return false, err
 	}

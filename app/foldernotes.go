@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"os"
 
+	"hearth/app/internal/attach"
 	"hearth/app/internal/config"
-	"hearth/app/internal/remote"
 	"hearth/app/internal/terminal"
 	"hearth/relay/datafolder"
 )
@@ -14,9 +14,9 @@ import (
 // noteFolder precedes every command. It warns if the data folder may not hold the data that the user expects.
 func noteFolder(folder string) {
 	if config.HasLink(folder) {
-		run, _ := remote.ReadRunFile(folder) // the command reports the error
+		run, _ := attach.ReadRunFile(folder) // the command reports the error
 		if run != nil && !run.Link {
-			remote.NoteLeftover(folder)
+			attach.NoteLeftover(folder)
 		}
 	}
 
@@ -33,7 +33,7 @@ func checkUnlocked(ctx context.Context, folder string) error {
 	if datafolder.Original(folder) != "" {
 		return nil
 	}
-	run := remote.FindUnlocked(ctx, folder)
+	run := attach.FindUnlocked(ctx, folder)
 	if run == nil {
 		return nil
 	}

@@ -7,8 +7,8 @@ import (
 	"io"
 	"os"
 
+	"hearth/app/internal/attach"
 	"hearth/app/internal/config"
-	"hearth/app/internal/remote"
 	"hearth/app/internal/runas"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
@@ -75,7 +75,7 @@ func (c importCommand) Run(ctx context.Context, out io.Writer) (err error) {
 // openImporter connects to the running relay, or else opens one without listeners. The
 // caller must call stop.
 func (c importCommand) openImporter(ctx context.Context, folder string) (into admin.Archives, stop func() error, err error) {
-	client, _, err := remote.AttachOwner(ctx, folder)
+	client, _, err := attach.AttachOwner(ctx, folder)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -83,7 +83,7 @@ func (c importCommand) openImporter(ctx context.Context, folder string) (into ad
 		return client, client.Close, nil
 	}
 
-	if err := remote.RefuseLeftover(folder); err != nil {
+	if err := attach.RefuseLeftover(folder); err != nil {
 		return nil, nil, err
 	}
 	server.NoteStopped(c.FolderFlag, folder)

@@ -9,9 +9,9 @@ import (
 	"os"
 	"strings"
 
+	"hearth/app/internal/attach"
 	"hearth/app/internal/config"
 	"hearth/app/internal/link"
-	"hearth/app/internal/remote"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
 	"hearth/discovery/locate"
@@ -147,7 +147,7 @@ func (c linkCommand) serve(ctx context.Context, out io.Writer, folder string, ob
 
 // printLink prints the status of a running link, and on an administrator also that of the relay.
 // It returns their problems with this computer's own.
-func (c statusCommand) printLink(ctx context.Context, out io.Writer, folder string, linked *remote.LinkedError, own problem.List) (problem.List, error) {
+func (c statusCommand) printLink(ctx context.Context, out io.Writer, folder string, linked *attach.LinkedError, own problem.List) (problem.List, error) {
 	s := linked.State
 	connected := s.Status == admin.LinkConnected
 	if !connected {
@@ -189,7 +189,7 @@ func (c statusCommand) printLink(ctx context.Context, out io.Writer, folder stri
 			Running bool             `json:"running"` // false: no relay runs on the folder
 			Folder  string           `json:"folder"`
 			PID     int              `json:"pid"`
-			Link    remote.LinkState `json:"link"`
+			Link    attach.LinkState `json:"link"`
 			Relay   *statusJSON      `json:"relay,omitempty"`
 			problemsJSON
 		}{Folder: folder, PID: linked.PID, Link: s, Relay: relay, problemsJSON: newProblemsJSON(list)})

@@ -5,13 +5,13 @@ import (
 	"io"
 	"os"
 
+	"hearth/app/internal/attach"
 	"hearth/app/internal/commands/mcpproxy"
-	"hearth/app/internal/remote"
 	"hearth/internal/base/version"
 )
 
 type mcpCommand struct {
-	remote.Flags
+	attach.Flags
 	EditRules bool `help:"Let the agent change rules and schedules, and see the parameters of webhooks and programs."`
 }
 

@@ -11,7 +11,7 @@ import (
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 
 	"hearth/app/internal/apptest"
-	"hearth/app/internal/remote"
+	"hearth/app/internal/attach"
 )
 
 // "hearth mcp" starts before the relay, forwards tool calls and reconnects after a restart.
@@ -60,7 +60,7 @@ func startRelay(t *testing.T, data string) (kill func()) {
 		t.Fatal(err)
 	}
 	apptest.Eventually(t, "the relay runs", func() bool {
-		run, err := remote.ReadRunFile(data)
+		run, err := attach.ReadRunFile(data)
 		return err == nil && run != nil && run.PID == relay.Process.Pid
 	})
 	return func() {

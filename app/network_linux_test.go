@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"hearth/app/internal/apptest"
-	"hearth/app/internal/remote"
+	"hearth/app/internal/attach"
 	"hearth/discovery"
 )
 
@@ -61,7 +61,7 @@ func TestFindAcrossNetwork(t *testing.T) {
 		t.Errorf("host = %s, want %s", relay.Host, discovery.HostName(relay.ID))
 	}
 
-	run, err := remote.ReadRunFile(folder)
+	run, err := attach.ReadRunFile(folder)
 	if err != nil || run == nil {
 		t.Fatalf("no run file: %v", err)
 	}

@@ -15,8 +15,8 @@ import (
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 
 	"hearth/app/internal/apptest"
+	"hearth/app/internal/attach"
 	"hearth/app/internal/config"
-	"hearth/app/internal/remote"
 	"hearth/relay/admin"
 	"hearth/relay/adminhttp"
 )
@@ -75,12 +75,12 @@ func TestOnCall(t *testing.T) {
 	}
 
 	window := adminhttp.NewClient(func() (url, token string, err error) {
-		run, err := remote.ReadRunFile(data) // changes with each start
+		run, err := attach.ReadRunFile(data) // changes with each start
 		if err != nil {
 			return "", "", err
 		}
 		if run == nil {
-			return "", "", remote.ErrNotRunning
+			return "", "", attach.ErrNotRunning
 		}
 		return run.URL, run.Token, nil
 	})

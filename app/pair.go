@@ -13,8 +13,8 @@ import (
 	"sync"
 	"time"
 
+	"hearth/app/internal/attach"
 	"hearth/app/internal/config"
-	"hearth/app/internal/remote"
 	"hearth/app/internal/terminal"
 	"hearth/internal/base/escape"
 	"hearth/relay/admin"
@@ -50,12 +50,12 @@ func (c pairCommand) Run(ctx context.Context, out io.Writer) (err error) {
 	if err != nil {
 		return err
 	}
-	client, _, err := remote.AttachOwner(ctx, folder)
+	client, _, err := attach.AttachOwner(ctx, folder)
 	if err != nil {
 		return err
 	}
 	if client == nil {
-		return remote.NotRunning(folder, c.NoRelayHint(`start it with "hearth serve --share", or choose another data folder with --data`))
+		return attach.NotRunning(folder, c.NoRelayHint(`start it with "hearth serve --share", or choose another data folder with --data`))
 	}
 	defer client.Close()
 	p, err := client.StartPairing(ctx, admin.PairingRequest{Space: c.Space, Access: c.Access, Admin: c.Admin})

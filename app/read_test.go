@@ -17,8 +17,8 @@ import (
 	"testing"
 
 	"hearth/app/internal/apptest"
+	"hearth/app/internal/attach"
 	"hearth/app/internal/config"
-	"hearth/app/internal/remote"
 	"hearth/app/internal/server"
 	"hearth/internal/testutil/porttest"
 	"hearth/relay/client"
@@ -36,7 +36,7 @@ func TestRead(t *testing.T) {
 	srv, err := server.Start(t.Context(), apptest.Settings(folder, config.File{Port: new(porttest.Reserve(t))}), server.Options{Logger: apptest.DiscardLogger()})
 	check(err)
 	defer srv.Close()
-	runFile, err := remote.ReadRunFile(folder)
+	runFile, err := attach.ReadRunFile(folder)
 	check(err)
 
 	notes, err := client.Open(t.Context(), client.Options{
@@ -120,7 +120,7 @@ func TestChangedPassphraseIsSearchedOnce(t *testing.T) {
 	srv, err := server.Start(t.Context(), apptest.Settings(folder, config.File{Port: new(porttest.Reserve(t))}), server.Options{Logger: apptest.DiscardLogger()})
 	check(err)
 	defer srv.Close()
-	runFile, err := remote.ReadRunFile(folder)
+	runFile, err := attach.ReadRunFile(folder)
 	check(err)
 
 	diary, err := client.Open(t.Context(), client.Options{
@@ -315,7 +315,7 @@ func hideScan(relay http.Handler) http.Handler {
 // behindProxy is like withoutScan, but wrap decides what happens on the way to the relay.
 func behindProxy(t *testing.T, folder string, wrap func(relay http.Handler) http.Handler) (other string, received *atomic.Int64) {
 	t.Helper()
-	runFile, err := remote.ReadRunFile(folder)
+	runFile, err := attach.ReadRunFile(folder)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -11,8 +11,8 @@ import (
 	"strings"
 	"time"
 
+	"hearth/app/internal/attach"
 	"hearth/app/internal/config"
-	"hearth/app/internal/remote"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
 	"hearth/relay/admin"
@@ -154,7 +154,7 @@ func (c refusalsCommand) follow(ctx context.Context, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	client := remote.Track(folder, remote.NotRunning(folder, c.NoRelayHint(remote.StartHint)))
+	client := attach.Track(folder, attach.NotRunning(folder, c.NoRelayHint(attach.StartHint)))
 	defer client.Close()
 
 	list, err := listRefusals(ctx, client)

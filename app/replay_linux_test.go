@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"hearth/app/internal/apptest"
-	"hearth/app/internal/remote"
+	"hearth/app/internal/attach"
 	"hearth/internal/testutil/needtest"
 	"hearth/internal/testutil/rottest"
 	"hearth/internal/testutil/ttytest"
@@ -83,7 +83,7 @@ func (r *replay) startRelay() {
 	relay := r.relay
 	r.t.Cleanup(func() { _ = relay.Wait() }) // the context has killed it
 	apptest.Eventually(r.t, "the relay runs", func() bool {
-		run, err := remote.ReadRunFile(r.data)
+		run, err := attach.ReadRunFile(r.data)
 		return err == nil && run != nil && run.PID == relay.Process.Pid
 	})
 }
@@ -148,7 +148,7 @@ func (r *replay) run(command, typed string) (string, error) {
 	r.t.Helper()
 	const defaultURL = "http://127.0.0.1:2451"
 	url := defaultURL
-	if run, err := remote.ReadRunFile(r.data); err == nil && run != nil {
+	if run, err := attach.ReadRunFile(r.data); err == nil && run != nil {
 		url = run.URL
 	}
 	actual := strings.NewReplacer(defaultURL, url, "bin/hearth", r.program, "/home/me", r.home, "/mnt", r.disk+"/mnt", "/media", r.disk+"/media")

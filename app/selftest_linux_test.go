@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"hearth/app/internal/apptest"
+	"hearth/app/internal/attach"
 	"hearth/app/internal/config"
-	"hearth/app/internal/remote"
 	"hearth/relay/admin"
 )
 
@@ -111,7 +111,7 @@ func TestSelfTest(t *testing.T) {
 // the stream does not exist.
 func connectFrom(t *testing.T, namespace, folder string) {
 	t.Helper()
-	run, err := remote.ReadRunFile(folder)
+	run, err := attach.ReadRunFile(folder)
 	if err != nil || run == nil {
 		t.Fatalf("no run file: %v", err)
 	}

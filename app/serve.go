@@ -10,10 +10,10 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"hearth/app/internal/attach"
 	"hearth/app/internal/config"
 	"hearth/app/internal/folders/foldermanager"
 	"hearth/app/internal/link"
-	"hearth/app/internal/remote"
 	"hearth/app/internal/server"
 	"hearth/internal/base/version"
 )
@@ -47,7 +47,7 @@ func (c serveCommand) Run(ctx context.Context, command *kong.Context, out io.Wri
 	s.WarnUnknownKeys(log)
 	srv, err := server.Start(ctx, s, server.Options{Version: version.Current, Logger: log, Logs: logs, Problems: foldermanager.Problems})
 	if err != nil {
-		return remote.AlreadyRunning(s.Folder.Value, err)
+		return attach.AlreadyRunning(s.Folder.Value, err)
 	}
 	if _, err := link.Load(s.Folder.Value); !errors.Is(err, link.ErrNotLinked) {
 		log.Warn("serving this computer's own data, although it is paired with another relay: run hearth link to use that relay")

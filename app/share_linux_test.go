@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"hearth/app/internal/apptest"
-	"hearth/app/internal/remote"
+	"hearth/app/internal/attach"
 	"hearth/internal/testutil/needtest"
 	"hearth/relay/adminhttp"
 )
@@ -22,7 +22,7 @@ func TestShareAcrossNetwork(t *testing.T) {
 	needtest.Program(t, "curl")
 	folder, ca := t.TempDir(), filepath.Join(t.TempDir(), "ca.crt")
 	serve := serveIn(t, home, folder, "--interface", apptest.LANInterface)
-	run, err := remote.ReadRunFile(folder)
+	run, err := attach.ReadRunFile(folder)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,10 +9,10 @@ import (
 	"slices"
 	"strings"
 
+	"hearth/app/internal/attach"
 	"hearth/app/internal/commands/backupcmd"
 	"hearth/app/internal/config"
 	"hearth/app/internal/folders/foldermanager"
-	"hearth/app/internal/remote"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
 	"hearth/internal/base/cause"
@@ -105,7 +105,7 @@ func (c statusCommand) Run(ctx context.Context, out io.Writer) error {
 func (c statusCommand) print(ctx context.Context, out io.Writer, folder string) (problem.List, error) {
 	own := foldermanager.Problems(folder)
 	own = append(own, problem.OfCopy(datafolder.Original(folder))...)
-	if linked := remote.FindLink(ctx, folder); linked != nil {
+	if linked := attach.FindLink(ctx, folder); linked != nil {
 		return c.printLink(ctx, out, folder, linked, own)
 	}
 	if hasOnlyFolders(folder) {
@@ -159,7 +159,7 @@ func (c statusCommand) read(ctx context.Context, folder string) (*statusJSON, er
 
 		state.plans = scheduledPlans(ctx, owner)
 
-		run, err := remote.ReadRunFile(folder)
+		run, err := attach.ReadRunFile(folder)
 		switch {
 		case run == nil: // the relay may be stopping
 		case run.Link:

@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"io"
 
+	"hearth/app/internal/attach"
 	"hearth/app/internal/config"
 	"hearth/app/internal/folders/foldermanager"
-	"hearth/app/internal/folders/folderrelay"
-	"hearth/app/internal/remote"
+	"hearth/app/internal/folders/localrelay"
 	"hearth/app/internal/terminal"
 	"hearth/relay/admin/problem"
 )
@@ -51,8 +51,8 @@ func dismissStopped(ctx context.Context, folder string) error {
 	if err := foldermanager.DismissAbandoned(folder); err != nil {
 		return err
 	}
-	if !config.HasDatabase(folder) || remote.FindLink(ctx, folder) != nil {
+	if !config.HasDatabase(folder) || attach.FindLink(ctx, folder) != nil {
 		return nil
 	}
-	return folderrelay.DismissReports(ctx, folder)
+	return localrelay.DismissReports(ctx, folder)
 }

@@ -12,11 +12,11 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"hearth/app/internal/attach"
 	"hearth/app/internal/autostart"
 	"hearth/app/internal/config"
 	"hearth/app/internal/folders/foldermanager"
 	"hearth/app/internal/folders/phones"
-	"hearth/app/internal/remote"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
 	"hearth/relay"
@@ -110,7 +110,7 @@ func (l Launcher) open(ctx context.Context, command *kong.Context) (_ *session, 
 		}
 		if _, inUse := errors.AsType[*relay.InUseError](err); inUse {
 			run = waitForService(ctx, folder)
-			err = remote.AlreadyRunning(folder, err)
+			err = attach.AlreadyRunning(folder, err)
 		}
 	}
 	if run == nil {
@@ -170,8 +170,8 @@ func (l Launcher) takeInstance(ctx context.Context, folder string) (*instance, e
 
 // findService returns the run file of a windowless relay that responds on the data
 // folder, or nil.
-func findService(ctx context.Context, folder string) (*remote.RunFile, error) {
-	client, run, err := remote.AttachRunning(ctx, folder)
+func findService(ctx context.Context, folder string) (*attach.RunFile, error) {
+	client, run, err := attach.AttachRunning(ctx, folder)
 	if err != nil || client == nil {
 		return nil, err
 	}
@@ -183,7 +183,7 @@ func findService(ctx context.Context, folder string) (*remote.RunFile, error) {
 
 // waitForService polls findService. A starting relay locks the data folder before it
 // writes the run file.
-func waitForService(ctx context.Context, folder string) *remote.RunFile {
+func waitForService(ctx context.Context, folder string) *attach.RunFile {
 	for deadline := time.Now().Add(startTimeout); time.Now().Before(deadline) && ctx.Err() == nil; time.Sleep(pollInterval) {
 		if run, err := findService(ctx, folder); run != nil || err != nil {
 			return run

@@ -11,8 +11,8 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"hearth/app/internal/attach"
 	"hearth/app/internal/autostart"
-	"hearth/app/internal/remote"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
 	"hearth/relay/admin"
@@ -32,7 +32,7 @@ type remoteOwner struct {
 // newRemoteOwner returns the [admin.Owner] of the relay on a data folder. The caller must
 // close it.
 func newRemoteOwner(folder string, login *autostart.Manager) *remoteOwner {
-	return &remoteOwner{remote.Track(folder, errNoService), login}
+	return &remoteOwner{attach.Track(folder, errNoService), login}
 }
 
 // Settings returns the relay's settings and the local start-at-login setting.
@@ -78,7 +78,7 @@ func serviceDownHint() string {
 
 // rejectUnusedFlags returns an error for flags that only apply when starting a relay, so
 // that they are not silently ignored.
-func rejectUnusedFlags(command *kong.Context, run *remote.RunFile) error {
+func rejectUnusedFlags(command *kong.Context, run *attach.RunFile) error {
 	var unused []string
 	for _, p := range command.Path {
 		if p.Flag == nil {

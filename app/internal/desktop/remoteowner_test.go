@@ -15,9 +15,9 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"hearth/app/internal/apptest"
+	"hearth/app/internal/attach"
 	"hearth/app/internal/autostart"
 	"hearth/app/internal/config"
-	"hearth/app/internal/remote"
 	"hearth/app/internal/server"
 	"hearth/internal/testutil/porttest"
 	"hearth/relay/admin"
@@ -156,7 +156,7 @@ func TestRemoteOwnerReconnects(t *testing.T) {
 // A crashed service leaves a run file, which does not count.
 func TestRemoteOwnerAfterCrash(t *testing.T) {
 	folder := t.TempDir()
-	if err := (remote.RunFile{URL: fmt.Sprintf("http://127.0.0.1:%d", porttest.Reserve(t)), Token: "x"}).Write(folder); err != nil {
+	if err := (attach.RunFile{URL: fmt.Sprintf("http://127.0.0.1:%d", porttest.Reserve(t)), Token: "x"}).Write(folder); err != nil {
 		t.Fatal(err)
 	}
 	a := newRemoteOwner(folder, &autostart.Manager{Entry: &apptest.LoginEntry{}, Command: []string{"hearth"}})

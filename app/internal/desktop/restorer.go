@@ -12,8 +12,8 @@ import (
 	"runtime"
 	"time"
 
-	"hearth/app/internal/folders/folderrelay"
-	"hearth/app/internal/remote"
+	"hearth/app/internal/attach"
+	"hearth/app/internal/folders/localrelay"
 	"hearth/app/internal/restore"
 	"hearth/app/internal/server"
 	"hearth/internal/bucket"
@@ -132,7 +132,7 @@ func (r restorer) Restore(ctx context.Context, request admin.RestoreRequest, pro
 		}
 
 		// The folders that synced with the restored relay continue here. Any others ask the user first.
-		if err := folderrelay.RepinToLocal(r.folder, result.ID+"/default"); err != nil {
+		if err := localrelay.RepinToLocal(r.folder, result.ID+"/default"); err != nil {
 			slog.Warn("a folder will ask before it syncs with the restored relay", "error", err)
 		}
 		return nil
@@ -193,7 +193,7 @@ func (r restorer) service() (*restore.Service, error) {
 		return nil, err
 	}
 	service := restore.Service{GOOS: runtime.GOOS, Program: program, Folder: r.folder}
-	if run, _ := remote.ReadRunFile(r.folder); run != nil { // a stopped service has none
+	if run, _ := attach.ReadRunFile(r.folder); run != nil { // a stopped service has none
 		cgroup, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cgroup", run.PID)) // Linux only
 		service.Cgroup = string(cgroup)
 	}

@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"hearth/app/internal/apptest"
+	"hearth/app/internal/attach"
 	"hearth/app/internal/config"
-	"hearth/app/internal/remote"
 	"hearth/relay/admin"
 	"hearth/relay/adminhttp"
 )
@@ -33,7 +33,7 @@ func TestSecondKeyIsNeverLent(t *testing.T) {
 	do(t, l, "/reflex/v1/rules", "", "Hearth-Space", "other").want(t, http.StatusOK, "[Bearer device-key]")
 	do(t, l, "/admin/keys", "").want(t, http.StatusForbidden, "owner token")
 	do(t, l, "/admin/keys", "", "Authorization", "Bearer device-key").want(t, http.StatusForbidden, "owner token")
-	if state := do(t, l, remote.LinkStatePath, "", "Authorization", "Bearer "+l.token); strings.Contains(state.body, c.AdminKey) {
+	if state := do(t, l, attach.LinkStatePath, "", "Authorization", "Bearer "+l.token); strings.Contains(state.body, c.AdminKey) {
 		t.Errorf("the link's state reveals the second key: %s", state.body)
 	}
 

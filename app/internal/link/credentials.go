@@ -53,7 +53,7 @@ func Load(folder string) (Credentials, error) {
 	return c, nil
 }
 
-// upstream returns the [remote.RunFile.Upstream].
+// upstream returns the [attach.RunFile.Upstream].
 func (c Credentials) upstream() string { return c.RelayID + "/" + c.Space }
 
 func (c Credentials) save(folder string) error {

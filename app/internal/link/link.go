@@ -19,8 +19,8 @@ import (
 
 	"github.com/gofrs/flock"
 
+	"hearth/app/internal/attach"
 	"hearth/app/internal/config"
-	"hearth/app/internal/remote"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
 	"hearth/internal/connect/localuser"
@@ -62,13 +62,13 @@ type Link struct {
 	// process that takes over the port after a crash.
 	token string
 
-	// adminToken is like token, but stands for the administrator key. See [remote.RunFile.AdminToken].
+	// adminToken is like token, but stands for the administrator key. See [attach.RunFile.AdminToken].
 	adminToken string
 
 	saved  atomic.Pointer[Credentials] // the contents of the file
 	saveMu sync.Mutex                  // serializes changes to saved
 	closed bool                        // guarded by saveMu; the file may belong to another link
-	run    *remote.RunFile             // guarded by saveMu; nil once the file is removed
+	run    *attach.RunFile             // guarded by saveMu; nil once the file is removed
 
 	pending     netkit.Pending // the sockets of foreign origins that wait for a hello
 	homing      homing
@@ -130,7 +130,7 @@ func Open(ctx context.Context, o Options) (*Link, error) {
 func (l *Link) Start(c Credentials) error {
 	signal.Ignore(syscall.SIGPIPE) // keep running if the reader of the log exits
 	url := config.ListenerAddr(l.listener).URL()
-	run := remote.RunFile{
+	run := attach.RunFile{
 		Link: true, Upstream: c.upstream(), Name: c.RelayName, URL: url, URLs: []string{url},
 		PID: os.Getpid(), Token: l.token, AdminToken: l.adminToken, Started: time.Now(), Window: l.window,
 	}
@@ -178,7 +178,7 @@ func (l *Link) Close() error {
 	l.run = nil
 	l.saveMu.Unlock()
 
-	err := remote.RemoveRunFile(l.folder)
+	err := attach.RemoveRunFile(l.folder)
 	l.stopMonitor()
 	ctx, cancel := context.WithTimeout(context.Background(), drainTimeout)
 	defer cancel()

@@ -15,8 +15,8 @@ import (
 	"github.com/coder/websocket"
 
 	"hearth/app/internal/apptest"
+	"hearth/app/internal/attach"
 	"hearth/app/internal/config"
-	"hearth/app/internal/remote"
 	"hearth/internal/testutil/needtest"
 	"hearth/internal/testutil/porttest"
 	"hearth/relay/admin"
@@ -186,8 +186,8 @@ func TestOpenRefuses(t *testing.T) {
 func TestStaleRunFile(t *testing.T) {
 	t.Parallel()
 	folder := t.TempDir()
-	check(t, remote.RunFile{Link: true, URL: startRelay(t, t.TempDir(), 0).State().URL, Token: "stale"}.Write(folder))
-	_, err := remote.Flags{FolderFlag: config.FolderFlag{Data: folder}}.Connect(t.Context())
+	check(t, attach.RunFile{Link: true, URL: startRelay(t, t.TempDir(), 0).State().URL, Token: "stale"}.Write(folder))
+	_, err := attach.Flags{FolderFlag: config.FolderFlag{Data: folder}}.Connect(t.Context())
 	if err == nil || !strings.Contains(err.Error(), "no relay is running") {
 		t.Errorf("got %v, want no running relay", err)
 	}

@@ -6,7 +6,7 @@ import (
 
 	"github.com/gofrs/flock"
 
-	"hearth/app/internal/remote"
+	"hearth/app/internal/attach"
 	"hearth/relay"
 	"hearth/relay/datafolder"
 )
@@ -17,7 +17,7 @@ func lockFolder(ctx context.Context, folder string) (*flock.Flock, error) {
 	lock, err := datafolder.Lock(ctx, folder)
 	switch {
 	case errors.Is(err, datafolder.ErrInUse):
-		return nil, remote.AlreadyRunning(folder, &relay.InUseError{Dir: folder})
+		return nil, attach.AlreadyRunning(folder, &relay.InUseError{Dir: folder})
 	case err != nil:
 		return nil, &relay.FolderError{Dir: folder, Err: err}
 	}

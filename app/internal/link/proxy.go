@@ -15,7 +15,7 @@ import (
 	"strings"
 	"time"
 
-	"hearth/app/internal/remote"
+	"hearth/app/internal/attach"
 	"hearth/internal/base/version"
 	"hearth/internal/base/wake"
 	"hearth/internal/connect/certs"
@@ -43,7 +43,7 @@ func (l *Link) serveHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	c := l.saved.Load()
 	if r.URL.Path == "/health" {
-		w.Header().Set(remote.UpstreamHeader, c.upstream())
+		w.Header().Set(attach.UpstreamHeader, c.upstream())
 	}
 
 	authorization := r.Header.Values("Authorization")
@@ -52,10 +52,10 @@ func (l *Link) serveHTTP(w http.ResponseWriter, r *http.Request) {
 	adminPath := strings.HasPrefix(r.URL.Path, adminhttp.Prefix)
 	asAdmin := command && adminPath || hasToken(r, l.adminToken)
 	switch {
-	case command && r.URL.Path == remote.LinkStatePath:
+	case command && r.URL.Path == attach.LinkStatePath:
 		l.recheckIfUnreachable()
 		everyAccount := l.localUsers.Unenforced() && !l.requireKeys
-		sendJSON(w, http.StatusOK, remote.LinkState{LinkState: l.State(), Report: l.DeviceStatus(), EveryAccount: everyAccount})
+		sendJSON(w, http.StatusOK, attach.LinkState{LinkState: l.State(), Report: l.DeviceStatus(), EveryAccount: everyAccount})
 		return
 	case adminPath && !asAdmin:
 		refuse(w, r, protocol.Forbidden, "the link's owner token is required: find it in run.json in the data folder")

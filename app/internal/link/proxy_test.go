@@ -9,8 +9,8 @@ import (
 	"testing"
 	"testing/iotest"
 
+	"hearth/app/internal/attach"
 	"hearth/app/internal/config"
-	"hearth/app/internal/remote"
 	"hearth/relay/protocol"
 )
 
@@ -57,7 +57,7 @@ func TestProxyGuard(t *testing.T) {
 		{"/reflex/v1/streams", "Origin", "https://example.com", `{"detail":{"type":"forbidden"`},
 		{"/mcp", "Forwarded", "for=192.0.2.1", `{"detail":{"type":"forbidden"`},
 		{"/admin/overview", "Authorization", "Bearer " + l.token, `"code":"forbidden"`},
-		{remote.LinkStatePath, "Authorization", "Bearer wrong", `"code":"forbidden"`},
+		{attach.LinkStatePath, "Authorization", "Bearer wrong", `"code":"forbidden"`},
 	} {
 		do(t, l, test.path, "", test.name, test.value).want(t, http.StatusForbidden, test.want)
 	}

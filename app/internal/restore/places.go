@@ -3,8 +3,8 @@ package restore
 import (
 	"context"
 
+	"hearth/app/internal/attach"
 	"hearth/app/internal/config"
-	"hearth/app/internal/remote"
 	"hearth/relay/admin"
 	"hearth/relay/backup/recovery"
 )
@@ -39,7 +39,7 @@ func backupSettings(ctx context.Context, folder string) (values admin.Values, b 
 	ctx, cancel := context.WithTimeout(ctx, reportTimeout)
 	defer cancel()
 
-	client, _ := remote.AttachIfOwner(ctx, folder)
+	client, _ := attach.AttachIfOwner(ctx, folder)
 	if client != nil {
 		defer client.Close()
 		if values, err := client.Settings(ctx); err == nil {

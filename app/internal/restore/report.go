@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"hearth/app/internal/remote"
+	"hearth/app/internal/attach"
 	"hearth/relay"
 	"hearth/relay/admin"
 	"hearth/relay/backup"
@@ -77,7 +77,7 @@ func (s Source) report(ctx context.Context, folder string, blobs []protocol.Blob
 		damage.Place, _ = filepath.Abs(filepath.Dir(s.Location())) // it fails only without a working folder
 	}
 
-	client, run, _ := remote.AttachOwner(ctx, folder)
+	client, run, _ := attach.AttachOwner(ctx, folder)
 	if client == nil {
 		_ = backup.ReportToStopped(folder, damage.Place, damage.Backup, blobs) // the caller advises --reread
 		return false

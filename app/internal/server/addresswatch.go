@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"hearth/app/internal/attach"
 	"hearth/app/internal/config"
-	"hearth/app/internal/remote"
 	"hearth/app/internal/terminal"
 	"hearth/discovery"
 	"hearth/internal/base/wake"
@@ -71,7 +71,7 @@ func (srv *Server) setSettings(s config.Settings) {
 
 // currentState returns the run file contents for the announced name and the computer's
 // current addresses. The caller must hold srv.mu once srv is shared.
-func (srv *Server) currentState() remote.RunFile {
+func (srv *Server) currentState() attach.RunFile {
 	addrs, values := listenerAddrs(srv.listeners), effectiveValues(srv.settings)
 	r := srv.run
 	r.Name = srv.node.DisplayName(values.Name.Value)

@@ -8,8 +8,8 @@ import (
 	"os"
 	"sync"
 
+	"hearth/app/internal/attach"
 	"hearth/app/internal/config"
-	"hearth/app/internal/remote"
 	"hearth/app/internal/terminal"
 	"hearth/internal/base/escape"
 	"hearth/relay"
@@ -35,13 +35,13 @@ func (m Mode) allowsLeftover() bool { return m == Read || m == Rescue || m == Ma
 
 // WithOwner calls do with the relay of a data folder. A running relay supports every
 // operation. A stopped one supports those of mode and cannot start until do returns.
-// If a link runs on the folder, do gets its relay; see [remote.AttachOwner].
+// If a link runs on the folder, do gets its relay; see [attach.AttachOwner].
 func WithOwner(ctx context.Context, f config.FolderFlag, mode Mode, do func(admin.Owner) error) error {
 	folder, err := f.Path()
 	if err != nil {
 		return err
 	}
-	client, run, err := remote.AttachOwner(ctx, folder)
+	client, run, err := attach.AttachOwner(ctx, folder)
 	if err != nil {
 		return err
 	}
@@ -55,8 +55,8 @@ func WithOwner(ctx context.Context, f config.FolderFlag, mode Mode, do func(admi
 	}
 
 	if mode.allowsLeftover() && config.HasDatabase(folder) {
-		remote.NoteLeftover(folder)
-	} else if err := remote.RefuseLeftover(folder); err != nil {
+		attach.NoteLeftover(folder)
+	} else if err := attach.RefuseLeftover(folder); err != nil {
 		return err
 	}
 
@@ -129,7 +129,7 @@ func PrepareFolder(ctx context.Context, f config.FolderFlag) error {
 func readStopped(ctx context.Context, f config.FolderFlag, folder string, do func(admin.Owner) error) error {
 	data, err := relay.OpenReadOnly(ctx, folder)
 	if errors.Is(err, fs.ErrNotExist) {
-		return terminal.WithHint(fmt.Errorf("no relay data in %s", folder), f.NoRelayHint(remote.StartHint))
+		return terminal.WithHint(fmt.Errorf("no relay data in %s", folder), f.NoRelayHint(attach.StartHint))
 	}
 	if err != nil {
 		return err
@@ -148,7 +148,7 @@ type notRunning struct{ admin.Owner }
 
 func newNotRunning(f config.FolderFlag, folder string) notRunning {
 	client := adminhttp.NewClient(func() (url, token string, err error) {
-		return "", "", remote.NotRunning(folder, f.NoRelayHint(remote.StartHint))
+		return "", "", attach.NotRunning(folder, f.NoRelayHint(attach.StartHint))
 	})
 	return notRunning{client}
 }

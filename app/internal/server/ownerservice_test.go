@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"hearth/app/internal/apptest"
+	"hearth/app/internal/attach"
 	"hearth/app/internal/config"
-	"hearth/app/internal/remote"
 	"hearth/relay/admin"
 	"hearth/relay/automation"
 )
@@ -40,10 +40,10 @@ func TestChangeMutedEvents(t *testing.T) {
 	}
 	publish := func(stream string) {
 		t.Helper()
-		r := &remote.Client{Folder: srv.settings.Folder.Value, Space: "default", Stderr: t.Output()}
+		r := &attach.Client{Folder: srv.settings.Folder.Value, Space: "default", Stderr: t.Output()}
 		defer r.Close()
 		err := r.Retry(t.Context(), func() error {
-			_, _, err := r.Do(t.Context(), "POST", remote.StreamPath(stream, "events"), []byte(`{"type":"a"}`))
+			_, _, err := r.Do(t.Context(), "POST", attach.StreamPath(stream, "events"), []byte(`{"type":"a"}`))
 			return err
 		})
 		if err != nil {

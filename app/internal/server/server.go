@@ -14,10 +14,10 @@ import (
 	"syscall"
 	"time"
 
+	"hearth/app/internal/attach"
 	"hearth/app/internal/autostart"
 	"hearth/app/internal/config"
 	"hearth/app/internal/mdns"
-	"hearth/app/internal/remote"
 	"hearth/relay"
 	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
@@ -49,7 +49,7 @@ type Server struct {
 	mu        sync.Mutex // serializes changes
 	settings  config.Settings
 	listeners []net.Listener
-	run       remote.RunFile
+	run       attach.RunFile
 	stopping  bool // rejects further changes
 
 	refreshedName    string // the configured name at the last refreshState; "" after a change of the settings
@@ -115,7 +115,7 @@ func Start(ctx context.Context, s config.Settings, o Options) (*Server, error) {
 		quit:     make(chan struct{}),
 		failed:   make(chan error, 1),
 		settings: s,
-		run:      remote.RunFile{PID: os.Getpid(), Token: r.OwnerToken(), Started: time.Now(), Window: o.Window},
+		run:      attach.RunFile{PID: os.Getpid(), Token: r.OwnerToken(), Started: time.Now(), Window: o.Window},
 	}
 	if o.Problems != nil {
 		srv.problems = func() problem.List { return o.Problems(s.Folder.Value) }
@@ -158,7 +158,7 @@ func (srv *Server) stop() error {
 	srv.stopping = true
 	var err error
 	if srv.relay.CheckPath() == nil { // or the run file may belong to another relay
-		err = remote.RemoveRunFile(srv.settings.Folder.Value)
+		err = attach.RemoveRunFile(srv.settings.Folder.Value)
 	}
 	srv.mu.Unlock() // active requests need the lock to finish
 	ctx, cancel := context.WithTimeout(context.Background(), stopTimeout)
@@ -178,7 +178,7 @@ func (srv *Server) PreviewRestore(ctx context.Context, r relay.Restore) (relay.R
 }
 
 // State returns the current contents of the run file.
-func (srv *Server) State() remote.RunFile {
+func (srv *Server) State() attach.RunFile {
 	srv.mu.Lock()
 	defer srv.mu.Unlock()
 	return srv.run

@@ -16,9 +16,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"hearth/app/internal/apptest"
+	"hearth/app/internal/attach"
 	"hearth/app/internal/autostart"
 	"hearth/app/internal/config"
-	"hearth/app/internal/remote"
 	"hearth/discovery"
 	"hearth/internal/testutil/needtest"
 	"hearth/internal/testutil/porttest"
@@ -306,7 +306,7 @@ func TestChangeDesktop(t *testing.T) {
 func TestRestart(t *testing.T) {
 	folder := t.TempDir()
 	// Simulate a run file left by a crash.
-	if err := (remote.RunFile{URL: "http://127.0.0.1:1", PID: 1}).Write(folder); err != nil {
+	if err := (attach.RunFile{URL: "http://127.0.0.1:1", PID: 1}).Write(folder); err != nil {
 		t.Fatal(err)
 	}
 	for range 3 {
@@ -322,7 +322,7 @@ func TestRestart(t *testing.T) {
 			t.Fatal(err)
 		}
 		apptest.WantReachable(t, url, false)
-		if run, err := remote.ReadRunFile(folder); run != nil || err != nil {
+		if run, err := attach.ReadRunFile(folder); run != nil || err != nil {
 			t.Errorf("run file after Close: %+v, %v, want none", run, err)
 		}
 	}
@@ -405,7 +405,7 @@ func wantOrigin(t *testing.T, srv *Server, of func(admin.Values) admin.Origin, w
 }
 
 // wantUnchanged checks that the listener, run file and settings file are unchanged.
-func wantUnchanged(t *testing.T, srv *Server, before remote.RunFile) {
+func wantUnchanged(t *testing.T, srv *Server, before attach.RunFile) {
 	t.Helper()
 	apptest.WantReachable(t, before.URL, true)
 	if run := readRun(t, srv); run.URL != before.URL || run.Name != before.Name || run.Open != before.Open {
@@ -441,9 +441,9 @@ func networkFields(k config.File) []any {
 	return all
 }
 
-func readRun(t *testing.T, srv *Server) remote.RunFile {
+func readRun(t *testing.T, srv *Server) attach.RunFile {
 	t.Helper()
-	run, err := remote.ReadRunFile(srv.settings.Folder.Value)
+	run, err := attach.ReadRunFile(srv.settings.Folder.Value)
 	if err != nil || run == nil {
 		t.Fatalf("no run file: %v", err)
 	}

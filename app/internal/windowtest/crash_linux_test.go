@@ -15,7 +15,7 @@ import (
 	"github.com/godbus/dbus/v5"
 
 	"hearth/app/internal/apptest"
-	"hearth/app/internal/remote"
+	"hearth/app/internal/attach"
 )
 
 // notifications records the titles and texts that a notification service receives.
@@ -73,10 +73,10 @@ func (p *guiSession) plantPanic(t *testing.T) (trigger func(text string)) {
 }
 
 // nextRelay waits for a relay that is not the previous one, which may be nil.
-func (p guiSession) nextRelay(t *testing.T, previous *remote.RunFile) (run *remote.RunFile) {
+func (p guiSession) nextRelay(t *testing.T, previous *attach.RunFile) (run *attach.RunFile) {
 	t.Helper()
 	apptest.Eventually(t, "the relay has started", func() bool {
-		run, _ = remote.ReadRunFile(p.data)
+		run, _ = attach.ReadRunFile(p.data)
 		return run != nil && (previous == nil || run.Token != previous.Token)
 	})
 	return run
@@ -163,7 +163,7 @@ func TestPanicWhileQuittingRestartsNothing(t *testing.T) {
 	if err := c.Wait(); err == nil || !strings.Contains(stderr.String(), "planted") {
 		t.Errorf("got %v:\n%s", err, stderr)
 	}
-	if run, _ := remote.ReadRunFile(p.data); run != nil {
+	if run, _ := attach.ReadRunFile(p.data); run != nil {
 		t.Errorf("a relay still runs: %+v", run.PID)
 	}
 }
@@ -190,7 +190,7 @@ func TestStartWithoutOpenGLSaysWhy(t *testing.T) {
 	}
 	wantOpenGLAdvice(t, string(out))
 	wantOpenGLAdvice(t, strings.Join(shown.with("cannot open"), ""))
-	if run, _ := remote.ReadRunFile(p.data); run != nil {
+	if run, _ := attach.ReadRunFile(p.data); run != nil {
 		t.Error("the relay has not shut down")
 	}
 }

@@ -17,7 +17,7 @@ import (
 	"time"
 
 	"hearth/app/internal/apptest"
-	"hearth/app/internal/remote"
+	"hearth/app/internal/attach"
 	"hearth/relay/protocol"
 )
 
@@ -31,10 +31,10 @@ func TestDesktop(t *testing.T) {
 	stderr := startProcess(t, window)
 	id := strings.TrimSpace(d.run(t, "xdotool", "search", "--sync", "--onlyvisible", "--name", "^Hearth$"))
 	id, _, _ = strings.Cut(id, "\n")
-	var run *remote.RunFile
+	var run *attach.RunFile
 	apptest.Eventually(t, "the run file exists", func() bool {
 		var err error
-		run, err = remote.ReadRunFile(data)
+		run, err = attach.ReadRunFile(data)
 		return err == nil && run != nil
 	})
 	// Capture the empty window as a baseline.
@@ -89,7 +89,7 @@ func TestDisplayLost(t *testing.T) {
 	if err := window.Wait(); err == nil {
 		t.Error("got exit code 0, want failure")
 	}
-	for _, name := range []string{"hearth.db-wal", "hearth.db-shm", remote.RunFileName, "window.sock"} {
+	for _, name := range []string{"hearth.db-wal", "hearth.db-shm", attach.RunFileName, "window.sock"} {
 		if _, err := os.Stat(filepath.Join(data, name)); !errors.Is(err, fs.ErrNotExist) {
 			t.Errorf("%s still exists: %v", name, err)
 		}

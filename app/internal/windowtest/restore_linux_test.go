@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"hearth/app/internal/apptest"
-	"hearth/app/internal/remote"
+	"hearth/app/internal/attach"
 )
 
 // An encrypted backup replaces a lost database, and then a whole lost data folder.
@@ -131,7 +131,7 @@ func (d *desktop) stop() {
 
 func (d *desktop) signal(s syscall.Signal) {
 	d.t.Helper()
-	run, err := remote.ReadRunFile(d.Folder)
+	run, err := attach.ReadRunFile(d.Folder)
 	if err != nil || run == nil {
 		d.t.Fatalf("no run file: %v", err)
 	}

@@ -18,8 +18,8 @@ import (
 	"github.com/gofrs/flock"
 
 	"hearth/app/internal/apptest"
+	"hearth/app/internal/attach"
 	"hearth/app/internal/config"
-	"hearth/app/internal/remote"
 	"hearth/relay/protocol"
 )
 
@@ -69,7 +69,7 @@ func TestAttach(t *testing.T) {
 		before = p.desktop.screenshot(t)
 		return diffPixels(last, before) == 0 && diffPixels(before, image.NewRGBA(before.Bounds())) > 0
 	})
-	first, err := remote.ReadRunFile(p.data)
+	first, err := attach.ReadRunFile(p.data)
 	if err != nil || first == nil || first.Window {
 		t.Fatalf("unexpected run file: %+v, %v", first, err)
 	}
@@ -95,7 +95,7 @@ func TestAttach(t *testing.T) {
 	apptest.Eventually(t, "the tray reports the stopped service", showsStatus("Shelf: needs attention"))
 	stopService = p.startService(t)
 	apptest.Eventually(t, "the window reconnects", showsStatus(running))
-	second, err := remote.ReadRunFile(p.data)
+	second, err := attach.ReadRunFile(p.data)
 	if err != nil || second == nil || second.Token == first.Token {
 		t.Fatalf("unexpected run file: %+v, %v", second, err)
 	}
@@ -109,7 +109,7 @@ func TestAttach(t *testing.T) {
 	panel.item()
 	p.closeWindow(t)
 	end()
-	if run, err := remote.ReadRunFile(p.data); err != nil || run == nil || run.Token != second.Token {
+	if run, err := attach.ReadRunFile(p.data); err != nil || run == nil || run.Token != second.Token {
 		t.Errorf("closing the window affected the service: %+v, %v", run, err)
 	}
 	stopService()
@@ -161,7 +161,7 @@ func TestLoginStartsService(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		if run, err := remote.ReadRunFile(p.data); err == nil && run != nil {
+		if run, err := attach.ReadRunFile(p.data); err == nil && run != nil {
 			_ = syscall.Kill(run.PID, syscall.SIGTERM)
 			apptest.Eventually(t, "the service unlocks the data folder", func() bool {
 				lock := flock.New(filepath.Join(p.data, "hearth.lock"))
@@ -178,7 +178,7 @@ func TestLoginStartsService(t *testing.T) {
 	if err := c.Wait(); err != nil {
 		t.Error(err)
 	}
-	run, err := remote.ReadRunFile(p.data)
+	run, err := attach.ReadRunFile(p.data)
 	if err != nil || run == nil || run.Window || run.PID == c.Process.Pid {
 		t.Fatalf("unexpected run file: %+v, %v", run, err)
 	}

@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"hearth/app/internal/apptest"
+	"hearth/app/internal/attach"
 	"hearth/app/internal/config"
-	"hearth/app/internal/remote"
 	"hearth/internal/testutil/needtest"
 )
 
@@ -75,7 +75,7 @@ func (p guiSession) startAgain(t *testing.T) {
 func (p guiSession) waitForRelay(t *testing.T) {
 	t.Helper()
 	apptest.Eventually(t, "the relay runs", func() bool {
-		run, err := remote.ReadRunFile(p.data)
+		run, err := attach.ReadRunFile(p.data)
 		return err == nil && run != nil
 	})
 }

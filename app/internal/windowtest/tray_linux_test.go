@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"hearth/app/internal/apptest"
-	"hearth/app/internal/remote"
+	"hearth/app/internal/attach"
 )
 
 // With a tray, the window starts hidden, opens from the menu and hides on close. The icon
@@ -40,7 +40,7 @@ func TestTray(t *testing.T) {
 	apptest.Eventually(t, "the tray has an icon", func() bool { opened = item.icon(); return opened != nil })
 	item.click("Turn off network access")
 	apptest.Eventually(t, "the relay is for this computer only", func() bool {
-		run, err := remote.ReadRunFile(p.data)
+		run, err := attach.ReadRunFile(p.data)
 		ids, _ := item.menu()
 		return err == nil && run != nil && !run.Open && ids["Shelf: this computer only"] != 0
 	})
@@ -190,7 +190,7 @@ func TestSessionEnds(t *testing.T) {
 		if err := errors.Join(c.Process.Signal(sent), c.Wait()); err != nil {
 			t.Errorf("%v: %v", sent, err)
 		}
-		for _, name := range []string{"hearth.db-wal", remote.RunFileName} {
+		for _, name := range []string{"hearth.db-wal", attach.RunFileName} {
 			if _, err := os.Stat(filepath.Join(p.data, name)); !errors.Is(err, fs.ErrNotExist) {
 				t.Errorf("%v: %s still exists: %v", sent, name, err)
 			}

@@ -11,7 +11,7 @@ import (
 
 	"hearth/relay/admin"
 	"hearth/relay/admin/jobs"
-	"hearth/ui/internal/phone"
+	"hearth/ui/internal/ntfyform"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
@@ -23,7 +23,7 @@ func addJob(ctx context.Context, owner admin.Owner, spec jobs.Spec, newPhone *ad
 		return jobs.Add(ctx, owner, spec)
 	}
 
-	spec.Channel, err = phone.Save(ctx, owner, *newPhone)
+	spec.Channel, err = ntfyform.Save(ctx, owner, *newPhone)
 	if err != nil {
 		return hook, err
 	}

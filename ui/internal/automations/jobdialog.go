@@ -13,7 +13,7 @@ import (
 	"hearth/relay/admin"
 	"hearth/relay/admin/jobs"
 	"hearth/ui/internal/format"
-	"hearth/ui/internal/phone"
+	"hearth/ui/internal/ntfyform"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
@@ -40,7 +40,7 @@ type jobDialog struct {
 	onCreated func(admin.RuleRef)
 
 	name   *widgets.Entry
-	phone  *phone.Form
+	phone  *ntfyform.Form
 	cancel *widgets.Button
 	page   *fyne.Container
 }
@@ -75,7 +75,7 @@ func (d *jobDialog) showForm(channels []admin.Channel) {
 	period.Required = true
 	period.SetSelected("Day")
 
-	d.phone = phone.NewForm(d.env, d.relayout)
+	d.phone = ntfyform.NewForm(d.env, d.relayout)
 	d.phone.Content.Hide()
 	d.cancel = widgets.NewButton("Cancel", d.dialog.Close)
 	d.page = widgets.Page(

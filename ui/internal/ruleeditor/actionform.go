@@ -13,7 +13,7 @@ import (
 	"hearth/relay/admin"
 	"hearth/relay/automation/rules"
 	"hearth/ui/internal/format"
-	"hearth/ui/internal/phone"
+	"hearth/ui/internal/ntfyform"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
@@ -170,7 +170,7 @@ func (v *actionForm) showChannels(all []admin.Channel) {
 
 // addPhone selects the channel that the user adds.
 func (v *actionForm) addPhone() {
-	phone.Add(v.env, widgets.WindowOf(v.channelRow.content), func(name string) {
+	ntfyform.Add(v.env, widgets.WindowOf(v.channelRow.content), func(name string) {
 		if selected := &v.action.notify.Channels; !slices.Contains(*selected, name) {
 			*selected = append(*selected, name)
 		}

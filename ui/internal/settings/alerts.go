@@ -14,7 +14,7 @@ import (
 	"hearth/internal/bucket"
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
-	"hearth/ui/internal/phone"
+	"hearth/ui/internal/ntfyform"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
@@ -35,7 +35,7 @@ func newAlertsPage(env *shell.Env, w fyne.Window) *alertsPage {
 	t := &alertsPage{env: env, window: w, channels: widgets.VBox(0), addresses: widgets.VBox(0), secrets: widgets.VBox(0)}
 	t.content = widgets.VBox(style.Gap,
 		resourceSection("Channels", "Send alerts to your phone through ntfy or Gotify.", t.channels,
-			widgets.NewButton("Phone alerts…", func() { phone.Add(env, w, func(string) {}) }),
+			widgets.NewButton("Phone alerts…", func() { ntfyform.Add(env, w, func(string) {}) }),
 			widgets.NewButton("Other channel…", func() { t.editChannel(admin.Channel{Type: admin.ChannelNtfy}) })),
 		resourceSection("Allowed addresses", env.AboutRelay("Rules can call this computer and your home network only at these addresses."), t.addresses,
 			widgets.NewButton("Add address…", t.addAddress)),
@@ -105,7 +105,7 @@ func (t *alertsPage) channelRow(c admin.Channel) fyne.CanvasObject {
 	}
 	text.Add(status.text)
 	return resourceRow(text,
-		phone.TestButton(t.env, status.show, func() admin.ChannelRequest { return admin.ChannelRequest{Name: c.Name, Type: c.Type, URL: c.URL} }),
+		ntfyform.TestButton(t.env, status.show, func() admin.ChannelRequest { return admin.ChannelRequest{Name: c.Name, Type: c.Type, URL: c.URL} }),
 		widgets.NewButton("Edit…", func() { t.editChannel(c) }),
 		t.removeButton(c.Name, admin.ResourceChange{DeleteChannel: c.Name}),
 	)

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"hearth/relay/admin"
-	"hearth/ui/internal/phone"
+	"hearth/ui/internal/ntfyform"
 	"hearth/ui/internal/widgets"
 )
 
@@ -59,7 +59,7 @@ func (t *alertsPage) editChannel(c admin.Channel) {
 		r.Name, err = readName()
 		return admin.ResourceChange{PutChannel: &r}, err
 	}
-	f.open("Topics and tokens are secrets. They are not shown again.", phone.TestButton(t.env, f.status.show, request))
+	f.open("Topics and tokens are secrets. They are not shown again.", ntfyform.TestButton(t.env, f.status.show, request))
 }
 
 func (t *alertsPage) addAddress() {

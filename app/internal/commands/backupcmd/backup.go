@@ -10,8 +10,8 @@ import (
 	"path/filepath"
 	"time"
 
+	"hearth/app/internal/attach"
 	"hearth/app/internal/config"
-	"hearth/app/internal/remote"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
 	"hearth/internal/base/cause"
@@ -121,7 +121,7 @@ func (c Backup) mode(data string) server.Mode {
 // folderOnRelay makes the path of a backup folder absolute, unless it is empty or the data
 // folder is linked to another computer.
 func folderOnRelay(ctx context.Context, data, folder string) (_ string, err error) {
-	linked := remote.FindLink(ctx, data)
+	linked := attach.FindLink(ctx, data)
 	if linked != nil {
 		fmt.Fprintf(os.Stderr, "Backup folders are on the relay %s, not on this computer.\n", escape.Quote(linked.State.Relay))
 	} else if folder != "" {
@@ -134,7 +134,7 @@ func folderOnRelay(ctx context.Context, data, folder string) (_ string, err erro
 
 // checkRelayPath refuses a path that would change in the request to a running relay.
 func checkRelayPath(data, path string) error {
-	if run, _ := remote.ReadRunFile(data); run == nil { // the command reports an unreadable file later
+	if run, _ := attach.ReadRunFile(data); run == nil { // the command reports an unreadable file later
 		return nil
 	}
 	return input.CheckUTF8Path(path)

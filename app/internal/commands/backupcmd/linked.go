@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"os"
 
-	"hearth/app/internal/remote"
+	"hearth/app/internal/attach"
 	"hearth/app/internal/restore"
 	"hearth/app/internal/terminal"
 	"hearth/internal/base/escape"
@@ -16,11 +16,11 @@ import (
 // RefuseIfLinked is for commands that need a stopped relay. If a link runs on the folder, it
 // returns an error with the command to run on the relay.
 func RefuseIfLinked(ctx context.Context, folder string, command func(restore.Service) string) error {
-	linked := remote.FindLink(ctx, folder)
+	linked := attach.FindLink(ctx, folder)
 	if linked == nil {
 		return nil
 	}
-	client, _, err := remote.AttachOwner(ctx, folder)
+	client, _, err := attach.AttachOwner(ctx, folder)
 	if client == nil {
 		return err
 	}
@@ -38,7 +38,7 @@ func RefuseIfLinked(ctx context.Context, folder string, command func(restore.Ser
 
 // noteReplacedData precedes a restore or a repair. It says if the data is leftover, or outside the data folder.
 func noteReplacedData(folder string) {
-	remote.NoteLeftover(folder)
+	attach.NoteLeftover(folder)
 	if target := datafolder.LinkedDatabase(folder); target != "" {
 		terminal.PrintWarning(os.Stderr, admin.LinkedDatabaseNote(target))
 	}

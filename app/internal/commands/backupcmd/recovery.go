@@ -9,9 +9,9 @@ import (
 	"os"
 	"strings"
 
+	"hearth/app/internal/attach"
 	"hearth/app/internal/config"
-	"hearth/app/internal/folders/folderrelay"
-	"hearth/app/internal/remote"
+	"hearth/app/internal/folders/localrelay"
 	"hearth/app/internal/runas"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
@@ -58,12 +58,12 @@ func (c recoveryShowCommand) Run(ctx context.Context, out io.Writer) error {
 	nameDefaultRelay(data)
 
 	var r recoveryReport
-	if r.Coverage, err = folderrelay.Coverage(ctx, data); err != nil {
+	if r.Coverage, err = localrelay.Coverage(ctx, data); err != nil {
 		return err
 	}
 
 	err = r.askRelay(ctx, c.FolderFlag)
-	if err != nil && r.Recipient == "" && r.Chosen == "" && len(r.Folders) == 0 && remote.FindLink(ctx, data) == nil {
+	if err != nil && r.Recipient == "" && r.Chosen == "" && len(r.Folders) == 0 && attach.FindLink(ctx, data) == nil {
 		return err
 	}
 	return r.print(out, c.JSON)
@@ -71,8 +71,8 @@ func (c recoveryShowCommand) Run(ctx context.Context, out io.Writer) error {
 
 // nameDefaultRelay says if the coverage of a data folder comes from the default data folder's relay.
 func nameDefaultRelay(data string) {
-	if folderrelay.RelayFolder(data) != data {
-		fmt.Fprintln(os.Stderr, terminal.Printable(folderrelay.DescribeRelay(client.Relay{}, data)))
+	if localrelay.RelayFolder(data) != data {
+		fmt.Fprintln(os.Stderr, terminal.Printable(localrelay.DescribeRelay(client.Relay{}, data)))
 	}
 }
 
@@ -110,9 +110,9 @@ func (f recoveryFlags) finish(ctx context.Context, out io.Writer, r recoveryRepo
 	}
 
 	if f.BackupsOnly {
-		r.Coverage, err = folderrelay.Coverage(ctx, data)
+		r.Coverage, err = localrelay.Coverage(ctx, data)
 	} else {
-		r.Coverage, err = folderrelay.ChooseRecoveryKey(ctx, data, publicKey)
+		r.Coverage, err = localrelay.ChooseRecoveryKey(ctx, data, publicKey)
 		r.Advice = append(r.Advice, "keep the file private: anyone who also has a backup or an access key can read this computer's folders, and that cannot be undone")
 	}
 	if err != nil {
@@ -208,7 +208,7 @@ func (c recoveryAddCommand) Run(ctx context.Context, out io.Writer) error {
 	nameDefaultRelay(data)
 
 	var before recoveryReport
-	if before.Coverage, err = folderrelay.Coverage(ctx, data); err != nil {
+	if before.Coverage, err = localrelay.Coverage(ctx, data); err != nil {
 		return err
 	}
 	relayErr := before.askRelay(ctx, c.FolderFlag)

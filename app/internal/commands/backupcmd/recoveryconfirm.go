@@ -7,8 +7,8 @@ import (
 	"os"
 	"path/filepath"
 
+	"hearth/app/internal/attach"
 	"hearth/app/internal/config"
-	"hearth/app/internal/remote"
 	"hearth/app/internal/runas"
 	"hearth/app/internal/server"
 	"hearth/relay/admin"
@@ -72,7 +72,7 @@ func recordCopy(ctx context.Context, f config.FolderFlag, path, publicKey string
 	}
 
 	file := admin.RecoveryCopy{PublicKey: publicKey}
-	if onRelay && remote.FindLink(ctx, data) == nil {
+	if onRelay && attach.FindLink(ctx, data) == nil {
 		file.Path, err = filepath.Abs(path)
 	}
 	if err != nil {

@@ -8,8 +8,8 @@ import (
 	"io"
 	"slices"
 
+	"hearth/app/internal/attach"
 	"hearth/app/internal/config"
-	"hearth/app/internal/remote"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
 	"hearth/relay/admin"
@@ -47,7 +47,7 @@ func (r *recoveryReport) askRelay(ctx context.Context, f config.FolderFlag) erro
 		return err
 	}
 
-	linked := remote.FindLink(ctx, data)
+	linked := attach.FindLink(ctx, data)
 	if linked != nil && !linked.State.Report.Time.IsZero() && !linked.State.Report.Admin {
 		return errors.New("it is not an administrator")
 	}
@@ -61,7 +61,7 @@ func (r *recoveryReport) askOwner(ctx context.Context, f config.FolderFlag) erro
 		return err
 	}
 	if linkIsStopped(ctx, data) {
-		return errors.New("the link is not running: " + remote.ResumeHint(data))
+		return errors.New("the link is not running: " + attach.ResumeHint(data))
 	}
 
 	return server.WithOwner(ctx, f, server.Read, func(o admin.Owner) error {
@@ -95,7 +95,7 @@ func linkIsStopped(ctx context.Context, data string) bool {
 		return false
 	}
 
-	client, _, _ := remote.AttachOwner(ctx, data) // the caller's next step reports an error
+	client, _, _ := attach.AttachOwner(ctx, data) // the caller's next step reports an error
 	if client != nil {
 		_ = client.Close() // cannot fail
 	}
@@ -105,7 +105,7 @@ func linkIsStopped(ctx context.Context, data string) bool {
 // relaySettings returns the settings of a running relay, or the saved ones of a stopped relay.
 func relaySettings(ctx context.Context, o admin.Owner, data string) (admin.Values, error) {
 	values, err := o.Settings(ctx)
-	if err == nil || remote.FindLink(ctx, data) != nil {
+	if err == nil || attach.FindLink(ctx, data) != nil {
 		return values, err
 	}
 

@@ -10,8 +10,8 @@ import (
 	"os"
 	"path/filepath"
 
+	"hearth/app/internal/attach"
 	"hearth/app/internal/config"
-	"hearth/app/internal/remote"
 	"hearth/app/internal/restore"
 	"hearth/app/internal/runas"
 	"hearth/app/internal/server"
@@ -49,7 +49,7 @@ func (c Verify) runRepair(ctx context.Context, out io.Writer) error {
 		return err
 	}
 
-	if c.From != "" && !bucket.IsURL(c.From) && remote.FindLink(ctx, folder) == nil { // a link's paths are the relay's
+	if c.From != "" && !bucket.IsURL(c.From) && attach.FindLink(ctx, folder) == nil { // a link's paths are the relay's
 		if c.From, err = filepath.Abs(c.From); err != nil {
 			return err
 		}
@@ -204,7 +204,7 @@ func (c Verify) repairRequest(saved admin.Offsite) (r admin.RepairRequest, err e
 // checkRunning reports whether a relay or a link runs on the folder, and then refuses the flags
 // that need a stopped relay.
 func (c Verify) checkRunning(ctx context.Context, folder string) (bool, error) {
-	client, _, err := remote.AttachOwner(ctx, folder)
+	client, _, err := attach.AttachOwner(ctx, folder)
 	if client == nil {
 		return false, err
 	}

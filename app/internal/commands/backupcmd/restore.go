@@ -11,9 +11,9 @@ import (
 	"slices"
 	"strings"
 
+	"hearth/app/internal/attach"
 	"hearth/app/internal/config"
 	"hearth/app/internal/folders/foldersync"
-	"hearth/app/internal/remote"
 	"hearth/app/internal/restore"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
@@ -306,7 +306,7 @@ func (c Restore) explainError(out io.Writer, folder string, err error) error {
 		return terminal.WithHint(err, "copy the whole backup folder, choose another backup, or use --force, "+
 			"which restores everything else and keeps the damaged blobs, marked as corrupt")
 	}
-	return remote.AlreadyRunning(folder, c.explainKey(err))
+	return attach.AlreadyRunning(folder, c.explainKey(err))
 }
 
 // explainKey adds a hint if err means that the backup needs another recovery file.

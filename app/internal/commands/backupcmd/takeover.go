@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"io"
 
+	"hearth/app/internal/attach"
 	"hearth/app/internal/config"
-	"hearth/app/internal/remote"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
 	"hearth/internal/bucket"
@@ -45,7 +45,7 @@ func (c Takeover) Run(ctx context.Context, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	if original := datafolder.Original(data); original != "" && remote.FindLink(ctx, data) == nil {
+	if original := datafolder.Original(data); original != "" && attach.FindLink(ctx, data) == nil {
 		warning := "this data folder is a copy of " + original + ", whose backups and linked blobs it can then delete"
 		if err := terminal.WarnAndConfirm(ctx, false, warning, "Take over?"); err != nil {
 			return err

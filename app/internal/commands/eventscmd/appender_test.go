@@ -13,7 +13,7 @@ import (
 
 	"github.com/fxamacker/cbor/v2"
 
-	"hearth/app/internal/remote"
+	"hearth/app/internal/attach"
 	"hearth/app/internal/terminal"
 	"hearth/relay"
 	"hearth/relay/admin"
@@ -49,7 +49,7 @@ func newLossyRelay(t *testing.T, lost ...int64) *lossyRelay {
 	}))
 	t.Cleanup(server.Close)
 
-	if err := (remote.RunFile{URL: server.URL, Token: r.OwnerToken()}).Write(dir); err != nil {
+	if err := (attach.RunFile{URL: server.URL, Token: r.OwnerToken()}).Write(dir); err != nil {
 		t.Fatal(err)
 	}
 	return &lossyRelay{Relay: r, t: t, dir: dir, url: server.URL}
@@ -57,7 +57,7 @@ func newLossyRelay(t *testing.T, lost ...int64) *lossyRelay {
 
 func (r *lossyRelay) open(passphrase string) *appender {
 	r.t.Helper()
-	a := &appender{stream: entryStream{relay: remote.Flags{}.NewClient(r.dir), name: "notes"}, passphrase: passphrase}
+	a := &appender{stream: entryStream{relay: attach.Flags{}.NewClient(r.dir), name: "notes"}, passphrase: passphrase}
 	r.t.Cleanup(a.stream.relay.Close)
 	if err := a.open(r.t.Context()); err != nil {
 		r.t.Fatal(err)

@@ -7,7 +7,7 @@ import (
 	"encoding/json"
 	"fmt"
 
-	"hearth/app/internal/remote"
+	"hearth/app/internal/attach"
 	"hearth/app/internal/terminal"
 	"hearth/internal/data/seal"
 	"hearth/relay/protocol"
@@ -20,7 +20,7 @@ type decrypter struct {
 	key        *seal.Key // nil until the stream exists, and after its history has changed
 }
 
-func newDecrypter(relay *remote.Client, stream, passphraseFile string) (*decrypter, error) {
+func newDecrypter(relay *attach.Client, stream, passphraseFile string) (*decrypter, error) {
 	name, err := protocol.ParseName(stream)
 	if err != nil {
 		return nil, err

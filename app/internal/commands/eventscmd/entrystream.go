@@ -12,7 +12,7 @@ import (
 
 	"github.com/fxamacker/cbor/v2"
 
-	"hearth/app/internal/remote"
+	"hearth/app/internal/attach"
 	"hearth/internal/data/seal"
 	"hearth/relay/admin"
 	"hearth/relay/automation/eventhttp"
@@ -34,7 +34,7 @@ const (
 // entryStream reaches a stream through protocol v1. Unlike package client, it reports positions
 // and refusal codes, follows a restarted relay, and never repeats a request by itself.
 type entryStream struct {
-	relay *remote.Client
+	relay *attach.Client
 	name  protocol.Name
 }
 
@@ -114,7 +114,7 @@ func (s entryStream) get(ctx context.Context, path string, result any) error {
 	return s.relay.Retry(ctx, func() error { return s.call(ctx, http.MethodGet, path, nil, result) })
 }
 
-// call sends one request. A temporary failure is a [*remote.UnavailableError].
+// call sends one request. A temporary failure is a [*attach.UnavailableError].
 func (s entryStream) call(ctx context.Context, method, path string, body []byte, result any) error {
 	ctx, cancel := context.WithTimeout(ctx, entryTimeout)
 	defer cancel()
@@ -135,12 +135,12 @@ func (s entryStream) call(ctx context.Context, method, path string, body []byte,
 
 	response, err := s.relay.HTTP.Do(request)
 	if err != nil {
-		return &remote.UnavailableError{Err: remote.UnwrapURLError(err)}
+		return &attach.UnavailableError{Err: attach.UnwrapURLError(err)}
 	}
 	defer response.Body.Close()
 	data, err := io.ReadAll(io.LimitReader(response.Body, maxEntryResponse))
 	if err != nil {
-		return &remote.UnavailableError{Err: err}
+		return &attach.UnavailableError{Err: err}
 	}
 
 	if response.StatusCode != http.StatusOK {

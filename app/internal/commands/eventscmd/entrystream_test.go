@@ -3,7 +3,7 @@ package eventscmd
 import (
 	"testing"
 
-	"hearth/app/internal/remote"
+	"hearth/app/internal/attach"
 	"hearth/relay/admin"
 	"hearth/relay/client"
 )
@@ -19,7 +19,7 @@ func TestWriterIsNotListedAsReader(t *testing.T) {
 	r := newLossyRelay(t)
 	key, err := r.Owner().AddKey(t.Context(), admin.KeyRequest{Name: "laptop"})
 	check(err)
-	check(remote.RunFile{URL: r.url, Token: key.Secret}.Write(r.dir))
+	check(attach.RunFile{URL: r.url, Token: key.Secret}.Write(r.dir))
 	check(r.append(r.open(appendPassphrase), "one"))
 
 	app, err := client.Open(t.Context(), client.Options{Relay: client.Relay{URL: r.url}, Stream: "notes", Passphrase: appendPassphrase})

@@ -8,7 +8,7 @@ import (
 	"net/url"
 	"strconv"
 
-	"hearth/app/internal/remote"
+	"hearth/app/internal/attach"
 	"hearth/app/internal/terminal"
 	"hearth/relay/automation"
 	"hearth/relay/protocol"
@@ -16,7 +16,7 @@ import (
 
 // Follow is the "hearth follow" command.
 type Follow struct {
-	remote.Flags
+	attach.Flags
 	Stream string   `arg:"" name:"stream" help:"Stream to follow. It does not have to exist yet."`
 	Type   []string `help:"Print only events of this type; repeatable." placeholder:"TYPE" sep:"none"`
 	After  uint64   `help:"Start after this position (default: the start of the stream)." placeholder:"SEQ" xor:"begin"`
@@ -56,7 +56,7 @@ func (c Follow) Run(ctx context.Context, out io.Writer) error {
 	err := c.follow(ctx, out, f)
 	switch {
 	case err == nil || ctx.Err() == nil:
-		return remote.UserError(err)
+		return attach.UserError(err)
 	case c.Once:
 		return interruptedAt(f.printed.Load())
 	default:
@@ -121,7 +121,7 @@ func (f *follower) startAtLast(ctx context.Context, n uint) error {
 			f.after = seqs[0] - 1
 		}
 		n -= uint(len(seqs))
-		if before = remote.LinkParam(header, "prev", "before_seq"); before == "" {
+		if before = attach.LinkParam(header, "prev", "before_seq"); before == "" {
 			if n > 0 {
 				f.after = 0
 			}
@@ -135,14 +135,14 @@ func (f *follower) startAtLast(ctx context.Context, n uint) error {
 func (f *follower) page(ctx context.Context, q url.Values) (seqs []uint64, header http.Header, err error) {
 	q["type"] = f.types
 	q.Set("data", "none")
-	data, header, err := f.relay.Do(ctx, http.MethodGet, remote.StreamPath(f.stream, "events?")+q.Encode(), nil)
+	data, header, err := f.relay.Do(ctx, http.MethodGet, attach.StreamPath(f.stream, "events?")+q.Encode(), nil)
 	if err != nil {
 		return nil, nil, err
 	}
 	var list []struct {
 		Seq uint64 `json:"seq"`
 	}
-	if err := remote.DecodeResponse(data, &list); err != nil {
+	if err := attach.DecodeResponse(data, &list); err != nil {
 		return nil, nil, err
 	}
 	for _, e := range list {

@@ -15,7 +15,7 @@ import (
 
 	"github.com/coder/websocket"
 
-	"hearth/app/internal/remote"
+	"hearth/app/internal/attach"
 	"hearth/internal/base/escape"
 	"hearth/relay/automation"
 )
@@ -34,7 +34,7 @@ const (
 
 // follower follows a stream and prints its events.
 type follower struct {
-	relay       *remote.Client
+	relay       *attach.Client
 	stream      string
 	types       []string // empty means all
 	once        bool     // stop after the existing events
@@ -63,13 +63,13 @@ func (f *follower) follow(ctx context.Context) error {
 		_ = conn.Close(websocket.StatusNormalClosure, "") // the peer may have disconnected
 		flushErr := f.flush()
 		err = cmp.Or(flushErr, err)
-		if done || (err != nil && !remote.IsRetryable(err)) {
+		if done || (err != nil && !attach.IsRetryable(err)) {
 			return err
 		}
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
-		case <-time.After(remote.MinBackoff):
+		case <-time.After(attach.MinBackoff):
 		}
 	}
 }
@@ -100,7 +100,7 @@ func (f *follower) connect(ctx context.Context) (conn *websocket.Conn, err error
 	if err != nil {
 		return nil, err
 	}
-	path := remote.StreamPath(f.stream, "live")
+	path := attach.StreamPath(f.stream, "live")
 	if f.withoutData {
 		path += "?data=none"
 	}
@@ -121,14 +121,14 @@ func (f *follower) connect(ctx context.Context) (conn *websocket.Conn, err error
 // dialError classifies a failed WebSocket upgrade.
 func dialError(response *http.Response, err error) error {
 	if response == nil || response.Body == nil {
-		return &remote.UnavailableError{Err: remote.UnwrapURLError(err)}
+		return &attach.UnavailableError{Err: attach.UnwrapURLError(err)}
 	}
 	defer response.Body.Close()
 	body, err := io.ReadAll(response.Body) // the library limits it to about 1 kB
 	if err != nil {
-		return &remote.UnavailableError{Err: err}
+		return &attach.UnavailableError{Err: err}
 	}
-	return remote.ResponseError(response.Status, body)
+	return attach.ResponseError(response.Status, body)
 }
 
 // handshake sends hello and handles the welcome.
@@ -182,7 +182,7 @@ func (f *follower) closeError(err error) error {
 	if ok && closed.Reason != "" {
 		err = errors.New(closed.Reason)
 	}
-	return &remote.UnavailableError{Err: err}
+	return &attach.UnavailableError{Err: err}
 }
 
 // isPermanent reports whether a close code ends the command. An internal error, such as a corrupt

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"hearth/app/internal/remote"
+	"hearth/app/internal/attach"
 	"hearth/internal/data/appstate"
 	"hearth/relay/client"
 )
@@ -29,7 +29,7 @@ func TestBadKeyHintsAreHarmless(t *testing.T) {
 	check(app.ChangePassphrase(t.Context(), "changed"))
 
 	var warnings strings.Builder
-	stream := entryStream{relay: remote.Flags{}.NewClient(r.dir), name: "notes"}
+	stream := entryStream{relay: attach.Flags{}.NewClient(r.dir), name: "notes"}
 	stream.relay.Stderr = &warnings
 	defer stream.relay.Close()
 	unlock := func() {

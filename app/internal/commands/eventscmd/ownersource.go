@@ -6,7 +6,7 @@ import (
 	"errors"
 	"sync"
 
-	"hearth/app/internal/remote"
+	"hearth/app/internal/attach"
 	"hearth/relay/admin"
 	"hearth/relay/protocol"
 )
@@ -14,14 +14,14 @@ import (
 // ownerSource is a [browse.Source] that uses the relay's scan, and waits out an outage.
 type ownerSource struct {
 	admin.Owner
-	relay  *remote.Client
+	relay  *attach.Client
 	stream admin.Stream // as it was at the start; zero until open has returned
 	outage sync.Mutex   // lets one of the concurrent scans retry and report, while the others wait
 }
 
 // newOwnerSource returns a source that is not yet open. It keeps no connection between requests.
-func newOwnerSource(relay *remote.Client) *ownerSource {
-	client := remote.Track(relay.Folder, &remote.UnavailableError{Err: remote.ErrNotRunning})
+func newOwnerSource(relay *attach.Client) *ownerSource {
+	client := attach.Track(relay.Folder, &attach.UnavailableError{Err: attach.ErrNotRunning})
 	return &ownerSource{Owner: client, relay: relay}
 }
 
@@ -46,7 +46,7 @@ func persist[T any](ctx context.Context, s *ownerSource, read func() (T, error))
 		result, err = read()
 		return cmp.Or(<-checked, err)
 	}
-	if err := attempt(); !remote.IsRetryable(err) {
+	if err := attempt(); !attach.IsRetryable(err) {
 		return result, err
 	}
 

@@ -12,7 +12,7 @@ import (
 	"os"
 	"strings"
 
-	"hearth/app/internal/remote"
+	"hearth/app/internal/attach"
 	"hearth/app/internal/terminal"
 	"hearth/internal/base/escape"
 	"hearth/internal/base/input"
@@ -84,7 +84,7 @@ func (c Publish) Run(ctx context.Context, out io.Writer) error {
 
 	v, err := c.value()
 	if err != nil {
-		return terminal.WithHint(remote.UserError(err), `an event is a JSON object with a type: {"type": "pressed", "door": "front"}`)
+		return terminal.WithHint(attach.UserError(err), `an event is a JSON object with a type: {"type": "pressed", "door": "front"}`)
 	}
 
 	err = c.run(ctx, p, []inputValue{v})
@@ -127,7 +127,7 @@ func (c Publish) value() (inputValue, error) {
 
 // publisher publishes to a stream and prints the results.
 type publisher struct {
-	relay  *remote.Client
+	relay  *attach.Client
 	stream string
 	out    *positionOutput
 	json   bool
@@ -246,7 +246,7 @@ func (p *publisher) send(ctx context.Context, values []inputValue) (data []byte,
 			return err
 		}
 
-		data, _, err = p.relay.Do(request, http.MethodPost, remote.StreamPath(p.stream, "events"), requestBody(values))
+		data, _, err = p.relay.Do(request, http.MethodPost, attach.StreamPath(p.stream, "events"), requestBody(values))
 		if mayBePublished(err) {
 			p.unconfirmed = max(p.unconfirmed, events)
 		}
@@ -292,12 +292,12 @@ func inputError(v inputValue, err error) error {
 		trimLocations(rejection)
 	}
 	if v.line == 0 {
-		return remote.UserError(err)
+		return attach.UserError(err)
 	}
 	if _, rejection := errors.AsType[*automation.Rejection](err); !rejection && v.err == nil {
 		return err
 	}
-	return fmt.Errorf("line %d: %w", v.line, remote.UserError(err))
+	return fmt.Errorf("line %d: %w", v.line, attach.UserError(err))
 }
 
 // trimLocations removes the request wrapper, which the user did not write, from the error
@@ -313,7 +313,7 @@ func trimLocations(rejection *automation.Rejection) {
 // print prints the result of each event in a response.
 func (p *publisher) print(ctx context.Context, data []byte) error {
 	var list []json.RawMessage
-	if err := remote.DecodeResponse(data, &list); err != nil {
+	if err := attach.DecodeResponse(data, &list); err != nil {
 		return err
 	}
 
@@ -324,7 +324,7 @@ func (p *publisher) print(ctx context.Context, data []byte) error {
 			continue
 		}
 		var event automation.Published
-		if err := remote.DecodeResponse(raw, &event); err != nil {
+		if err := attach.DecodeResponse(raw, &event); err != nil {
 			return err
 		}
 		var note string

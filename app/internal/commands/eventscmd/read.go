@@ -14,7 +14,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"hearth/app/internal/remote"
+	"hearth/app/internal/attach"
 	"hearth/app/internal/terminal"
 	"hearth/internal/base/escape"
 	"hearth/internal/base/input"
@@ -144,7 +144,7 @@ func (c Read) Run(ctx context.Context, out io.Writer, cli *kong.Context) error {
 	return err
 }
 
-func (c Read) read(ctx context.Context, relay *remote.Client, p *printer, q browse.Query) (err error) {
+func (c Read) read(ctx context.Context, relay *attach.Client, p *printer, q browse.Query) (err error) {
 	if c.PassphraseFile != "" {
 		c.passphrase, err = terminal.ReadSecret(c.PassphraseFile)
 		if err != nil {

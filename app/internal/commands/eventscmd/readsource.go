@@ -12,7 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"hearth/app/internal/remote"
+	"hearth/app/internal/attach"
 	"hearth/app/internal/terminal"
 	"hearth/internal/base/escape"
 	"hearth/relay/admin"
@@ -34,9 +34,9 @@ const (
 // openReader returns a reader for a stream, and its head. It uses the relay's scan if the relay has
 // one and this computer has the owner's rights, and otherwise the events API. The error for
 // a missing stream wraps [admin.ErrNotFound].
-func openReader(ctx context.Context, relay *remote.Client, stream string) (r *browse.Reader, head uint64, err error) {
+func openReader(ctx context.Context, relay *attach.Client, stream string) (r *browse.Reader, head uint64, err error) {
 	ref := admin.StreamRef{Space: relay.Space, Name: stream}
-	if client, _ := remote.AttachIfOwner(ctx, relay.Folder); client != nil {
+	if client, _ := attach.AttachIfOwner(ctx, relay.Folder); client != nil {
 		_ = client.Close() // cannot fail
 		source := newOwnerSource(relay)
 		if err := source.open(ctx, ref); err == nil {
@@ -57,7 +57,7 @@ func openReader(ctx context.Context, relay *remote.Client, stream string) (r *br
 // fails with a [*historyError] once the stream lacks that head. Its entries have no chain links or
 // batch ends.
 type eventSource struct {
-	relay  *remote.Client
+	relay  *attach.Client
 	stream admin.Stream
 	head   *protocol.Cursor
 
@@ -73,12 +73,12 @@ type eventSource struct {
 
 // newEventSource returns a source that is not yet open. If known is not nil, the stream's history
 // must contain that cursor.
-func newEventSource(relay *remote.Client, stream string, known *protocol.Cursor) *eventSource {
+func newEventSource(relay *attach.Client, stream string, known *protocol.Cursor) *eventSource {
 	ref := admin.StreamRef{Space: relay.Space, Name: stream}
 	return &eventSource{relay: relay, stream: admin.Stream{StreamRef: ref, Kind: admin.KindEvents}, head: known}
 }
 
-func openEventSource(ctx context.Context, relay *remote.Client, ref admin.StreamRef) (*eventSource, error) {
+func openEventSource(ctx context.Context, relay *attach.Client, ref admin.StreamRef) (*eventSource, error) {
 	s := newEventSource(relay, ref.Name, nil)
 	if err := s.open(ctx); err != nil {
 		return nil, err
@@ -140,14 +140,14 @@ func (s *eventSource) request(ctx context.Context, query string, known *protocol
 	var data []byte
 	var header http.Header
 	err = s.relay.Retry(ctx, func() (err error) {
-		data, header, err = s.relay.Do(ctx, http.MethodGet, remote.StreamPath(s.stream.Name, "events?"+query), nil)
+		data, header, err = s.relay.Do(ctx, http.MethodGet, attach.StreamPath(s.stream.Name, "events?"+query), nil)
 		if err != nil {
 			query = shortenPage(query)
 		}
 		return err
 	})
 	if err != nil {
-		return nil, end, remote.UserError(err)
+		return nil, end, attach.UserError(err)
 	}
 
 	end, err = protocol.ParseCursor(header.Get(cursorHeader))
@@ -160,7 +160,7 @@ func (s *eventSource) request(ctx context.Context, query string, known *protocol
 		return nil, end, err
 	}
 
-	err = remote.DecodeResponse(data, &page)
+	err = attach.DecodeResponse(data, &page)
 	return page, end, err
 }
 
@@ -178,7 +178,7 @@ func shortenPage(query string) string {
 // notFound returns the error for a missing stream, with a hint that works on this computer.
 func (s *eventSource) notFound(ctx context.Context) error {
 	err := fmt.Errorf("stream %s %w in space %s", escape.Quote(s.stream.Name), admin.ErrNotFound, escape.Quote(s.stream.Space))
-	owner, _ := remote.AttachIfOwner(ctx, s.relay.Folder)
+	owner, _ := attach.AttachIfOwner(ctx, s.relay.Folder)
 	if owner == nil {
 		return terminal.WithHint(err, `to list the streams, run "hearth streams" on the relay's computer`)
 	}
@@ -259,7 +259,7 @@ func (s *eventSource) toRecord(envelope []byte) (store.Record, error) {
 		Epoch uint32 `json:"epoch"`
 		Data  []byte `json:"data"`
 	}
-	err = remote.DecodeResponse(e.Event, &entry)
+	err = attach.DecodeResponse(e.Event, &entry)
 	record.Epoch = entry.Epoch
 	record.Data = entry.Data
 	if writer := browse.ParseActor(e.Actor).Name; writer != "local" { // the name of a writer without a key

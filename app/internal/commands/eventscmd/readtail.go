@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"time"
 
-	"hearth/app/internal/remote"
+	"hearth/app/internal/attach"
 	"hearth/app/internal/terminal"
 	"hearth/internal/base/escape"
 	"hearth/relay/admin"
@@ -18,7 +18,7 @@ import (
 // owner, because that API checks a cursor with each page.
 type tail struct {
 	command Read
-	relay   *remote.Client
+	relay   *attach.Client
 	printer *printer
 	query   browse.Query
 

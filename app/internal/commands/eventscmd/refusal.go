@@ -7,7 +7,7 @@ import (
 
 	"github.com/fxamacker/cbor/v2"
 
-	"hearth/app/internal/remote"
+	"hearth/app/internal/attach"
 	"hearth/relay/automation"
 	"hearth/relay/protocol"
 )
@@ -33,11 +33,11 @@ var refusalHints = map[protocol.Code]string{
 func decodeRefusal(status string, body []byte) error {
 	refusal := new(refusalError)
 	if err := cbor.Unmarshal(body, &refusal.Problem); err != nil || refusal.Code == "" {
-		return &remote.UnavailableError{Err: fmt.Errorf("another server responded with %s", status)}
+		return &attach.UnavailableError{Err: fmt.Errorf("another server responded with %s", status)}
 	}
 
 	if hasCode(refusal, protocol.Busy, protocol.RateLimited, protocol.Unauthorized) { // a restart changes the token
-		return &remote.UnavailableError{Err: refusal}
+		return &attach.UnavailableError{Err: refusal}
 	}
 	return refusal
 }
@@ -56,7 +56,7 @@ func isStorageFull(err error) bool {
 // mayBeStored reports whether a batch can be on the relay although its request has failed. A link
 // also answers busy when it loses the relay during a request.
 func mayBeStored(err error) bool {
-	if err == nil || errors.Is(err, remote.ErrNotRunning) {
+	if err == nil || errors.Is(err, attach.ErrNotRunning) {
 		return false
 	}
 

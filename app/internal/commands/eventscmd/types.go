@@ -9,7 +9,7 @@ import (
 	"net/url"
 	"os"
 
-	"hearth/app/internal/remote"
+	"hearth/app/internal/attach"
 	"hearth/app/internal/terminal"
 	"hearth/relay/automation"
 	"hearth/relay/automation/eventhttp"
@@ -35,7 +35,7 @@ Examples:
 }
 
 type typesListCommand struct {
-	remote.Flags
+	attach.Flags
 	JSON bool `help:"Print JSON."`
 }
 
@@ -52,7 +52,7 @@ func (c typesListCommand) Run(ctx context.Context, out io.Writer) error {
 }
 
 type typesShowCommand struct {
-	remote.Flags
+	attach.Flags
 	Name string `arg:"" help:"Event type."`
 }
 
@@ -66,7 +66,7 @@ func (c typesShowCommand) Run(ctx context.Context, out io.Writer) error {
 }
 
 type typesAddCommand struct {
-	remote.Flags
+	attach.Flags
 	Name string `arg:"" help:"Event type."`
 	File string `arg:"" type:"path" help:"JSON Schema file, or - for standard input."`
 }
@@ -89,7 +89,7 @@ func (c typesAddCommand) Run(ctx context.Context, out io.Writer) error {
 }
 
 type typesDeleteCommand struct {
-	remote.Flags
+	attach.Flags
 	Name string `arg:"" help:"Event type."`
 }
 
@@ -104,7 +104,7 @@ func (c typesDeleteCommand) Run(ctx context.Context, out io.Writer) error {
 
 // typeRequest sends a request for the named type, or for the list of types if name is
 // empty, and decodes the response.
-func typeRequest(ctx context.Context, f remote.Flags, method, name string, body []byte, into any) error {
+func typeRequest(ctx context.Context, f attach.Flags, method, name string, body []byte, into any) error {
 	relay, err := f.Connect(ctx)
 	if err != nil {
 		return err
@@ -125,7 +125,7 @@ func typeRequest(ctx context.Context, f remote.Flags, method, name string, body 
 		)
 	}
 	if err != nil {
-		return remote.UserError(err)
+		return attach.UserError(err)
 	}
-	return remote.DecodeResponse(data, into)
+	return attach.DecodeResponse(data, into)
 }

@@ -6,7 +6,7 @@ import (
 
 	"github.com/coder/websocket"
 
-	"hearth/app/internal/remote"
+	"hearth/app/internal/attach"
 	"hearth/internal/base/wake"
 )
 
@@ -16,7 +16,7 @@ const maxQuiet = time.Minute
 // watcher waits for changes of a stream. It uses the WebSocket, because the long poll of
 // protocol v1 does not serve the stream of system events.
 type watcher struct {
-	relay  *remote.Client
+	relay  *attach.Client
 	stream string
 
 	conn    *websocket.Conn // nil while disconnected
@@ -35,7 +35,7 @@ func (w *watcher) wait(ctx context.Context) error {
 	case _, connected := <-w.changed:
 		if !connected {
 			w.close()
-			time.Sleep(remote.MinBackoff)
+			time.Sleep(attach.MinBackoff)
 		}
 	}
 	return ctx.Err()
@@ -45,7 +45,7 @@ func (w *watcher) connect(ctx context.Context) error {
 	f := &follower{relay: w.relay, stream: w.stream, once: true, withoutData: true, fromHead: true}
 	conn, err := f.reconnect(ctx)
 	if err != nil {
-		return remote.UserError(err)
+		return attach.UserError(err)
 	}
 
 	w.conn = conn

@@ -15,7 +15,7 @@ import (
 
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 
-	"hearth/app/internal/remote"
+	"hearth/app/internal/attach"
 	"hearth/relay/access"
 	"hearth/relay/automation/eventmcp"
 )
@@ -31,7 +31,7 @@ type Options struct {
 
 // proxy forwards an agent's MCP requests to the relay.
 type proxy struct {
-	relay   *remote.Client
+	relay   *attach.Client
 	options Options
 	server  *mcp.Server // serves the agent
 
@@ -42,13 +42,13 @@ type proxy struct {
 }
 
 // Serve speaks MCP on in and out until the agent disconnects or ctx is canceled.
-func Serve(ctx context.Context, relay *remote.Client, o Options, in io.ReadCloser, out io.Writer) error {
+func Serve(ctx context.Context, relay *attach.Client, o Options, in io.ReadCloser, out io.Writer) error {
 	p := newProxy(relay, o)
 	defer p.close()
 	return p.server.Run(ctx, &mcp.IOTransport{Reader: in, Writer: nopCloser{out}})
 }
 
-func newProxy(relay *remote.Client, o Options) *proxy {
+func newProxy(relay *attach.Client, o Options) *proxy {
 	p := &proxy{relay: relay, options: o}
 	p.server = mcp.NewServer(&mcp.Implementation{Name: "hearth", Title: "Hearth", Version: o.Version}, &mcp.ServerOptions{
 		Instructions:              eventmcp.ServerInstructions,
@@ -128,7 +128,7 @@ func forward[T any](ctx context.Context, p *proxy, client *mcp.Implementation, c
 	for retried := false; ; retried = true {
 		var zero T
 		s, err := p.connect(ctx, client)
-		if _, unavailable := errors.AsType[*remote.UnavailableError](err); unavailable {
+		if _, unavailable := errors.AsType[*attach.UnavailableError](err); unavailable {
 			return zero, fmt.Errorf(`no relay is running on %s: start Hearth or run "hearth serve", then try again`, p.relay.Folder)
 		}
 		if err != nil {
@@ -178,7 +178,7 @@ func (p *proxy) connect(ctx context.Context, client *mcp.Implementation) (*mcp.C
 
 // currentToken returns the owner token, which changes with each start of the relay, or "".
 func (p *proxy) currentToken() string {
-	if run, _ := remote.ReadRunFile(p.relay.Folder); run != nil { // send reports errors
+	if run, _ := attach.ReadRunFile(p.relay.Folder); run != nil { // send reports errors
 		return run.Token
 	}
 	return ""
@@ -211,27 +211,27 @@ func (p *proxy) RoundTrip(r *http.Request) (*http.Response, error) {
 	}
 	for until := time.Now().Add(reconnectTimeout); ; {
 		response, err := p.send(r)
-		_, unavailable := errors.AsType[*remote.UnavailableError](err)
+		_, unavailable := errors.AsType[*attach.UnavailableError](err)
 		if !unavailable || r.Method == http.MethodDelete || time.Now().After(until) { // closing a session is not retried
 			return response, err
 		}
 		select {
 		case <-r.Context().Done():
 			return nil, r.Context().Err()
-		case <-time.After(remote.MinBackoff):
+		case <-time.After(attach.MinBackoff):
 		}
 	}
 }
 
-// send makes one attempt. It returns a [*remote.UnavailableError] if the request did not
+// send makes one attempt. It returns a [*attach.UnavailableError] if the request did not
 // reach the relay.
 func (p *proxy) send(r *http.Request) (*http.Response, error) {
-	run, err := remote.ReadRunFile(p.relay.Folder)
+	run, err := attach.ReadRunFile(p.relay.Folder)
 	if err != nil {
 		return nil, err
 	}
 	if run == nil {
-		return nil, &remote.UnavailableError{Err: remote.ErrNotRunning}
+		return nil, &attach.UnavailableError{Err: attach.ErrNotRunning}
 	}
 	target, err := url.Parse(run.URL + eventmcp.Path)
 	if err != nil {
@@ -251,11 +251,11 @@ func (p *proxy) send(r *http.Request) (*http.Response, error) {
 	}
 	response, err := p.relay.HTTP.Transport.RoundTrip(sent)
 	if opErr, ok := errors.AsType[*net.OpError](err); ok && opErr.Op == "dial" {
-		return nil, &remote.UnavailableError{Err: err}
+		return nil, &attach.UnavailableError{Err: err}
 	}
 	if err == nil && response.StatusCode == http.StatusUnauthorized { // the relay restarted after the lookup
 		_ = response.Body.Close()
-		return nil, &remote.UnavailableError{Err: errors.New("it rejects the token in " + remote.RunFileName)}
+		return nil, &attach.UnavailableError{Err: errors.New("it rejects the token in " + attach.RunFileName)}
 	}
 	return response, err
 }

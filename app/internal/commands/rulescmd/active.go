@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"hearth/app/internal/remote"
+	"hearth/app/internal/attach"
 	"hearth/app/internal/terminal"
 	"hearth/relay/automation"
 	"hearth/relay/automation/rules"
@@ -28,7 +28,7 @@ func (r *client) statuses(ctx context.Context, rule rules.Rule, cache statusCach
 	for _, stream := range rule.Streams {
 		list, cached := cache[stream]
 		if !cached {
-			if _, err := r.get(ctx, remote.StreamPath(stream, "rules"), &list); err != nil {
+			if _, err := r.get(ctx, attach.StreamPath(stream, "rules"), &list); err != nil {
 				return nil, err
 			}
 			cache[stream] = list

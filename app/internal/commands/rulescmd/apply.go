@@ -13,7 +13,7 @@ import (
 	"strings"
 	"time"
 
-	"hearth/app/internal/remote"
+	"hearth/app/internal/attach"
 	"hearth/app/internal/terminal"
 	"hearth/relay/automation"
 	"hearth/relay/automation/rules"
@@ -162,7 +162,7 @@ func (r *client) existing(ctx context.Context) (map[string]json.RawMessage, erro
 	known := make(map[string]json.RawMessage, len(list)+len(schedules))
 	add := func(kind string, text json.RawMessage) error {
 		var head ruleHead
-		err := remote.DecodeResponse(text, &head)
+		err := attach.DecodeResponse(text, &head)
 		known[kind+" "+head.Name] = text
 		return err
 	}

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"hearth/app/internal/remote"
+	"hearth/app/internal/attach"
 	"hearth/relay"
 )
 
@@ -30,7 +30,7 @@ func startRelay(tb testing.TB) (c applyFlags, stop func()) {
 		tb.Fatal(err)
 	}
 	server := httptest.NewServer(r)
-	if err := (remote.RunFile{URL: server.URL, Token: r.OwnerToken()}).Write(c.Data); err != nil {
+	if err := (attach.RunFile{URL: server.URL, Token: r.OwnerToken()}).Write(c.Data); err != nil {
 		tb.Fatal(err)
 	}
 	return c, func() {

@@ -10,16 +10,16 @@ import (
 	"strconv"
 	"strings"
 
-	"hearth/app/internal/remote"
+	"hearth/app/internal/attach"
 	"hearth/app/internal/terminal"
 	"hearth/relay/automation"
 )
 
 // clientFlags holds the flags that all commands in this package share.
-type clientFlags struct{ remote.Flags }
+type clientFlags struct{ attach.Flags }
 
-// client adds the automation requests to a remote.Client.
-type client struct{ *remote.Client }
+// client adds the automation requests to a attach.Client.
+type client struct{ *attach.Client }
 
 // automationFlags adds a stream filter to clientFlags.
 type automationFlags struct {
@@ -48,7 +48,7 @@ func (r *client) get(ctx context.Context, path string, into any) (http.Header, e
 	if err != nil {
 		return nil, err
 	}
-	return header, remote.DecodeResponse(data, into)
+	return header, attach.DecodeResponse(data, into)
 }
 
 // read sends a GET request. An administrator reads as the owner, who sees hidden parameters and
@@ -76,7 +76,7 @@ func listAll[T any](ctx context.Context, r *client, path string, q url.Values, l
 			return nil, err
 		}
 		all = append(all, page...)
-		before := remote.LinkParam(header, "next", "before")
+		before := attach.LinkParam(header, "next", "before")
 		if before == "" {
 			break
 		}
@@ -98,16 +98,16 @@ func (r *client) sendCommand(ctx context.Context, stream string, command, outcom
 	}
 	var result automation.CommandResult
 	err = r.Retry(ctx, func() error {
-		data, _, err := r.Do(ctx, http.MethodPost, remote.StreamPath(stream, "commands"), frame)
+		data, _, err := r.Do(ctx, http.MethodPost, attach.StreamPath(stream, "commands"), frame)
 		if err != nil {
 			return err
 		}
-		return remote.DecodeResponse(data, &result)
+		return attach.DecodeResponse(data, &result)
 	})
 	if err != nil {
 		return err
 	}
-	return remote.DecodeResponse(result.Outcome, outcome)
+	return attach.DecodeResponse(result.Outcome, outcome)
 }
 
 // emptyMessage returns the text for an empty list of the given kind.
@@ -167,7 +167,7 @@ func (r *client) rule(ctx context.Context, name string) (latest ruleVersion, err
 	if _, err := r.get(ctx, rulePath(name), &latest.RuleVersion); err != nil {
 		return latest, err
 	}
-	return latest, remote.DecodeResponse(latest.Rule, &latest.head)
+	return latest, attach.DecodeResponse(latest.Rule, &latest.head)
 }
 
 func rulePath(name string) string { return "/rules/" + url.PathEscape(name) }
@@ -189,5 +189,5 @@ func automationError(err error) error {
 	case rejection.Type == automation.InvalidState:
 		return errors.New(rejection.Message)
 	}
-	return remote.UserError(err)
+	return attach.UserError(err)
 }

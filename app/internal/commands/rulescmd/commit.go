@@ -6,7 +6,7 @@ import (
 	"net/http"
 	"strconv"
 
-	"hearth/app/internal/remote"
+	"hearth/app/internal/attach"
 	"hearth/app/internal/terminal"
 	"hearth/relay/automation"
 )
@@ -20,7 +20,7 @@ func (r *client) skipBacklogs(ctx context.Context, plan []*planStep) error {
 		}
 
 		var installed ruleHead
-		if err := remote.DecodeResponse(step.before, &installed); err != nil {
+		if err := attach.DecodeResponse(step.before, &installed); err != nil {
 			return err
 		}
 		if err := r.skipBacklog(ctx, installed); err != nil {
@@ -55,7 +55,7 @@ func (r *client) commit(ctx context.Context, plan []*planStep) error {
 		if err != nil {
 			return err
 		}
-		return remote.DecodeResponse(data, &result)
+		return attach.DecodeResponse(data, &result)
 	})
 	if rejection, ok := errors.AsType[*automation.Rejection](err); ok {
 		return terminal.WithHint(commitError(rejection, sent), "nothing was changed")

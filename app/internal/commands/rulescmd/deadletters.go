@@ -9,7 +9,7 @@ import (
 	"net/url"
 	"slices"
 
-	"hearth/app/internal/remote"
+	"hearth/app/internal/attach"
 	"hearth/app/internal/terminal"
 	"hearth/relay/automation"
 )
@@ -38,7 +38,7 @@ func (f deadLetterFilter) find(ctx context.Context, r *client, limit int) ([]str
 		if f.Rule != "" {
 			q.Set("rule", f.Rule)
 		}
-		list, err := listAll[automation.DeadLetter](ctx, r, remote.StreamPath(stream, "dead-letters"), q, limit)
+		list, err := listAll[automation.DeadLetter](ctx, r, attach.StreamPath(stream, "dead-letters"), q, limit)
 		if err != nil {
 			return nil, err
 		}

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"hearth/app/internal/remote"
+	"hearth/app/internal/attach"
 	"hearth/app/internal/terminal"
 	"hearth/relay/automation"
 	"hearth/relay/automation/rules"
@@ -81,11 +81,11 @@ func (r *client) dryRun(ctx context.Context, stream string, def *definition, fro
 		return result, err
 	}
 	result.Rule, result.Stream = def.name, stream
-	data, _, err := r.Do(ctx, http.MethodPost, remote.StreamPath(stream, "rules/test"), body)
+	data, _, err := r.Do(ctx, http.MethodPost, attach.StreamPath(stream, "rules/test"), body)
 	if err != nil {
 		return result, def.rejectionError(err)
 	}
-	if err := remote.DecodeResponse(data, &result.DryRunResult); err != nil {
+	if err := attach.DecodeResponse(data, &result.DryRunResult); err != nil {
 		return result, err
 	}
 
@@ -207,7 +207,7 @@ func (c rulesExplainCommand) Run(ctx context.Context, out io.Writer) error {
 			return err
 		}
 		var result automation.Explanation
-		path := remote.StreamPath(stream, strings.TrimPrefix(rulePath(c.Name), "/")+"/explain?seq="+strconv.FormatUint(c.Seq, 10))
+		path := attach.StreamPath(stream, strings.TrimPrefix(rulePath(c.Name), "/")+"/explain?seq="+strconv.FormatUint(c.Seq, 10))
 		if _, err := relay.get(ctx, path, &result); err != nil {
 			return err
 		}

@@ -9,7 +9,7 @@ import (
 	"net/url"
 	"strconv"
 
-	"hearth/app/internal/remote"
+	"hearth/app/internal/attach"
 	"hearth/app/internal/terminal"
 	"hearth/internal/base/escape"
 	"hearth/relay/admin/outdated"
@@ -56,7 +56,7 @@ func (r *client) tickReader(ctx context.Context) outdated.Reader {
 			for next := strconv.FormatUint(after, 10); next != ""; {
 				q := url.Values{"type": outdated.Types, "after_seq": {next}}
 				var page []json.RawMessage
-				header, err := r.get(ctx, remote.StreamPath(stream, "events")+"?"+q.Encode(), &page)
+				header, err := r.get(ctx, attach.StreamPath(stream, "events")+"?"+q.Encode(), &page)
 				if err != nil {
 					yield(nil, err)
 					return
@@ -67,7 +67,7 @@ func (r *client) tickReader(ctx context.Context) outdated.Reader {
 						return
 					}
 				}
-				next = remote.LinkParam(header, "next", "after_seq")
+				next = attach.LinkParam(header, "next", "after_seq")
 			}
 		}
 	}

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"hearth/app/internal/remote"
+	"hearth/app/internal/attach"
 	"hearth/app/internal/terminal"
 	"hearth/relay/automation"
 	"hearth/relay/automation/describe"
@@ -64,7 +64,7 @@ func (c rulesListCommand) Run(ctx context.Context, out io.Writer) error {
 		all := []streamRuleStatus{}
 		for _, stream := range streams {
 			var list []automation.RuleStatus
-			if _, err := relay.get(ctx, remote.StreamPath(stream, "rules"), &list); err != nil {
+			if _, err := relay.get(ctx, attach.StreamPath(stream, "rules"), &list); err != nil {
 				return err
 			}
 			for _, status := range list {

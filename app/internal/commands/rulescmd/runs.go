@@ -8,7 +8,7 @@ import (
 	"io"
 	"net/url"
 
-	"hearth/app/internal/remote"
+	"hearth/app/internal/attach"
 	"hearth/app/internal/terminal"
 	"hearth/relay/automation"
 )
@@ -71,7 +71,7 @@ func (f runFilter) find(ctx context.Context, r *client, limit int) ([]streamRun,
 	all := []streamRun{}
 	for _, stream := range streams {
 		q.Del("before")
-		list, err := listAll[automation.Run](ctx, r, remote.StreamPath(stream, "runs"), q, limit)
+		list, err := listAll[automation.Run](ctx, r, attach.StreamPath(stream, "runs"), q, limit)
 		if err != nil {
 			return nil, err
 		}
@@ -149,7 +149,7 @@ func (f automationFlags) findRun(ctx context.Context, r *client, id string) (str
 		return "", run, err
 	}
 	for _, stream := range streams {
-		_, err := r.get(ctx, remote.StreamPath(stream, "runs/"+url.PathEscape(id)), &run)
+		_, err := r.get(ctx, attach.StreamPath(stream, "runs/"+url.PathEscape(id)), &run)
 		if rejection, ok := errors.AsType[*automation.Rejection](err); ok && rejection.Type == automation.NotFound && len(streams) > 1 {
 			continue
 		}
@@ -173,7 +173,7 @@ func (c runsShowCommand) Run(ctx context.Context, out io.Writer) error {
 			return err
 		}
 		if c.Checkpoint {
-			if _, err := relay.get(ctx, remote.StreamPath(stream, "runs/"+url.PathEscape(c.ID)+"?checkpoint=whole"), &run); err != nil {
+			if _, err := relay.get(ctx, attach.StreamPath(stream, "runs/"+url.PathEscape(c.ID)+"?checkpoint=whole"), &run); err != nil {
 				return err
 			}
 			if run.Checkpoint == nil {

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"hearth/app/internal/remote"
+	"hearth/app/internal/attach"
 	"hearth/app/internal/terminal"
 	"hearth/relay/automation"
 )
@@ -51,7 +51,7 @@ func (c schedulesListCommand) Run(ctx context.Context, out io.Writer) error {
 		}
 		rows := make([]scheduleHead, len(list))
 		for i, status := range list {
-			if err := remote.DecodeResponse(status.Schedule, &rows[i]); err != nil {
+			if err := attach.DecodeResponse(status.Schedule, &rows[i]); err != nil {
 				return err
 			}
 			if status.NextTick != nil {
@@ -108,7 +108,7 @@ func (c schedulesDeleteCommand) Run(ctx context.Context, out io.Writer) error {
 					Type: automation.NotFound, Entity: "schedule", Message: fmt.Sprintf("schedule %q not found", name),
 				}
 			}
-			if err := remote.DecodeResponse(text, &s); err != nil {
+			if err := attach.DecodeResponse(text, &s); err != nil {
 				return err
 			}
 			drop := automation.DropSchedule{Type: "drop_schedule", Schedule: name}

@@ -14,11 +14,11 @@ import (
 	"testing/synctest"
 	"time"
 
+	"hearth/app/internal/attach"
 	"hearth/app/internal/folders/folderkey"
 	"hearth/app/internal/folders/foldermanager"
-	"hearth/app/internal/folders/folderrelay"
 	"hearth/app/internal/folders/foldersync"
-	"hearth/app/internal/remote"
+	"hearth/app/internal/folders/localrelay"
 	"hearth/internal/data/appstate"
 	"hearth/internal/testutil/waittest"
 	"hearth/relay/admin/problem"
@@ -123,9 +123,9 @@ func TestAllRetriesAndFollowsTheList(t *testing.T) {
 func TestWeeklyCleanupRunsOnFullRelay(t *testing.T) {
 	data := startRelay(t, `{"quotas": {"default": "100 kB"}}`)
 	dir := addFolder(t, data)
-	run, err := remote.ReadRunFile(data)
+	run, err := attach.ReadRunFile(data)
 	check(t, err)
-	check(t, appstate.WriteJSON(foldersync.StateDir(data, dir), folderrelay.RelayFile, client.Relay{URL: run.URL})) // the owner has no quota for blobs
+	check(t, appstate.WriteJSON(foldersync.StateDir(data, dir), localrelay.RelayFile, client.Relay{URL: run.URL})) // the owner has no quota for blobs
 	content := make([]byte, 200_000)
 	rand.Read(content)
 	check(t, os.WriteFile(filepath.Join(dir, "large"), content, 0o600))

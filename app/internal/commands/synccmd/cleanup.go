@@ -8,8 +8,8 @@ import (
 	"os"
 	"time"
 
-	"hearth/app/internal/folders/folderrelay"
 	"hearth/app/internal/folders/foldersync"
+	"hearth/app/internal/folders/localrelay"
 	"hearth/app/internal/terminal"
 	"hearth/internal/base/input"
 	"hearth/relay/admin"
@@ -95,7 +95,7 @@ func (c *Cleanup) Run(ctx context.Context, out io.Writer) error {
 	}
 
 	policy := foldersync.Policy{Keep: c.Keep, Purge: purge, Unfinished: c.Unfinished, GiveUp: c.GiveUp}
-	return withHint(folderrelay.WithCleanup(ctx, s.Options, folderrelay.RelayFolder(data), func(cleanup *foldersync.Cleanup) error {
+	return withHint(localrelay.WithCleanup(ctx, s.Options, localrelay.RelayFolder(data), func(cleanup *foldersync.Cleanup) error {
 		return c.clean(ctx, cleanup, policy, s.state, out)
 	}))
 }
@@ -105,7 +105,7 @@ func (c *Cleanup) clean(ctx context.Context, cleanup *foldersync.Cleanup, policy
 	if err != nil {
 		return err
 	}
-	saved, err := folderrelay.WeeklyPeriod(state)
+	saved, err := localrelay.WeeklyPeriod(state)
 	if err != nil {
 		return terminal.WithHint(err, "reset it with --no-weekly")
 	}
@@ -216,7 +216,7 @@ func askYes(ctx context.Context, question string) error {
 }
 
 func setWeekly(out io.Writer, state string, keep *time.Duration) error {
-	if err := folderrelay.SetWeeklyPeriod(state, keep); err != nil {
+	if err := localrelay.SetWeeklyPeriod(state, keep); err != nil {
 		return err
 	}
 	printWeekly(out, keep)

@@ -10,8 +10,8 @@ import (
 
 	"hearth/app/internal/config"
 	"hearth/app/internal/folders/folderkey"
-	"hearth/app/internal/folders/folderrelay"
 	"hearth/app/internal/folders/foldersync"
+	"hearth/app/internal/folders/localrelay"
 	"hearth/app/internal/terminal"
 	"hearth/internal/base/cause"
 	"hearth/internal/base/lazyregexp"
@@ -52,7 +52,7 @@ type session struct {
 
 func (f Flags) load(data, dir string) (s *session, err error) {
 	s = &session{Options: foldersync.Options{Dir: dir, Data: data}, state: foldersync.StateDir(data, dir)}
-	if _, err := appstate.ReadRequired(s.state, folderrelay.RelayFile, &s.chosen); err != nil {
+	if _, err := appstate.ReadRequired(s.state, localrelay.RelayFile, &s.chosen); err != nil {
 		return nil, err
 	}
 	switch f.Relay {
@@ -67,10 +67,10 @@ func (f Flags) load(data, dir string) (s *session, err error) {
 			return nil, err
 		}
 	}
-	s.Computer = folderrelay.DeviceName(folderrelay.RelayFolder(data))
-	s.Relay = folderrelay.FindRelay(s.chosen, data, s.state)
+	s.Computer = localrelay.DeviceName(localrelay.RelayFolder(data))
+	s.Relay = localrelay.FindRelay(s.chosen, data, s.state)
 	if f.Relay == "" || f.Relay == localRelay {
-		s.relayNote = folderrelay.DescribeRelay(s.chosen, data)
+		s.relayNote = localrelay.DescribeRelay(s.chosen, data)
 	}
 	if f.PassphraseFile != "" {
 		s.Passphrase, err = terminal.ReadSecret(f.PassphraseFile)
@@ -92,7 +92,7 @@ func (s *session) save(ctx context.Context, key []byte) (err error) {
 		s.unsealed = false
 		s.Key, err = key, folderkey.Save(ctx, s.state, key)
 	}
-	return errors.Join(err, appstate.WriteJSON(s.state, folderrelay.RelayFile, s.chosen))
+	return errors.Join(err, appstate.WriteJSON(s.state, localrelay.RelayFile, s.chosen))
 }
 
 const (
@@ -115,7 +115,7 @@ var hints = []struct {
 	{foldersync.ErrCopy, `pass that data folder to --data. To sync from this data folder instead, stop Hearth on the other folder, and rename that folder`},
 	{foldersync.ErrInUse, `pause the folder in the window, or stop the other "hearth sync" or the service hearth-sync`},
 	{foldersync.ErrOtherStream, "after a move, leave out --stream, or follow it with --move-to STREAM. To change the stream, " + startOver},
-	{folderrelay.ErrOtherRelay, `switch back, or upload the folder to the current relay with "hearth sync DIR --relay local". Left-off directories are not uploaded`},
+	{localrelay.ErrOtherRelay, `switch back, or upload the folder to the current relay with "hearth sync DIR --relay local". Left-off directories are not uploaded`},
 	{foldersync.ErrDataFull, "choose files outside the synced folders: deleting a synced file deletes it on all computers"},
 	{cause.ErrNoMmap, "move the data folder, and name it with --data; the synced folder can stay where it is"},
 	{foldersync.ErrIndexDamaged, "check the data folder's disk, and " + startOver},

@@ -9,8 +9,8 @@ import (
 	"os"
 	"slices"
 
-	"hearth/app/internal/folders/folderrelay"
 	"hearth/app/internal/folders/foldersync"
+	"hearth/app/internal/folders/localrelay"
 	"hearth/app/internal/runas"
 	"hearth/app/internal/terminal"
 	"hearth/internal/base/durable"
@@ -86,12 +86,12 @@ func (c *Sync) joinSealed(ctx context.Context, s *session, out io.Writer) (*fold
 // coverLaterFolders chooses the recovery file on this computer, as a restore in the window does, if
 // the relay's backups use it. It never seals a folder that the file does not already open.
 func (s *session) coverLaterFolders(ctx context.Context, out io.Writer) {
-	c, err := folderrelay.Coverage(ctx, s.Data)
+	c, err := localrelay.Coverage(ctx, s.Data)
 	if err != nil || c.Chosen == c.Recipient || !c.AllCovered() || !s.recoveryFile.Has(c.Recipient) {
 		return // "hearth status" names each folder that is not covered
 	}
 
-	if _, err := folderrelay.ChooseRecoveryKey(ctx, s.Data, c.Recipient); err == nil {
+	if _, err := localrelay.ChooseRecoveryKey(ctx, s.Data, c.Recipient); err == nil {
 		fmt.Fprintln(out, "While backups use this recovery file, it also opens the folders that you add or move on this computer.")
 	}
 }
@@ -136,7 +136,7 @@ func (s *session) unsealKey(ctx context.Context) error {
 
 // askIfFileWasLost keeps the key of the next stream from a recovery file that a stranger may have.
 func (c *Sync) askIfFileWasLost(ctx context.Context, s *session, out io.Writer) error {
-	coverage, err := folderrelay.Coverage(ctx, s.Data)
+	coverage, err := localrelay.Coverage(ctx, s.Data)
 	if err != nil {
 		return err
 	}

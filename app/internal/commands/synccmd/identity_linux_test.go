@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"hearth/app/internal/folders/folderrelay"
 	"hearth/app/internal/folders/foldersync"
+	"hearth/app/internal/folders/localrelay"
 	"hearth/relay/backup/recovery"
 )
 
@@ -20,7 +20,7 @@ func chooseRecoveryFile(t *testing.T, data string) (path, publicKey string) {
 	check(t, err)
 	check(t, file.Create(path))
 
-	_, err = folderrelay.ChooseRecoveryKey(t.Context(), data, file.PublicKey(""))
+	_, err = localrelay.ChooseRecoveryKey(t.Context(), data, file.PublicKey(""))
 	check(t, err)
 	return path, file.PublicKey("")
 }
@@ -58,7 +58,7 @@ func TestMoveAsksWhetherRecoveryFileWasLost(t *testing.T) {
 		c := Sync{Dir: dir, MoveTo: new("moved"), Once: true, Flags: Flags{PassphraseFile: passphrase}}
 		check(t, c.sync(t.Context(), data, newPrinter(io.Discard, os.Stderr)))
 
-		if _, err := folderrelay.ChooseRecoveryKey(t.Context(), data, publicKey); (err != nil) != wantLost {
+		if _, err := localrelay.ChooseRecoveryKey(t.Context(), data, publicKey); (err != nil) != wantLost {
 			t.Errorf("answer %q: choosing the file again: %v", answer, err)
 		}
 	}

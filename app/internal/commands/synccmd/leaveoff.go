@@ -11,8 +11,8 @@ import (
 	"sync"
 	"text/tabwriter"
 
-	"hearth/app/internal/folders/folderrelay"
 	"hearth/app/internal/folders/foldersync"
+	"hearth/app/internal/folders/localrelay"
 	"hearth/app/internal/terminal"
 	"hearth/relay/admin"
 )
@@ -91,7 +91,7 @@ func (c *Sync) leaveOff(ctx context.Context, s *session, folder *foldersync.Fold
 	return nil
 }
 
-// backupNote is a result of [folderrelay.DescribeBackup].
+// backupNote is a result of [localrelay.DescribeBackup].
 type backupNote struct {
 	text      string
 	protected bool
@@ -105,7 +105,7 @@ func (c *Sync) confirmLeaveOff(ctx context.Context, s *session) (backupNote, err
 		return backupNote{}, nil // ensureBackup reports the backups
 	}
 
-	text, protected, err := folderrelay.DescribeBackup(ctx, s.Options, folderrelay.RelayFolder(s.Data), s.leaveOff)
+	text, protected, err := localrelay.DescribeBackup(ctx, s.Options, localrelay.RelayFolder(s.Data), s.leaveOff)
 	if err != nil {
 		return backupNote{}, err
 	}
@@ -122,7 +122,7 @@ func (c *Sync) ensureBackup(ctx context.Context, s *session, e foldersync.Extent
 		p.clear()
 		fmt.Fprintln(p.out, "Backing up the relay first.")
 	})
-	text, err := folderrelay.EnsureBackup(ctx, s.Options, folderrelay.RelayFolder(s.Data), e, func(done, total uint64) {
+	text, err := localrelay.EnsureBackup(ctx, s.Options, localrelay.RelayFolder(s.Data), e, func(done, total uint64) {
 		announce()
 		if total > 0 {
 			p.draw(fmt.Sprintf("Backing up %s of %s", terminal.FormatSize(done), terminal.FormatSize(total)))

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"io"
 
-	"hearth/app/internal/folders/folderrelay"
 	"hearth/app/internal/folders/foldersync"
+	"hearth/app/internal/folders/localrelay"
 	"hearth/app/internal/terminal"
 	"hearth/relay/client"
 )
@@ -46,7 +46,7 @@ func (s *session) move(ctx context.Context, folder *foldersync.Folder, stream st
 		return nil // the old stream is already erased
 	}
 
-	backup := folderrelay.BackUpMove(ctx, s.Options, folderrelay.RelayFolder(s.Data), folder)
+	backup := localrelay.BackUpMove(ctx, s.Options, localrelay.RelayFolder(s.Data), folder)
 	fmt.Fprintln(out, terminal.Printable(backup))
 
 	fmt.Fprintf(out, "Only the current files were copied. Left in the stream %q: %s.\n", old, left)
@@ -57,7 +57,7 @@ func (s *session) move(ctx context.Context, folder *foldersync.Folder, stream st
 
 // reportRepeatedMove says that a sync has repeated a move, and makes a backup due.
 func (s *session) reportRepeatedMove(ctx context.Context, folder *foldersync.Folder) {
-	backup := folderrelay.BackUpMove(ctx, s.Options, folderrelay.RelayFolder(s.Data), folder)
+	backup := localrelay.BackUpMove(ctx, s.Options, localrelay.RelayFolder(s.Data), folder)
 	s.printer.clear()
 	fmt.Fprintf(s.printer.out, "The relay had lost the folder's move to the stream %q, so this computer has repeated the move.\n", folder.Stream())
 	fmt.Fprintln(s.printer.out, terminal.Printable(backup))

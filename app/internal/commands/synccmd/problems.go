@@ -6,8 +6,8 @@ import (
 	"errors"
 
 	"hearth/app/internal/folders/foldermanager"
-	"hearth/app/internal/folders/folderrelay"
 	"hearth/app/internal/folders/foldersync"
+	"hearth/app/internal/folders/localrelay"
 	"hearth/relay/client"
 )
 
@@ -20,7 +20,7 @@ func recordStatus(data, state, dir string, s foldersync.Status) {
 	switch {
 	case isKeyRefused(data, state, s.Err):
 		foldermanager.RecordFailure(state, dir, s)
-	case foldermanager.IsOffline(s.Err) && !folderrelay.UsesToken(data, state):
+	case foldermanager.IsOffline(s.Err) && !localrelay.UsesToken(data, state):
 		foldermanager.RecordOutage(state, dir, s.Err)
 	default:
 		foldermanager.RecordStatus(state, dir, s)
@@ -29,7 +29,7 @@ func recordStatus(data, state, dir string, s foldersync.Status) {
 
 // isKeyRefused is false for the token of a relay or link, which changes with each restart.
 func isKeyRefused(data, state string, err error) bool {
-	return errors.Is(err, client.ErrRevoked) && !folderrelay.UsesToken(data, state)
+	return errors.Is(err, client.ErrRevoked) && !localrelay.UsesToken(data, state)
 }
 
 // mayBeMistyped reports whether a flag may have caused err. At a terminal, the user sees that.

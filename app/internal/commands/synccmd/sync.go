@@ -17,8 +17,8 @@ import (
 	"github.com/alecthomas/kong"
 
 	"hearth/app/internal/folders/foldermanager"
-	"hearth/app/internal/folders/folderrelay"
 	"hearth/app/internal/folders/foldersync"
+	"hearth/app/internal/folders/localrelay"
 	"hearth/app/internal/terminal"
 	"hearth/internal/base/input"
 	"hearth/relay/protocol"
@@ -168,7 +168,7 @@ func (c *Sync) openAndSync(ctx context.Context, data string, p *printer) (err er
 		s.nameRelay(out)
 	}
 
-	weekly := folderrelay.Weekly{RelayData: folderrelay.RelayFolder(data), OnResult: s.printer.printWeekly}
+	weekly := localrelay.Weekly{RelayData: localrelay.RelayFolder(data), OnResult: s.printer.printWeekly}
 	defer weekly.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -290,7 +290,7 @@ func (c *Sync) open(ctx context.Context, s *session, known bool, out io.Writer) 
 		return nil, terminal.WithHint(errors.New("the folder has to join its stream again, because its marker or sync state is missing, damaged or replaced"), enterPassphrase)
 	}
 	if !known || c.Relay == localRelay {
-		if err := folderrelay.UnpinRelay(s.state); err != nil {
+		if err := localrelay.UnpinRelay(s.state); err != nil {
 			return nil, err
 		}
 	}
@@ -306,7 +306,7 @@ func (c *Sync) open(ctx context.Context, s *session, known bool, out io.Writer) 
 	return folder, err
 }
 
-func (c *Sync) run(ctx context.Context, s *session, folder *foldersync.Folder, weekly *folderrelay.Weekly) error {
+func (c *Sync) run(ctx context.Context, s *session, folder *foldersync.Folder, weekly *localrelay.Weekly) error {
 	if err := c.selectDirectories(ctx, s, folder); err != nil {
 		return err
 	}

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"hearth/app/internal/config"
-	"hearth/app/internal/folders/folderrelay"
+	"hearth/app/internal/folders/localrelay"
 	"hearth/internal/connect/throttle"
 )
 
@@ -38,6 +38,6 @@ func (t Traffic) applyHold(s *session) {
 	case s.chosen.URL != "":
 		s.printer.warn("--hold-large-files has no effect: this folder uses --relay instead of the link")
 	default:
-		s.Metered = func() bool { return folderrelay.Away(folderrelay.RelayFolder(s.Data)) }
+		s.Metered = func() bool { return localrelay.Away(localrelay.RelayFolder(s.Data)) }
 	}
 }

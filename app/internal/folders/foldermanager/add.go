@@ -11,8 +11,8 @@ import (
 	"strings"
 
 	"hearth/app/internal/folders/folderkey"
-	"hearth/app/internal/folders/folderrelay"
 	"hearth/app/internal/folders/foldersync"
+	"hearth/app/internal/folders/localrelay"
 	"hearth/internal/base/durable"
 	"hearth/internal/base/input"
 	"hearth/internal/data/foldername"
@@ -161,7 +161,7 @@ func (f *folder) setUp(ctx context.Context, r admin.FolderRequest, sealed *folde
 		}
 	}
 	if !known {
-		if err := errors.Join(durable.MakeFolder(f.state), folderrelay.UnpinRelay(f.state)); err != nil {
+		if err := errors.Join(durable.MakeFolder(f.state), localrelay.UnpinRelay(f.state)); err != nil {
 			return err
 		}
 	}
@@ -169,7 +169,7 @@ func (f *folder) setUp(ctx context.Context, r admin.FolderRequest, sealed *folde
 	// Unrelated folders with the same name and passphrase must not merge.
 	o.Exclusive = o.Create && !known
 	_, err = o.Relay()
-	if errors.Is(err, folderrelay.ErrOtherRelay) {
+	if errors.Is(err, localrelay.ErrOtherRelay) {
 		return fmt.Errorf(`%w: switch back, or run "hearth sync --forget DIR" and add it again`, err)
 	}
 

@@ -5,14 +5,14 @@ import (
 	"slices"
 	"time"
 
-	"hearth/app/internal/folders/folderrelay"
 	"hearth/app/internal/folders/foldersync"
+	"hearth/app/internal/folders/localrelay"
 	"hearth/relay/admin"
 )
 
 // WeeklyPeriod implements [admin.Folders].
 func (m *Manager) WeeklyPeriod(dir string) (*time.Duration, error) {
-	return folderrelay.WeeklyPeriod(foldersync.StateDir(m.data, dir))
+	return localrelay.WeeklyPeriod(foldersync.StateDir(m.data, dir))
 }
 
 // SetWeeklyPeriod implements [admin.Folders].
@@ -21,7 +21,7 @@ func (m *Manager) SetWeeklyPeriod(dir string, keep *time.Duration) error {
 	if err != nil {
 		return err
 	}
-	if err := folderrelay.SetWeeklyPeriod(f.state, keep); err != nil {
+	if err := localrelay.SetWeeklyPeriod(f.state, keep); err != nil {
 		return err
 	}
 
@@ -82,6 +82,6 @@ func (m *Manager) withCleanup(ctx context.Context, dir string, do func(*folder, 
 
 	f.cleaning.Lock()
 	defer f.cleaning.Unlock()
-	err = folderrelay.WithCleanup(m.limited(ctx), o, m.data, func(c *foldersync.Cleanup) error { return do(f, c) })
+	err = localrelay.WithCleanup(m.limited(ctx), o, m.data, func(c *foldersync.Cleanup) error { return do(f, c) })
 	return reword(err)
 }

@@ -8,8 +8,8 @@ import (
 	"path/filepath"
 
 	"hearth/app/internal/config"
-	"hearth/app/internal/folders/folderrelay"
 	"hearth/app/internal/folders/foldersync"
+	"hearth/app/internal/folders/localrelay"
 	"hearth/app/internal/terminal"
 	"hearth/relay/admin"
 )
@@ -36,7 +36,7 @@ func (m *Manager) DescribeBackup(ctx context.Context, dir, path string) (text st
 		return "", false, err
 	}
 
-	return folderrelay.DescribeBackup(ctx, f.options, m.data, []string{path})
+	return localrelay.DescribeBackup(ctx, f.options, m.data, []string{path})
 }
 
 // LeaveOff implements [admin.Folders].
@@ -62,7 +62,7 @@ func (m *Manager) LeaveOff(ctx context.Context, dir string, r admin.LeaveOffRequ
 
 		approve := func(e foldersync.Extent) (err error) {
 			if !r.WithoutBackup {
-				backup, err = folderrelay.EnsureBackup(ctx, f.options, m.data, e, onBackup)
+				backup, err = localrelay.EnsureBackup(ctx, f.options, m.data, e, onBackup)
 			}
 			return err
 		}

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"hearth/app/internal/folders/folderkey"
-	"hearth/app/internal/folders/folderrelay"
 	"hearth/app/internal/folders/foldersync"
+	"hearth/app/internal/folders/localrelay"
 	"hearth/internal/base/cause"
 	"hearth/internal/base/durable"
 	"hearth/internal/base/wake"
@@ -62,7 +62,7 @@ func (m *Manager) newFolder(s savedFolder) *folder {
 	f := &folder{state: foldersync.StateDir(m.data, s.Dir), changed: m.changed, pause: s.pauseState(), stop: func() {}}
 	f.options = foldersync.Options{
 		Dir: s.Dir, Data: m.data, KDF: m.kdf, Metered: m.metered,
-		Relay: folderrelay.LocalRelay(m.data, f.state), Computer: folderrelay.DeviceName(m.data), OnMoveRepeated: f.reportRepeatedMove,
+		Relay: localrelay.LocalRelay(m.data, f.state), Computer: localrelay.DeviceName(m.data), OnMoveRepeated: f.reportRepeatedMove,
 		OnCopy: f.reportCopy,
 	}
 	f.status = admin.Folder{Dir: s.Dir, Stream: s.Stream}
@@ -132,7 +132,7 @@ func (f *folder) run(ctx context.Context, r request) {
 	Retry(ctx, f.state, sync, func(err error) time.Duration {
 		RecordStatus(f.state, f.options.Dir, foldersync.Status{Phase: foldersync.Retrying, Err: err})
 		f.fail(err)
-		isElsewhere := errors.Is(err, folderrelay.ErrOtherRelay) || errors.Is(err, foldersync.ErrCopy)
+		isElsewhere := errors.Is(err, localrelay.ErrOtherRelay) || errors.Is(err, foldersync.ErrCopy)
 		mayReturn := errors.Is(err, foldersync.ErrMissing) || errors.Is(err, foldersync.ErrStateReplaced)
 		if IsOffline(err) || mayReturn || isElsewhere {
 			return reopenInterval
@@ -155,7 +155,7 @@ func (f *folder) sync(ctx context.Context, r request) error {
 	}
 	o.UploadPurged = r.uploadPurged
 
-	weekly := folderrelay.Weekly{RelayData: o.Data, OnResult: f.reportWeekly}
+	weekly := localrelay.Weekly{RelayData: o.Data, OnResult: f.reportWeekly}
 	defer weekly.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -335,7 +335,7 @@ func (f *folder) fail(err error) {
 		}
 	case errors.Is(err, folderkey.ErrNoKey), errors.Is(err, client.ErrWrongPassphrase):
 		state = admin.FolderLocked
-	case errors.Is(err, folderrelay.ErrOtherRelay):
+	case errors.Is(err, localrelay.ErrOtherRelay):
 		state = admin.FolderOtherRelay
 	case errors.Is(err, foldersync.ErrMissing):
 		message += ". Syncing continues when it is back. If you moved it, choose its new place in Add folder and leave the passphrase empty. " +

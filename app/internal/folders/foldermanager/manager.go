@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"hearth/app/internal/folders/folderkey"
-	"hearth/app/internal/folders/folderrelay"
 	"hearth/app/internal/folders/foldersync"
+	"hearth/app/internal/folders/localrelay"
 	"hearth/app/internal/terminal"
 	"hearth/internal/base/wake"
 	"hearth/internal/connect/throttle"
@@ -166,7 +166,7 @@ func (m *Manager) Resume(dir string, o admin.FolderResume) error {
 			return m.move(m.ctx, f, *stream, o.Passphrase, func(uint64, uint64) {}, func(*foldersync.Folder) {})
 		}
 		if o.AcceptRelay {
-			if err := folderrelay.UnpinRelay(f.state); err != nil {
+			if err := localrelay.UnpinRelay(f.state); err != nil {
 				return err
 			}
 		}

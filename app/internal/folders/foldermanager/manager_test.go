@@ -9,11 +9,11 @@ import (
 	"time"
 
 	"hearth/app/internal/apptest"
+	"hearth/app/internal/attach"
 	"hearth/app/internal/config"
 	"hearth/app/internal/folders/folderkey"
-	"hearth/app/internal/folders/folderrelay"
 	"hearth/app/internal/folders/foldersync"
-	"hearth/app/internal/remote"
+	"hearth/app/internal/folders/localrelay"
 	"hearth/app/internal/server"
 	"hearth/relay/admin"
 	"hearth/relay/client"
@@ -85,7 +85,7 @@ func (f *fixture) start(data string) {
 func (f *fixture) another() *fixture {
 	other := &fixture{t: f.t, dir: foldersync.Resolve(f.t.TempDir())}
 	data := f.t.TempDir()
-	run, err := remote.ReadRunFile(f.data)
+	run, err := attach.ReadRunFile(f.data)
 	check(f.t, err)
 	apptest.LockFolder(f.t, data)
 	check(f.t, run.Write(data))
@@ -248,7 +248,7 @@ func TestOtherRelayNeedsConsent(t *testing.T) {
 			t.Fatalf("the other relay has %d streams: %v", o.Streams, err)
 		}
 	}
-	run, err := remote.ReadRunFile(otherData)
+	run, err := attach.ReadRunFile(otherData)
 	check(t, err)
 	run.Upstream = "other/default"
 	check(t, run.Write(f.data))
@@ -268,13 +268,13 @@ func TestAddKeepsPinnedRelay(t *testing.T) {
 	f := newFixture(t)
 	check(t, os.Remove(filepath.Join(f.data, listFile)))
 	f.restart()
-	run, err := remote.ReadRunFile(f.data)
+	run, err := attach.ReadRunFile(f.data)
 	check(t, err)
 	other := *run
 	other.Upstream = "other/default"
 	check(t, other.Write(f.data))
 	request := admin.FolderRequest{Dir: f.dir, Stream: "notes", Passphrase: passphrase}
-	if err := f.Add(t.Context(), request); !errors.Is(err, folderrelay.ErrOtherRelay) {
+	if err := f.Add(t.Context(), request); !errors.Is(err, localrelay.ErrOtherRelay) {
 		t.Fatalf("got %v, want ErrOtherRelay", err)
 	}
 	check(t, run.Write(f.data))

@@ -6,8 +6,8 @@ import (
 	"log/slog"
 	"strings"
 
-	"hearth/app/internal/folders/folderrelay"
 	"hearth/app/internal/folders/foldersync"
+	"hearth/app/internal/folders/localrelay"
 	"hearth/relay/admin"
 	"hearth/relay/client"
 )
@@ -16,7 +16,7 @@ import (
 func (m *Manager) Move(ctx context.Context, dir, stream, passphrase string, progress func(done, total uint64)) (backup string, err error) {
 	err = m.edit(dir, func(f *folder) error {
 		return m.move(m.limited(ctx), f, stream, passphrase, progress, func(moved *foldersync.Folder) {
-			backup = folderrelay.BackUpMove(ctx, f.options, m.data, moved)
+			backup = localrelay.BackUpMove(ctx, f.options, m.data, moved)
 		})
 	})
 	return backup, err
@@ -49,7 +49,7 @@ func (m *Manager) move(ctx context.Context, f *folder, stream, passphrase string
 
 // reportRepeatedMove logs that a sync has repeated a move, and makes a backup due.
 func (f *folder) reportRepeatedMove(ctx context.Context, moved *foldersync.Folder) {
-	backup := folderrelay.BackUpMove(ctx, f.options, f.options.Data, moved)
+	backup := localrelay.BackUpMove(ctx, f.options, f.options.Data, moved)
 	slog.Info("repeated a folder's move that the relay had lost", "folder", f.options.Dir, "backup", backup)
 }
 

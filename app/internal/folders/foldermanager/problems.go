@@ -7,8 +7,8 @@ import (
 	"sync"
 	"time"
 
-	"hearth/app/internal/folders/folderrelay"
 	"hearth/app/internal/folders/foldersync"
+	"hearth/app/internal/folders/localrelay"
 	"hearth/app/internal/folders/phones"
 	"hearth/internal/data/appstate"
 	"hearth/relay/admin"
@@ -44,7 +44,7 @@ func Problems(data string) (list problem.List) {
 	if len(folders) > 0 && foldersync.IsFullOrReadOnly(folders[0].StateDir()) {
 		list = append(list, problem.OfUnwritableData(data))
 	}
-	return append(list, problem.OfPhones(phones.NewStore(data), folderrelay.Away(data))...)
+	return append(list, problem.OfPhones(phones.NewStore(data), localrelay.Away(data))...)
 }
 
 // watchedFolders omits the paused folders, unless a command syncs them now. Unlike [Paused], it
@@ -68,10 +68,10 @@ func hasPhones(data string) bool {
 	return err != nil || len(list) > 0
 }
 
-// StartReports keeps sending [Problems] through a [folderrelay.Reporter]. stop sends a last report,
+// StartReports keeps sending [Problems] through a [localrelay.Reporter]. stop sends a last report,
 // even if ctx is canceled. A command that may begin or end a problem runs between the two calls.
 func StartReports(ctx context.Context, data string) (stop func()) {
-	reporter := folderrelay.NewReporter(data, func() problem.ComputerReport { return newReport(data) })
+	reporter := localrelay.NewReporter(data, func() problem.ComputerReport { return newReport(data) })
 	ctx = context.WithoutCancel(ctx) // a canceled request could arrive after the last report
 	done := make(chan struct{})
 

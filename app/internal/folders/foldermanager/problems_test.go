@@ -9,9 +9,9 @@ import (
 	"testing/synctest"
 	"time"
 
-	"hearth/app/internal/folders/folderrelay"
+	"hearth/app/internal/attach"
 	"hearth/app/internal/folders/foldersync"
-	"hearth/app/internal/remote"
+	"hearth/app/internal/folders/localrelay"
 	"hearth/app/internal/server"
 	"hearth/internal/data/appstate"
 	"hearth/relay/admin"
@@ -44,7 +44,7 @@ func TestProblemsReachRelayOfAnotherDataFolder(t *testing.T) {
 
 	report := func() problem.ComputerReport { return problem.ComputerReport{Codes: []string{problem.PhoneRefused}} }
 	reaches := func(srv *server.Server) bool {
-		folderrelay.NewReporter(f.data, report).Send(t.Context())
+		localrelay.NewReporter(f.data, report).Send(t.Context())
 		o, err := srv.Overview(t.Context())
 		check(t, err)
 		return slices.Contains(o.Warnings, problem.Summary(problem.PhoneRefused).Warning())
@@ -54,9 +54,9 @@ func TestProblemsReachRelayOfAnotherDataFolder(t *testing.T) {
 	}
 
 	service, data := startRelay(t)
-	run, err := remote.ReadRunFile(data)
+	run, err := attach.ReadRunFile(data)
 	check(t, err)
-	check(t, appstate.WriteJSON(foldersync.StateDir(f.data, f.dir), folderrelay.RelayFile, client.Relay{URL: run.URL, AccessKey: run.Token}))
+	check(t, appstate.WriteJSON(foldersync.StateDir(f.data, f.dir), localrelay.RelayFile, client.Relay{URL: run.URL, AccessKey: run.Token}))
 	if !reaches(service) {
 		t.Error("the service got no report")
 	}

@@ -8,8 +8,8 @@ import (
 
 	"filippo.io/age"
 
-	"hearth/app/internal/folders/folderrelay"
 	"hearth/app/internal/folders/foldersync"
+	"hearth/app/internal/folders/localrelay"
 	"hearth/relay/admin"
 	"hearth/relay/backup/recovery"
 	"hearth/relay/client"
@@ -19,7 +19,7 @@ var errNoRelay = fmt.Errorf("%w: it is not running", client.ErrUnavailable)
 
 // Coverage implements [admin.Folders].
 func (m *Manager) Coverage(ctx context.Context) (admin.Coverage, error) {
-	c, err := folderrelay.Coverage(ctx, m.data)
+	c, err := localrelay.Coverage(ctx, m.data)
 	for i, folder := range c.Folders {
 		f, missing := m.find(folder.Dir)
 		if missing != nil || folder.State != admin.CoveragePending {
@@ -36,7 +36,7 @@ func (m *Manager) Coverage(ctx context.Context) (admin.Coverage, error) {
 
 // UseRecoveryKey implements [admin.Folders].
 func (m *Manager) UseRecoveryKey(ctx context.Context, publicKey string) (admin.Coverage, error) {
-	return folderrelay.ChooseRecoveryKey(ctx, m.data, publicKey)
+	return localrelay.ChooseRecoveryKey(ctx, m.data, publicKey)
 }
 
 // ReportRecoveryFileLost implements [admin.Folders].

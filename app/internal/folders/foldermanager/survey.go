@@ -7,9 +7,9 @@ import (
 	"slices"
 	"time"
 
-	"hearth/app/internal/folders/folderrelay"
+	"hearth/app/internal/attach"
 	"hearth/app/internal/folders/foldersync"
-	"hearth/app/internal/remote"
+	"hearth/app/internal/folders/localrelay"
 	"hearth/internal/base/wake"
 	"hearth/internal/data/appstate"
 	"hearth/internal/data/foldername"
@@ -106,7 +106,7 @@ func isRefusal(err error) bool {
 
 // relay returns the running relay or link, or the zero value.
 func (m *Manager) relay() client.Relay {
-	run, _ := remote.ReadRunFile(m.data) // the folders report the error
+	run, _ := attach.ReadRunFile(m.data) // the folders report the error
 	if run == nil {
 		return client.Relay{}
 	}
@@ -143,7 +143,7 @@ func (m *Manager) CommandDirs() map[string]string {
 		}
 
 		var chosen client.Relay
-		byCommand, _ := appstate.ReadRequired(f.StateDir(), folderrelay.RelayFile, &chosen)
+		byCommand, _ := appstate.ReadRequired(f.StateDir(), localrelay.RelayFile, &chosen)
 		if byCommand && chosen.URL == "" {
 			dirs[f.Stream] = f.Dir
 		}

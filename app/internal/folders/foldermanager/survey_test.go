@@ -11,9 +11,9 @@ import (
 	"unicode"
 
 	"hearth/app/internal/apptest"
-	"hearth/app/internal/folders/folderrelay"
+	"hearth/app/internal/attach"
 	"hearth/app/internal/folders/foldersync"
-	"hearth/app/internal/remote"
+	"hearth/app/internal/folders/localrelay"
 	"hearth/app/internal/server"
 	"hearth/internal/connect/pairing"
 	"hearth/internal/data/appstate"
@@ -240,8 +240,8 @@ func TestPassEndsDuringTransfer(t *testing.T) {
 func TestLinkedComputerUsesItsDeviceName(t *testing.T) {
 	data := t.TempDir()
 	apptest.LockFolder(t, data)
-	check(t, remote.RunFile{Name: "NAS", Link: true}.Write(data))
-	name := folderrelay.DeviceName(data)
+	check(t, attach.RunFile{Name: "NAS", Link: true}.Write(data))
+	name := localrelay.DeviceName(data)
 	for _, want := range []string{"Laptop", "Work laptop"} {
 		grant := pairing.Grant{Name: want, Key: "key", RelayID: strings.Repeat("0", 64)}
 		check(t, appstate.WriteJSON(data, "link.json", grant))
@@ -270,7 +270,7 @@ func TestReadOnlyDeviceIsToldWhyAddFails(t *testing.T) {
 	other := f.another()
 	key, err := f.server.AddKey(t.Context(), admin.KeyRequest{Name: "Reader", Access: admin.AccessRead})
 	check(t, err)
-	run, err := remote.ReadRunFile(f.data)
+	run, err := attach.ReadRunFile(f.data)
 	check(t, err)
 	run.Token = key.Secret
 	check(t, run.Write(other.data))
@@ -308,7 +308,7 @@ func TestFolderOfCommandIsOnThisComputer(t *testing.T) {
 	f := newFixture(t)
 	f.Close()
 	check(t, os.Remove(filepath.Join(f.data, listFile)))
-	check(t, appstate.WriteJSON(foldersync.StateDir(f.data, f.dir), folderrelay.RelayFile, client.Relay{}))
+	check(t, appstate.WriteJSON(foldersync.StateDir(f.data, f.dir), localrelay.RelayFile, client.Relay{}))
 	f.start(f.data)
 
 	_, err := f.listStreams(t.Context())

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"path/filepath"
 
-	"hearth/app/internal/folders/folderrelay"
+	"hearth/app/internal/folders/localrelay"
 	"hearth/app/internal/terminal"
 	"hearth/internal/base/wake"
 	"hearth/internal/connect/throttle"
@@ -29,7 +29,7 @@ func readTraffic(data string) (t admin.Traffic, err error) {
 
 // Traffic implements [admin.Folders].
 func (m *Manager) Traffic() (settings admin.Traffic, away bool) {
-	return *m.traffic.Load(), folderrelay.Away(m.data)
+	return *m.traffic.Load(), localrelay.Away(m.data)
 }
 
 // SetTraffic implements [admin.Folders].
@@ -47,7 +47,7 @@ func (m *Manager) SetTraffic(t admin.Traffic) error {
 	m.limiter.Set(t.Limit)
 
 	// A running folder would notice the change only within a minute.
-	if t.HoldLarge != previous.HoldLarge && folderrelay.Away(m.data) {
+	if t.HoldLarge != previous.HoldLarge && localrelay.Away(m.data) {
 		for _, f := range m.folders {
 			m.restart(f, request{})
 		}
@@ -57,7 +57,7 @@ func (m *Manager) SetTraffic(t admin.Traffic) error {
 }
 
 // metered implements [foldersync.Options.Metered].
-func (m *Manager) metered() bool { return m.traffic.Load().HoldLarge && folderrelay.Away(m.data) }
+func (m *Manager) metered() bool { return m.traffic.Load().HoldLarge && localrelay.Away(m.data) }
 
 // limited applies the speed limit to the folders that are opened with the result.
 func (m *Manager) limited(ctx context.Context) context.Context {

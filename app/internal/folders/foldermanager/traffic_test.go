@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"hearth/app/internal/apptest"
-	"hearth/app/internal/remote"
+	"hearth/app/internal/attach"
 	"hearth/relay/admin"
 )
 
@@ -79,12 +79,12 @@ func TestMeteredOnlyAwayFromHome(t *testing.T) {
 	apptest.LockFolder(t, data)
 
 	for name, tt := range map[string]struct {
-		run        remote.RunFile
+		run        attach.RunFile
 		hold, want bool
 	}{
-		"away":       {run: remote.RunFile{Link: true}, hold: true, want: true},
-		"switch off": {run: remote.RunFile{Link: true}},
-		"at home":    {run: remote.RunFile{Link: true, Home: true}, hold: true},
+		"away":       {run: attach.RunFile{Link: true}, hold: true, want: true},
+		"switch off": {run: attach.RunFile{Link: true}},
+		"at home":    {run: attach.RunFile{Link: true, Home: true}, hold: true},
 		"own relay":  {hold: true},
 	} {
 		check(t, tt.run.Write(data))

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"hearth/app/internal/apptest"
-	"hearth/app/internal/folders/flow"
+	"hearth/app/internal/folders/flowcontrol"
 	"hearth/relay/client"
 )
 
@@ -22,7 +22,7 @@ func awaitingDownloads(t *testing.T, sent files) (a, b *computer) {
 	syncAll(a)
 
 	const window = fullTransfer / transferWindows
-	lines.Store(b.relay.URL, flow.NewLine(flow.Limits{Memory: lineMemory, Least: window, Up: window, Down: window}))
+	lines.Store(b.relay.URL, flowcontrol.NewLine(flowcontrol.Limits{Memory: lineMemory, Least: window, Up: window, Down: window}))
 	return a, b
 }
 
@@ -165,7 +165,7 @@ func TestFollowerSendsOnlyWhatItsLeaderHasNotStored(t *testing.T) {
 
 			s := a.stallAfter(0)
 			const window = size / transferWindows
-			lines.Store(a.relay.URL, flow.NewLine(flow.Limits{Memory: lineMemory, Least: window, Up: window, Down: window}))
+			lines.Store(a.relay.URL, flowcontrol.NewLine(flowcontrol.Limits{Memory: lineMemory, Least: window, Up: window, Down: window}))
 			a.pass(".")
 			s.await(t)
 			if n := len(a.transfers.active); n != 2 {

@@ -3,7 +3,7 @@ package foldersync
 import (
 	"sync"
 
-	"hearth/app/internal/folders/flow"
+	"hearth/app/internal/folders/flowcontrol"
 )
 
 const (
@@ -18,20 +18,20 @@ const (
 var lines sync.Map
 
 // lineTo returns the line to the relay at a URL.
-func lineTo(url string) *flow.Line {
+func lineTo(url string) *flowcontrol.Line {
 	l, ok := lines.Load(url)
 	if !ok {
-		l, _ = lines.LoadOrStore(url, newLine(flow.MinWindow))
+		l, _ = lines.LoadOrStore(url, newLine(flowcontrol.MinWindow))
 	}
-	return l.(*flow.Line) //nolint:forcetypeassert // the map holds nothing else
+	return l.(*flowcontrol.Line) //nolint:forcetypeassert // the map holds nothing else
 }
 
 // newLine returns a line whose windows hold at least the given bytes, up to their maximum.
-func newLine(least int64) *flow.Line {
-	return flow.NewLine(flow.Limits{
+func newLine(least int64) *flowcontrol.Line {
+	return flowcontrol.NewLine(flowcontrol.Limits{
 		Memory: lineMemory,
 		Least:  least,
-		Up:     flow.RequestsPerWindow * blobSize,
-		Down:   flow.RequestsPerWindow * spanSize,
+		Up:     flowcontrol.RequestsPerWindow * blobSize,
+		Down:   flowcontrol.RequestsPerWindow * spanSize,
 	})
 }

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"hearth/app/internal/folders/flow"
+	"hearth/app/internal/folders/flowcontrol"
 	"hearth/relay/client"
 )
 
@@ -52,7 +52,7 @@ func TestRoundsSpanWindowsOnALongLine(t *testing.T) {
 
 	for _, c := range []*computer{a, b} {
 		var pulls atomic.Int64
-		lines.Store(c.relay.URL, flow.NewLine(flow.Limits{Memory: lineMemory, Least: window - 1, Up: window, Down: window}))
+		lines.Store(c.relay.URL, flowcontrol.NewLine(flowcontrol.Limits{Memory: lineMemory, Least: window - 1, Up: window, Down: window}))
 		c.intercept(func(_ http.ResponseWriter, req *http.Request) bool {
 			if req.Method == http.MethodGet && strings.HasSuffix(req.URL.Path, "/entries") {
 				pulls.Add(1)
@@ -94,7 +94,7 @@ func TestDropKeepsTheCompleteFilesOfARound(t *testing.T) {
 
 	// The drop cancels the other requests in flight.
 	kept := userFiles(b)
-	if len(kept) < n-flow.RequestsPerWindow-1 || len(kept) == n || len(b.queue.problems) > 0 {
+	if len(kept) < n-flowcontrol.RequestsPerWindow-1 || len(kept) == n || len(b.queue.problems) > 0 {
 		t.Fatalf("%d files are kept, with the problems %v", len(kept), b.queue.problems)
 	}
 

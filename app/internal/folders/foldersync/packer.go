@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"hearth/app/internal/folders/flow"
+	"hearth/app/internal/folders/flowcontrol"
 	"hearth/relay/client"
 )
 
@@ -41,9 +41,9 @@ type packer struct {
 type packedBlob struct {
 	announcement announcement
 	data         []byte
-	buffer       *flow.Buffer // holds data, unless that is small
-	size         int64        // at which it is full
-	content      int64        // bytes before compression
+	buffer       *flowcontrol.Buffer // holds data, unless that is small
+	size         int64               // at which it is full
+	content      int64               // bytes before compression
 	stored       time.Time
 	err          error
 }
@@ -52,7 +52,7 @@ type packedBlob struct {
 func newPacker(r *replica, size int64) *packer {
 	return &packer{
 		replica: r, size: size, onStored: func(int64) {}, chunks: make(map[hash]bool),
-		results: make(chan packedBlob, flow.MaxRequests), announced: time.Now(),
+		results: make(chan packedBlob, flowcontrol.MaxRequests), announced: time.Now(),
 	}
 }
 

@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"hearth/app/internal/folders/flow"
+	"hearth/app/internal/folders/flowcontrol"
 	"hearth/relay/client"
 )
 
@@ -19,7 +19,7 @@ const requestRetry = time.Second
 type replica struct {
 	index   *index
 	stream  *client.Stream
-	line    *flow.Line
+	line    *flowcontrol.Line
 	retired map[hash][]place // pieces of retired blobs that the relay still has; nil in a sync
 	invalid map[string]error // problems with entries
 	cache   chunkCache
@@ -48,7 +48,7 @@ type replica struct {
 
 func newReplica(x *index, stream *client.Stream) *replica {
 	return &replica{
-		index: x, stream: stream, line: newLine(flow.MinWindow), invalid: make(map[string]error), evidence: newEvidence(),
+		index: x, stream: stream, line: newLine(flowcontrol.MinWindow), invalid: make(map[string]error), evidence: newEvidence(),
 		damaged: make(map[client.BlobID]bool), lost: make(map[client.BlobID]bool), corrupt: make(map[place]bool),
 		unconfirmed: make(map[client.BlobID]bool), prompt: make(map[client.BlobID]bool),
 		onPull: func() {}, onVersion: func(string) {}, onForeign: func() {},
@@ -56,7 +56,7 @@ func newReplica(x *index, stream *client.Stream) *replica {
 }
 
 // request runs one put or read of n bytes. It repeats it during an outage, at first without a pause.
-func (r *replica) request(ctx context.Context, w *flow.Window, n int64, request func() error) error {
+func (r *replica) request(ctx context.Context, w *flowcontrol.Window, n int64, request func() error) error {
 	defer r.outage.Store(nil)
 
 	err := w.Run(ctx, n, r.queued, request)

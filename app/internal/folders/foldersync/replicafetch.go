@@ -8,7 +8,7 @@ import (
 	"slices"
 	"sync"
 
-	"hearth/app/internal/folders/flow"
+	"hearth/app/internal/folders/flowcontrol"
 	"hearth/relay/client"
 	"hearth/relay/protocol"
 )
@@ -26,9 +26,9 @@ type span struct {
 	pieces  []piece
 	damaged bool // the blob is known to be
 
-	buffer  *flow.Buffer  // nil if it is small, or exceeds the budget
-	entered chan struct{} // closed when the request is sent
-	data    [][]byte      // by piece; nil for a corrupt one
+	buffer  *flowcontrol.Buffer // nil if it is small, or exceeds the budget
+	entered chan struct{}       // closed when the request is sent
+	data    [][]byte            // by piece; nil for a corrupt one
 	err     error
 }
 
@@ -122,7 +122,7 @@ func (r *replica) takeSpan(spans []*span, force bool) (s *span, rest []*span) {
 // readSpans requests spans in order, and delivers them as they arrive, so that a slow connection
 // delays no other. It notes the missing blobs and the corrupt pieces, and returns their chunks.
 func (r *replica) readSpans(ctx context.Context, spans []*span, deliver func(hash, []byte) error) (failed []hash, err error) {
-	arrived := make(chan *span, flow.MaxRequests+1)
+	arrived := make(chan *span, flowcontrol.MaxRequests+1)
 	running := 0
 	release := func(s *span) {
 		r.line.Down.Release(s.buffer)

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"sync/atomic"
 
-	"hearth/app/internal/folders/flow"
+	"hearth/app/internal/folders/flowcontrol"
 )
 
 // transfer runs jobs of one direction in a goroutine. It has its own connection to the index,
@@ -31,7 +31,7 @@ type transfer struct {
 
 // newTransfer takes the first job, and the next jobs up to the [capacity]. No file of a transfer
 // arrives before its end. So the first uploads are shorter, and a new file takes no older file along.
-func newTransfer(jobs []*job, w *flow.Window) *transfer {
+func newTransfer(jobs []*job, w *flowcontrol.Window) *transfer {
 	limit := capacity(w)
 	batch := limit
 	if jobs[0].isUpload() {

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"hearth/app/internal/folders/flow"
+	"hearth/app/internal/folders/flowcontrol"
 	"hearth/relay/client"
 )
 
@@ -189,7 +189,7 @@ func TestDeletingAFileStopsItsUpload(t *testing.T) {
 	needLinux(t)
 	_, a, _ := pair(t, nil)
 	a.narrow()
-	a.apply(files{"video": randomText((flow.RequestsPerWindow + 1) * maxChunk2)})
+	a.apply(files{"video": randomText((flowcontrol.RequestsPerWindow + 1) * maxChunk2)})
 	check(t, os.Truncate(a.path("video"), 10*recheckChunks*maxChunk2))
 
 	// The upload cannot read past the random bytes until a blob is stored, so the deletion comes first.

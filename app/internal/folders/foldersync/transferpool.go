@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"hearth/app/internal/folders/flow"
+	"hearth/app/internal/folders/flowcontrol"
 	"hearth/internal/base/wake"
 )
 
@@ -94,7 +94,7 @@ func (tp *transferPool) start(ctx context.Context, log *replica, t *tree) error 
 	default:
 	}
 
-	for _, w := range []*flow.Window{log.line.Up, log.line.Down} {
+	for _, w := range []*flowcontrol.Window{log.line.Up, log.line.Down} {
 		upload := w == log.line.Up
 		for tr := tp.next(upload, w); tr != nil; tr = tp.next(upload, w) {
 			if err := tp.open(tr, log, t); err != nil {
@@ -111,7 +111,7 @@ func (tp *transferPool) start(ctx context.Context, log *replica, t *tree) error 
 // A follower keeps the line busy while its leaders end and a round merges their files. It is chosen
 // once they are ending, so that a new file still goes next. A fast line leaves no time for that
 // round, so there a short follower waits in advance.
-func (tp *transferPool) next(upload bool, w *flow.Window) *transfer {
+func (tp *transferPool) next(upload bool, w *flowcontrol.Window) *transfer {
 	limit := capacity(w)
 	jobs := tp.sorted(upload, limit)
 	if len(jobs) == 0 {
@@ -145,7 +145,7 @@ func (tp *transferPool) sorted(upload bool, limit int64) []*job {
 }
 
 // capacity returns the bytes of the files that share a transfer.
-func capacity(w *flow.Window) int64 { return transferWindows * w.Size() }
+func capacity(w *flowcontrol.Window) int64 { return transferWindows * w.Size() }
 
 // blockers returns the transfers that a new transfer must follow. Files of equal size follow
 // each other, so a copy finds the content of its original.

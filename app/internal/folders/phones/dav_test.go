@@ -19,8 +19,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"hearth/app/internal/folders/folderrelay"
 	"hearth/app/internal/folders/foldersync"
+	"hearth/app/internal/folders/localrelay"
 	"hearth/internal/testutil/waittest"
 	"hearth/relay/admin"
 )
@@ -103,7 +103,7 @@ func joinSecond(h *home) string {
 	dir := foldersync.Resolve(h.t.TempDir())
 	folder, err := foldersync.Open(h.t.Context(), foldersync.Options{
 		Dir: dir, Data: h.t.TempDir(), Stream: foldersync.StreamName(h.dir), Passphrase: testPassphrase,
-		Relay: folderrelay.LocalRelay(h.data, h.t.TempDir()),
+		Relay: localrelay.LocalRelay(h.data, h.t.TempDir()),
 	})
 	check(h.t, err)
 

@@ -5,8 +5,8 @@ import (
 	"net/netip"
 	"strings"
 
+	"hearth/app/internal/attach"
 	"hearth/app/internal/config"
-	"hearth/app/internal/remote"
 	"hearth/app/internal/server"
 )
 
@@ -23,7 +23,7 @@ func (s *Store) inbound(e endpoint, st status) server.Inbound {
 
 // relayPort returns the port of the running relay, which a flag may have set, or else the saved port.
 func relayPort(data string) uint16 {
-	run, _ := remote.ReadRunFile(data) // nil after an error
+	run, _ := attach.ReadRunFile(data) // nil after an error
 	if run != nil {
 		addr, err := netip.ParseAddrPort(strings.TrimPrefix(run.URL, config.URLPrefix))
 		if err == nil {

@@ -4,15 +4,15 @@ import (
 	"os"
 	"testing"
 
+	"hearth/app/internal/attach"
 	"hearth/app/internal/config"
-	"hearth/app/internal/remote"
 )
 
 // The firewall rule has the ports in use, and the saved ports while nothing runs.
 func TestInbound(t *testing.T) {
 	t.Parallel()
 	running := newHome(t) // both ports are chosen at the start
-	run, err := remote.ReadRunFile(running.data)
+	run, err := attach.ReadRunFile(running.data)
 	check(t, err)
 	program, err := os.Executable()
 	check(t, err)

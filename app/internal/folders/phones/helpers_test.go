@@ -15,8 +15,8 @@ import (
 
 	"hearth/app/internal/apptest"
 	"hearth/app/internal/config"
-	"hearth/app/internal/folders/folderrelay"
 	"hearth/app/internal/folders/foldersync"
+	"hearth/app/internal/folders/localrelay"
 	"hearth/app/internal/server"
 	"hearth/internal/testutil/fasttest"
 	"hearth/internal/testutil/waittest"
@@ -101,7 +101,7 @@ func (h *home) sync(dir, stream string) {
 	folder, err := foldersync.Open(h.t.Context(), foldersync.Options{
 		Dir: dir, Data: h.data, Stream: stream, Create: true, Passphrase: testPassphrase,
 		KDF:   client.KDF{MemoryKiB: 19 << 10, Passes: 2, Lanes: 1},
-		Relay: folderrelay.LocalRelay(h.data, foldersync.StateDir(h.data, dir)),
+		Relay: localrelay.LocalRelay(h.data, foldersync.StateDir(h.data, dir)),
 	})
 	check(h.t, err)
 	_, err = folder.Sync(h.t.Context())

@@ -12,8 +12,8 @@ import (
 	"github.com/dustin/go-humanize"
 	"github.com/dustin/go-humanize/english"
 
-	"hearth/app/internal/folders/folderrelay"
 	"hearth/app/internal/folders/foldersync"
+	"hearth/app/internal/folders/localrelay"
 	"hearth/internal/base/escape"
 )
 
@@ -82,7 +82,7 @@ func (p *page) serveFolders(w http.ResponseWriter, r *request) {
 	}
 
 	render(w, http.StatusOK, "folders", map[string]any{
-		"Computer": folderrelay.DeviceName(p.data)(),
+		"Computer": localrelay.DeviceName(p.data)(),
 		"Folders":  entries,
 		"ReadOnly": r.phone.ReadOnly,
 		"Plain":    !r.secure,

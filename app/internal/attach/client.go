@@ -1,5 +1,5 @@
-// Package remote finds the relay of a data folder and connects to it as its owner.
-package remote
+// Package attach finds the relay of a data folder and connects to it as its owner.
+package attach
 
 import (
 	"bytes"

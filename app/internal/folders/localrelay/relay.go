@@ -1,16 +1,16 @@
-// Package folderrelay connects a synced folder to the relay or link that runs on this computer,
+// Package localrelay connects a synced folder to the relay or link that runs on this computer,
 // also with the owner's rights for a clean-up or a backup.
-package folderrelay
+package localrelay
 
 import (
 	"cmp"
 	"context"
 	"fmt"
 
+	"hearth/app/internal/attach"
 	"hearth/app/internal/config"
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/link"
-	"hearth/app/internal/remote"
 	"hearth/internal/connect/netkit"
 	"hearth/internal/data/appstate"
 	"hearth/relay/admin"
@@ -38,14 +38,14 @@ func pinnedRelay(data, state, relayPin string) (client.Relay, error) {
 	return relay, checkPin(state, cmp.Or(upstream, relayPin), relay)
 }
 
-// runningRelay returns the relay or link that runs on a data folder, and its [remote.RunFile.Upstream].
+// runningRelay returns the relay or link that runs on a data folder, and its [attach.RunFile.Upstream].
 func runningRelay(data string) (relay client.Relay, upstream string, err error) {
-	run, err := remote.ReadRunFile(data)
+	run, err := attach.ReadRunFile(data)
 	if err != nil {
 		return client.Relay{}, "", err
 	}
 	if run == nil {
-		stopped := cmp.Or(remote.RefuseLeftover(data), fmt.Errorf("no relay or link is running on %s", data))
+		stopped := cmp.Or(attach.RefuseLeftover(data), fmt.Errorf("no relay or link is running on %s", data))
 		return client.Relay{}, "", fmt.Errorf("%w: %w", client.ErrUnavailable, stopped)
 	}
 	return client.Relay{URL: run.URL, AccessKey: run.Token}, run.Upstream, nil
@@ -136,7 +136,7 @@ func (f finder) ForFolder(state string) (client.Relay, error) {
 // its settings, or that the linked relay has for this device.
 func DeviceName(data string) func() string {
 	return func() string {
-		run, _ := remote.ReadRunFile(data) // only a label
+		run, _ := attach.ReadRunFile(data) // only a label
 		if run != nil && !run.Link {
 			return run.Name
 		}

@@ -1,4 +1,4 @@
-package folderrelay
+package localrelay
 
 import (
 	"context"

@@ -1,4 +1,4 @@
-package folderrelay
+package localrelay
 
 import (
 	"cmp"
@@ -11,8 +11,8 @@ import (
 	"path/filepath"
 	"strings"
 
+	"hearth/app/internal/attach"
 	"hearth/app/internal/folders/foldersync"
-	"hearth/app/internal/remote"
 	"hearth/internal/base/cause"
 	"hearth/internal/base/durable"
 	"hearth/internal/connect/certs"
@@ -27,7 +27,7 @@ import (
 //
 // A data folder's relay is pinned by its place, so its folders follow a restore that changes its ID.
 // Any relay can take the default port, so that pin has the ID. The pin of a link is its
-// [remote.RunFile.Upstream].
+// [attach.RunFile.Upstream].
 const pinFile = "upstream"
 
 const (
@@ -110,7 +110,7 @@ func checkHasStream(state string, relay client.Relay) error {
 }
 
 // identify returns the ID and the space of the relay at a loopback URL, in the form of a
-// [remote.RunFile.Upstream]. It returns "" for a server that names no relay.
+// [attach.RunFile.Upstream]. It returns "" for a server that names no relay.
 func identify(url string) (string, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), reportTimeout)
 	defer cancel()
@@ -129,7 +129,7 @@ func identify(url string) (string, error) {
 	if status == 0 {
 		return "", fmt.Errorf("%w: %s does not answer", client.ErrUnavailable, url)
 	}
-	return header.Get(remote.UpstreamHeader), nil
+	return header.Get(attach.UpstreamHeader), nil
 }
 
 // UnpinRelay lets [LocalRelay] and [FindRelay] accept the next relay that they find.

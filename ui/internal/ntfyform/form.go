@@ -1,5 +1,5 @@
-// Package phone implements the form that subscribes a phone to alerts through ntfy.
-package phone
+// Package ntfyform implements the form that subscribes a phone to alerts through ntfy.
+package ntfyform
 
 import (
 	"context"

@@ -1,4 +1,4 @@
-package folderrelay
+package localrelay
 
 import (
 	"cmp"
@@ -8,8 +8,8 @@ import (
 	"sync"
 	"time"
 
+	"hearth/app/internal/attach"
 	"hearth/app/internal/folders/foldersync"
-	"hearth/app/internal/remote"
 	"hearth/internal/base/cause"
 	"hearth/relay/admin"
 	"hearth/relay/client"
@@ -44,12 +44,12 @@ func openBackups(ctx context.Context, o foldersync.Options, relayData, stream st
 		return b
 	}
 
-	run, _ := remote.ReadRunFile(relayData) // without the file, this computer has no rights
+	run, _ := attach.ReadRunFile(relayData) // without the file, this computer has no rights
 	if run == nil || run.URL != chosen.URL {
 		return b
 	}
 
-	relay, linked := remote.AttachIfOwner(ctx, relayData)
+	relay, linked := attach.AttachIfOwner(ctx, relayData)
 	if linked != nil && !linked.State.Report.BackedUp.IsZero() {
 		b.report.Made = linked.State.Report.BackedUp.UnixMilli()
 	}

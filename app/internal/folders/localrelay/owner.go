@@ -1,4 +1,4 @@
-package folderrelay
+package localrelay
 
 import (
 	"cmp"
@@ -8,8 +8,8 @@ import (
 	"net/http"
 	"time"
 
+	"hearth/app/internal/attach"
 	"hearth/app/internal/folders/foldersync"
-	"hearth/app/internal/remote"
 	"hearth/relay/admin"
 	"hearth/relay/adminhttp"
 	"hearth/relay/client"
@@ -18,12 +18,12 @@ import (
 // WithCleanup calls do with a clean-up that has the owner's rights of the relay or link that
 // runs on the data folder relayData.
 func WithCleanup(ctx context.Context, o foldersync.Options, relayData string, do func(*foldersync.Cleanup) error) error {
-	owner, run, err := remote.AttachOwner(ctx, relayData)
+	owner, run, err := attach.AttachOwner(ctx, relayData)
 	if err != nil {
 		return err
 	}
 	if owner == nil {
-		stopped := cmp.Or(remote.RefuseLeftover(relayData), fmt.Errorf("no relay is running on %s", relayData))
+		stopped := cmp.Or(attach.RefuseLeftover(relayData), fmt.Errorf("no relay is running on %s", relayData))
 		return fmt.Errorf("%w, and %w", foldersync.ErrNotOwner, stopped)
 	}
 	defer owner.Close()

@@ -1,4 +1,4 @@
-package phone
+package ntfyform
 
 import (
 	"strings"

@@ -1,6 +1,6 @@
-// Package flow is the flow control of folder sync. It adapts the bytes in flight to the speed of
+// Package flowcontrol is the flow control of folder sync. It adapts the bytes in flight to the speed of
 // the connection, and limits the memory of their buffers.
-package flow
+package flowcontrol
 
 import (
 	"context"
