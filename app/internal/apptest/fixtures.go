@@ -19,6 +19,9 @@ type LoginEntry struct {
 // Read returns the stored command.
 func (e *LoginEntry) Read() ([]string, error) { return e.Command, e.Err }
 
+// IsOutdated implements autostart.Entry.
+func (*LoginEntry) IsOutdated() bool { return false }
+
 // Write stores command.
 func (e *LoginEntry) Write(command []string) error { e.Command = command; return e.Err }
 

@@ -20,6 +20,9 @@ type Entry interface {
 	// Write creates or replaces the entry.
 	Write(command []string) error
 
+	// IsOutdated reports whether the entry lacks a setting that Write adds.
+	IsOutdated() bool
+
 	// Remove deletes the entry. A missing entry is not an error.
 	Remove() error
 }
@@ -84,9 +87,7 @@ func (m *Manager) Repair() error {
 		return err
 	}
 
-	agent, isAgent := m.Entry.(launchAgent)
-	outdated := isAgent && agent.isOutdated()
-	if slices.Equal(command, m.Command) && !outdated {
+	if slices.Equal(command, m.Command) && !m.Entry.IsOutdated() {
 		return nil
 	}
 	return m.Set(true)

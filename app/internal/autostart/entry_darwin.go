@@ -4,8 +4,10 @@ import (
 	"path/filepath"
 
 	"github.com/adrg/xdg"
+
+	"hearth/app/internal/autostart/launchagent"
 )
 
 func systemLoginEntry() Entry {
-	return launchAgent{filepath.Join(xdg.Home, "Library", "LaunchAgents", agentLabel+".plist")}
+	return launchagent.New(filepath.Join(xdg.Home, "Library", "LaunchAgents"))
 }

@@ -59,6 +59,8 @@ Terminal=false
 `))
 }
 
+func (desktopEntry) IsOutdated() bool { return false }
+
 func (e desktopEntry) Remove() error { return appstate.Remove(e.path) }
 
 // execQuoted and execUnquoted implement the escaping in "The Exec key" of the Desktop

@@ -60,6 +60,8 @@ func (registryEntry) Write(command []string) error {
 	return deleteValue(approvedKey)
 }
 
+func (registryEntry) IsOutdated() bool { return false }
+
 func (registryEntry) Remove() error { return deleteValue(runKey) }
 
 // deleteValue deletes Hearth's value from a key. A missing key or value is not an error.
