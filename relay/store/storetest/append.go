@@ -10,7 +10,7 @@ import (
 
 // The first batch creates a stream with a new identity. Streams of the same name in
 // different spaces are independent.
-func testCreation(t *testing.T, open Open) {
+func testCreation(t *testing.T, open opener) {
 	s := start(t, open)
 	ref := named("notes")
 	s.wantNoStream(t, ref)
@@ -38,18 +38,18 @@ func testCreation(t *testing.T, open Open) {
 }
 
 // A batch with an identity is written only to that stream and does not create one.
-func testIdentity(t *testing.T, open Open) {
+func testIdentity(t *testing.T, open opener) {
 	s := start(t, open)
 	ref := named("notes")
 	withID := batch(1, "a")
 	withID.Stream = &protocol.Identity{1}
 	_, err := s.tryWrite(t, ref, withID)
-	wantError(t, err, &store.NotFoundError{Ref: ref})
+	wantEqualError(t, err, &store.NotFoundError{Ref: ref})
 	s.wantNoStream(t, ref)
 
 	id := s.write(t, ref, batch(1, "a")).Stream
 	_, err = s.tryWrite(t, ref, withID)
-	wantError(t, err, &store.ReplacedError{Ref: ref, Sent: *withID.Stream, Now: id})
+	wantEqualError(t, err, &store.ReplacedError{Ref: ref, Sent: *withID.Stream, Now: id})
 	withID.Stream = &id
 	s.write(t, ref, withID)
 	equal(t, "entries", []string{"a", "a"}, texts(s.readAll(t, ref, noLimit)))
@@ -57,7 +57,7 @@ func testIdentity(t *testing.T, open Open) {
 
 // A batch with a first position is written only there. With an identity and position 1,
 // it creates a copy of a stream.
-func testFirstPosition(t *testing.T, open Open) {
+func testFirstPosition(t *testing.T, open opener) {
 	s := start(t, open)
 	at := func(first uint64, id *protocol.Identity, entries ...string) protocol.Batch {
 		b := batch(1, entries...)
@@ -67,9 +67,9 @@ func testFirstPosition(t *testing.T, open Open) {
 	ref := named("notes")
 	for _, first := range []uint64{0, 2, math.MaxUint64} {
 		_, err := s.tryWrite(t, ref, at(first, nil, "a"))
-		wantError(t, err, &store.OutOfPlaceError{Ref: ref, First: first})
+		wantEqualError(t, err, &store.OutOfPlaceError{Ref: ref, First: first})
 		_, err = s.tryWrite(t, ref, at(first, &protocol.Identity{1}, "a"))
-		wantError(t, err, &store.NotFoundError{Ref: ref})
+		wantEqualError(t, err, &store.NotFoundError{Ref: ref})
 	}
 	s.wantNoStream(t, ref)
 
@@ -77,7 +77,7 @@ func testFirstPosition(t *testing.T, open Open) {
 	s.write(t, ref, at(3, nil, "c"))
 	for _, first := range []uint64{0, 1, 3, 5, math.MaxUint64} {
 		_, err := s.tryWrite(t, ref, at(first, nil, "d"))
-		wantError(t, err, &store.OutOfPlaceError{Ref: ref, First: first, Head: 3})
+		wantEqualError(t, err, &store.OutOfPlaceError{Ref: ref, First: first, Head: 3})
 	}
 	equal(t, "entries", []string{"a", "b", "c"}, texts(s.readAll(t, ref, noLimit)))
 
@@ -92,7 +92,7 @@ func testFirstPosition(t *testing.T, open Open) {
 }
 
 // The epoch never decreases, and entries keep their epoch.
-func testEpoch(t *testing.T, open Open) {
+func testEpoch(t *testing.T, open opener) {
 	s := start(t, open)
 	ref := named("notes")
 	want := []uint32{0, 0, 7, 7, math.MaxUint32}
@@ -107,7 +107,7 @@ func testEpoch(t *testing.T, open Open) {
 				continue
 			}
 			_, err := s.tryWrite(t, ref, batch(lower, "never"))
-			wantError(t, err, &store.EpochBehindError{Ref: ref, Batch: lower, Epoch: epoch})
+			wantEqualError(t, err, &store.EpochBehindError{Ref: ref, Batch: lower, Epoch: epoch})
 		}
 		equal(t, "page epoch", epoch, s.page(t, store.Read{Ref: ref, Entries: 1, Bytes: 1}).Epoch)
 	}
@@ -117,7 +117,7 @@ func testEpoch(t *testing.T, open Open) {
 }
 
 // Links match the protocol's hash chain for any entry and page size.
-func testHashChain(t *testing.T, open Open) {
+func testHashChain(t *testing.T, open opener) {
 	s := start(t, open)
 	ref := named("notes")
 	var want []string

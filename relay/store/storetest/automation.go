@@ -24,7 +24,7 @@ func wantRefusedUpdate[E error](t testing.TB, s *testStore, r store.Reaction, wa
 	t.Helper()
 	before := s.automations(t, r.Ref)
 	done, err := s.React(t.Context(), r)
-	wantError(t, err, want)
+	wantEqualError(t, err, want)
 	equal(t, "result of a refused update", store.Reacted{}, done)
 	equal(t, "state after a refused update", before, s.automations(t, r.Ref))
 }
@@ -96,19 +96,19 @@ func install(ref store.Ref, rule string) store.Reaction {
 
 // startWithRules opens a store with a stream of three events, and rules that have
 // evaluated the first.
-func startWithRules(t testing.TB, open Open, rules ...string) (*testStore, store.Ref) {
+func startWithRules(t testing.TB, open opener, rules ...string) (*testStore, store.Ref) {
 	t.Helper()
 	s, ref := start(t, open), named("orders")
 	s.publish(t, publishTo(ref, newEvent("a", "first"), newEvent("b"), newEvent("c")))
 	for _, rule := range rules {
 		s.react(t, install(ref, rule))
-		s.react(t, store.Reaction{Ref: ref, Rules: []store.RuleProgress{{Rule: rule, Now: initialProgress}}})
+		s.react(t, store.Reaction{Ref: ref, Rules: []store.RuleProgress{{Rule: rule, Now: firstProgress}}})
 	}
 	return s, ref
 }
 
-// initialProgress is the progress of a rule that has evaluated one event.
-var initialProgress = store.Progress{Cursor: 1, Definition: "d"}
+// firstProgress is the progress of a rule that has evaluated one event.
+var firstProgress = store.Progress{Cursor: 1, Definition: "d"}
 
 // automationEvent returns an event of the system actor with an optional ID.
 func automationEvent(ref store.Ref, text string, id ...string) store.Fact {
@@ -119,8 +119,8 @@ func automationEvent(ref store.Ref, text string, id ...string) store.Fact {
 	}
 }
 
-// newRun returns a pending, ordered run.
-func newRun(rule, id string, seq uint64) store.RuleRun {
+// newRuleRun returns a pending, ordered run.
+func newRuleRun(rule, id string, seq uint64) store.RuleRun {
 	return store.RuleRun{
 		ID: id, Rule: rule, ScopeKey: `["auth"]`, Scope: []byte(`{"service":"auth"}`), FiredSeq: seq, Matched: []uint64{1, seq},
 		Chain: "first", Depth: 2, Ordered: true, Active: new(seq%2 == 1), CausedAt: time.UnixMicro(7).UTC(),
@@ -129,17 +129,17 @@ func newRun(rule, id string, seq uint64) store.RuleRun {
 
 // All parts of an update are stored together and survive a restart. Each event keeps its
 // own origin and chain.
-func testReact(t *testing.T, open Open) {
+func testReact(t *testing.T, open opener) {
 	s, ref := startWithRules(t, open, "alarm")
 	before := s.publishedHeads()
 	in := automationEvent(ref, "fired")
 	in.Chain = "first"
 	moved := store.Progress{InStep: true, Generation: 3, Definition: "e", SilentThrough: 2}
-	run := newRun("alarm", "fir_1", 2)
+	run := newRuleRun("alarm", "fir_1", 2)
 	done := s.react(t, store.Reaction{
 		Ref:    ref,
 		Stream: &store.StreamProgress{Was: 0, Now: 3},
-		Rules: []store.RuleProgress{{Rule: "alarm", Was: initialProgress, Now: moved, States: []store.ScopeState{
+		Rules: []store.RuleProgress{{Rule: "alarm", Was: firstProgress, Now: moved, States: []store.ScopeState{
 			{Scope: `["auth"]`, State: []byte(`{"a":1}`), Deadline: baseTime}, {Scope: `[]`, State: []byte(`{}`)},
 		}}},
 		NewRuns:     []store.RuleRun{run},
@@ -186,10 +186,10 @@ func testReact(t *testing.T, open Open) {
 
 // An update with a failed precondition is refused entirely, and the error names the
 // cause.
-func testReactStale(t *testing.T, open Open) {
+func testReactStale(t *testing.T, open opener) {
 	s, ref := startWithRules(t, open, "alarm")
 	s.react(t, store.Reaction{
-		Ref: ref, Stream: &store.StreamProgress{Now: 2}, NewRuns: []store.RuleRun{newRun("alarm", "fir_1", 2), newRun("alarm", "fir_2", 3)},
+		Ref: ref, Stream: &store.StreamProgress{Now: 2}, NewRuns: []store.RuleRun{newRuleRun("alarm", "fir_1", 2), newRuleRun("alarm", "fir_2", 3)},
 		DeadLetters: []store.DeadLetter{{Rule: "alarm", Seq: 1, Error: "e"}},
 		Schedule:    &store.ScheduleChange{Name: "daily", Spec: []byte("{}"), Tick: baseTime},
 	})
@@ -197,7 +197,7 @@ func testReactStale(t *testing.T, open Open) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	ahead := initialProgress
+	ahead := firstProgress
 	ahead.Cursor = 2
 	stale := func(what, name string) refusalCheck {
 		return refusedWith(s, &store.StaleError{Ref: ref, What: what, Name: name})
@@ -213,9 +213,9 @@ func testReactStale(t *testing.T, open Open) {
 		{"stale rule cursor", func(r *store.Reaction) {
 			r.Rules = []store.RuleProgress{{Rule: "alarm", Was: ahead, Now: ahead}}
 		}, stale("rule", "alarm")},
-		{"progress exists", func(r *store.Reaction) { r.Rules = []store.RuleProgress{{Rule: "alarm", Now: initialProgress}} }, stale("rule", "alarm")},
+		{"progress exists", func(r *store.Reaction) { r.Rules = []store.RuleProgress{{Rule: "alarm", Now: firstProgress}} }, stale("rule", "alarm")},
 		{
-			"progress of unknown rule", func(r *store.Reaction) { r.Rules = []store.RuleProgress{{Rule: "none", Now: initialProgress}} },
+			"progress of unknown rule", func(r *store.Reaction) { r.Rules = []store.RuleProgress{{Rule: "none", Now: firstProgress}} },
 			refusedWith(s, &store.UnknownRuleError{Space: ref.Space, Name: "none"}),
 		},
 		{"version exists", func(r *store.Reaction) { r.Rule = &store.Rule{Name: "alarm", Version: 1, Spec: []byte("{}")} }, stale("rule", "alarm")},
@@ -223,9 +223,9 @@ func testReactStale(t *testing.T, open Open) {
 		{"archive unknown rule", func(r *store.Reaction) {
 			r.Rule = &store.Rule{Name: "none", Version: 1, Spec: []byte("{}"), Archived: true}
 		}, refusedWith(s, &store.UnknownRuleError{Space: ref.Space, Name: "none"})},
-		{"run exists", func(r *store.Reaction) { r.NewRuns = []store.RuleRun{newRun("alarm", "fir_1", 3)} }, stale("run", "fir_1")},
+		{"run exists", func(r *store.Reaction) { r.NewRuns = []store.RuleRun{newRuleRun("alarm", "fir_1", 3)} }, stale("run", "fir_1")},
 		{
-			"run of unknown rule", func(r *store.Reaction) { r.NewRuns = []store.RuleRun{newRun("none", "fir_3", 3)} },
+			"run of unknown rule", func(r *store.Reaction) { r.NewRuns = []store.RuleRun{newRuleRun("none", "fir_3", 3)} },
 			refusedWith(s, &store.UnknownRuleError{Space: ref.Space, Name: "none"}),
 		},
 		{"stale run epoch", func(r *store.Reaction) {
@@ -251,10 +251,10 @@ func testReactStale(t *testing.T, open Open) {
 		// Include valid changes, none of which may be applied.
 		r := store.Reaction{
 			Ref: ref, Revision: revision, Stream: &store.StreamProgress{Was: 2, Now: 3},
-			Rules: []store.RuleProgress{{Rule: "alarm", Was: initialProgress, Now: store.Progress{InStep: true, Definition: "e"}, States: []store.ScopeState{
+			Rules: []store.RuleProgress{{Rule: "alarm", Was: firstProgress, Now: store.Progress{InStep: true, Definition: "e"}, States: []store.ScopeState{
 				{Scope: "[]", State: []byte("{}")},
 			}}},
-			NewRuns:     []store.RuleRun{newRun("alarm", "fir_7", 3)},
+			NewRuns:     []store.RuleRun{newRuleRun("alarm", "fir_7", 3)},
 			DeadLetters: []store.DeadLetter{{Rule: "alarm", Seq: 2, Error: "e"}},
 			Rule:        &store.Rule{Name: "new", Version: 1, Spec: []byte("{}")},
 			Schedule:    &store.ScheduleChange{Name: "weekly", Spec: []byte("{}"), Tick: baseTime},
@@ -273,7 +273,7 @@ func testReactStale(t *testing.T, open Open) {
 }
 
 // An update with a command runs once. Its result is saved, but a StaleError is not.
-func testReactCommand(t *testing.T, open Open) {
+func testReactCommand(t *testing.T, open opener) {
 	s, ref := startWithRules(t, open)
 	command := store.Command{Space: ref.Space, Actor: "user:local", Stream: ref.Name, ID: "cmd_1"}
 	r := store.Reaction{

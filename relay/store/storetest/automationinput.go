@@ -8,12 +8,12 @@ import (
 )
 
 // Only per-stream state needs an existing stream. Events create the stream.
-func testReactWithoutStream(t *testing.T, open Open) {
+func testReactWithoutStream(t *testing.T, open opener) {
 	s := start(t, open)
 	ref, other := named("nowhere"), named("notes")
 	equal(t, "state of a missing stream", automationState{}, s.automations(t, ref))
 	wantRefusedUpdate(t, s, store.Reaction{Ref: ref, Stream: &store.StreamProgress{Now: 1}}, &store.NotFoundError{Ref: ref})
-	wantRefusedUpdate(t, s, store.Reaction{Ref: ref, NewRuns: []store.RuleRun{newRun("alarm", "fir_1", 1)}}, &store.NotFoundError{Ref: ref})
+	wantRefusedUpdate(t, s, store.Reaction{Ref: ref, NewRuns: []store.RuleRun{newRuleRun("alarm", "fir_1", 1)}}, &store.NotFoundError{Ref: ref})
 	s.react(t, install(ref, "alarm"))
 	s.wantNoStream(t, ref)
 	r := install(ref, "other")
@@ -23,13 +23,13 @@ func testReactWithoutStream(t *testing.T, open Open) {
 	}
 	s.write(t, other, batch(0, "opaque"))
 	_, err := s.React(t.Context(), store.Reaction{Ref: other, Facts: []store.Fact{automationEvent(other, "a")}})
-	wantError(t, err, &store.WrongKindError{Ref: other, Kind: store.Entries})
+	wantEqualError(t, err, &store.WrongKindError{Ref: other, Kind: store.Entries})
 	nothing := s.react(t, store.Reaction{Ref: ref})
 	equal(t, "empty update", store.Reacted{At: nothing.At, Stream: s.stream(t, ref).Identity}, nothing)
 }
 
 // Invalid updates are rejected and change nothing.
-func testReactMalformed(t *testing.T, open Open) {
+func testReactMalformed(t *testing.T, open opener) {
 	s, ref := startWithRules(t, open, "alarm")
 	long := strings.Repeat("x", store.MaxRunText+1)
 	before := s.automations(t, ref)
@@ -39,19 +39,19 @@ func testReactMalformed(t *testing.T, open Open) {
 		"rule without name":        {Rule: &store.Rule{Version: 1, Spec: []byte("{}")}},
 		"rule without spec":        {Rule: &store.Rule{Name: "a", Version: 1}},
 		"rule too large":           {Rule: &store.Rule{Name: "a", Version: 1, Spec: make([]byte, store.MaxSpec+1)}},
-		"no definition":            {Rules: []store.RuleProgress{{Rule: "alarm", Was: initialProgress}}},
-		"duplicate rule":           {Rules: []store.RuleProgress{{Rule: "alarm", Was: initialProgress, Now: initialProgress}, {Rule: "alarm", Was: initialProgress, Now: initialProgress}}},
-		"rule cursor past head":    {Rules: []store.RuleProgress{{Rule: "alarm", Was: initialProgress, Now: store.Progress{Cursor: 4, Definition: "d"}}}},
-		"rule cursor decreases":    {Rules: []store.RuleProgress{{Rule: "alarm", Was: initialProgress, Now: store.Progress{Definition: "d"}}}},
+		"no definition":            {Rules: []store.RuleProgress{{Rule: "alarm", Was: firstProgress}}},
+		"duplicate rule":           {Rules: []store.RuleProgress{{Rule: "alarm", Was: firstProgress, Now: firstProgress}, {Rule: "alarm", Was: firstProgress, Now: firstProgress}}},
+		"rule cursor past head":    {Rules: []store.RuleProgress{{Rule: "alarm", Was: firstProgress, Now: store.Progress{Cursor: 4, Definition: "d"}}}},
+		"rule cursor decreases":    {Rules: []store.RuleProgress{{Rule: "alarm", Was: firstProgress, Now: store.Progress{Definition: "d"}}}},
 		"stream cursor past head":  {Stream: &store.StreamProgress{Now: 4}},
-		"empty scope":              {Rules: []store.RuleProgress{{Rule: "alarm", Was: initialProgress, Now: initialProgress, States: []store.ScopeState{{State: []byte("{}")}}}}},
+		"empty scope":              {Rules: []store.RuleProgress{{Rule: "alarm", Was: firstProgress, Now: firstProgress, States: []store.ScopeState{{State: []byte("{}")}}}}},
 		"new run is running":       {NewRuns: []store.RuleRun{{ID: "a", Rule: "alarm", ScopeKey: "[]", Scope: []byte("{}"), FiredSeq: 1, Status: store.Running}}},
 		"run without position":     {NewRuns: []store.RuleRun{{ID: "a", Rule: "alarm", ScopeKey: "[]", Scope: []byte("{}")}}},
-		"duplicate run":            {NewRuns: []store.RuleRun{newRun("alarm", "a", 1), newRun("alarm", "a", 1)}},
+		"duplicate run":            {NewRuns: []store.RuleRun{newRuleRun("alarm", "a", 1), newRuleRun("alarm", "a", 1)}},
 		"error too long":           {DeadLetters: []store.DeadLetter{{Rule: "alarm", Seq: 1, Error: long}}},
 		"dead letter with run ID":  {DeadLetters: []store.DeadLetter{{Rule: "alarm", Seq: 1, RunID: "a"}}},
 		"update and drop schedule": {Schedule: &store.ScheduleChange{Name: "a", Spec: []byte("{}"), Drop: true}},
-		"update too large":         {Rules: []store.RuleProgress{{Rule: "alarm", Was: initialProgress, Now: initialProgress, States: []store.ScopeState{{Scope: "[]", State: make([]byte, store.MaxReaction)}}}}},
+		"update too large":         {Rules: []store.RuleProgress{{Rule: "alarm", Was: firstProgress, Now: firstProgress, States: []store.ScopeState{{Scope: "[]", State: make([]byte, store.MaxReaction)}}}}},
 	} {
 		r.Ref = ref
 		if done, err := s.React(t.Context(), r); err == nil {

@@ -13,7 +13,7 @@ import (
 )
 
 // A write that is cancelled before it starts stores nothing.
-func testCancelled(t *testing.T, open Open) {
+func testCancelled(t *testing.T, open opener) {
 	s := start(t, open)
 	ref := named("notes")
 	cancelled, cancel := context.WithCancel(t.Context())
@@ -46,7 +46,7 @@ func testCancelled(t *testing.T, open Open) {
 }
 
 // A closed store returns ErrClosed.
-func testClosed(t *testing.T, open Open) {
+func testClosed(t *testing.T, open opener) {
 	s := start(t, open)
 	ref := named("notes")
 	s.write(t, ref, batch(1, "a"))
@@ -76,7 +76,7 @@ func testClosed(t *testing.T, open Open) {
 }
 
 // Closing during writes keeps exactly the acknowledged batches.
-func testCloseDuringWrites(t *testing.T, open Open) {
+func testCloseDuringWrites(t *testing.T, open opener) {
 	needtest.Long(t, "slow")
 	for range 5 {
 		s := start(t, open)
@@ -112,7 +112,7 @@ func testCloseDuringWrites(t *testing.T, open Open) {
 }
 
 // A closed store is a single file that holds all data.
-func testReopen(t *testing.T, open Open) {
+func testReopen(t *testing.T, open opener) {
 	s := start(t, open)
 	want := make(map[store.Ref]int)
 	for round := range 4 {

@@ -10,7 +10,7 @@ import (
 )
 
 // A command runs once. Later copies get the saved result, regardless of their content.
-func testCommands(t *testing.T, open Open) {
+func testCommands(t *testing.T, open opener) {
 	s := start(t, open)
 	ref := named("orders")
 	request := func(c store.Command, e store.Event) store.Publish {
@@ -75,7 +75,7 @@ func testCommands(t *testing.T, open Open) {
 	p := request(later, newEvent("d", "first"))
 	p.Chain = "first"
 	_, err = s.Publish(t.Context(), p)
-	wantError(t, err, &store.UnknownChainError{Ref: ref, ID: "first"})
+	wantEqualError(t, err, &store.UnknownChainError{Ref: ref, ID: "first"})
 	p.Chain = ""
 	if done := s.publish(t, p); done.Earlier != nil || done.First != 4 {
 		t.Errorf("retry after a refusal: got %+v, want position 4", done)
@@ -92,7 +92,7 @@ func testCommands(t *testing.T, open Open) {
 
 // Concurrent copies of a command run at most once and get the same result, even if some
 // save a rejection.
-func testRacingCommands(t *testing.T, open Open) {
+func testRacingCommands(t *testing.T, open opener) {
 	s := start(t, open)
 	ref := named("orders")
 	for round := range 10 {
@@ -135,7 +135,7 @@ func testRacingCommands(t *testing.T, open Open) {
 }
 
 // Types are per space, durable, replaceable, deletable and limited in number.
-func testTypes(t *testing.T, open Open) {
+func testTypes(t *testing.T, open opener) {
 	s := start(t, open)
 	names := func(space string) (all []string) {
 		t.Helper()
@@ -163,9 +163,9 @@ func testTypes(t *testing.T, open Open) {
 	put("default", "b", "false")
 	put("other", "a", `{"type":"object"}`)
 	err := s.DropType(t.Context(), "default", "c")
-	wantError(t, err, &store.UnknownTypeError{Space: "default", Name: "c"})
+	wantEqualError(t, err, &store.UnknownTypeError{Space: "default", Name: "c"})
 	err = s.DropType(t.Context(), "none", "a")
-	wantError(t, err, &store.UnknownTypeError{Space: "none", Name: "a"})
+	wantEqualError(t, err, &store.UnknownTypeError{Space: "none", Name: "a"})
 	for range 2 {
 		equal(t, "types", []string{"atrue", "bfalse"}, names("default"))
 		equal(t, "types of another space", []string{`a{"type":"object"}`}, names("other"))
@@ -182,7 +182,7 @@ func testTypes(t *testing.T, open Open) {
 	}
 	wg.Wait()
 	err = s.PutType(t.Context(), store.Type{Space: "default", Name: "one more", Schema: []byte("true")})
-	wantError(t, err, &store.TooManyTypesError{Space: "default"})
+	wantEqualError(t, err, &store.TooManyTypesError{Space: "default"})
 	put("default", "a", "false")
 	put("third", "a", "true")
 	equal(t, "types at the limit", store.MaxTypes, len(names("default")))

@@ -28,13 +28,13 @@ func concurrently(f func(worker int)) {
 }
 
 // Concurrent batches are stored contiguously at the positions that Append returns.
-func testRacingWriters(t *testing.T, open Open) {
+func testRacingWriters(t *testing.T, open opener) {
 	for _, streams := range []int{1, 5, workers} {
 		t.Run(fmt.Sprint(streams), func(t *testing.T) { testRace(t, open, streams) })
 	}
 }
 
-func testRace(t *testing.T, open Open, streams int) {
+func testRace(t *testing.T, open opener, streams int) {
 	const rounds = 20
 	s := start(t, open)
 	placed := make([]map[uint64]string, streams) // expected data by position
@@ -104,7 +104,7 @@ func isEpochBehind(err error) bool {
 }
 
 // Exactly one of several concurrent writes to position 1 succeeds.
-func testRacingCreation(t *testing.T, open Open) {
+func testRacingCreation(t *testing.T, open opener) {
 	s := start(t, open)
 	for round := range 10 {
 		ref := named(fmt.Sprint("new", round))

@@ -29,7 +29,7 @@ func writeMixedBatches(t testing.TB, s *testStore, ref store.Ref) (protocol.Iden
 }
 
 // A valid cursor returns the entries after it. An invalid one returns a specific error.
-func testCursor(t *testing.T, open Open) {
+func testCursor(t *testing.T, open opener) {
 	s := start(t, open)
 	ref := named("notes")
 	id, entries := writeMixedBatches(t, s, ref)
@@ -41,12 +41,16 @@ func testCursor(t *testing.T, open Open) {
 		return entries[seq-1].Link
 	}
 	other := protocol.Identity{1}
-	replaced := func(t *testing.T, err error) { wantError(t, err, &store.ReplacedError{Ref: ref, Sent: other, Now: id}) }
+	replaced := func(t *testing.T, err error) {
+		wantEqualError(t, err, &store.ReplacedError{Ref: ref, Sent: other, Now: id})
+	}
 	diverged := func(seq uint64) func(*testing.T, error) {
-		return func(t *testing.T, err error) { wantError(t, err, &store.DivergedError{Ref: ref, Seq: seq}) }
+		return func(t *testing.T, err error) { wantEqualError(t, err, &store.DivergedError{Ref: ref, Seq: seq}) }
 	}
 	ahead := func(seq uint64) func(*testing.T, error) {
-		return func(t *testing.T, err error) { wantError(t, err, &store.AheadError{Ref: ref, Seq: seq, Head: head}) }
+		return func(t *testing.T, err error) {
+			wantEqualError(t, err, &store.AheadError{Ref: ref, Seq: seq, Head: head})
+		}
 	}
 	check := func(t *testing.T) {
 		for _, c := range []struct {
@@ -85,7 +89,7 @@ func testCursor(t *testing.T, open Open) {
 			})
 		}
 		_, err := s.Page(t.Context(), store.Read{Ref: named("none"), After: &protocol.Cursor{Stream: id}, Entries: 1, Bytes: 1})
-		wantError(t, err, &store.NotFoundError{Ref: named("none")})
+		wantEqualError(t, err, &store.NotFoundError{Ref: named("none")})
 	}
 	check(t)
 	s.reopen(t)
@@ -93,7 +97,7 @@ func testCursor(t *testing.T, open Open) {
 }
 
 // Pages are consistent for every start position and page size.
-func testCursorEverywhere(t *testing.T, open Open) {
+func testCursorEverywhere(t *testing.T, open opener) {
 	s := start(t, open)
 	ref := named("notes")
 	id, entries := writeMixedBatches(t, s, ref)
@@ -112,13 +116,13 @@ func testCursorEverywhere(t *testing.T, open Open) {
 		wrong := cursor
 		wrong.Link[31] ^= 1
 		_, err := s.Page(t.Context(), store.Read{Ref: ref, After: &wrong, Entries: 1, Bytes: noLimit})
-		wantError(t, err, &store.DivergedError{Ref: ref, Seq: wrong.Seq})
+		wantEqualError(t, err, &store.DivergedError{Ref: ref, Seq: wrong.Seq})
 	}
 }
 
 // Reading after a position equals reading after its cursor. Every page, even an empty
 // one, returns its end cursor.
-func testReadAfterPosition(t *testing.T, open Open) {
+func testReadAfterPosition(t *testing.T, open opener) {
 	needtest.Long(t, "slow")
 	s := start(t, open)
 	ref := named("notes")
@@ -147,7 +151,7 @@ func testReadAfterPosition(t *testing.T, open Open) {
 		}
 		for _, seq := range []uint64{head + 1, 1 << 63} {
 			_, err := s.Page(t.Context(), store.Read{Ref: ref, Behind: seq, Entries: 1, Bytes: 1})
-			wantError(t, err, &store.AheadError{Ref: ref, Seq: seq, Head: head})
+			wantEqualError(t, err, &store.AheadError{Ref: ref, Seq: seq, Head: head})
 		}
 	}
 	check()

@@ -9,10 +9,10 @@ import (
 
 // Dead letters of runs and events exist until they are resolved. Their numbers are never
 // reused.
-func testDeadLetters(t *testing.T, open Open) {
+func testDeadLetters(t *testing.T, open opener) {
 	s, ref := startWithRules(t, open, "a", "b")
 	s.react(t, store.Reaction{
-		Ref: ref, NewRuns: []store.RuleRun{newRun("a", "fir_1", 2)},
+		Ref: ref, NewRuns: []store.RuleRun{newRuleRun("a", "fir_1", 2)},
 		DeadLetters: []store.DeadLetter{{Rule: "a", Seq: 1, Error: "first"}, {Rule: "b", Seq: 2, Error: "second"}},
 	})
 	list := func(f store.DeadLetterFilter, limit int) (list []store.DeadLetter) {

@@ -16,7 +16,7 @@ func sealed(text string) string { return "S\x01" + text }
 func lock(text string) string { return "L\x01" + text }
 
 // Only an exact repeat of a fully sealed batch is deduplicated.
-func testRepeat(t *testing.T, open Open) {
+func testRepeat(t *testing.T, open opener) {
 	// Each case starts with these batches.
 	stored := []protocol.Batch{
 		batch(1, sealed("a"), sealed("b"), lock("c")),
@@ -97,7 +97,7 @@ func testRepeat(t *testing.T, open Open) {
 }
 
 // Small and large batches are deduplicated after a restart.
-func testRepeatAfterRestart(t *testing.T, open Open) {
+func testRepeatAfterRestart(t *testing.T, open opener) {
 	needtest.Long(t, "slow")
 	s := start(t, open)
 	ref := named("notes")
@@ -124,7 +124,7 @@ func testRepeatAfterRestart(t *testing.T, open Open) {
 }
 
 // Exactly one of several concurrent copies of a batch is written.
-func testRacingRepeats(t *testing.T, open Open) {
+func testRacingRepeats(t *testing.T, open opener) {
 	s := start(t, open)
 	ref := named("notes")
 	for round := range 10 {

@@ -71,7 +71,7 @@ func eventTexts(t testing.TB, list []store.Envelope) (all []string) {
 }
 
 // Events are written in order as one batch, keep their origin, and can be found by ID.
-func testEvents(t *testing.T, open Open) {
+func testEvents(t *testing.T, open opener) {
 	s := start(t, open)
 	ref := named("orders")
 	one := s.publish(t, publishTo(ref, newEvent("a")))
@@ -93,7 +93,7 @@ func testEvents(t *testing.T, open Open) {
 			}
 		}
 		_, err := s.Find(t.Context(), ref, "none")
-		wantError(t, err, &store.NotFoundError{Ref: ref, ID: "none"})
+		wantEqualError(t, err, &store.NotFoundError{Ref: ref, ID: "none"})
 	}
 	check()
 	equal(t, "client ID", "order-7", three.Events[1].ID)
@@ -121,7 +121,7 @@ func testEvents(t *testing.T, open Open) {
 
 // The first event with an ID wins: within a request, across requests and after a restart.
 // The other events of a request are still written.
-func testEventIDs(t *testing.T, open Open) {
+func testEventIDs(t *testing.T, open opener) {
 	s := start(t, open)
 	ref := named("orders")
 	long := strings.Repeat("\x01", store.MaxID)
@@ -158,7 +158,7 @@ func testEventIDs(t *testing.T, open Open) {
 
 // Client IDs in the generated format work at any position and never collide with
 // generated IDs.
-func testGeneratedIDFormat(t *testing.T, open Open) {
+func testGeneratedIDFormat(t *testing.T, open opener) {
 	s := start(t, open)
 	ref := named("orders")
 	generated := s.publish(t, publishTo(ref, newEvent("a"))).Events[0].ID
@@ -181,11 +181,11 @@ func testGeneratedIDFormat(t *testing.T, open Open) {
 		}
 	}
 	_, err := s.Find(t.Context(), ref, ahead(6))
-	wantError(t, err, &store.NotFoundError{Ref: ref, ID: ahead(6)})
+	wantEqualError(t, err, &store.NotFoundError{Ref: ref, ID: ahead(6)})
 }
 
 // Concurrent requests with the same IDs write each ID once.
-func testRacingEvents(t *testing.T, open Open) {
+func testRacingEvents(t *testing.T, open opener) {
 	s := start(t, open)
 	ref := named("orders")
 	for round := range 10 {
@@ -219,7 +219,7 @@ func testRacingEvents(t *testing.T, open Open) {
 }
 
 // A chain is identified by its first event.
-func testCorrelationChains(t *testing.T, open Open) {
+func testCorrelationChains(t *testing.T, open opener) {
 	s := start(t, open)
 	ref := named("orders")
 	in := func(chain string, events ...store.Event) store.Publish {
@@ -228,7 +228,7 @@ func testCorrelationChains(t *testing.T, open Open) {
 		return p
 	}
 	_, err := s.Publish(t.Context(), in("a", newEvent("1", "a")))
-	wantError(t, err, &store.UnknownChainError{Ref: ref, ID: "a"})
+	wantEqualError(t, err, &store.UnknownChainError{Ref: ref, ID: "a"})
 	s.wantNoStream(t, ref)
 
 	s.publish(t, publishTo(ref, newEvent("1", "a")))
@@ -238,9 +238,9 @@ func testCorrelationChains(t *testing.T, open Open) {
 	s.reopen(t)
 	s.publish(t, in(generated, newEvent("6")))
 	_, err = s.Publish(t.Context(), in("b", newEvent("7")))
-	wantError(t, err, &store.NotFirstError{Ref: ref, ID: "b", Chain: "a"})
+	wantEqualError(t, err, &store.NotFirstError{Ref: ref, ID: "b", Chain: "a"})
 	_, err = s.Publish(t.Context(), in("none", newEvent("7")))
-	wantError(t, err, &store.UnknownChainError{Ref: ref, ID: "none"})
+	wantEqualError(t, err, &store.UnknownChainError{Ref: ref, ID: "none"})
 	var chains []string
 	for _, e := range s.envelopes(t, ref) {
 		chain, err := store.Text(e.CorrelationID)
@@ -253,16 +253,16 @@ func testCorrelationChains(t *testing.T, open Open) {
 }
 
 // The first write decides a stream's kind.
-func testKind(t *testing.T, open Open) {
+func testKind(t *testing.T, open opener) {
 	s := start(t, open)
 	notes, orders := named("notes"), named("orders")
 	s.write(t, notes, batch(0, "a"))
 	s.publish(t, publishTo(orders, newEvent("a")))
 	for range 2 {
 		_, err := s.tryWrite(t, orders, batch(0, "b"))
-		wantError(t, err, &store.WrongKindError{Ref: orders, Kind: store.Events})
+		wantEqualError(t, err, &store.WrongKindError{Ref: orders, Kind: store.Events})
 		_, err = s.Publish(t.Context(), publishTo(notes, newEvent("b")))
-		wantError(t, err, &store.WrongKindError{Ref: notes, Kind: store.Entries})
+		wantEqualError(t, err, &store.WrongKindError{Ref: notes, Kind: store.Entries})
 		p := s.page(t, store.Read{Ref: orders, Entries: noLimit, Bytes: noLimit})
 		equal(t, "kind", store.Events, p.Kind)
 		equal(t, "entries", []string{"a"}, texts(s.readAll(t, notes, noLimit)))
@@ -270,13 +270,13 @@ func testKind(t *testing.T, open Open) {
 		s.reopen(t)
 	}
 	_, err := s.Find(t.Context(), notes, "a")
-	wantError(t, err, &store.NotFoundError{Ref: notes, ID: "a"})
+	wantEqualError(t, err, &store.NotFoundError{Ref: notes, ID: "a"})
 	_, err = s.Find(t.Context(), named("none"), "a")
-	wantError(t, err, &store.NotFoundError{Ref: named("none")})
+	wantEqualError(t, err, &store.NotFoundError{Ref: named("none")})
 }
 
 // A large request becomes visible atomically and is deduplicated like a small one.
-func testLargePublication(t *testing.T, open Open) {
+func testLargePublication(t *testing.T, open opener) {
 	needtest.Long(t, "slow")
 	s := start(t, open)
 	ref := named("orders")
@@ -312,7 +312,7 @@ func testLargePublication(t *testing.T, open Open) {
 }
 
 // Requests that would produce unreadable envelopes are rejected.
-func testMalformedEvents(t *testing.T, open Open) {
+func testMalformedEvents(t *testing.T, open opener) {
 	s := start(t, open)
 	ref := named("orders")
 	for name, change := range map[string]func(p *store.Publish){

@@ -29,7 +29,7 @@ const noLimit = 1 << 30
 // testStore wraps the store under test.
 type testStore struct {
 	store.Store
-	open   Open
+	open   opener
 	folder string
 
 	mu        sync.Mutex
@@ -38,7 +38,7 @@ type testStore struct {
 }
 
 // start opens an empty store and closes it when the test ends.
-func start(t testing.TB, open Open) *testStore {
+func start(t testing.TB, open opener) *testStore {
 	t.Helper()
 	s := &testStore{open: open, folder: t.TempDir()}
 	s.Store = open(t, s.folder, s.recordHeads)
@@ -196,8 +196,8 @@ func equal[T any](t testing.TB, what string, want, got T) {
 	}
 }
 
-// wantError checks that err wraps an error equal to want.
-func wantError[E error](t testing.TB, err error, want E) {
+// wantEqualError checks that err wraps an error equal to want.
+func wantEqualError[E error](t testing.TB, err error, want E) {
 	t.Helper()
 	got, ok := errors.AsType[E](err)
 	if !ok {
@@ -210,9 +210,9 @@ func wantError[E error](t testing.TB, err error, want E) {
 func (s *testStore) wantNoStream(t testing.TB, ref store.Ref) {
 	t.Helper()
 	_, err := s.Stream(t.Context(), ref)
-	wantError(t, err, &store.NotFoundError{Ref: ref})
+	wantEqualError(t, err, &store.NotFoundError{Ref: ref})
 	_, err = s.Page(t.Context(), store.Read{Ref: ref, Entries: noLimit, Bytes: noLimit})
-	wantError(t, err, &store.NotFoundError{Ref: ref})
+	wantEqualError(t, err, &store.NotFoundError{Ref: ref})
 	heads, err := s.Heads(t.Context(), ref.Space, []string{ref.Name})
 	if err != nil || heads[0].Exists() {
 		t.Errorf("Heads = %v, %v, want a zero state", heads, err)

@@ -22,7 +22,7 @@ func emptyEntries(entries int) protocol.Batch {
 }
 
 // A batch of many entries is stored as one batch.
-func testManyEntries(t *testing.T, open Open) {
+func testManyEntries(t *testing.T, open opener) {
 	needtest.Long(t, "slow")
 	s := start(t, open)
 	ref := named("notes")
@@ -44,7 +44,7 @@ func testManyEntries(t *testing.T, open Open) {
 }
 
 // An entry of the maximum size can be written, read and deduplicated.
-func testLargeEntry(t *testing.T, open Open) {
+func testLargeEntry(t *testing.T, open opener) {
 	needtest.Long(t, "slow")
 	s := start(t, open)
 	ref := named("notes")
@@ -71,7 +71,7 @@ func testLargeEntry(t *testing.T, open Open) {
 
 // Concurrent large and small batches stay contiguous, and readers never see part of a
 // batch.
-func testLargeAndSmall(t *testing.T, open Open) {
+func testLargeAndSmall(t *testing.T, open opener) {
 	needtest.Long(t, "slow")
 	s := start(t, open)
 	old, fresh := named("old"), named("fresh")

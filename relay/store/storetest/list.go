@@ -15,7 +15,7 @@ import (
 )
 
 // Heads returns one snapshot in request order, with zero states for missing streams.
-func testHeads(t *testing.T, open Open) {
+func testHeads(t *testing.T, open opener) {
 	s := start(t, open)
 	a := s.write(t, named("a"), batch(1, "1", "2"))
 	b := s.write(t, named("b"), batch(1, "1"))
@@ -72,7 +72,7 @@ func testHeads(t *testing.T, open Open) {
 }
 
 // Streams are listed by space and name, in pages.
-func testStreams(t *testing.T, open Open) {
+func testStreams(t *testing.T, open opener) {
 	s := start(t, open)
 	var refs []store.Ref
 	for _, space := range []string{"b", "a", "a.b", "c"} {
@@ -123,7 +123,7 @@ func compareRefs(a, b store.Ref) int {
 }
 
 // Stream returns the current metadata, also after a restart.
-func testStream(t *testing.T, open Open) {
+func testStream(t *testing.T, open opener) {
 	s := start(t, open)
 	ref := named("notes")
 	before := time.Now().Truncate(time.Millisecond)
@@ -154,7 +154,7 @@ func testStream(t *testing.T, open Open) {
 }
 
 // Back reads newest first, across batch boundaries.
-func testBack(t *testing.T, open Open) {
+func testBack(t *testing.T, open opener) {
 	s := start(t, open)
 	ref := named("notes")
 	_, entries := writeMixedBatches(t, s, ref)
@@ -179,11 +179,11 @@ func testBack(t *testing.T, open Open) {
 		}
 	}
 	_, err := s.Back(t.Context(), named("none"), 0, 1)
-	wantError(t, err, &store.NotFoundError{Ref: named("none")})
+	wantEqualError(t, err, &store.NotFoundError{Ref: named("none")})
 }
 
 // Back stops at the byte limit of a page and can resume there.
-func testBackBytes(t *testing.T, open Open) {
+func testBackBytes(t *testing.T, open opener) {
 	needtest.Long(t, "slow")
 	s := start(t, open)
 	ref := named("notes")
@@ -209,7 +209,7 @@ func testBackBytes(t *testing.T, open Open) {
 }
 
 // Record returns an entry with its time and writer.
-func testRecord(t *testing.T, open Open) {
+func testRecord(t *testing.T, open opener) {
 	s := start(t, open)
 	ref := named("notes")
 	writers := []string{"", "phone", "phone", "desk", "", "desk"}
@@ -233,14 +233,14 @@ func testRecord(t *testing.T, open Open) {
 	}
 	for _, seq := range []uint64{0, 13, 1 << 63} {
 		_, err := s.Record(t.Context(), ref, seq)
-		wantError(t, err, &store.NotFoundError{Ref: ref, Seq: seq})
+		wantEqualError(t, err, &store.NotFoundError{Ref: ref, Seq: seq})
 	}
 	_, err := s.Record(t.Context(), named("none"), 1)
-	wantError(t, err, &store.NotFoundError{Ref: named("none")})
+	wantEqualError(t, err, &store.NotFoundError{Ref: named("none")})
 }
 
 // Totals survive a restart and exclude repeated and refused batches.
-func testTotals(t *testing.T, open Open) {
+func testTotals(t *testing.T, open opener) {
 	s := start(t, open)
 	check := func(streams int, entries, bytes uint64) {
 		t.Helper()
@@ -272,7 +272,7 @@ func testTotals(t *testing.T, open Open) {
 }
 
 // Epochs lists the start of each epoch, newest first.
-func testEpochs(t *testing.T, open Open) {
+func testEpochs(t *testing.T, open opener) {
 	s := start(t, open)
 	var want []store.EpochStart
 	seq := uint64(1)

@@ -31,7 +31,7 @@ type driver struct {
 }
 
 // The store matches the model for random histories that include restarts and crashes.
-func testModel(t *testing.T, open Open) {
+func testModel(t *testing.T, open opener) {
 	needtest.Long(t, "slow")
 	// Creating a store takes longer than most histories, so several share one, each in
 	// its own spaces.

@@ -46,7 +46,7 @@ func (m modelRuns) mayStart(i int) bool {
 }
 
 // Stored runs, due runs and dead letters match the model for random histories.
-func testRunModel(t *testing.T, open Open) {
+func testRunModel(t *testing.T, open opener) {
 	needtest.Long(t, "slow")
 	s := start(t, open)
 	histories := 0
@@ -65,7 +65,7 @@ func testRunModel(t *testing.T, open Open) {
 			"fire": func(rt *rapid.T) {
 				r := store.Reaction{Ref: ref}
 				for range rapid.IntRange(1, 3).Draw(rt, "runs") {
-					run := newRun(rapid.SampledFrom([]string{"a", "b"}).Draw(rt, "rule"), fmt.Sprint(len(m)+len(r.NewRuns)), rapid.Uint64Range(1, 3).Draw(rt, "seq"))
+					run := newRuleRun(rapid.SampledFrom([]string{"a", "b"}).Draw(rt, "rule"), fmt.Sprint(len(m)+len(r.NewRuns)), rapid.Uint64Range(1, 3).Draw(rt, "seq"))
 					run.ScopeKey = rapid.SampledFrom([]string{"x", "y"}).Draw(rt, "scope")
 					run.Ordered = rapid.IntRange(0, 3).Draw(rt, "ordered") > 0
 					run.NextAttemptAt = at()

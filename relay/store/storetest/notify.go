@@ -13,7 +13,7 @@ import (
 
 // Each new head is published once, before the write returns. Repeated and refused batches
 // publish nothing.
-func testNotify(t *testing.T, open Open) {
+func testNotify(t *testing.T, open opener) {
 	s := start(t, open)
 	var want []store.Moved
 	expect := func() {
@@ -43,7 +43,7 @@ func testNotify(t *testing.T, open Open) {
 
 // Under concurrent writes, heads are published in order and are already readable. The
 // last head is always published.
-func testNotifyInOrder(t *testing.T, open Open) {
+func testNotifyInOrder(t *testing.T, open opener) {
 	var s store.Store
 	var mu sync.Mutex
 	heads := make(map[store.Ref]uint64)

@@ -10,7 +10,7 @@ import (
 )
 
 // A page ends at the entry limit or at the head.
-func testPageEntries(t *testing.T, open Open) {
+func testPageEntries(t *testing.T, open opener) {
 	s := start(t, open)
 	ref := named("notes")
 	for range 5 {
@@ -34,7 +34,7 @@ func testPageEntries(t *testing.T, open Open) {
 }
 
 // A page respects the byte limit, except that an oversized first entry is returned alone.
-func testPageBytes(t *testing.T, open Open) {
+func testPageBytes(t *testing.T, open opener) {
 	needtest.Long(t, "slow")
 	const limit = protocol.MaxPageData
 	s := start(t, open)

@@ -15,7 +15,7 @@ import (
 
 // startSource opens a store with a stream that has several epochs and writers, a sealed
 // batch and a large batch.
-func startSource(t *testing.T, open Open) (*testStore, store.Stream) {
+func startSource(t *testing.T, open opener) (*testStore, store.Stream) {
 	t.Helper()
 	s := start(t, open)
 	ref := named("notes")
@@ -74,7 +74,7 @@ func (s *testStore) verifiedSegments(t *testing.T, stream store.Stream, after ui
 
 // A restored stream is identical to its source, publishes its head, detects duplicates
 // and accepts writes.
-func testRestore(t *testing.T, open Open) {
+func testRestore(t *testing.T, open opener) {
 	from, want := startSource(t, open)
 	to := start(t, open)
 	if err := to.Restore(t.Context(), store.Restore{Stream: want, Segments: from.verifiedSegments(t, want, 0, nil)}); err != nil {
@@ -112,7 +112,7 @@ func testRestore(t *testing.T, open Open) {
 }
 
 // Restore extends an existing prefix of the stream.
-func testRestoreExtends(t *testing.T, open Open) {
+func testRestoreExtends(t *testing.T, open opener) {
 	needtest.Long(t, "slow")
 	from, early := startSource(t, open)
 	to := start(t, open)
@@ -132,34 +132,34 @@ func testRestoreExtends(t *testing.T, open Open) {
 }
 
 // A restore that does not match the existing stream changes nothing.
-func testRestoreRefused(t *testing.T, open Open) {
+func testRestoreRefused(t *testing.T, open opener) {
 	needtest.Long(t, "slow")
 	from, want := startSource(t, open)
 	to := start(t, open)
 	restore := store.Restore{Stream: want, Segments: from.verifiedSegments(t, want, 0, nil)}
 	restore.After = &protocol.Cursor{Stream: want.Identity, Seq: 2}
-	wantError(t, to.Restore(t.Context(), restore), &store.NotFoundError{Ref: want.Ref})
+	wantEqualError(t, to.Restore(t.Context(), restore), &store.NotFoundError{Ref: want.Ref})
 	to.wantNoStream(t, want.Ref)
 
 	restore.After = nil
 	other := to.write(t, want.Ref, batch(0, "another one"))
 	before := to.stream(t, want.Ref)
-	wantError(t, to.Restore(t.Context(), restore), &store.ReplacedError{Ref: want.Ref, Sent: want.Identity, Now: other.Stream})
+	wantEqualError(t, to.Restore(t.Context(), restore), &store.ReplacedError{Ref: want.Ref, Sent: want.Identity, Now: other.Stream})
 
 	restore.Kind = store.Events
-	wantError(t, to.Restore(t.Context(), restore), &store.WrongKindError{Ref: want.Ref, Kind: store.Entries})
+	wantEqualError(t, to.Restore(t.Context(), restore), &store.WrongKindError{Ref: want.Ref, Kind: store.Entries})
 
 	restore.Kind, restore.Identity = store.Entries, other.Stream
-	wantError(t, to.Restore(t.Context(), restore), &store.OutOfPlaceError{Ref: want.Ref, First: 1, Head: 1})
+	wantEqualError(t, to.Restore(t.Context(), restore), &store.OutOfPlaceError{Ref: want.Ref, First: 1, Head: 1})
 	for _, after := range []protocol.Cursor{{Seq: 1, Link: want.Link}, {Seq: 2, Link: before.Link}} {
 		restore.After = &after
-		wantError(t, to.Restore(t.Context(), restore), &store.OutOfPlaceError{Ref: want.Ref, First: after.Seq + 1, Head: 1})
+		wantEqualError(t, to.Restore(t.Context(), restore), &store.OutOfPlaceError{Ref: want.Ref, First: after.Seq + 1, Head: 1})
 	}
 	equal(t, "stream", before, to.stream(t, want.Ref))
 }
 
 // An interrupted restore leaves nothing, even after partial commits, and frees the name.
-func testRestoreInterrupted(t *testing.T, open Open) {
+func testRestoreInterrupted(t *testing.T, open opener) {
 	needtest.Long(t, "slow")
 	from, want := startSource(t, open)
 	to := start(t, open)
@@ -183,7 +183,7 @@ func testRestoreInterrupted(t *testing.T, open Open) {
 }
 
 // A restored event stream keeps its generated and client IDs, chains and timestamp order.
-func testRestoreEvents(t *testing.T, open Open) {
+func testRestoreEvents(t *testing.T, open opener) {
 	needtest.Long(t, "slow")
 	from, to := start(t, open), start(t, open)
 	ref := named("orders")
@@ -226,5 +226,5 @@ func testRestoreEvents(t *testing.T, open Open) {
 	to.envelopes(t, ref)
 	to.wantNoStream(t, named("other"))
 	err := to.Restore(t.Context(), store.Restore{Stream: early, Segments: from.verifiedSegments(t, early, 0, nil)})
-	wantError(t, err, &store.OutOfPlaceError{Ref: ref, First: 1, Head: late.Head + 1})
+	wantEqualError(t, err, &store.OutOfPlaceError{Ref: ref, First: 1, Head: late.Head + 1})
 }

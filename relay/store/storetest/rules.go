@@ -11,7 +11,7 @@ import (
 
 // Rule versions are consecutive, also across archiving. Each raises the revision of its
 // own space only.
-func testRuleVersions(t *testing.T, open Open) {
+func testRuleVersions(t *testing.T, open opener) {
 	s := start(t, open)
 	ref, other := named("orders"), store.Ref{Space: "other", Name: "orders"}
 	put := func(ref store.Ref, name string, version uint64, archived bool) store.Rule {
@@ -63,7 +63,7 @@ func testRuleVersions(t *testing.T, open Open) {
 		}
 		wantRules([]store.Rule{b[0]}, list)
 		_, err = s.RuleHistory(t.Context(), ref.Space, "c", 0, 1)
-		wantError(t, err, &store.UnknownRuleError{Space: ref.Space, Name: "c"})
+		wantEqualError(t, err, &store.UnknownRuleError{Space: ref.Space, Name: "c"})
 		// The rule in the other space has not changed this revision.
 		s.react(t, store.Reaction{Ref: ref, Revision: revision})
 	}
@@ -73,7 +73,7 @@ func testRuleVersions(t *testing.T, open Open) {
 }
 
 // Exactly one of several concurrent writes of a rule version succeeds.
-func testRacingVersions(t *testing.T, open Open) {
+func testRacingVersions(t *testing.T, open opener) {
 	s, ref := start(t, open), named("orders")
 	for version := range uint64(10) {
 		var mu sync.Mutex
@@ -88,7 +88,7 @@ func testRacingVersions(t *testing.T, open Open) {
 			if err == nil {
 				put++
 			} else {
-				wantError(t, err, &store.StaleError{Ref: ref, What: "rule", Name: "alarm"})
+				wantEqualError(t, err, &store.StaleError{Ref: ref, What: "rule", Name: "alarm"})
 			}
 		})
 		equal(t, "successful updates", 1, put)
@@ -97,10 +97,10 @@ func testRacingVersions(t *testing.T, open Open) {
 }
 
 // A synced rule follows the shared cursor and can switch back to its own.
-func testSyncedRule(t *testing.T, open Open) {
+func testSyncedRule(t *testing.T, open opener) {
 	s, ref := startWithRules(t, open, "a", "b")
 	synced := store.Progress{InStep: true, Definition: "d"}
-	s.react(t, store.Reaction{Ref: ref, Stream: &store.StreamProgress{Now: 2}, Rules: []store.RuleProgress{{Rule: "a", Was: initialProgress, Now: synced}}})
+	s.react(t, store.Reaction{Ref: ref, Stream: &store.StreamProgress{Now: 2}, Rules: []store.RuleProgress{{Rule: "a", Was: firstProgress, Now: synced}}})
 	check := func(want ...store.Progress) {
 		t.Helper()
 		evaluation, err := s.Standing(t.Context(), ref)
@@ -112,27 +112,27 @@ func testSyncedRule(t *testing.T, open Open) {
 		}
 	}
 	at := func(p store.Progress, cursor uint64) store.Progress { p.Cursor = cursor; return p }
-	check(at(synced, 2), initialProgress)
+	check(at(synced, 2), firstProgress)
 	watched, err := s.Watched(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
 	equal(t, "evaluated streams", []store.Ref{ref}, watched)
 	s.react(t, store.Reaction{Ref: ref, Stream: &store.StreamProgress{Was: 2, Now: 3}})
-	check(at(synced, 3), initialProgress)
+	check(at(synced, 3), firstProgress)
 	// The cursor of a synced rule is ignored on write.
 	states := []store.ScopeState{{Scope: "[]", State: []byte("{}")}}
 	s.react(t, store.Reaction{Ref: ref, Rules: []store.RuleProgress{{Rule: "a", Was: at(synced, 2), Now: at(synced, 7), States: states}}})
-	check(at(synced, 3), initialProgress)
+	check(at(synced, 3), firstProgress)
 	lagging := store.Progress{Cursor: 3, Definition: "d"}
 	s.react(t, store.Reaction{Ref: ref, Rules: []store.RuleProgress{{Rule: "a", Was: synced, Now: lagging}}})
-	check(lagging, initialProgress)
+	check(lagging, firstProgress)
 	s.reopen(t)
-	check(lagging, initialProgress)
+	check(lagging, firstProgress)
 	// A replay moves the cursor back in a new generation.
 	back := store.Progress{Cursor: 0, Generation: 1, Definition: "d", SilentThrough: 3}
 	s.react(t, store.Reaction{Ref: ref, Rules: []store.RuleProgress{{Rule: "a", Was: lagging, Now: back, DropStates: true}}})
-	check(back, initialProgress)
+	check(back, firstProgress)
 	state, err := s.ScopeState(t.Context(), ref, "a", "[]")
 	if err != nil {
 		t.Fatal(err)
@@ -141,12 +141,12 @@ func testSyncedRule(t *testing.T, open Open) {
 }
 
 // States are created, replaced and deleted per scope, and listed by deadline.
-func testStates(t *testing.T, open Open) {
+func testStates(t *testing.T, open opener) {
 	s, ref := startWithRules(t, open, "a", "b")
 	at := func(n int) time.Time { return baseTime.Add(time.Duration(n) * time.Microsecond) }
 	put := func(rule string, drop bool, states ...store.ScopeState) {
 		t.Helper()
-		s.react(t, store.Reaction{Ref: ref, Rules: []store.RuleProgress{{Rule: rule, Was: initialProgress, Now: initialProgress, DropStates: drop, States: states}}})
+		s.react(t, store.Reaction{Ref: ref, Rules: []store.RuleProgress{{Rule: rule, Was: firstProgress, Now: firstProgress, DropStates: drop, States: states}}})
 	}
 	state := func(scope, text string, deadline time.Time) store.ScopeState {
 		return store.ScopeState{Scope: scope, State: []byte(text), Deadline: deadline}
@@ -206,7 +206,7 @@ func testStates(t *testing.T, open Open) {
 
 // Schedules are created, replaced and deleted, and track ticks per stream. A new
 // definition resets the ticks.
-func testSchedules(t *testing.T, open Open) {
+func testSchedules(t *testing.T, open opener) {
 	s, ref := start(t, open), named("orders")
 	later := named("later")
 	change := func(ref store.Ref, c store.ScheduleChange, facts ...store.Fact) store.Reacted {
@@ -272,13 +272,13 @@ func testSchedules(t *testing.T, open Open) {
 
 // PruneRuns deletes only finished runs beyond the age or count limit, and keeps each
 // rule's newest run.
-func testPruneRuns(t *testing.T, open Open) {
+func testPruneRuns(t *testing.T, open opener) {
 	s, ref := startWithRules(t, open, "a", "b")
 	statuses := []store.RunStatus{
 		store.Pending, store.Succeeded, store.DeadLettered, store.Skipped, store.Cancelled, store.Retrying, store.Succeeded, store.Succeeded,
 	}
 	for i, status := range statuses {
-		r := newRun("a", fmt.Sprint(i), 2)
+		r := newRuleRun("a", fmt.Sprint(i), 2)
 		r.Ordered = false
 		s.react(t, store.Reaction{Ref: ref, NewRuns: []store.RuleRun{r}})
 		s.updateRun(t, ref, r.ID, func(r *store.RuleRun) {
@@ -309,7 +309,7 @@ func testPruneRuns(t *testing.T, open Open) {
 	prune(store.Retention{Since: s.run(t, ref, "4").UpdatedAt}, 1)
 	check("7", "6", "5", "4", "2", "0")
 	last := s.run(t, ref, "7")
-	s.react(t, store.Reaction{Ref: ref, NewRuns: []store.RuleRun{newRun("b", "another", 3)}})
+	s.react(t, store.Reaction{Ref: ref, NewRuns: []store.RuleRun{newRuleRun("b", "another", 3)}})
 	s.setStatus(t, ref, "another", store.Succeeded)
 	another := s.run(t, ref, "another")
 	prune(store.Retention{Since: farFuture, Most: 1}, 2)
@@ -320,7 +320,7 @@ func testPruneRuns(t *testing.T, open Open) {
 	if err != nil || !evaluation.Rules[0].LastRun.Equal(last.CreatedAt) || !evaluation.Rules[1].LastRun.Equal(another.CreatedAt) {
 		t.Errorf("want last firings %v and %v, got %+v, %v", last.CreatedAt, another.CreatedAt, evaluation.Rules, err)
 	}
-	s.react(t, store.Reaction{Ref: ref, NewRuns: []store.RuleRun{newRun("a", "new", 2)}})
+	s.react(t, store.Reaction{Ref: ref, NewRuns: []store.RuleRun{newRuleRun("a", "new", 2)}})
 	prune(store.Retention{Since: farFuture}, 1)
 	check("new", "another", "5", "2", "0")
 }

@@ -58,9 +58,9 @@ func ids(runs []store.RuleRun) (list []string) {
 
 // Over a run's lifecycle, attempts are appended and end once, a checkpoint stays until it
 // is replaced, and each change increments the epoch.
-func testRunLifecycle(t *testing.T, open Open) {
+func testRunLifecycle(t *testing.T, open opener) {
 	s, ref := startWithRules(t, open, "alarm")
-	s.react(t, store.Reaction{Ref: ref, NewRuns: []store.RuleRun{newRun("alarm", "fir_1", 2)}})
+	s.react(t, store.Reaction{Ref: ref, NewRuns: []store.RuleRun{newRuleRun("alarm", "fir_1", 2)}})
 	want := s.run(t, ref, "fir_1")
 	check := func() {
 		t.Helper()
@@ -125,17 +125,17 @@ func testRunLifecycle(t *testing.T, open Open) {
 	}
 	check()
 	_, err := s.RuleRun(t.Context(), ref, "fir_2")
-	wantError(t, err, &store.UnknownRunError{Ref: ref, ID: "fir_2"})
+	wantEqualError(t, err, &store.UnknownRunError{Ref: ref, ID: "fir_2"})
 	_, err = s.RuleRun(t.Context(), named("none"), "fir_1")
-	wantError(t, err, &store.UnknownRunError{Ref: named("none"), ID: "fir_1"})
+	wantEqualError(t, err, &store.UnknownRunError{Ref: named("none"), ID: "fir_1"})
 }
 
 // Ordered runs of a scope start in firing order. Other scopes, other rules and unordered
 // runs do not wait.
-func testRunOrder(t *testing.T, open Open) {
+func testRunOrder(t *testing.T, open opener) {
 	s, ref := startWithRules(t, open, "a", "b")
 	in := func(rule, id, scope string, seq uint64) store.RuleRun {
-		r := newRun(rule, id, seq)
+		r := newRuleRun(rule, id, seq)
 		r.ScopeKey = scope
 		return r
 	}
@@ -209,11 +209,11 @@ func testRunOrder(t *testing.T, open Open) {
 }
 
 // Exactly one of several concurrent starts of a run succeeds.
-func testRacingRuns(t *testing.T, open Open) {
+func testRacingRuns(t *testing.T, open opener) {
 	s, ref := startWithRules(t, open, "a")
 	for round := range 10 {
 		id := fmt.Sprint(round)
-		s.react(t, store.Reaction{Ref: ref, NewRuns: []store.RuleRun{newRun("a", id, 2)}})
+		s.react(t, store.Reaction{Ref: ref, NewRuns: []store.RuleRun{newRuleRun("a", id, 2)}})
 		var mu sync.Mutex
 		starts := 0
 		concurrently(func(int) {
@@ -226,7 +226,7 @@ func testRacingRuns(t *testing.T, open Open) {
 			if err == nil {
 				starts++
 			} else {
-				wantError(t, err, &store.StaleError{Ref: ref, What: "run", Name: id})
+				wantEqualError(t, err, &store.StaleError{Ref: ref, What: "run", Name: id})
 			}
 		})
 		equal(t, "successful starts", 1, starts)
@@ -236,14 +236,14 @@ func testRacingRuns(t *testing.T, open Open) {
 }
 
 // Runs are listed newest first, page by page, by rule, scope and status.
-func testRuleRuns(t *testing.T, open Open) {
+func testRuleRuns(t *testing.T, open opener) {
 	s, ref := startWithRules(t, open, "a", "b")
 	other := named("other")
 	s.publish(t, publishTo(other, newEvent("a")))
-	s.react(t, store.Reaction{Ref: other, NewRuns: []store.RuleRun{newRun("a", "theirs", 1)}})
+	s.react(t, store.Reaction{Ref: other, NewRuns: []store.RuleRun{newRuleRun("a", "theirs", 1)}})
 	var runs []store.RuleRun
 	for i := range 40 {
-		r := newRun([]string{"a", "b"}[i%2], fmt.Sprint(i), 2)
+		r := newRuleRun([]string{"a", "b"}[i%2], fmt.Sprint(i), 2)
 		r.ScopeKey = fmt.Sprint(i % 3)
 		r.Ordered, r.Held = false, i%5 == 0
 		runs = append(runs, r)
@@ -308,12 +308,12 @@ func testRuleRuns(t *testing.T, open Open) {
 
 // Paging by the byte limit skips no run, even when scopes with small and large runs are
 // merged.
-func testRuleRunsBytes(t *testing.T, open Open) {
+func testRuleRunsBytes(t *testing.T, open opener) {
 	needtest.Long(t, "slow")
 	s, ref := startWithRules(t, open, "a")
 	const each, count = store.MaxOutput, 140
 	for i := range count {
-		r := newRun("a", fmt.Sprint(i), 2)
+		r := newRuleRun("a", fmt.Sprint(i), 2)
 		r.Ordered, r.Output = false, bytes.Repeat([]byte{' '}, each)
 		if i%20 == 0 {
 			r.ScopeKey, r.Output = "[]", nil
@@ -338,10 +338,10 @@ func testRuleRunsBytes(t *testing.T, open Open) {
 }
 
 // Leases lists only running runs, including held ones, by expiry.
-func testLeases(t *testing.T, open Open) {
+func testLeases(t *testing.T, open opener) {
 	s, ref := startWithRules(t, open, "a")
 	for i := range 5 {
-		r := newRun("a", fmt.Sprint(i), 2)
+		r := newRuleRun("a", fmt.Sprint(i), 2)
 		r.Ordered = false
 		s.react(t, store.Reaction{Ref: ref, NewRuns: []store.RuleRun{r}})
 		if i < 4 {
@@ -373,14 +373,14 @@ func testLeases(t *testing.T, open Open) {
 }
 
 // Unfinished runs, including held ones, are counted per rule and stream.
-func testUnfinishedRuns(t *testing.T, open Open) {
+func testUnfinishedRuns(t *testing.T, open opener) {
 	s, ref := startWithRules(t, open, "a", "b")
 	other := named("other")
 	s.publish(t, publishTo(other, newEvent("a")))
-	s.react(t, store.Reaction{Ref: other, NewRuns: []store.RuleRun{newRun("a", "theirs", 1)}})
+	s.react(t, store.Reaction{Ref: other, NewRuns: []store.RuleRun{newRuleRun("a", "theirs", 1)}})
 	for status := store.Pending; status <= store.Cancelled; status++ {
 		for _, rule := range []string{"a", "b"} {
-			r := newRun(rule, fmt.Sprint(rule, status), 2)
+			r := newRuleRun(rule, fmt.Sprint(rule, status), 2)
 			r.Ordered, r.Held = false, status == store.Pending
 			s.react(t, store.Reaction{Ref: ref, NewRuns: []store.RuleRun{r}})
 			if status != store.Pending {

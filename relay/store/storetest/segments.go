@@ -10,7 +10,7 @@ import (
 
 // Segments hold a stream's entries with their writer and time, and exclude writes past
 // the requested head.
-func testSegments(t *testing.T, open Open) {
+func testSegments(t *testing.T, open opener) {
 	s := start(t, open)
 	ref := named("notes")
 	for i := range 9 {
@@ -66,5 +66,5 @@ func testSegments(t *testing.T, open Open) {
 		t.Errorf("after the head: got %v, %v, want none", segments, err)
 	}
 	_, err = s.Segments(t.Context(), named("none"), 0, 1)
-	wantError(t, err, &store.NotFoundError{Ref: named("none")})
+	wantEqualError(t, err, &store.NotFoundError{Ref: named("none")})
 }

@@ -10,16 +10,16 @@ import (
 	"hearth/relay/store"
 )
 
-// Open opens the store in folder, creating it if the folder is empty, and fails the test
+// opener opens the store in folder, creating it if the folder is empty, and fails the test
 // on error. The store must call publish with each new head after it is durable and before
 // the write returns.
-type Open func(t testing.TB, folder string, publish func([]store.Moved)) store.Store
+type opener func(t testing.TB, folder string, publish func([]store.Moved)) store.Store
 
 // Run runs the conformance suite. With -short, it skips the slow tests.
-func Run(t *testing.T, open Open) {
+func Run(t *testing.T, open opener) {
 	for _, tt := range []struct {
 		name string
-		test func(*testing.T, Open)
+		test func(*testing.T, opener)
 	}{
 		{"Creation", testCreation},
 		{"Identity", testIdentity},

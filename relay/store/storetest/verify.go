@@ -14,7 +14,7 @@ import (
 )
 
 // Verify covers all data and reports progress, with any number of workers.
-func testVerify(t *testing.T, open Open) {
+func testVerify(t *testing.T, open opener) {
 	needtest.Long(t, "slow")
 	s := start(t, open)
 	v, err := s.Verify(t.Context(), store.Verify{})
@@ -58,7 +58,7 @@ func testVerify(t *testing.T, open Open) {
 }
 
 // Verify can be restricted to one stream.
-func testVerifyOne(t *testing.T, open Open) {
+func testVerifyOne(t *testing.T, open opener) {
 	s := start(t, open)
 	s.write(t, named("notes"), batch(1, "a", "b"))
 	s.write(t, named("calendar"), batch(1, "c"))
@@ -67,11 +67,11 @@ func testVerifyOne(t *testing.T, open Open) {
 		t.Errorf("got %+v, %v, want one intact stream with 2 entries", v, err)
 	}
 	_, err = s.Verify(t.Context(), store.Verify{Only: named("none")})
-	wantError(t, err, &store.NotFoundError{Ref: named("none")})
+	wantEqualError(t, err, &store.NotFoundError{Ref: named("none")})
 }
 
 // Concurrent writes are not reported as corruption.
-func testVerifyDuringWrites(t *testing.T, open Open) {
+func testVerifyDuringWrites(t *testing.T, open opener) {
 	needtest.Long(t, "slow")
 	const rounds = 12
 	s := start(t, open)
