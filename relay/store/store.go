@@ -1,5 +1,5 @@
 // Package store defines the operations, types and errors of a stream store. Package
-// sqlite implements them, and package storetest tests implementations.
+// sqlite implements them.
 package store
 
 import (

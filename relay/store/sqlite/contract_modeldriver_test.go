@@ -1,4 +1,4 @@
-package storetest
+package sqlite_test
 
 import (
 	"context"
@@ -17,8 +17,8 @@ import (
 	"pgregory.net/rapid"
 )
 
-// driver applies the same operations to a store and to the model.
-type driver struct {
+// modelDriver applies the same operations to a store and to the model.
+type modelDriver struct {
 	*testStore
 	model  model
 	ctx    context.Context
@@ -45,7 +45,7 @@ func testModel(t *testing.T, open opener) {
 			s.folder = t.TempDir()
 			s.Store = s.open(t, s.folder, s.recordHeads)
 		}
-		d := &driver{testStore: s, model: newModel(), ctx: t.Context(), headsBefore: len(s.publishedHeads())}
+		d := &modelDriver{testStore: s, model: newModel(), ctx: t.Context(), headsBefore: len(s.publishedHeads())}
 		for _, space := range []string{"a", "b"} {
 			d.spaces = append(d.spaces, fmt.Sprintf("%08d.%s", histories, space))
 		}
@@ -79,7 +79,7 @@ func testModel(t *testing.T, open opener) {
 }
 
 // refs returns the three streams of a history.
-func (d *driver) refs() []store.Ref {
+func (d *modelDriver) refs() []store.Ref {
 	return []store.Ref{
 		{Space: d.spaces[0], Name: "a"},
 		{Space: d.spaces[0], Name: "b"},
@@ -88,9 +88,11 @@ func (d *driver) refs() []store.Ref {
 }
 
 // ref draws one of refs.
-func (d *driver) ref(rt *rapid.T) store.Ref { return rapid.SampledFrom(d.refs()).Draw(rt, "stream") }
+func (d *modelDriver) ref(rt *rapid.T) store.Ref {
+	return rapid.SampledFrom(d.refs()).Draw(rt, "stream")
+}
 
-func (d *driver) totals(rt *rapid.T) store.Totals {
+func (d *modelDriver) totals(rt *rapid.T) store.Totals {
 	totals, err := d.Totals(d.ctx)
 	if err != nil {
 		rt.Fatal(err)
@@ -113,7 +115,7 @@ func drawEntries(rt *rapid.T) []string {
 	return list
 }
 
-func (d *driver) append(rt *rapid.T) {
+func (d *modelDriver) append(rt *rapid.T) {
 	a := store.Append{Ref: d.ref(rt), Writer: rapid.SampledFrom([]string{"", "phone", "desk"}).Draw(rt, "writer")}
 	s := d.model.streams[a.Ref]
 	if s != nil && len(s.batches) > 0 && rapid.Bool().Draw(rt, "again") {
@@ -154,7 +156,7 @@ func (d *driver) append(rt *rapid.T) {
 	}
 }
 
-func (d *driver) page(rt *rapid.T) {
+func (d *modelDriver) page(rt *rapid.T) {
 	r := store.Read{
 		Ref:     d.ref(rt),
 		Entries: rapid.IntRange(1, 12).Draw(rt, "entries"),
@@ -190,7 +192,7 @@ func (d *driver) page(rt *rapid.T) {
 }
 
 // compareMetadata compares Stream, Streams, Heads and Totals with the model.
-func (d *driver) compareMetadata(rt *rapid.T) {
+func (d *modelDriver) compareMetadata(rt *rapid.T) {
 	for ref, s := range d.model.streams {
 		got, err := d.Stream(d.ctx, ref)
 		if err != nil {
@@ -235,7 +237,7 @@ func (d *driver) compareMetadata(rt *rapid.T) {
 }
 
 // record compares Record and Back with the model.
-func (d *driver) record(rt *rapid.T) {
+func (d *modelDriver) record(rt *rapid.T) {
 	ref := d.ref(rt)
 	s := d.model.streams[ref]
 	if s == nil {
@@ -264,7 +266,7 @@ func (d *driver) record(rt *rapid.T) {
 	}
 }
 
-func (d *driver) compareRecord(rt *rapid.T, s *modelStream, seq uint64, got store.Record) {
+func (d *modelDriver) compareRecord(rt *rapid.T, s *modelStream, seq uint64, got store.Record) {
 	want := store.Record{Entry: s.entries[seq-1], Writer: s.writers[seq-1], WrittenAt: got.WrittenAt}
 	if diff := diffValues(want, got); diff != "" {
 		rt.Fatalf("record (-want +got):\n%s", diff)
@@ -272,7 +274,7 @@ func (d *driver) compareRecord(rt *rapid.T, s *modelStream, seq uint64, got stor
 }
 
 // compare compares all metadata and entries with the model.
-func (d *driver) compare(rt *rapid.T) {
+func (d *modelDriver) compare(rt *rapid.T) {
 	d.compareMetadata(rt)
 	for ref, s := range d.model.streams {
 		p, err := d.Page(d.ctx, store.Read{Ref: ref, Entries: noLimit, Bytes: noLimit})
@@ -307,7 +309,7 @@ func matchError(rt *rapid.T, want, err error) {
 }
 
 // segments verifies a stream segment by segment and compares it with the model.
-func (d *driver) segments(rt *rapid.T) {
+func (d *modelDriver) segments(rt *rapid.T) {
 	ref := d.ref(rt)
 	s := d.model.streams[ref]
 	if s == nil {
@@ -344,7 +346,7 @@ func (d *driver) segments(rt *rapid.T) {
 }
 
 // epochs compares the epoch starts of a stream with the model.
-func (d *driver) epochs(rt *rapid.T) {
+func (d *modelDriver) epochs(rt *rapid.T) {
 	ref := d.ref(rt)
 	var want []store.EpochStart
 	var refusal error = &store.NotFoundError{Ref: ref}

@@ -1,4 +1,4 @@
-package storetest
+package sqlite_test
 
 import (
 	"bytes"
@@ -12,7 +12,7 @@ import (
 
 // id draws an event ID: empty, from a small set, in the generated format, or already in
 // the stream.
-func (d *driver) id(rt *rapid.T, ref store.Ref) string {
+func (d *modelDriver) id(rt *rapid.T, ref store.Ref) string {
 	ids := []string{"", "", "1", "2", "3", "evt_000000000000_2", "evt_000000000000_5"}
 	if s := d.model.streams[ref]; s != nil && s.kind == store.Events {
 		e, _ := store.ReadEnvelope(s.entries[rapid.IntRange(0, len(s.entries)-1).Draw(rt, "event")].Data)
@@ -22,7 +22,7 @@ func (d *driver) id(rt *rapid.T, ref store.Ref) string {
 }
 
 // publishRequest draws a request.
-func (d *driver) publishRequest(rt *rapid.T, ref store.Ref) store.Publish {
+func (d *modelDriver) publishRequest(rt *rapid.T, ref store.Ref) store.Publish {
 	count := rapid.IntRange(1, 4).Draw(rt, "events")
 	p := publishTo(ref)
 	if rapid.Bool().Draw(rt, "command") {
@@ -40,7 +40,7 @@ func (d *driver) publishRequest(rt *rapid.T, ref store.Ref) store.Publish {
 }
 
 // publish publishes events and compares the result with the model.
-func (d *driver) publish(rt *rapid.T) {
+func (d *modelDriver) publish(rt *rapid.T) {
 	p := d.publishRequest(rt, d.ref(rt))
 	got, err := d.Publish(d.ctx, p)
 	want, refusal := d.model.publish(p)
@@ -67,7 +67,7 @@ func (d *driver) publish(rt *rapid.T) {
 
 // adopt checks the written events and copies them into the model, which cannot predict
 // timestamps and generated IDs.
-func (d *driver) adopt(rt *rapid.T, p store.Publish, id protocol.Identity, want store.Publication) {
+func (d *modelDriver) adopt(rt *rapid.T, p store.Publish, id protocol.Identity, want store.Publication) {
 	if want.First == 0 {
 		return
 	}
@@ -121,7 +121,7 @@ func indexWrittenAt(p store.Publication, seq uint64) int {
 }
 
 // find compares Find with the model.
-func (d *driver) find(rt *rapid.T) {
+func (d *modelDriver) find(rt *rapid.T) {
 	ref := d.ref(rt)
 	id := d.id(rt, ref)
 	got, err := d.Find(d.ctx, ref, id)
@@ -138,7 +138,7 @@ func (d *driver) find(rt *rapid.T) {
 }
 
 // commandResults compares SaveResult and SavedResult with the model.
-func (d *driver) commandResults(rt *rapid.T) {
+func (d *modelDriver) commandResults(rt *rapid.T) {
 	ref := d.ref(rt)
 	c := store.Command{
 		Space: ref.Space, Stream: ref.Name, ID: rapid.SampledFrom([]string{"1", "2", "3"}).Draw(rt, "command"),

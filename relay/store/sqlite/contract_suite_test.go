@@ -1,8 +1,4 @@
-// Package storetest is a conformance suite for implementations of [store.Store].
-//
-// An implementation's tests call [Run]. Tests that depend on a file format belong with
-// the implementation.
-package storetest
+package sqlite_test
 
 import (
 	"testing"
@@ -15,8 +11,9 @@ import (
 // the write returns.
 type opener func(t testing.TB, folder string, publish func([]store.Moved)) store.Store
 
-// Run runs the conformance suite. With -short, it skips the slow tests.
-func Run(t *testing.T, open opener) {
+// runContract tests the contract of [store.Store], whatever its file format.
+// With -short, it skips the slow tests.
+func runContract(t *testing.T, open opener) {
 	for _, tt := range []struct {
 		name string
 		test func(*testing.T, opener)

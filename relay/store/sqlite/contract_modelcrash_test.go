@@ -1,4 +1,4 @@
-package storetest
+package sqlite_test
 
 import (
 	"os"
@@ -15,7 +15,7 @@ import (
 
 // crash simulates a kill between a commit and its responses while all streams are being
 // written, then reopens the store. Exactly the published writes must survive.
-func (d *driver) crash(t *testing.T, rt *rapid.T) {
+func (d *modelDriver) crash(t *testing.T, rt *rapid.T) {
 	rt.Helper()
 	moves := rapid.IntRange(0, 2).Draw(rt, "heads before the kill")
 	appends := make(map[store.Ref]store.Append)
@@ -79,7 +79,7 @@ func (d *driver) crash(t *testing.T, rt *rapid.T) {
 
 // recoverPublish adds a publish request that survived the crash to the model, with its
 // IDs and command result.
-func (d *driver) recoverPublish(rt *rapid.T, p store.Publish, m store.Moved) {
+func (d *modelDriver) recoverPublish(rt *rapid.T, p store.Publish, m store.Moved) {
 	want, refusal := d.model.publish(p)
 	if refusal != nil || want.Last != m.Head {
 		rt.Fatalf("published %+v, want %+v, %v", m, want, refusal)
@@ -97,7 +97,7 @@ func (d *driver) recoverPublish(rt *rapid.T, p store.Publish, m store.Moved) {
 
 // recoverCommand adds a command that wrote no event to the model if it was committed.
 // Such commits publish no head, so the store must be asked.
-func (d *driver) recoverCommand(rt *rapid.T, p store.Publish) {
+func (d *modelDriver) recoverCommand(rt *rapid.T, p store.Publish) {
 	if p.Command == nil || d.model.commands[*p.Command] != nil {
 		return
 	}

@@ -1,4 +1,4 @@
-package storetest
+package sqlite_test
 
 import (
 	"bytes"
@@ -79,9 +79,6 @@ func (s *testStore) reopen(t testing.TB) {
 	s.close(t)
 	s.Store = s.open(t, s.folder, s.recordHeads)
 }
-
-// named returns a reference to a stream in the default space.
-func named(name string) store.Ref { return store.Ref{Space: "default", Name: name} }
 
 // batch returns a batch without preconditions.
 func batch(epoch uint32, entries ...string) protocol.Batch {
