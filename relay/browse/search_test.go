@@ -283,7 +283,7 @@ func TestSearchOrdersTextLikeRules(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			fires := rule.Refusal(&rules.Envelope{Type: "t", Event: e}) == ""
+			fires := rule.Mismatch(&rules.Envelope{Type: "t", Event: e}) == ""
 			if found := searchFinds(t, event(body), "c"+symbol+"5"); found != fires {
 				t.Errorf("%q %s 5: the search says %t, and the rule %t", text, symbol, found, fires)
 			}

@@ -70,7 +70,7 @@ func (r *RestoredRules) Held() (names []string) {
 
 		for _, stream := range rule.Streams {
 			inStream := ticks[store.Ref{Space: stored.Space, Name: stream}]
-			if slices.ContainsFunc(inStream, func(tick *rules.Envelope) bool { return rule.Refusal(tick) == "" }) {
+			if slices.ContainsFunc(inStream, func(tick *rules.Envelope) bool { return rule.Mismatch(tick) == "" }) {
 				names = append(names, name)
 				break
 			}

@@ -14,7 +14,7 @@ func (sim *simulation) describeStage(e *envelope, o rules.Outcome) string {
 	case rules.Own:
 		return "rules ignore rule_due and events about themselves"
 	case rules.Filtered:
-		return "the filter did not match: " + sim.spec.Refusal(&e.Envelope)
+		return "the filter did not match: " + sim.spec.Mismatch(&e.Envelope)
 	case rules.Failed:
 		if len(o.Failures) > 0 {
 			return "evaluation failed: " + reasonOf(o.Failures[len(o.Failures)-1])

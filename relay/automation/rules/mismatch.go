@@ -7,9 +7,9 @@ import (
 	"hearth/internal/base/escape"
 )
 
-// Refusal explains to a user why the filter rejects an envelope. It returns "" if the
+// Mismatch explains to a user why the filter rejects an envelope. It returns "" if the
 // filter matches or fails.
-func (r *Rule) Refusal(e *Envelope) string {
+func (r *Rule) Mismatch(e *Envelope) string {
 	e.searched, e.cost = 0, 0
 	if reason := mismatch(r.When.Filter, e); reason != "" || r.matchesType(e.Type) {
 		return reason
