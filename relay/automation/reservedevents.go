@@ -168,14 +168,14 @@ func ReservedEvents() map[string]any {
 
 // NewReservedEvent encodes one of the [ReservedEvents] for the store. members holds its
 // fields other than the type. chain and cause are optional.
-func NewReservedEvent(stream string, actor Actor, eventType string, members any, chain string, cause *Causation) (store.Fact, error) {
+func NewReservedEvent(stream string, actor Actor, eventType string, members any, chain string, cause *Causation) (store.ReservedEvent, error) {
 	origin, err := Origin(stream, actor, cause)
 	if err != nil {
-		return store.Fact{}, err
+		return store.ReservedEvent{}, err
 	}
 	text, err := PlainJSON(members)
 	if err != nil {
-		return store.Fact{}, fmt.Errorf("encode %s event: %w", eventType, err)
+		return store.ReservedEvent{}, fmt.Errorf("encode %s event: %w", eventType, err)
 	}
-	return store.Fact{Origin: origin, Chain: chain, JSON: slices.Concat([]byte(`{"type":"`+eventType+`",`), text[1:])}, nil
+	return store.ReservedEvent{Origin: origin, Chain: chain, JSON: slices.Concat([]byte(`{"type":"`+eventType+`",`), text[1:])}, nil
 }

@@ -111,9 +111,9 @@ type Reaction struct {
 	Rule        *Rule        // the next version of a rule
 	Schedule    *ScheduleChange
 
-	// Facts are appended in order as one batch. An event whose ID already exists is
+	// Events are appended in order as one batch. An event whose ID already exists is
 	// skipped as a duplicate.
-	Facts []Fact
+	Events []ReservedEvent
 
 	// Command, if set, makes the update idempotent: nothing is applied if the command has
 	// already run. It must name this stream. Result encodes the command's result; it must
@@ -157,8 +157,8 @@ type ScopeState struct {
 	State    []byte    `json:"state"`             // empty deletes the state
 }
 
-// Fact is an automation event that the relay appends, such as rule_fired or tick.
-type Fact struct {
+// ReservedEvent is an automation event that the relay appends, such as rule_fired or tick.
+type ReservedEvent struct {
 	ID     string // generated if empty; ticks set it
 	Origin []byte // see Publish.Origin
 	Chain  string // ID of the chain's first event, not validated; empty starts a chain
@@ -171,7 +171,7 @@ type Reacted struct {
 	Stream protocol.Identity // zero if the stream does not exist
 	First  uint64            // range of the appended events; 0 if none
 	Last   uint64
-	Facts  []Published // one for each of Reaction.Facts
+	Events []Published // one for each of Reaction.Events
 	Runs   []RuleRun   // the new runs, with Number and Epoch set
 
 	// Earlier is the saved result if the command had already run. In that case nothing

@@ -109,7 +109,7 @@ func (plan *applyPlan) addRule(ctx context.Context, text []byte) error {
 		outcome.Version++
 		o := plan.request
 		o.Name = p.stream // receives the rule_installed event
-		rule, fact, err := o.nextVersion(p, newest)
+		rule, reserved, err := o.nextVersion(p, newest)
 		if err != nil {
 			return err
 		}
@@ -117,7 +117,7 @@ func (plan *applyPlan) addRule(ctx context.Context, text []byte) error {
 		if rule.Actor, err = o.actor.MarshalJSON(); err != nil {
 			return err
 		}
-		plan.updates = append(plan.updates, store.Reaction{Ref: o.Ref, Rule: rule, Facts: []store.Fact{fact}})
+		plan.updates = append(plan.updates, store.Reaction{Ref: o.Ref, Rule: rule, Events: []store.ReservedEvent{reserved}})
 	}
 	plan.result.Rules = append(plan.result.Rules, outcome)
 	return plan.checkUnique("rule", p.name)

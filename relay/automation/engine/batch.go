@@ -33,7 +33,7 @@ const (
 type batch struct {
 	group       *group
 	last        uint64 // last evaluated position
-	events      []store.Fact
+	events      []store.ReservedEvent
 	runs        []store.RuleRun
 	deadLetters []store.DeadLetter
 	size        int // estimated bytes
@@ -183,7 +183,7 @@ func (b *batch) addFailure(ref store.Ref, rule string, e *envelope, f rules.Fail
 	return err
 }
 
-func (b *batch) addEvent(f store.Fact) {
+func (b *batch) addEvent(f store.ReservedEvent) {
 	b.events = append(b.events, f)
 	b.size += recordOverhead + len(f.JSON) + len(f.Origin) + len(f.Chain)
 }

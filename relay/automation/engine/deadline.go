@@ -39,7 +39,7 @@ func (v *evaluator) appendDue(ctx context.Context) (appended bool, err error) {
 		return false, err
 	}
 	_, err = v.engine.store.React(ctx, store.Reaction{
-		Ref: v.ref, Revision: v.set.revision, Stream: &store.StreamProgress{Was: v.cursor, Now: v.cursor}, Facts: []store.Fact{event},
+		Ref: v.ref, Revision: v.set.revision, Stream: &store.StreamProgress{Was: v.cursor, Now: v.cursor}, Events: []store.ReservedEvent{event},
 	})
 	if err != nil {
 		return false, fmt.Errorf("appending rule_due for rule %.100q: %w", first.Name, err)

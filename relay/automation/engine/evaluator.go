@@ -261,7 +261,7 @@ func (v *evaluator) commit(ctx context.Context, b *batch, allSynced bool) error 
 	}
 	r := store.Reaction{
 		Ref: v.ref, Revision: v.set.revision, Stream: &store.StreamProgress{Was: v.cursor, Now: at},
-		Facts: b.events, NewRuns: b.runs, DeadLetters: b.deadLetters, LazyCursor: true,
+		Events: b.events, NewRuns: b.runs, DeadLetters: b.deadLetters, LazyCursor: true,
 	}
 	advanced := make(map[*activeRule]bool)
 	for _, m := range b.group.members {

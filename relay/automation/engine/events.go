@@ -21,7 +21,7 @@ const (
 	ruleDue     = "rule_due"
 )
 
-func firedEvent(stream, rule string, f rules.Firing) (store.Fact, error) {
+func firedEvent(stream, rule string, f rules.Firing) (store.ReservedEvent, error) {
 	event := automation.RuleFired{Rule: rule, Scope: f.Scope, ScopeKey: f.ScopeKey, FiringID: f.ID, Matched: f.Matched, Active: f.Active}
 	return automation.NewReservedEvent(stream, reactor, ruleFired, event, f.Chain, &automation.Causation{FiringID: f.ID, RunID: f.ID, Depth: f.Depth + 1})
 }
@@ -41,7 +41,7 @@ func newRun(ref store.Ref, r *rules.Rule, f rules.Firing) (store.RuleRun, error)
 
 // erroredEvent returns a rule_errored event that inherits the causation and correlation
 // ID of e.
-func erroredEvent(stream, rule string, e *envelope, f rules.Failure) (store.Fact, error) {
+func erroredEvent(stream, rule string, e *envelope, f rules.Failure) (store.ReservedEvent, error) {
 	return automation.NewReservedEvent(stream, reactor, ruleErrored, automation.RuleErrored{Rule: rule, Seq: f.Seq, Error: reasonOf(f)}, e.Chain, e.cause)
 }
 
@@ -50,6 +50,6 @@ func reasonOf(f rules.Failure) string {
 	return escape.Truncate(f.Reason, store.MaxRunText)
 }
 
-func dueEvent(stream, rule string, at int64) (store.Fact, error) {
+func dueEvent(stream, rule string, at int64) (store.ReservedEvent, error) {
 	return automation.NewReservedEvent(stream, reactor, ruleDue, automation.RuleDue{Rule: rule, At: time.UnixMicro(at).UTC()}, "", nil)
 }

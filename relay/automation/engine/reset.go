@@ -204,11 +204,11 @@ func (r *reset) record(reaction *store.Reaction, actor automation.Actor, reason 
 		}
 		event.Carried = new(json.RawMessage(text))
 	}
-	fact, err := automation.NewReservedEvent(r.stream.Name, actor, ruleReset, event, "", nil)
+	reserved, err := automation.NewReservedEvent(r.stream.Name, actor, ruleReset, event, "", nil)
 	if err != nil {
 		return nil, err
 	}
-	reaction.Facts = append(reaction.Facts, fact)
+	reaction.Events = append(reaction.Events, reserved)
 
 	if r.dropped > 0 {
 		text := fmt.Sprintf("the rule has too many scopes, and lost the state of %d when it was %s; replay it to rebuild them", r.dropped, reason)

@@ -107,10 +107,10 @@ func (e *Engine) markStream(ctx context.Context, ref store.Ref, rule *rules.Rule
 		return false, err
 	}
 
-	fact, err := automation.NewReservedEvent(ref.Name, reactor, ruleDue, event, "", nil)
+	reserved, err := automation.NewReservedEvent(ref.Name, reactor, ruleDue, event, "", nil)
 	if err != nil {
 		return false, err
 	}
-	_, err = e.store.React(ctx, store.Reaction{Ref: ref, Facts: []store.Fact{fact}})
+	_, err = e.store.React(ctx, store.Reaction{Ref: ref, Events: []store.ReservedEvent{reserved}})
 	return err == nil, err
 }

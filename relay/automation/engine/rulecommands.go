@@ -40,17 +40,17 @@ func (o *request) install(ctx context.Context, cmd automation.InstallRule) (outc
 	if err != nil {
 		return nil, nil, err
 	}
-	return o.putVersion(ctx, s.rule.Name, firstWarning(s.rule.Warnings), func(newest store.Rule) (*store.Rule, store.Fact, error) {
+	return o.putVersion(ctx, s.rule.Name, firstWarning(s.rule.Warnings), func(newest store.Rule) (*store.Rule, store.ReservedEvent, error) {
 		p, err := o.propose(ctx, s, newest, true)
 		switch {
 		case err != nil:
-			return nil, store.Fact{}, err
+			return nil, store.ReservedEvent{}, err
 		case newest.Version == 0 || newest.Archived:
 			return o.nextVersion(p, newest)
 		case bytes.Equal(newest.Spec, p.spec):
-			return nil, store.Fact{}, nil
+			return nil, store.ReservedEvent{}, nil
 		}
-		return nil, store.Fact{}, invalidState("a different rule named %.100q exists: change it with update_rule, or choose another name", p.name)
+		return nil, store.ReservedEvent{}, invalidState("a different rule named %.100q exists: change it with update_rule, or choose another name", p.name)
 	})
 }
 
@@ -60,19 +60,19 @@ func (o *request) update(ctx context.Context, cmd automation.UpdateRule) (outcom
 	if err != nil {
 		return nil, nil, err
 	}
-	return o.putVersion(ctx, s.rule.Name, firstWarning(s.rule.Warnings), func(newest store.Rule) (*store.Rule, store.Fact, error) {
+	return o.putVersion(ctx, s.rule.Name, firstWarning(s.rule.Warnings), func(newest store.Rule) (*store.Rule, store.ReservedEvent, error) {
 		p, err := o.propose(ctx, s, newest, false)
 		if err != nil {
-			return nil, store.Fact{}, err
+			return nil, store.ReservedEvent{}, err
 		}
 		if err := o.checkVersion(p.name, newest, cmd.ExpectedVersion); err != nil {
-			return nil, store.Fact{}, err
+			return nil, store.ReservedEvent{}, err
 		}
 		switch {
 		case newest.Archived:
-			return nil, store.Fact{}, invalidState("rule %.100q is archived: restore it with install_rule", p.name)
+			return nil, store.ReservedEvent{}, invalidState("rule %.100q is archived: restore it with install_rule", p.name)
 		case bytes.Equal(newest.Spec, p.spec):
-			return nil, store.Fact{}, nil
+			return nil, store.ReservedEvent{}, nil
 		}
 		return o.nextVersion(p, newest)
 	})
@@ -80,27 +80,27 @@ func (o *request) update(ctx context.Context, cmd automation.UpdateRule) (outcom
 
 // archive archives a rule. The run pool then cancels its runs.
 func (o *request) archive(ctx context.Context, cmd automation.ArchiveRule) (outcome, earlier []byte, err error) {
-	return o.putVersion(ctx, cmd.Rule, "", func(newest store.Rule) (*store.Rule, store.Fact, error) {
+	return o.putVersion(ctx, cmd.Rule, "", func(newest store.Rule) (*store.Rule, store.ReservedEvent, error) {
 		if err := o.checkVersion(cmd.Rule, newest, cmd.ExpectedVersion); err != nil || newest.Archived {
-			return nil, store.Fact{}, err
+			return nil, store.ReservedEvent{}, err
 		}
 		unfinished, err := o.countUnfinished(ctx, cmd.Rule)
 		if err != nil {
-			return nil, store.Fact{}, err
+			return nil, store.ReservedEvent{}, err
 		}
 		event := automation.RuleArchived{Rule: cmd.Rule, Version: newest.Version + 1, Cancelled: unfinished}
 		if cmd.Reason != "" {
 			event.Reason = &cmd.Reason
 		}
-		fact, err := automation.NewReservedEvent(o.Name, o.actor, ruleArchived, event, "", nil)
-		return &store.Rule{Archived: true, Spec: newest.Spec, Provenance: newest.Provenance, Reason: cmd.Reason}, fact, err
+		reserved, err := automation.NewReservedEvent(o.Name, o.actor, ruleArchived, event, "", nil)
+		return &store.Rule{Archived: true, Spec: newest.Spec, Provenance: newest.Provenance, Reason: cmd.Reason}, reserved, err
 	})
 }
 
 // putVersion stores the version and event that decide derives from the newest version,
 // which is the zero Rule if there is none. decide returns nil if nothing needs to change.
 // Concurrent changes cause a retry.
-func (o *request) putVersion(ctx context.Context, name, warning string, decide func(newest store.Rule) (*store.Rule, store.Fact, error)) (outcome, earlier []byte, err error) {
+func (o *request) putVersion(ctx context.Context, name, warning string, decide func(newest store.Rule) (*store.Rule, store.ReservedEvent, error)) (outcome, earlier []byte, err error) {
 	for stale := 0; ; stale++ {
 		outcome, earlier, err = o.tryPutVersion(ctx, name, warning, decide)
 		if _, conflict := errors.AsType[*store.StaleError](err); !conflict || stale == maxStale {
@@ -109,12 +109,12 @@ func (o *request) putVersion(ctx context.Context, name, warning string, decide f
 	}
 }
 
-func (o *request) tryPutVersion(ctx context.Context, name, warning string, decide func(store.Rule) (*store.Rule, store.Fact, error)) (outcome, earlier []byte, err error) {
+func (o *request) tryPutVersion(ctx context.Context, name, warning string, decide func(store.Rule) (*store.Rule, store.ReservedEvent, error)) (outcome, earlier []byte, err error) {
 	newest, err := newestVersion(ctx, o.store, o.Space, name)
 	if err != nil {
 		return nil, nil, err
 	}
-	rule, fact, err := decide(newest)
+	rule, reserved, err := decide(newest)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -126,7 +126,7 @@ func (o *request) tryPutVersion(ctx context.Context, name, warning string, decid
 		if rule.Actor, err = o.actor.MarshalJSON(); err != nil {
 			return nil, nil, err
 		}
-		r.Rule, r.Facts = rule, []store.Fact{fact}
+		r.Rule, r.Events = rule, []store.ReservedEvent{reserved}
 		if lostEnds := o.warnOfLostEnds(ctx, &newest, rule); lostEnds != "" {
 			result.Warning = lostEnds
 		}
@@ -163,11 +163,11 @@ func installedSpec(newest store.Rule) []byte {
 }
 
 // nextVersion returns the successor of newest and its rule_installed event.
-func (o *request) nextVersion(p *proposal, newest store.Rule) (*store.Rule, store.Fact, error) {
+func (o *request) nextVersion(p *proposal, newest store.Rule) (*store.Rule, store.ReservedEvent, error) {
 	event := p.event
 	event.Version = newest.Version + 1
-	fact, err := automation.NewReservedEvent(o.Name, o.actor, ruleInstalled, event, "", nil)
-	return &store.Rule{Spec: p.spec, Provenance: p.provenance}, fact, err
+	reserved, err := automation.NewReservedEvent(o.Name, o.actor, ruleInstalled, event, "", nil)
+	return &store.Rule{Spec: p.spec, Provenance: p.provenance}, reserved, err
 }
 
 // checkVersion checks that the rule exists and, unless version is 0, has that version.

@@ -73,7 +73,7 @@ func (t *streamTicker) tick(ctx context.Context, s Store, now time.Time) error {
 // write commits ticks together with the new times of their schedules.
 func (t *streamTicker) write(ctx context.Context, s Store, steps []scheduleStep) (err error) {
 	var tables []*timetable
-	var ticks []store.Fact
+	var ticks []store.ReservedEvent
 	last := make(map[*timetable]time.Time)
 	for _, step := range steps {
 		if last[step.table].IsZero() {
@@ -85,19 +85,19 @@ func (t *streamTicker) write(ctx context.Context, s Store, steps []scheduleStep)
 		}
 
 		name := step.table.spec.Name
-		fact, err := automation.NewReservedEvent(t.Name, scheduler, tickType, automation.Tick{Schedule: name, At: step.at.UTC()}, "", nil)
+		reserved, err := automation.NewReservedEvent(t.Name, scheduler, tickType, automation.Tick{Schedule: name, At: step.at.UTC()}, "", nil)
 		if err != nil {
 			return err
 		}
-		fact.ID = rules.TickID(name, step.at)
-		ticks = append(ticks, fact)
+		reserved.ID = rules.TickID(name, step.at)
+		ticks = append(ticks, reserved)
 	}
 
 	updates := make([]store.Reaction, len(tables))
 	for i, m := range tables {
 		updates[i] = store.Reaction{Ref: t.Ref, Schedule: m.change(last[m])}
 	}
-	updates[len(updates)-1].Facts = ticks
+	updates[len(updates)-1].Events = ticks
 
 	if len(updates) > 1 {
 		_, err = s.ReactAll(ctx, updates)

@@ -164,7 +164,7 @@ func (r *relay) fire(id, eventType string, status store.RunStatus) {
 	if err != nil {
 		r.t.Fatal(err)
 	}
-	reaction := store.Reaction{Ref: ref, Facts: []store.Fact{event}}
+	reaction := store.Reaction{Ref: ref, Events: []store.ReservedEvent{event}}
 	old, err := r.store.RuleRun(r.t.Context(), ref, id)
 	if err != nil {
 		rule := store.Rule{

@@ -49,10 +49,10 @@ func setDelivery(run *store.RuleRun, rule *rules.Rule, d outbox.Delivery) {
 // detach moves a run with a slow channel from the order of its scope to the outbox, so
 // that the next alert reaches the desktop and the other channels.
 func (a *attempt) detach(d outbox.Delivery) {
-	err := a.tryUpdate(func(run *store.RuleRun) (store.Fact, error) {
+	err := a.tryUpdate(func(run *store.RuleRun) (store.ReservedEvent, error) {
 		run.Output = d.Output()
 		run.Ordered = false
-		return store.Fact{}, nil
+		return store.ReservedEvent{}, nil
 	})
 	if err != nil {
 		return // the next run waits for the response

@@ -113,7 +113,7 @@ func (p *Pool) cancelBatch(ctx context.Context, key ruleStream) (more bool, err 
 			return false, err
 		}
 		one := runUpdate(&run, &next, event)
-		r.Runs, r.Facts = append(r.Runs, one.Runs...), append(r.Facts, one.Facts...)
+		r.Runs, r.Events = append(r.Runs, one.Runs...), append(r.Events, one.Events...)
 	}
 	if len(r.Runs) == 0 {
 		return true, nil
@@ -129,9 +129,9 @@ func (p *Pool) cancelBatch(ctx context.Context, key ruleStream) (more bool, err 
 
 // cancelRunning cancels a run and its current attempt.
 func (p *Pool) cancelRunning(ctx context.Context, run *store.RuleRun) error {
-	_, _, err := p.update(ctx, run.Ref, run.ID, nil, func(run *store.RuleRun) (store.Fact, error) {
+	_, _, err := p.update(ctx, run.Ref, run.ID, nil, func(run *store.RuleRun) (store.ReservedEvent, error) {
 		if !run.Status.Unfinished() {
-			return store.Fact{}, errUnchanged
+			return store.ReservedEvent{}, errUnchanged
 		}
 		return cancel(reactor, run, p.now(), archivedReason)
 	})

@@ -96,7 +96,7 @@ func (a *attempt) start(ctx context.Context) error {
 	}
 
 	var reason string
-	err := a.update(ctx, func(run *store.RuleRun) (store.Fact, error) {
+	err := a.update(ctx, func(run *store.RuleRun) (store.ReservedEvent, error) {
 		now := a.pool.now()
 		reason = expiryReason(run, a.rule, now)
 		if reason != "" {
@@ -111,7 +111,7 @@ func (a *attempt) start(ctx context.Context) error {
 }
 
 // tryUpdate commits a transition and its event.
-func (a *attempt) tryUpdate(change func(*store.RuleRun) (store.Fact, error)) error {
+func (a *attempt) tryUpdate(change func(*store.RuleRun) (store.ReservedEvent, error)) error {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.ended {
@@ -135,7 +135,7 @@ func (a *attempt) tryUpdate(change func(*store.RuleRun) (store.Fact, error)) err
 
 // update is like tryUpdate but retries while the disk is full or failing, so that results
 // are not lost.
-func (a *attempt) update(ctx context.Context, change func(*store.RuleRun) (store.Fact, error)) error {
+func (a *attempt) update(ctx context.Context, change func(*store.RuleRun) (store.ReservedEvent, error)) error {
 	err := a.tryUpdate(change)
 	if err == nil || isPermanent(err) {
 		return err
@@ -225,7 +225,7 @@ func (a *attempt) save(ctx context.Context, step string, state []byte) error {
 		return err
 	}
 	waited := false
-	err := a.update(ctx, func(run *store.RuleRun) (store.Fact, error) {
+	err := a.update(ctx, func(run *store.RuleRun) (store.ReservedEvent, error) {
 		waited = outbox.DeliveryOf(run).Waiting()
 		return checkpoint(run, step, state)
 	})
@@ -238,7 +238,7 @@ func (a *attempt) save(ctx context.Context, step string, state []byte) error {
 // finish commits the result.
 func (a *attempt) finish(ctx context.Context, r result) {
 	at := a.pool.now()
-	err := a.update(ctx, func(run *store.RuleRun) (store.Fact, error) {
+	err := a.update(ctx, func(run *store.RuleRun) (store.ReservedEvent, error) {
 		if r.err == nil {
 			return succeed(run, at, r.output)
 		}
@@ -260,7 +260,7 @@ func (a *attempt) logger() *slog.Logger {
 }
 
 // runUpdate returns the store update for a transition and its event, which may be zero.
-func runUpdate(prev, next *store.RuleRun, event store.Fact) store.Reaction {
+func runUpdate(prev, next *store.RuleRun, event store.ReservedEvent) store.Reaction {
 	change := store.RunChange{RuleRun: *next, Was: prev.Epoch}
 	change.Attempts = next.Attempts[max(0, len(next.Attempts)-1):] // earlier attempts never change
 	if next.Checkpoints == prev.Checkpoints {
@@ -268,7 +268,7 @@ func runUpdate(prev, next *store.RuleRun, event store.Fact) store.Reaction {
 	}
 	r := store.Reaction{Ref: prev.Ref, Runs: []store.RunChange{change}}
 	if event.JSON != nil {
-		r.Facts = []store.Fact{event}
+		r.Events = []store.ReservedEvent{event}
 	}
 	return r
 }

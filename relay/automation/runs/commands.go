@@ -15,14 +15,16 @@ import (
 // Operate implements [automation.Operator]. It retries, skips or cancels a run.
 func (p *Pool) Operate(ctx context.Context, c automation.Caller, command store.Command, cmd any) (outcome, earlier []byte, err error) {
 	var id string
-	var transition func(*store.RuleRun) (store.Fact, error)
+	var transition func(*store.RuleRun) (store.ReservedEvent, error)
 	switch cmd := cmd.(type) {
 	case automation.RetryRun:
-		id, transition = cmd.RunID, func(run *store.RuleRun) (store.Fact, error) { return p.requeue(ctx, c.Actor, run) }
+		id, transition = cmd.RunID, func(run *store.RuleRun) (store.ReservedEvent, error) { return p.requeue(ctx, c.Actor, run) }
 	case automation.SkipRun:
-		id, transition = cmd.RunID, func(run *store.RuleRun) (store.Fact, error) { return skip(c.Actor, run, cmd.Reason) }
+		id, transition = cmd.RunID, func(run *store.RuleRun) (store.ReservedEvent, error) { return skip(c.Actor, run, cmd.Reason) }
 	case automation.CancelRun:
-		id, transition = cmd.RunID, func(run *store.RuleRun) (store.Fact, error) { return cancel(c.Actor, run, p.now(), cmd.Reason) }
+		id, transition = cmd.RunID, func(run *store.RuleRun) (store.ReservedEvent, error) {
+			return cancel(c.Actor, run, p.now(), cmd.Reason)
+		}
 	default:
 		return nil, nil, fmt.Errorf("unsupported run command type %T", cmd)
 	}
@@ -36,20 +38,20 @@ func (p *Pool) Operate(ctx context.Context, c automation.Caller, command store.C
 }
 
 // requeue makes a run pending for an immediate retry, or skips it if it is outdated.
-func (p *Pool) requeue(ctx context.Context, actor automation.Actor, run *store.RuleRun) (store.Fact, error) {
+func (p *Pool) requeue(ctx context.Context, actor automation.Actor, run *store.RuleRun) (store.ReservedEvent, error) {
 	if run.Status == store.Succeeded {
-		return store.Fact{}, invalidState("the run has succeeded: replay its rule to run it again")
+		return store.ReservedEvent{}, invalidState("the run has succeeded: replay its rule to run it again")
 	}
 	rule, archived, err := p.rule(ctx, ruleStreamOf(run))
 	if err != nil {
-		return store.Fact{}, err
+		return store.ReservedEvent{}, err
 	}
 	if archived {
-		return store.Fact{}, invalidState("rule %.100q is archived: install it again to retry its runs", run.Rule)
+		return store.ReservedEvent{}, invalidState("rule %.100q is archived: install it again to retry its runs", run.Rule)
 	}
 	outdated, err := p.isOutdated(ctx, run, rule)
 	if err != nil {
-		return store.Fact{}, err
+		return store.ReservedEvent{}, err
 	}
 
 	if run.Status == store.Running {
@@ -90,28 +92,28 @@ func (p *Pool) isOutdated(ctx context.Context, run *store.RuleRun, rule *rules.R
 }
 
 // skip marks a waiting or dead-lettered run as skipped.
-func skip(actor automation.Actor, run *store.RuleRun, reason string) (store.Fact, error) {
+func skip(actor automation.Actor, run *store.RuleRun, reason string) (store.ReservedEvent, error) {
 	switch run.Status {
 	case store.Pending, store.Retrying, store.DeadLettered:
 	case store.Running:
-		return store.Fact{}, invalidState("the run is running: cancel it instead")
+		return store.ReservedEvent{}, invalidState("the run is running: cancel it instead")
 	default:
-		return store.Fact{}, invalidState("cannot skip a run with status %v", run.Status)
+		return store.ReservedEvent{}, invalidState("cannot skip a run with status %v", run.Status)
 	}
 	return markSkipped(actor, run, reason)
 }
 
 // markSkipped is like skip, but does not check the status.
-func markSkipped(actor automation.Actor, run *store.RuleRun, reason string) (store.Fact, error) {
+func markSkipped(actor automation.Actor, run *store.RuleRun, reason string) (store.ReservedEvent, error) {
 	held := run.Held
 	run.Status, run.Held, run.NextAttemptAt, run.Reason = store.Skipped, false, time.Time{}, runText(reason)
 	return runEvent(run, actor, "run_skipped", automation.RunSkipped{RunID: run.ID, Rule: run.Rule, Reason: optional(run.Reason), Held: held})
 }
 
 // cancel marks a run as cancelled and ends its attempt.
-func cancel(actor automation.Actor, run *store.RuleRun, now time.Time, reason string) (store.Fact, error) {
+func cancel(actor automation.Actor, run *store.RuleRun, now time.Time, reason string) (store.ReservedEvent, error) {
 	if run.Status.Over() {
-		return store.Fact{}, invalidState("cannot cancel a run with status %v", run.Status)
+		return store.ReservedEvent{}, invalidState("cannot cancel a run with status %v", run.Status)
 	}
 	if run.Status == store.Running {
 		endAttempt(run, now, "the run was cancelled", "cancelled")

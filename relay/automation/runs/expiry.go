@@ -94,7 +94,7 @@ func (p *Pool) skipExpired(ctx context.Context, key ruleStream, list []store.Rul
 			return err
 		}
 		r.Runs = append(r.Runs, store.RunChange{RuleRun: run, Was: run.Epoch})
-		r.Facts = append(r.Facts, event)
+		r.Events = append(r.Events, event)
 	}
 	if len(r.Runs) == 0 {
 		return nil

@@ -112,9 +112,9 @@ func (p *Pool) abandon(ctx context.Context, lost *store.RuleRun) error {
 	if !lost.Lease.IsZero() {
 		cause = errLeaseExpired
 	}
-	_, _, err = p.update(ctx, lost.Ref, lost.ID, nil, func(run *store.RuleRun) (store.Fact, error) {
+	_, _, err = p.update(ctx, lost.Ref, lost.ID, nil, func(run *store.RuleRun) (store.ReservedEvent, error) {
 		if run.Epoch != lost.Epoch || !run.Lease.Equal(lost.Lease) {
-			return store.Fact{}, errUnchanged
+			return store.ReservedEvent{}, errUnchanged
 		}
 		return p.fail(ctx, run, rule, p.now(), cause)
 	})

@@ -20,16 +20,16 @@ import (
 // so a worker can resend them.
 func (p *Pool) Report(ctx context.Context, c automation.Caller, stream, id string, report any) (lease time.Time, err error) {
 	ref := store.Ref{Space: c.Space, Name: stream}
-	var transition func(*store.RuleRun) (store.Fact, error)
+	var transition func(*store.RuleRun) (store.ReservedEvent, error)
 	switch report := report.(type) {
 	case automation.Heartbeat:
 		return p.renew(ctx, ref, id, report.Epoch)
 	case automation.Checkpoint:
-		transition = func(run *store.RuleRun) (store.Fact, error) { return p.applyCheckpoint(run, report) }
+		transition = func(run *store.RuleRun) (store.ReservedEvent, error) { return p.applyCheckpoint(run, report) }
 	case automation.Completion:
-		transition = func(run *store.RuleRun) (store.Fact, error) { return p.applyCompletion(run, report) }
+		transition = func(run *store.RuleRun) (store.ReservedEvent, error) { return p.applyCompletion(run, report) }
 	case automation.Breakdown:
-		transition = func(run *store.RuleRun) (store.Fact, error) { return p.applyFailure(ctx, run, report) }
+		transition = func(run *store.RuleRun) (store.ReservedEvent, error) { return p.applyFailure(ctx, run, report) }
 	default:
 		return lease, fmt.Errorf("unsupported worker report type %T", report)
 	}
@@ -66,43 +66,43 @@ func (p *Pool) renew(ctx context.Context, ref store.Ref, id string, epoch uint64
 	}
 }
 
-func (p *Pool) applyCheckpoint(run *store.RuleRun, c automation.Checkpoint) (store.Fact, error) {
+func (p *Pool) applyCheckpoint(run *store.RuleRun, c automation.Checkpoint) (store.ReservedEvent, error) {
 	if err := checkLease(run, c.Epoch); err != nil {
-		return store.Fact{}, err
+		return store.ReservedEvent{}, err
 	}
 	if err := validateCheckpoint(c.State); err != nil {
-		return store.Fact{}, &automation.Rejection{Type: automation.ValidationFailed, Message: err.Error()}
+		return store.ReservedEvent{}, &automation.Rejection{Type: automation.ValidationFailed, Message: err.Error()}
 	}
 	run.Lease = p.now().Add(leaseOf(lastAttempt(run))).UTC()
 	return checkpoint(run, c.Step, c.State)
 }
 
-func (p *Pool) applyCompletion(run *store.RuleRun, c automation.Completion) (store.Fact, error) {
+func (p *Pool) applyCompletion(run *store.RuleRun, c automation.Completion) (store.ReservedEvent, error) {
 	if run.Status == store.Succeeded && lastAttempt(run).Number == attemptNumber(c.Epoch) {
-		return store.Fact{}, errUnchanged
+		return store.ReservedEvent{}, errUnchanged
 	}
 	if err := checkLease(run, c.Epoch); err != nil {
-		return store.Fact{}, err
+		return store.ReservedEvent{}, err
 	}
 	if len(c.Output) > store.MaxOutput || len(c.Output) > 0 && !jsontext.Value(c.Output).IsValid() {
-		return store.Fact{}, &automation.Rejection{Type: automation.ValidationFailed, Message: fmt.Sprintf(
+		return store.ReservedEvent{}, &automation.Rejection{Type: automation.ValidationFailed, Message: fmt.Sprintf(
 			"output must be valid JSON of at most %d bytes without duplicate member names (got %d bytes)", store.MaxOutput, len(c.Output))}
 	}
 	return succeed(run, p.now(), c.Output)
 }
 
-func (p *Pool) applyFailure(ctx context.Context, run *store.RuleRun, b automation.Breakdown) (store.Fact, error) {
+func (p *Pool) applyFailure(ctx context.Context, run *store.RuleRun, b automation.Breakdown) (store.ReservedEvent, error) {
 	for _, a := range run.Attempts {
 		if a.Number == attemptNumber(b.Epoch) && !a.Ended.IsZero() && a.Error == runText(b.Error) && a.Reason == runText(b.Reason) {
-			return store.Fact{}, errUnchanged
+			return store.ReservedEvent{}, errUnchanged
 		}
 	}
 	if err := checkLease(run, b.Epoch); err != nil {
-		return store.Fact{}, err
+		return store.ReservedEvent{}, err
 	}
 	rule, _, err := p.rule(ctx, ruleStreamOf(run))
 	if err != nil {
-		return store.Fact{}, err
+		return store.ReservedEvent{}, err
 	}
 	setDelivery(run, rule, outbox.Delivery{})
 	return p.fail(ctx, run, rule, p.now(), &actions.Failure{Reason: b.Reason, Permanent: b.Permanent, Err: errors.New(b.Error)})

@@ -47,7 +47,7 @@ var (
 
 // begin starts the next attempt. For a worker, lease is the expiry and holder is the
 // leaseLabel.
-func begin(run *store.RuleRun, now, lease time.Time, holder string) (store.Fact, error) {
+func begin(run *store.RuleRun, now, lease time.Time, holder string) (store.ReservedEvent, error) {
 	number := 1
 	if len(run.Attempts) > 0 {
 		number = lastAttempt(run).Number + 1
@@ -57,7 +57,7 @@ func begin(run *store.RuleRun, now, lease time.Time, holder string) (store.Fact,
 	run.Attempts = append(slices.Clip(run.Attempts), store.Attempt{Number: number, Started: now, Reason: holder})
 	var scope rules.Object
 	if err := scope.UnmarshalJSON(run.Scope); err != nil {
-		return store.Fact{}, fmt.Errorf("decoding scope of run %s: %w", run.ID, err)
+		return store.ReservedEvent{}, fmt.Errorf("decoding scope of run %s: %w", run.ID, err)
 	}
 	return runEvent(run, reactor, "run_started", automation.RunStarted{
 		RunID: run.ID, Rule: run.Rule, Scope: scope, ScopeKey: run.ScopeKey, Attempt: number,
@@ -65,14 +65,14 @@ func begin(run *store.RuleRun, now, lease time.Time, holder string) (store.Fact,
 }
 
 // checkpoint records the progress of an attempt.
-func checkpoint(run *store.RuleRun, step string, state []byte) (store.Fact, error) {
+func checkpoint(run *store.RuleRun, step string, state []byte) (store.ReservedEvent, error) {
 	run.Step, run.Checkpoint, run.CheckpointSize = runText(step), state, len(state)
 	run.Checkpoints++
 	return runEvent(run, reactor, "run_progressed", automation.RunProgressed{RunID: run.ID, Rule: run.Rule, Step: run.Step})
 }
 
 // succeed completes the attempt and the run.
-func succeed(run *store.RuleRun, now time.Time, output []byte) (store.Fact, error) {
+func succeed(run *store.RuleRun, now time.Time, output []byte) (store.ReservedEvent, error) {
 	endAttempt(run, now, "", "")
 	run.Status, run.Error, run.Reason, run.Output = store.Succeeded, "", "", normalizeOutput(output)
 	event := automation.RunSucceeded{RunID: run.ID, Rule: run.Rule}
@@ -84,7 +84,7 @@ func succeed(run *store.RuleRun, now time.Time, output []byte) (store.Fact, erro
 
 // fail ends the attempt and schedules a retry or dead-letters the run. rule is nil if it
 // is missing or invalid.
-func (p *Pool) fail(ctx context.Context, run *store.RuleRun, rule *rules.Rule, now time.Time, cause error) (store.Fact, error) {
+func (p *Pool) fail(ctx context.Context, run *store.RuleRun, rule *rules.Rule, now time.Time, cause error) (store.ReservedEvent, error) {
 	failure, ok := errors.AsType[*actions.Failure](cause)
 	if !ok {
 		failure = &actions.Failure{Err: cause}
@@ -152,7 +152,7 @@ func endAttempt(run *store.RuleRun, now time.Time, cause, reason string) (number
 }
 
 // runEvent returns an event about a run.
-func runEvent(run *store.RuleRun, actor automation.Actor, eventType string, members any) (store.Fact, error) {
+func runEvent(run *store.RuleRun, actor automation.Actor, eventType string, members any) (store.ReservedEvent, error) {
 	return automation.NewReservedEvent(run.Name, actor, eventType, members, run.Chain, &automation.Causation{
 		FiringID: run.ID, RunID: run.ID, Depth: run.Depth + 1,
 	})

@@ -27,7 +27,7 @@ type runCommand struct {
 // cancels the run's attempt in this process, if any. If command is not nil, the result is
 // stored with it, and a repeated command only returns the earlier result.
 func (p *Pool) update(
-	ctx context.Context, ref store.Ref, id string, command *runCommand, transition func(*store.RuleRun) (store.Fact, error),
+	ctx context.Context, ref store.Ref, id string, command *runCommand, transition func(*store.RuleRun) (store.ReservedEvent, error),
 ) (run store.RuleRun, earlier []byte, err error) {
 	for stale := 0; ; stale++ {
 		run, earlier, err = p.tryUpdate(ctx, ref, id, command, transition)
@@ -38,7 +38,7 @@ func (p *Pool) update(
 }
 
 func (p *Pool) tryUpdate(
-	ctx context.Context, ref store.Ref, id string, command *runCommand, transition func(*store.RuleRun) (store.Fact, error),
+	ctx context.Context, ref store.Ref, id string, command *runCommand, transition func(*store.RuleRun) (store.ReservedEvent, error),
 ) (next store.RuleRun, earlier []byte, err error) {
 	run, err := p.store.RuleRun(ctx, ref, id)
 	if err != nil {
@@ -90,12 +90,12 @@ func (p *Pool) tryUpdate(
 // retryAt moves up the next attempt of a retrying run. It returns the run with errUnchanged if the
 // run has another status, or starts early enough.
 func (p *Pool) retryAt(ctx context.Context, ref store.Ref, id string, at time.Time) (store.RuleRun, error) {
-	run, _, err := p.update(ctx, ref, id, nil, func(run *store.RuleRun) (store.Fact, error) {
+	run, _, err := p.update(ctx, ref, id, nil, func(run *store.RuleRun) (store.ReservedEvent, error) {
 		if run.Status != store.Retrying || !run.NextAttemptAt.After(at) {
-			return store.Fact{}, errUnchanged
+			return store.ReservedEvent{}, errUnchanged
 		}
 		run.NextAttemptAt = at.Truncate(time.Microsecond)
-		return store.Fact{}, nil
+		return store.ReservedEvent{}, nil
 	})
 	return run, err
 }

@@ -82,7 +82,7 @@ func (r *automationOp) step(t *transaction) (finished bool, err error) {
 		r.result.Stream = published.Stream
 		r.result.First = published.First
 		r.result.Last = published.Last
-		r.result.Facts = published.Events
+		r.result.Events = published.Events
 	}
 	if err := r.write(t); err != nil {
 		return false, err
@@ -221,8 +221,8 @@ func newAutomationOp(r store.Reaction) (op *automationOp, err error) {
 		}
 		op.command = r.Command.Key()
 	}
-	if len(r.Facts) > 0 {
-		if op.events, err = newAutomationEventsOp(r.Ref, r.Facts); err != nil {
+	if len(r.Events) > 0 {
+		if op.events, err = newAutomationEventsOp(r.Ref, r.Events); err != nil {
 			return nil, err
 		}
 		op.size = op.events.size

@@ -300,7 +300,7 @@ func BenchmarkVerify(b *testing.B) {
 }
 
 // runEvents is appended with each status change of a run.
-var runEvents = []store.Fact{{Origin: publishRequest("events").Origin, JSON: []byte(`{"type":"run_started","run_id":"fir_0123456789abcdef","rule":"alarm"}`)}}
+var runEvents = []store.ReservedEvent{{Origin: publishRequest("events").Origin, JSON: []byte(`{"type":"run_started","run_id":"fir_0123456789abcdef","rule":"alarm"}`)}}
 
 // withRule opens a store with the stream "events" and the rule "alarm".
 func withRule(b *testing.B) *sqlite.Store {
@@ -321,7 +321,7 @@ func completeRun(s store.Store, n int64) error {
 	run.Status, run.Attempts = store.Succeeded, []store.Attempt{{Number: 1, Started: time.Now(), Ended: time.Now()}}
 	steps = append(steps, store.Reaction{Runs: []store.RunChange{{RuleRun: run, Was: 2}}})
 	for _, r := range steps {
-		r.Ref, r.Facts = named("events"), runEvents
+		r.Ref, r.Events = named("events"), runEvents
 		if _, err := s.React(context.Background(), r); err != nil {
 			return err
 		}

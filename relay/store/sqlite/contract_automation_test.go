@@ -111,9 +111,9 @@ func startWithRules(t testing.TB, open opener, rules ...string) (*testStore, sto
 var firstProgress = store.Progress{Cursor: 1, Definition: "d"}
 
 // automationEvent returns an event of the system actor with an optional ID.
-func automationEvent(ref store.Ref, text string, id ...string) store.Fact {
+func automationEvent(ref store.Ref, text string, id ...string) store.ReservedEvent {
 	e := newEvent(text, id...)
-	return store.Fact{
+	return store.ReservedEvent{
 		ID: e.ID, JSON: e.JSON,
 		Origin: fmt.Appendf(nil, `"stream_id":%q,"actor":{"kind":"system","name":"reactor"},"causation":{"for":%q}`, ref.Name, text),
 	}
@@ -145,12 +145,12 @@ func testReact(t *testing.T, open opener) {
 		NewRuns:     []store.RuleRun{run},
 		DeadLetters: []store.DeadLetter{{Rule: "alarm", Seq: 3, Error: "no field", Reason: "r"}},
 		Rule:        &store.Rule{Name: "other", Version: 1, Spec: []byte(`{}`), Provenance: []byte(`{"by":"hand"}`), Actor: []byte(`{"kind":"user"}`)},
-		Facts:       []store.Fact{in, automationEvent(ref, "tick", "tick-1"), automationEvent(ref, "again", "tick-1"), automationEvent(ref, "known", "first")},
+		Events:      []store.ReservedEvent{in, automationEvent(ref, "tick", "tick-1"), automationEvent(ref, "again", "tick-1"), automationEvent(ref, "known", "first")},
 	})
 	stream := s.stream(t, ref)
 	equal(t, "result", store.Reacted{
 		At: done.Runs[0].UpdatedAt, Stream: stream.Identity, First: 4, Last: 5, Runs: done.Runs,
-		Facts: []store.Published{{Seq: 4, ID: done.Facts[0].ID}, {Seq: 5, ID: "tick-1"}, {Seq: 5, ID: "tick-1", Duplicate: true}, {Seq: 1, ID: "first", Duplicate: true}},
+		Events: []store.Published{{Seq: 4, ID: done.Events[0].ID}, {Seq: 5, ID: "tick-1"}, {Seq: 5, ID: "tick-1", Duplicate: true}, {Seq: 1, ID: "first", Duplicate: true}},
 	}, done)
 	equal(t, "published heads", []store.Moved{{
 		Ref: ref, State: store.State{Stream: stream.Identity, Head: 5}, Kind: store.Events, Before: 3,
@@ -258,7 +258,7 @@ func testReactStale(t *testing.T, open opener) {
 			DeadLetters: []store.DeadLetter{{Rule: "alarm", Seq: 2, Error: "e"}},
 			Rule:        &store.Rule{Name: "new", Version: 1, Spec: []byte("{}")},
 			Schedule:    &store.ScheduleChange{Name: "weekly", Spec: []byte("{}"), Tick: baseTime},
-			Facts:       []store.Fact{automationEvent(ref, "event")},
+			Events:      []store.ReservedEvent{automationEvent(ref, "event")},
 		}
 		c.change(&r)
 		t.Run(c.name, func(t *testing.T) { c.want(t, r) })
@@ -277,7 +277,7 @@ func testReactCommand(t *testing.T, open opener) {
 	s, ref := startWithRules(t, open)
 	command := store.Command{Space: ref.Space, Actor: "user:local", Stream: ref.Name, ID: "cmd_1"}
 	r := store.Reaction{
-		Ref: ref, Command: &command, Rule: &store.Rule{Name: "alarm", Version: 2, Spec: []byte("{}")}, Facts: []store.Fact{automationEvent(ref, "installed")},
+		Ref: ref, Command: &command, Rule: &store.Rule{Name: "alarm", Version: 2, Spec: []byte("{}")}, Events: []store.ReservedEvent{automationEvent(ref, "installed")},
 		Result: func(r store.Reacted) []byte { return fmt.Appendf(nil, `{"outcome":{"seq":%d}}`, r.First) },
 	}
 	wantRefusedUpdate(t, s, r, &store.StaleError{Ref: ref, What: "rule", Name: "alarm"})

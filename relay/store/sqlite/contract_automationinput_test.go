@@ -17,12 +17,12 @@ func testReactWithoutStream(t *testing.T, open opener) {
 	s.react(t, install(ref, "alarm"))
 	s.wantNoStream(t, ref)
 	r := install(ref, "other")
-	r.Facts = []store.Fact{automationEvent(ref, "installed")}
+	r.Events = []store.ReservedEvent{automationEvent(ref, "installed")}
 	if done := s.react(t, r); done.First != 1 || done.Stream != s.stream(t, ref).Identity {
 		t.Errorf("got %+v, want position 1 of the new stream", done)
 	}
 	s.write(t, other, batch(0, "opaque"))
-	_, err := s.React(t.Context(), store.Reaction{Ref: other, Facts: []store.Fact{automationEvent(other, "a")}})
+	_, err := s.React(t.Context(), store.Reaction{Ref: other, Events: []store.ReservedEvent{automationEvent(other, "a")}})
 	wantEqualError(t, err, &store.WrongKindError{Ref: other, Kind: store.Entries})
 	nothing := s.react(t, store.Reaction{Ref: ref})
 	equal(t, "empty update", store.Reacted{At: nothing.At, Stream: s.stream(t, ref).Identity}, nothing)
@@ -34,8 +34,8 @@ func testReactMalformed(t *testing.T, open opener) {
 	long := strings.Repeat("x", store.MaxRunText+1)
 	before := s.automations(t, ref)
 	for name, r := range map[string]store.Reaction{
-		"event without type":       {Facts: []store.Fact{{Origin: automationEvent(ref, "").Origin, JSON: []byte("{}")}}},
-		"event of another stream":  {Facts: []store.Fact{automationEvent(named("other"), "a")}},
+		"event without type":       {Events: []store.ReservedEvent{{Origin: automationEvent(ref, "").Origin, JSON: []byte("{}")}}},
+		"event of another stream":  {Events: []store.ReservedEvent{automationEvent(named("other"), "a")}},
 		"rule without name":        {Rule: &store.Rule{Version: 1, Spec: []byte("{}")}},
 		"rule without spec":        {Rule: &store.Rule{Name: "a", Version: 1}},
 		"rule too large":           {Rule: &store.Rule{Name: "a", Version: 1, Spec: make([]byte, store.MaxSpec+1)}},

@@ -81,7 +81,7 @@ func testRacingVersions(t *testing.T, open opener) {
 		concurrently(func(int) {
 			r := install(ref, "alarm")
 			r.Rule.Version = version + 1
-			r.Facts = []store.Fact{automationEvent(ref, "installed")}
+			r.Events = []store.ReservedEvent{automationEvent(ref, "installed")}
 			_, err := s.React(t.Context(), r)
 			mu.Lock()
 			defer mu.Unlock()
@@ -209,9 +209,9 @@ func testStates(t *testing.T, open opener) {
 func testSchedules(t *testing.T, open opener) {
 	s, ref := start(t, open), named("orders")
 	later := named("later")
-	change := func(ref store.Ref, c store.ScheduleChange, facts ...store.Fact) store.Reacted {
+	change := func(ref store.Ref, c store.ScheduleChange, reserved ...store.ReservedEvent) store.Reacted {
 		t.Helper()
-		return s.react(t, store.Reaction{Ref: ref, Schedule: &c, Facts: facts})
+		return s.react(t, store.Reaction{Ref: ref, Schedule: &c, Events: reserved})
 	}
 	check := func(want ...store.Schedule) {
 		t.Helper()
@@ -247,7 +247,7 @@ func testSchedules(t *testing.T, open opener) {
 	if done := change(ref, tick, automationEvent(ref, "tick", "evt_1")); done.First != 1 {
 		t.Errorf("got %+v, want position 1", done)
 	}
-	wantRefusedUpdate(t, s, store.Reaction{Ref: ref, Schedule: &tick, Facts: []store.Fact{automationEvent(ref, "tick", "evt_2")}},
+	wantRefusedUpdate(t, s, store.Reaction{Ref: ref, Schedule: &tick, Events: []store.ReservedEvent{automationEvent(ref, "tick", "evt_2")}},
 		&store.StaleError{Ref: ref, What: "schedule", Name: "daily"})
 	change(ref, store.ScheduleChange{Name: "daily", Spec: []byte(`{"a":1}`)}) // unchanged definition
 	check(store.Schedule{Name: "daily", Spec: []byte(`{"a":1}`), Ticks: ticks(next, baseTime)}, weekly)

@@ -218,7 +218,7 @@ func testRacingRuns(t *testing.T, open opener) {
 		starts := 0
 		concurrently(func(int) {
 			_, err := s.React(t.Context(), store.Reaction{
-				Ref: ref, Facts: []store.Fact{automationEvent(ref, "begun "+id)},
+				Ref: ref, Events: []store.ReservedEvent{automationEvent(ref, "begun "+id)},
 				Runs: []store.RunChange{{RuleRun: store.RuleRun{ID: id, Status: store.Running, Ordered: true, Lease: baseTime}, Was: 1}},
 			})
 			mu.Lock()

@@ -291,7 +291,7 @@ func TestKilledInAutomationUpdate(t *testing.T) {
 				{Scope: "[]", State: fmt.Append(nil, n)},
 			}}},
 			NewRuns: []store.RuleRun{newRun(fmt.Sprint(n), true)},
-			Facts:   []store.Fact{{ID: fmt.Sprint("fact ", n), Origin: publishRequest("events").Origin, JSON: []byte(`{"type":"rule_fired"}`)}},
+			Events:  []store.ReservedEvent{{ID: fmt.Sprint("reserved ", n), Origin: publishRequest("events").Origin, JSON: []byte(`{"type":"rule_fired"}`)}},
 		}
 		if n > 0 {
 			run := newRun(fmt.Sprint(n-1), true)
@@ -320,11 +320,11 @@ func TestKilledInAutomationUpdate(t *testing.T) {
 		if err != nil || len(due) != 1 {
 			t.Fatalf("got %d due runs, %v, want 1", len(due), err)
 		}
-		fact, err := s.Find(t.Context(), ref, fmt.Sprint("fact ", n))
+		reserved, err := s.Find(t.Context(), ref, fmt.Sprint("reserved ", n))
 		if err != nil {
 			t.Fatal(err)
 		}
-		got := fmt.Sprint(status.Head, fact.Seq, status.Cursor, status.Rules[0].Cursor, string(state.State), due[0].ID, status.Rules[0].Waiting)
+		got := fmt.Sprint(status.Head, reserved.Seq, status.Cursor, status.Rules[0].Cursor, string(state.State), due[0].ID, status.Rules[0].Waiting)
 		if want := fmt.Sprint(n+2, n+2, n+1, n+1, fmt.Sprint(n), fmt.Sprint(n), 1); got != want {
 			t.Errorf("killed at head %d: got %s, want %s", heads[i], got, want)
 		}

@@ -110,7 +110,7 @@ func (r *automationOp) writeCursor(t *transaction) error {
 }
 
 func (r *automationOp) movesOnlyCursor() bool {
-	records := len(r.Rules) + len(r.NewRuns) + len(r.Runs) + len(r.DeadLetters) + len(r.Settled) + len(r.Facts)
+	records := len(r.Rules) + len(r.NewRuns) + len(r.Runs) + len(r.DeadLetters) + len(r.Settled) + len(r.Events)
 	isCommand := r.Rule != nil || r.Schedule != nil || r.Command != nil
 	return records == 0 && !isCommand
 }

@@ -366,9 +366,9 @@ func newPublishOp(p store.Publish) (*publishOp, error) {
 
 // newAutomationEventsOp prepares automation events for a single transaction. Each has its
 // own origin and chain.
-func newAutomationEventsOp(ref store.Ref, facts []store.Fact) (*publishOp, error) {
-	p := store.Publish{Ref: ref, Events: make([]store.Event, len(facts))}
-	for i, f := range facts {
+func newAutomationEventsOp(ref store.Ref, reserved []store.ReservedEvent) (*publishOp, error) {
+	p := store.Publish{Ref: ref, Events: make([]store.Event, len(reserved))}
+	for i, f := range reserved {
 		p.Events[i] = store.Event{ID: f.ID, JSON: f.JSON}
 		if err := errors.Join(checkEvent(p.Events[i]), checkOrigin(ref, f.Origin)); err != nil {
 			return nil, err
@@ -377,7 +377,7 @@ func newAutomationEventsOp(ref store.Ref, facts []store.Fact) (*publishOp, error
 
 	op := prepareEvents(p)
 	op.singleStep = true
-	for i, f := range facts {
+	for i, f := range reserved {
 		op.size += len(f.Origin)
 		op.events[i].origin = f.Origin
 		if f.Chain != "" {
