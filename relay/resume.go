@@ -28,8 +28,8 @@ func (s resumingStore) Publish(ctx context.Context, p store.Publish) (store.Publ
 	return published, err
 }
 
-// React implements [store.Store].
-func (s resumingStore) React(ctx context.Context, r store.Reaction) (store.Reacted, error) {
+// UpdateAutomation implements [store.Store].
+func (s resumingStore) UpdateAutomation(ctx context.Context, r store.AutomationUpdate) (store.AutomationResult, error) {
 	s.automation.engine.Resume(ctx)
-	return s.Store.React(ctx, r)
+	return s.Store.UpdateAutomation(ctx, r)
 }

@@ -16,16 +16,16 @@ func TestRunsByScope(t *testing.T) {
 	p.publish(t, "house", `{"type":"a"}`)
 	ref := store.Ref{Space: user.Space, Name: "house"}
 	rule := &store.Rule{Space: ref.Space, Name: "r", Version: 1, Spec: []byte("{}"), Actor: []byte("{}")}
-	if _, err := p.store.React(t.Context(), store.Reaction{Ref: ref, Rule: rule}); err != nil {
+	if _, err := p.store.UpdateAutomation(t.Context(), store.AutomationUpdate{Ref: ref, Rule: rule}); err != nil {
 		t.Fatal(err)
 	}
-	r := store.Reaction{Ref: ref}
+	r := store.AutomationUpdate{Ref: ref}
 	for i, key := range []string{`[1]`, `["1"]`, `[true]`, `["back door"]`, `[[1]]`, `["a",2]`, `["M\u00fcnchen"]`} {
 		r.NewRuns = append(r.NewRuns, store.RuleRun{
 			ID: fmt.Sprint(i), Rule: "r", ScopeKey: key, Scope: []byte("{}"), FiredSeq: 1, Matched: []uint64{1}, Chain: "c",
 		})
 	}
-	if _, err := p.store.React(t.Context(), r); err != nil {
+	if _, err := p.store.UpdateAutomation(t.Context(), r); err != nil {
 		t.Fatal(err)
 	}
 	for scope, want := range map[string][]string{

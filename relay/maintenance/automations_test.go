@@ -31,7 +31,7 @@ func TestAutomationsBackedUp(t *testing.T) {
 		}
 	}
 	withStore(dir, func(s *sqlite.Store) {
-		for _, r := range []store.Reaction{
+		for _, r := range []store.AutomationUpdate{
 			{Rule: &store.Rule{Name: "alarm", Version: 1, Spec: []byte("{}")}},
 			{Rule: &store.Rule{Name: "alarm", Version: 2, Spec: []byte(`{"a":1}`)}},
 			{
@@ -46,7 +46,7 @@ func TestAutomationsBackedUp(t *testing.T) {
 			{Schedule: &store.ScheduleChange{Name: "daily", Spec: []byte("{}"), Tick: time.UnixMicro(7)}},
 		} {
 			r.Ref = ref
-			if _, err := s.React(t.Context(), r); err != nil {
+			if _, err := s.UpdateAutomation(t.Context(), r); err != nil {
 				t.Fatal(err)
 			}
 		}

@@ -11,13 +11,13 @@ import (
 // runs and its dead letters. Rules and schedules belong to a space; everything else
 // belongs to a stream.
 type Automation interface {
-	// React atomically applies one update of automation state in one stream.
+	// UpdateAutomation atomically applies one update of automation state in one stream.
 	//
 	// In addition to the errors of Append, it returns *StaleError if the state that r is
 	// based on has changed; *UnknownRuleError, *UnknownScheduleError, *UnknownRunError or
 	// *UnknownDeadLetterError; and *TooManyRulesError or *TooManySchedulesError. Errors are
 	// not saved as command results.
-	React(ctx context.Context, r Reaction) (Reacted, error)
+	UpdateAutomation(ctx context.Context, r AutomationUpdate) (AutomationResult, error)
 
 	// PruneRuns deletes up to 1,000 finished runs that exceed the retention policy,
 	// oldest first. Call it until it returns 0. It keeps the newest run of each rule in a
@@ -88,9 +88,9 @@ type Automation interface {
 	Schedules(ctx context.Context, space string) ([]Schedule, error)
 }
 
-// Reaction is one atomic update of a stream's automation state. Zero fields change
+// AutomationUpdate is one atomic update of a stream's automation state. Zero fields change
 // nothing.
-type Reaction struct {
+type AutomationUpdate struct {
 	Ref
 
 	// Revision is the expected revision of the space's rules; 0 skips the check.
@@ -119,7 +119,7 @@ type Reaction struct {
 	// already run. It must name this stream. Result encodes the command's result; it must
 	// be fast and depend only on its argument.
 	Command *Command
-	Result  func(Reacted) []byte
+	Result  func(AutomationResult) []byte
 }
 
 // StreamProgress advances the shared evaluation cursor of a stream.
@@ -165,13 +165,13 @@ type ReservedEvent struct {
 	JSON   []byte // see Event.JSON
 }
 
-// Reacted is the result of a Reaction.
-type Reacted struct {
+// AutomationResult is the result of an AutomationUpdate.
+type AutomationResult struct {
 	At     time.Time         // time of the update
 	Stream protocol.Identity // zero if the stream does not exist
 	First  uint64            // range of the appended events; 0 if none
 	Last   uint64
-	Events []Published // one for each of Reaction.Events
+	Events []Published // one for each of AutomationUpdate.Events
 	Runs   []RuleRun   // the new runs, with Number and Epoch set
 
 	// Earlier is the saved result if the command had already run. In that case nothing
@@ -257,7 +257,7 @@ const (
 	// MaxScope is the maximum size of a scope key, and of its JSON object, in bytes.
 	MaxScope = 16 << 10
 
-	// MaxReaction is the maximum size of a Reaction in bytes. It is written in one
+	// MaxAutomationUpdate is the maximum size of an AutomationUpdate in bytes. It is written in one
 	// transaction, which blocks other writes.
-	MaxReaction = 8 << 20
+	MaxAutomationUpdate = 8 << 20
 )

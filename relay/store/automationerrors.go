@@ -2,7 +2,7 @@ package store
 
 import "fmt"
 
-// StaleError reports that the state a Reaction is based on has changed. The caller should
+// StaleError reports that the state an AutomationUpdate is based on has changed. The caller should
 // reload the state and retry.
 type StaleError struct {
 	Ref

@@ -206,7 +206,7 @@ func (v *evaluator) createStream(ctx context.Context, set *ruleset) error {
 		}
 		event, err := dueEvent(v.ref.Name, rule.Name, rule.At.UnixMicro())
 		if err == nil {
-			_, err = v.engine.store.React(ctx, store.Reaction{Ref: v.ref, Events: []store.ReservedEvent{event}})
+			_, err = v.engine.store.UpdateAutomation(ctx, store.AutomationUpdate{Ref: v.ref, Events: []store.ReservedEvent{event}})
 		}
 		return err
 	}

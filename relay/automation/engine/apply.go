@@ -15,10 +15,10 @@ import (
 // applyPlan collects the updates and outcomes of one Apply call.
 type applyPlan struct {
 	request
-	stored  map[string]store.Rule // newest versions by name
-	specs   map[string][]byte     // stored schedules by name
-	seen    map[[2]string]bool    // by kind and name
-	updates []store.Reaction      // changed rules, then schedules
+	stored  map[string]store.Rule    // newest versions by name
+	specs   map[string][]byte        // stored schedules by name
+	seen    map[[2]string]bool       // by kind and name
+	updates []store.AutomationUpdate // changed rules, then schedules
 	result  automation.Applied
 
 	editsSchedule bool
@@ -38,7 +38,7 @@ func (e *Engine) Apply(ctx context.Context, c automation.Caller, d automation.De
 		}
 	}
 
-	done, err := e.store.ReactAll(ctx, plan.updates)
+	done, err := e.store.UpdateAutomations(ctx, plan.updates)
 	if err != nil {
 		return automation.Applied{}, err
 	}
@@ -117,7 +117,7 @@ func (plan *applyPlan) addRule(ctx context.Context, text []byte) error {
 		if rule.Actor, err = o.actor.MarshalJSON(); err != nil {
 			return err
 		}
-		plan.updates = append(plan.updates, store.Reaction{Ref: o.Ref, Rule: rule, Events: []store.ReservedEvent{reserved}})
+		plan.updates = append(plan.updates, store.AutomationUpdate{Ref: o.Ref, Rule: rule, Events: []store.ReservedEvent{reserved}})
 	}
 	plan.result.Rules = append(plan.result.Rules, outcome)
 	return plan.checkUnique("rule", p.name)
@@ -132,7 +132,7 @@ func (plan *applyPlan) addSchedule(ctx context.Context, text []byte) error {
 		plan.editsSchedule = true
 	}
 
-	plan.updates = append(plan.updates, store.Reaction{
+	plan.updates = append(plan.updates, store.AutomationUpdate{
 		Ref: store.Ref{Space: plan.Space, Name: s.Streams[0]}, Schedule: &store.ScheduleChange{Name: s.Name, Spec: spec},
 	})
 	plan.result.Schedules = append(plan.result.Schedules, automation.ScheduleOutcome{Type: "schedule", Schedule: s.Name, Warning: firstWarning(s.Warnings)})

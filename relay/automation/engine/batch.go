@@ -21,9 +21,9 @@ const (
 	// flushSize is the result size in bytes at which a batch ends early.
 	flushSize = 1 << 20
 
-	// maxCommitSize is the largest result that safely fits in a store.Reaction. One rule
+	// maxCommitSize is the largest result that safely fits in a store.AutomationUpdate. One rule
 	// never produces more for one envelope.
-	maxCommitSize = store.MaxReaction - 1<<20
+	maxCommitSize = store.MaxAutomationUpdate - 1<<20
 
 	// recordOverhead estimates the fixed bytes per event, run or dead letter.
 	recordOverhead = 400

@@ -44,13 +44,13 @@ func (e *Engine) Operate(ctx context.Context, c automation.Caller, command store
 }
 
 // commit applies r together with the command's result, which render builds.
-func (o *request) commit(ctx context.Context, r store.Reaction, render func(store.Reacted) any) (outcome, earlier []byte, err error) {
+func (o *request) commit(ctx context.Context, r store.AutomationUpdate, render func(store.AutomationResult) any) (outcome, earlier []byte, err error) {
 	r.Ref, r.Command = o.Ref, o.command
-	r.Result = func(done store.Reacted) []byte {
+	r.Result = func(done store.AutomationResult) []byte {
 		_, result := automation.Outcome(render(done))
 		return result
 	}
-	done, err := o.store.React(ctx, r)
+	done, err := o.store.UpdateAutomation(ctx, r)
 	if err != nil || done.Earlier != nil {
 		return nil, done.Earlier, err
 	}
@@ -95,7 +95,7 @@ func replayRejection(rule string, err error) error {
 
 // acknowledge dismisses the dead letter of an event.
 func (o *request) acknowledge(ctx context.Context, cmd automation.AcknowledgeDeadLetter) (outcome, earlier []byte, err error) {
-	outcome, earlier, err = o.commit(ctx, store.Reaction{Settled: []uint64{cmd.Number}}, func(store.Reacted) any {
+	outcome, earlier, err = o.commit(ctx, store.AutomationUpdate{Settled: []uint64{cmd.Number}}, func(store.AutomationResult) any {
 		return automation.DeadLetterOutcome{Type: "dead_letter", Number: cmd.Number}
 	})
 	if _, ofRun := errors.AsType[*store.StaleError](err); ofRun {

@@ -38,7 +38,7 @@ func (v *evaluator) appendDue(ctx context.Context) (appended bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	_, err = v.engine.store.React(ctx, store.Reaction{
+	_, err = v.engine.store.UpdateAutomation(ctx, store.AutomationUpdate{
 		Ref: v.ref, Revision: v.set.revision, Stream: &store.StreamProgress{Was: v.cursor, Now: v.cursor}, Events: []store.ReservedEvent{event},
 	})
 	if err != nil {

@@ -3,7 +3,7 @@
 //
 // Each stream with rules has an evaluator, which sleeps until the notifier wakes it. It
 // reads batches of up to 500 events and commits each result in one transaction
-// ([store.Reaction]): cursors, rule state, new runs, dead letters, and the events that
+// ([store.AutomationUpdate]): cursors, rule state, new runs, dead letters, and the events that
 // report them ([store.ReservedEvent]). Every rule therefore sees every event exactly once, even
 // across crashes. If the transaction is stale, the batch is read and evaluated again.
 // A batch without results is saved later, so a crash can repeat it, again without results.

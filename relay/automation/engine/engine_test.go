@@ -275,15 +275,15 @@ type hookStore struct {
 	before func() error
 }
 
-func (d *hookStore) React(ctx context.Context, r store.Reaction) (store.Reacted, error) {
+func (d *hookStore) UpdateAutomation(ctx context.Context, r store.AutomationUpdate) (store.AutomationResult, error) {
 	if d.before != nil && len(r.NewRuns) > 0 {
 		before := d.before
 		d.before = nil
 		if err := before(); err != nil {
-			return store.Reacted{}, err
+			return store.AutomationResult{}, err
 		}
 	}
-	return d.Store.React(ctx, r)
+	return d.Store.UpdateAutomation(ctx, r)
 }
 
 // If rules change before a batch commits, the batch is discarded and evaluated with the
@@ -345,7 +345,7 @@ func TestCorruptRuleState(t *testing.T) {
 		p.publish(`{"type":"other"}`)
 		p.evaluate()
 		_, s := p.status("twice")
-		_, err := p.store.React(t.Context(), store.Reaction{Ref: home, Rules: []store.RuleProgress{{
+		_, err := p.store.UpdateAutomation(t.Context(), store.AutomationUpdate{Ref: home, Rules: []store.RuleProgress{{
 			Rule: "twice", Was: s.Progress, Now: s.Progress, States: []store.ScopeState{{Scope: "[]", State: []byte(`{"deadline":1}`)}},
 		}}})
 		if err != nil {

@@ -259,7 +259,7 @@ func (v *evaluator) commit(ctx context.Context, b *batch, allSynced bool) error 
 	if allSynced {
 		at = b.last
 	}
-	r := store.Reaction{
+	r := store.AutomationUpdate{
 		Ref: v.ref, Revision: v.set.revision, Stream: &store.StreamProgress{Was: v.cursor, Now: at},
 		Events: b.events, NewRuns: b.runs, DeadLetters: b.deadLetters, LazyCursor: true,
 	}
@@ -280,7 +280,7 @@ func (v *evaluator) commit(ctx context.Context, b *batch, allSynced bool) error 
 			r.Rules = append(r.Rules, store.RuleProgress{Rule: m.Name, Was: m.stored, Now: m.storedProgress(at)})
 		}
 	}
-	if _, err := v.engine.store.React(ctx, r); err != nil {
+	if _, err := v.engine.store.UpdateAutomation(ctx, r); err != nil {
 		return fmt.Errorf("committing rule results: %w", err)
 	}
 	if len(r.NewRuns) > 0 {

@@ -60,12 +60,12 @@ type loader struct {
 	members    []*activeRule
 	anySynced  bool // at least one member stays synced
 	updates    []store.RuleProgress
-	reaction   store.Reaction
+	update     store.AutomationUpdate
 	stateBytes int // estimated size of the initial states in updates
 }
 
 func (l *loader) reconcile(ctx context.Context) error {
-	l.reaction = store.Reaction{Ref: l.ref, Revision: l.set.revision}
+	l.update = store.AutomationUpdate{Ref: l.ref, Revision: l.set.revision}
 	rows := make(map[string]store.Progress, len(l.status.Rules))
 	for _, row := range l.status.Rules {
 		rows[row.Rule] = row.Progress
@@ -175,7 +175,7 @@ func (l *loader) restart(ctx context.Context, m *activeRule) (states []store.Sco
 	}
 
 	m.progress = r.progress
-	return r.record(&l.reaction, reactor, reason)
+	return r.record(&l.update, reactor, reason)
 }
 
 // start returns the initial progress of a new rule: the beginning of a stream created
@@ -223,14 +223,14 @@ func (l *loader) write(ctx context.Context) error {
 			update.Now = m.storedProgress(l.cursor)
 		}
 		if update.Now != update.Was || update.DropStates {
-			l.reaction.Rules = append(l.reaction.Rules, update)
+			l.update.Rules = append(l.update.Rules, update)
 		}
 	}
-	if len(l.reaction.Rules) == 0 && l.cursor == l.status.Cursor {
+	if len(l.update.Rules) == 0 && l.cursor == l.status.Cursor {
 		return nil
 	}
-	l.reaction.Stream = &store.StreamProgress{Was: l.status.Cursor, Now: l.cursor}
-	if _, err := l.engine.store.React(ctx, l.reaction); err != nil {
+	l.update.Stream = &store.StreamProgress{Was: l.status.Cursor, Now: l.cursor}
+	if _, err := l.engine.store.UpdateAutomation(ctx, l.update); err != nil {
 		return fmt.Errorf("updating rule progress: %w", err)
 	}
 	return nil

@@ -48,7 +48,7 @@ func (e *RuleStreamError) Error() string {
 // background. If the command has already run, Replay only returns its earlier result.
 //
 // The error is a *ReplayRangeError, a *RuleStreamError, a *store.NotFoundError if the
-// stream does not exist, or an error of React.
+// stream does not exist, or an error of UpdateAutomation.
 func (e *Engine) Replay(ctx context.Context, r Replay) (progress store.Progress, earlier []byte, err error) {
 	if _, _, err := e.replayTarget(ctx, r); err != nil {
 		return progress, nil, err // avoid creating an evaluator for a stream without rules
@@ -99,21 +99,21 @@ func (v *evaluator) replay(ctx context.Context, r Replay) (progress store.Progre
 	if err != nil {
 		return progress, nil, err
 	}
-	reaction := store.Reaction{
+	update := store.AutomationUpdate{
 		Ref: v.ref, Revision: set.revision, Stream: &store.StreamProgress{Was: status.Cursor, Now: status.Cursor}, Command: r.Command,
 	}
-	states, err := next.record(&reaction, r.Actor, reasonReplayed)
+	states, err := next.record(&update, r.Actor, reasonReplayed)
 	if err != nil {
 		return progress, nil, err
 	}
 	m := activeRule{version: rule, progress: next.progress}
 	progress = m.storedProgress(status.Cursor)
 	progress.InStep = progress.InStep && rule.active()
-	reaction.Rules = []store.RuleProgress{{Rule: r.Rule, Was: was, Now: progress, DropStates: true, States: states}}
+	update.Rules = []store.RuleProgress{{Rule: r.Rule, Was: was, Now: progress, DropStates: true, States: states}}
 	if r.Command != nil {
-		reaction.Result = func(store.Reacted) []byte { return r.Result(progress) }
+		update.Result = func(store.AutomationResult) []byte { return r.Result(progress) }
 	}
-	done, err := v.engine.store.React(ctx, reaction)
+	done, err := v.engine.store.UpdateAutomation(ctx, update)
 	if err != nil || done.Earlier != nil {
 		return progress, done.Earlier, err
 	}

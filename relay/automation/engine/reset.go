@@ -191,8 +191,8 @@ func (r *reset) keep(key string, s *rules.State) {
 	r.size += size
 }
 
-// record adds the rule_reset event to a reaction, and returns the initial states for storing.
-func (r *reset) record(reaction *store.Reaction, actor automation.Actor, reason string) ([]store.ScopeState, error) {
+// record adds the rule_reset event to an update, and returns the initial states for storing.
+func (r *reset) record(update *store.AutomationUpdate, actor automation.Actor, reason string) ([]store.ScopeState, error) {
 	event := automation.RuleReset{
 		Rule: r.rule.Name, Generation: uint64(r.progress.Generation), Reason: reason,
 		FromSeq: r.progress.Cursor, SilentThrough: r.progress.SilentThrough,
@@ -208,11 +208,11 @@ func (r *reset) record(reaction *store.Reaction, actor automation.Actor, reason 
 	if err != nil {
 		return nil, err
 	}
-	reaction.Events = append(reaction.Events, reserved)
+	update.Events = append(update.Events, reserved)
 
 	if r.dropped > 0 {
 		text := fmt.Sprintf("the rule has too many scopes, and lost the state of %d when it was %s; replay it to rebuild them", r.dropped, reason)
-		reaction.DeadLetters = append(reaction.DeadLetters, store.DeadLetter{Rule: r.rule.Name, Seq: r.stream.Head, Error: text})
+		update.DeadLetters = append(update.DeadLetters, store.DeadLetter{Rule: r.rule.Name, Seq: r.stream.Head, Error: text})
 	}
 	return encodeStates(r.rule.Name, maps.Keys(r.states), r.states)
 }

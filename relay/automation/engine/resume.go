@@ -111,6 +111,6 @@ func (e *Engine) markStream(ctx context.Context, ref store.Ref, rule *rules.Rule
 	if err != nil {
 		return false, err
 	}
-	_, err = e.store.React(ctx, store.Reaction{Ref: ref, Events: []store.ReservedEvent{reserved}})
+	_, err = e.store.UpdateAutomation(ctx, store.AutomationUpdate{Ref: ref, Events: []store.ReservedEvent{reserved}})
 	return err == nil, err
 }

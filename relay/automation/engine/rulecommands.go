@@ -119,7 +119,7 @@ func (o *request) tryPutVersion(ctx context.Context, name, warning string, decid
 		return nil, nil, err
 	}
 	result := automation.RuleVersionOutcome{Type: "rule_version", Rule: name, Version: newest.Version, Duplicate: rule == nil, Warning: warning}
-	var r store.Reaction
+	var r store.AutomationUpdate
 	if rule != nil {
 		result.Version++
 		rule.Space, rule.Name, rule.Version = o.Space, name, result.Version
@@ -131,7 +131,7 @@ func (o *request) tryPutVersion(ctx context.Context, name, warning string, decid
 			result.Warning = lostEnds
 		}
 	}
-	outcome, earlier, err = o.commit(ctx, r, func(done store.Reacted) any {
+	outcome, earlier, err = o.commit(ctx, r, func(done store.AutomationResult) any {
 		withSeq := result
 		withSeq.Seq = done.First
 		return withSeq

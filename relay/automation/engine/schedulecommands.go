@@ -84,7 +84,7 @@ func (o *request) dropSchedule(ctx context.Context, cmd automation.DropSchedule)
 
 // changeSchedule commits a change and makes the ticker reload.
 func (o *request) changeSchedule(ctx context.Context, c store.ScheduleChange, warning string) (outcome, earlier []byte, err error) {
-	outcome, earlier, err = o.commit(ctx, store.Reaction{Schedule: &c}, func(store.Reacted) any {
+	outcome, earlier, err = o.commit(ctx, store.AutomationUpdate{Schedule: &c}, func(store.AutomationResult) any {
 		return automation.ScheduleOutcome{Type: "schedule", Schedule: c.Name, Warning: warning}
 	})
 	if err == nil {

@@ -102,7 +102,7 @@ func (p *testEngine) putVersion(r store.Rule) {
 	p.t.Helper()
 	p.versions[r.Name]++
 	r.Space, r.Version = home.Space, p.versions[r.Name]
-	if _, err := p.store.React(p.t.Context(), store.Reaction{Ref: home, Rule: &r}); err != nil {
+	if _, err := p.store.UpdateAutomation(p.t.Context(), store.AutomationUpdate{Ref: home, Rule: &r}); err != nil {
 		p.t.Fatal(err)
 	}
 	p.RulesChanged(home.Space)

@@ -129,7 +129,7 @@ func TestRestoreHoldsRunsOfDueTicks(t *testing.T) {
 					if err != nil {
 						t.Fatal(err)
 					}
-					if _, err := p.store.React(t.Context(), store.Reaction{Ref: home, Events: []store.ReservedEvent{tick}}); err != nil {
+					if _, err := p.store.UpdateAutomation(t.Context(), store.AutomationUpdate{Ref: home, Events: []store.ReservedEvent{tick}}); err != nil {
 						t.Fatal(err)
 					}
 				}

@@ -13,8 +13,8 @@ type Store interface {
 	Stream(ctx context.Context, ref store.Ref) (store.Stream, error)
 	Record(ctx context.Context, ref store.Ref, seq uint64) (store.Record, error)
 
-	React(ctx context.Context, r store.Reaction) (store.Reacted, error)
-	ReactAll(ctx context.Context, updates []store.Reaction) ([]store.Reacted, error)
+	UpdateAutomation(ctx context.Context, r store.AutomationUpdate) (store.AutomationResult, error)
+	UpdateAutomations(ctx context.Context, updates []store.AutomationUpdate) ([]store.AutomationResult, error)
 	Rules(ctx context.Context, space string) (list []store.Rule, revision uint64, err error)
 	RuleHistory(ctx context.Context, space, rule string, before uint64, limit int) ([]store.Rule, error)
 	Standing(ctx context.Context, ref store.Ref) (store.Standing, error)

@@ -93,16 +93,16 @@ func (t *streamTicker) write(ctx context.Context, s Store, steps []scheduleStep)
 		ticks = append(ticks, reserved)
 	}
 
-	updates := make([]store.Reaction, len(tables))
+	updates := make([]store.AutomationUpdate, len(tables))
 	for i, m := range tables {
-		updates[i] = store.Reaction{Ref: t.Ref, Schedule: m.change(last[m])}
+		updates[i] = store.AutomationUpdate{Ref: t.Ref, Schedule: m.change(last[m])}
 	}
 	updates[len(updates)-1].Events = ticks
 
 	if len(updates) > 1 {
-		_, err = s.ReactAll(ctx, updates)
+		_, err = s.UpdateAutomations(ctx, updates)
 	} else {
-		_, err = s.React(ctx, updates[0])
+		_, err = s.UpdateAutomation(ctx, updates[0])
 	}
 	if err != nil {
 		return err

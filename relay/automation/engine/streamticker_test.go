@@ -20,12 +20,12 @@ type flakyBatchStore struct {
 	calls int
 }
 
-func (s *flakyBatchStore) ReactAll(ctx context.Context, updates []store.Reaction) ([]store.Reacted, error) {
+func (s *flakyBatchStore) UpdateAutomations(ctx context.Context, updates []store.AutomationUpdate) ([]store.AutomationResult, error) {
 	s.calls++
 	if s.calls%2 == 1 {
 		return nil, errors.New("disk error")
 	}
-	return s.Store.ReactAll(ctx, updates)
+	return s.Store.UpdateAutomations(ctx, updates)
 }
 
 // Missed ticks keep the order of their times across schedules, batches and failed commits.

@@ -38,10 +38,10 @@ func startWithRuns(t testing.TB) *testRelay {
 		t.Fatal(err)
 	}
 	ref := store.Ref{Space: "default", Name: "kitchen"}
-	react := func(r store.Reaction) {
+	applyUpdate := func(r store.AutomationUpdate) {
 		t.Helper()
 		r.Ref = ref
-		if _, err := s.React(t.Context(), r); err != nil {
+		if _, err := s.UpdateAutomation(t.Context(), r); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -53,17 +53,17 @@ func startWithRuns(t testing.TB) *testRelay {
 		{Name: "gone", Version: 1, Spec: []byte(strings.ReplaceAll(otherRule, "a/b", "gone")), Actor: actor},
 		{Name: "gone", Version: 2, Spec: []byte(strings.ReplaceAll(otherRule, "a/b", "gone")), Actor: actor, Archived: true, Reason: "not needed"},
 	} {
-		react(store.Reaction{Rule: &r})
+		applyUpdate(store.AutomationUpdate{Rule: &r})
 	}
-	react(store.Reaction{Schedule: &store.ScheduleChange{Name: "hourly", Spec: []byte(`{"name":"hourly","every":"PT1H","streams":["kitchen"]}`), Tick: time.Now()}})
-	react(store.Reaction{Schedule: &store.ScheduleChange{Name: "leap", Spec: []byte(`{"name":"leap","cron":"0 0 29 2 *","streams":["kitchen"]}`), Tick: time.Now()}})
-	react(store.Reaction{
+	applyUpdate(store.AutomationUpdate{Schedule: &store.ScheduleChange{Name: "hourly", Spec: []byte(`{"name":"hourly","every":"PT1H","streams":["kitchen"]}`), Tick: time.Now()}})
+	applyUpdate(store.AutomationUpdate{Schedule: &store.ScheduleChange{Name: "leap", Spec: []byte(`{"name":"leap","cron":"0 0 29 2 *","streams":["kitchen"]}`), Tick: time.Now()}})
+	applyUpdate(store.AutomationUpdate{
 		Rules:       []store.RuleProgress{{Rule: "alarm", Now: store.Progress{Cursor: 4, Definition: "d"}}},
 		DeadLetters: []store.DeadLetter{{Rule: "alarm", Seq: 5, Error: "missing field"}},
 	})
 	for i := range uint64(6) {
 		scope := [...]string{"a", "b"}[i%2]
-		react(store.Reaction{NewRuns: []store.RuleRun{{
+		applyUpdate(store.AutomationUpdate{NewRuns: []store.RuleRun{{
 			ID: fmt.Sprint("run-", i+1), Rule: "alarm", ScopeKey: `["` + scope + `"]`, Scope: []byte(`{"room":"` + scope + `"}`),
 			FiredSeq: i + 1, Matched: []uint64{i + 1}, Chain: "evt",
 		}}})
@@ -76,7 +76,7 @@ func startWithRuns(t testing.TB) *testRelay {
 		}
 		was := run.Epoch
 		change(&run)
-		react(store.Reaction{Runs: []store.RunChange{{RuleRun: run, Was: was}}})
+		applyUpdate(store.AutomationUpdate{Runs: []store.RunChange{{RuleRun: run, Was: was}}})
 	}
 	change("run-1", func(r *store.RuleRun) {
 		r.Status, r.Tried, r.Lease = store.Running, 1, time.Now().Add(time.Hour)

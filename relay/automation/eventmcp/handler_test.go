@@ -197,7 +197,7 @@ func TestPagination(t *testing.T) {
 	for _, message := range []string{"first", "second"} {
 		deadLetter := store.DeadLetter{Rule: "r", Seq: 1, Error: message}
 		ref := store.Ref{Space: access.DefaultSpace, Name: "home"}
-		if _, err := r.store.React(t.Context(), store.Reaction{Ref: ref, DeadLetters: []store.DeadLetter{deadLetter}}); err != nil {
+		if _, err := r.store.UpdateAutomation(t.Context(), store.AutomationUpdate{Ref: ref, DeadLetters: []store.DeadLetter{deadLetter}}); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -164,23 +164,23 @@ func (r *relay) fire(id, eventType string, status store.RunStatus) {
 	if err != nil {
 		r.t.Fatal(err)
 	}
-	reaction := store.Reaction{Ref: ref, Events: []store.ReservedEvent{event}}
+	update := store.AutomationUpdate{Ref: ref, Events: []store.ReservedEvent{event}}
 	old, err := r.store.RuleRun(r.t.Context(), ref, id)
 	if err != nil {
 		rule := store.Rule{
 			Space: ref.Space, Name: "r", Version: 1, Actor: []byte(`{"kind":"user","id":"anna"}`),
 			Spec: []byte(`{"name":"r","streams":["home"],"when":{"filter":{"kind":"on","types":["a"]}},"then":{"action":"notify"}}`),
 		}
-		if _, err := r.store.React(r.t.Context(), store.Reaction{Ref: ref, Rule: &rule}); err != nil {
+		if _, err := r.store.UpdateAutomation(r.t.Context(), store.AutomationUpdate{Ref: ref, Rule: &rule}); err != nil {
 			r.t.Log(err) // the rule already exists
 		}
-		reaction.NewRuns = []store.RuleRun{{Ref: ref, ID: id, Rule: "r", ScopeKey: "[]", Scope: []byte("{}"), FiredSeq: 1, Matched: []uint64{1}, Chain: "c", Status: status}}
+		update.NewRuns = []store.RuleRun{{Ref: ref, ID: id, Rule: "r", ScopeKey: "[]", Scope: []byte("{}"), FiredSeq: 1, Matched: []uint64{1}, Chain: "c", Status: status}}
 	} else {
 		change := store.RunChange{RuleRun: old, Was: old.Epoch}
 		change.Status = status
-		reaction.Runs = []store.RunChange{change}
+		update.Runs = []store.RunChange{change}
 	}
-	if _, err := r.store.React(r.t.Context(), reaction); err != nil {
+	if _, err := r.store.UpdateAutomation(r.t.Context(), update); err != nil {
 		r.t.Fatal(err)
 	}
 }

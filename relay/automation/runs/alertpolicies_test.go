@@ -152,7 +152,7 @@ func TestReplayedAlertOfBlockingRule(t *testing.T) {
 		p.putAlert("leak", `,"on_dead_letter":"block"`, "phone")
 		for _, n := range []store.RuleRun{{ID: "live", FiredSeq: 2}, {ID: "replayed", FiredSeq: 1}} {
 			n.Rule, n.ScopeKey, n.Scope, n.Matched, n.Chain, n.Ordered, n.Blocks = "leak", "[]", []byte("{}"), []uint64{1}, "c", true, true
-			if _, err := p.store.React(t.Context(), store.Reaction{Ref: home, NewRuns: []store.RuleRun{n}}); err != nil {
+			if _, err := p.store.UpdateAutomation(t.Context(), store.AutomationUpdate{Ref: home, NewRuns: []store.RuleRun{n}}); err != nil {
 				t.Fatal(err)
 			}
 			p.Wake()

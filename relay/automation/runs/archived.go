@@ -99,7 +99,7 @@ func (p *Pool) cancelBatch(ctx context.Context, key ruleStream) (more bool, err 
 	if err != nil || len(list) == 0 {
 		return false, err
 	}
-	r := store.Reaction{Ref: key.Ref}
+	r := store.AutomationUpdate{Ref: key.Ref}
 	for _, run := range slices.Backward(list) {
 		if run.Status == store.Running {
 			if err := p.cancelRunning(ctx, &run); err != nil {
@@ -118,7 +118,7 @@ func (p *Pool) cancelBatch(ctx context.Context, key ruleStream) (more bool, err 
 	if len(r.Runs) == 0 {
 		return true, nil
 	}
-	if _, err := p.store.React(ctx, r); err != nil {
+	if _, err := p.store.UpdateAutomation(ctx, r); err != nil {
 		return true, err
 	}
 	for i := range r.Runs {

@@ -123,7 +123,7 @@ func (a *attempt) tryUpdate(change func(*store.RuleRun) (store.ReservedEvent, er
 		return err
 	}
 	// The commit is quick or fails, and must outlive the action's context.
-	_, err = a.pool.store.React(context.Background(), runUpdate(&a.run, &next, event))
+	_, err = a.pool.store.UpdateAutomation(context.Background(), runUpdate(&a.run, &next, event))
 	if err == nil {
 		next.Epoch++
 		a.run = next
@@ -260,13 +260,13 @@ func (a *attempt) logger() *slog.Logger {
 }
 
 // runUpdate returns the store update for a transition and its event, which may be zero.
-func runUpdate(prev, next *store.RuleRun, event store.ReservedEvent) store.Reaction {
+func runUpdate(prev, next *store.RuleRun, event store.ReservedEvent) store.AutomationUpdate {
 	change := store.RunChange{RuleRun: *next, Was: prev.Epoch}
 	change.Attempts = next.Attempts[max(0, len(next.Attempts)-1):] // earlier attempts never change
 	if next.Checkpoints == prev.Checkpoints {
 		change.Checkpoint = nil // keep the stored one
 	}
-	r := store.Reaction{Ref: prev.Ref, Runs: []store.RunChange{change}}
+	r := store.AutomationUpdate{Ref: prev.Ref, Runs: []store.RunChange{change}}
 	if event.JSON != nil {
 		r.Events = []store.ReservedEvent{event}
 	}

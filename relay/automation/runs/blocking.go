@@ -54,7 +54,7 @@ func (p *Pool) setBlockingBatch(ctx context.Context, key ruleStream, blocks bool
 	if err != nil || len(list) == 0 {
 		return 0, err
 	}
-	r := store.Reaction{Ref: key.Ref}
+	r := store.AutomationUpdate{Ref: key.Ref}
 	for _, run := range list {
 		if run.Blocks != blocks {
 			change := store.RunChange{RuleRun: run, Was: run.Epoch}
@@ -63,7 +63,7 @@ func (p *Pool) setBlockingBatch(ctx context.Context, key ruleStream, blocks bool
 		}
 	}
 	if len(r.Runs) > 0 {
-		if _, err := p.store.React(ctx, r); err != nil {
+		if _, err := p.store.UpdateAutomation(ctx, r); err != nil {
 			return 0, err
 		}
 	}

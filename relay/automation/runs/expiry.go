@@ -83,7 +83,7 @@ func (p *Pool) skipExpired(ctx context.Context, key ruleStream, list []store.Rul
 	}
 
 	now := p.now()
-	r := store.Reaction{Ref: key.Ref}
+	r := store.AutomationUpdate{Ref: key.Ref}
 	for _, run := range list {
 		reason := expiryReason(&run, rule, now)
 		if reason == "" {
@@ -100,7 +100,7 @@ func (p *Pool) skipExpired(ctx context.Context, key ruleStream, list []store.Rul
 		return nil
 	}
 
-	if _, err := p.store.React(ctx, r); err != nil {
+	if _, err := p.store.UpdateAutomation(ctx, r); err != nil {
 		return err
 	}
 	for i := range r.Runs {

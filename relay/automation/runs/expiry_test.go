@@ -24,7 +24,7 @@ func (p *testPool) fireRun(run store.RuleRun) string {
 	run.Scope = []byte("{}")
 	run.FiredSeq = 1
 	run.Ordered = true
-	if _, err := p.store.React(p.t.Context(), store.Reaction{Ref: home, NewRuns: []store.RuleRun{run}}); err != nil {
+	if _, err := p.store.UpdateAutomation(p.t.Context(), store.AutomationUpdate{Ref: home, NewRuns: []store.RuleRun{run}}); err != nil {
 		p.t.Fatal(err)
 	}
 	p.Wake()

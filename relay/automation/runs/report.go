@@ -56,7 +56,7 @@ func (p *Pool) renew(ctx context.Context, ref store.Ref, id string, epoch uint64
 		was := run.Epoch
 		run.Lease = p.now().Add(leaseOf(lastAttempt(&run)))
 		run.Attempts, run.Checkpoint = nil, nil
-		_, err = p.store.React(ctx, store.Reaction{Ref: ref, Runs: []store.RunChange{{RuleRun: run, Was: was, Renew: true}}})
+		_, err = p.store.UpdateAutomation(ctx, store.AutomationUpdate{Ref: ref, Runs: []store.RunChange{{RuleRun: run, Was: was, Renew: true}}})
 		if err == nil {
 			return run.Lease.UTC(), nil
 		}

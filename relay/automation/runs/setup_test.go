@@ -182,7 +182,7 @@ func (p *testPool) putSpec(name, spec string, archived bool) {
 	p.t.Helper()
 	p.versions[name]++
 	r := store.Rule{Space: home.Space, Name: name, Version: p.versions[name], Spec: []byte(spec), Archived: archived}
-	if _, err := p.store.React(p.t.Context(), store.Reaction{Ref: home, Rule: &r}); err != nil {
+	if _, err := p.store.UpdateAutomation(p.t.Context(), store.AutomationUpdate{Ref: home, Rule: &r}); err != nil {
 		p.t.Fatal(err)
 	}
 	p.engine.RulesChanged(home.Space)
@@ -200,7 +200,7 @@ func (p *testPool) fire(rule, scope string, times int, ordered bool) (ids []stri
 
 func (p *testPool) fireIn(rule string, times int, ordered bool, scopeOf func(int) string) (ids []string) {
 	p.t.Helper()
-	r := store.Reaction{Ref: home}
+	r := store.AutomationUpdate{Ref: home}
 	for i := range times {
 		p.lastID++
 		scope := scopeOf(i)
@@ -211,7 +211,7 @@ func (p *testPool) fireIn(rule string, times int, ordered bool, scopeOf func(int
 			Chain: "chain", Ordered: ordered,
 		})
 	}
-	if _, err := p.store.React(p.t.Context(), r); err != nil {
+	if _, err := p.store.UpdateAutomation(p.t.Context(), r); err != nil {
 		p.t.Fatal(err)
 	}
 	p.Wake()
@@ -223,7 +223,7 @@ func (p *testPool) hold(id string) {
 	p.t.Helper()
 	run := p.run(id)
 	run.Held = true
-	if _, err := p.store.React(p.t.Context(), store.Reaction{Ref: home, Runs: []store.RunChange{{RuleRun: run, Was: run.Epoch}}}); err != nil {
+	if _, err := p.store.UpdateAutomation(p.t.Context(), store.AutomationUpdate{Ref: home, Runs: []store.RunChange{{RuleRun: run, Was: run.Epoch}}}); err != nil {
 		p.t.Fatal(err)
 	}
 }

@@ -167,7 +167,7 @@ func TestNewerRunWakesEnd(t *testing.T) {
 		end := p.fireEdge(false)
 		sleep(10 * time.Minute)
 		other := store.RuleRun{ID: "other", Rule: "light", ScopeKey: `["attic"]`, Scope: []byte("{}"), FiredSeq: 1, Chain: "c", Active: new(true)}
-		if _, err := p.store.React(t.Context(), store.Reaction{Ref: home, NewRuns: []store.RuleRun{other}}); err != nil {
+		if _, err := p.store.UpdateAutomation(t.Context(), store.AutomationUpdate{Ref: home, NewRuns: []store.RuleRun{other}}); err != nil {
 			t.Fatal(err)
 		}
 		p.Wake()

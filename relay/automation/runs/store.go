@@ -11,7 +11,7 @@ import (
 
 // Store is the subset of [store.Store] that the pool uses.
 type Store interface {
-	React(ctx context.Context, r store.Reaction) (store.Reacted, error)
+	UpdateAutomation(ctx context.Context, r store.AutomationUpdate) (store.AutomationResult, error)
 	PruneRuns(ctx context.Context, r store.Retention) (pruned int, err error)
 
 	Record(ctx context.Context, ref store.Ref, seq uint64) (store.Record, error)

@@ -63,13 +63,13 @@ func (p *Pool) tryUpdate(
 	next.Epoch++
 	if command != nil {
 		changed := next
-		r.Command, r.Result = &command.Command, func(done store.Reacted) []byte {
+		r.Command, r.Result = &command.Command, func(done store.AutomationResult) []byte {
 			changed.UpdatedAt = done.At
 			_, result := outcomeOf(command.caller, changed)
 			return result
 		}
 	}
-	done, err := p.store.React(ctx, r)
+	done, err := p.store.UpdateAutomation(ctx, r)
 	if err != nil || done.Earlier != nil {
 		return run, done.Earlier, err
 	}

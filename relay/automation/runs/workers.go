@@ -166,7 +166,7 @@ func (p *Pool) lease(ctx context.Context, c automation.Caller, listed *store.Rul
 	}
 	r := runUpdate(&run, &next, event)
 	r.Runs[0].Was = listed.Epoch
-	done, err := p.store.React(ctx, r)
+	done, err := p.store.UpdateAutomation(ctx, r)
 	if err != nil {
 		return nil, err
 	}

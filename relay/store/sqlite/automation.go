@@ -12,26 +12,26 @@ import (
 	"hearth/relay/store"
 )
 
-// React implements [store.Store].
-func (s *Store) React(ctx context.Context, r store.Reaction) (store.Reacted, error) {
+// UpdateAutomation implements [store.Store].
+func (s *Store) UpdateAutomation(ctx context.Context, r store.AutomationUpdate) (store.AutomationResult, error) {
 	op, err := newAutomationOp(r)
 	if err != nil {
-		return store.Reacted{}, err
+		return store.AutomationResult{}, err
 	}
 	if err := s.writer.do(ctx, op); err != nil {
-		return store.Reacted{}, err
+		return store.AutomationResult{}, err
 	}
 	return op.result, nil
 }
 
-// automationOp applies a store.Reaction. It always uses one transaction, but a large
+// automationOp applies a store.AutomationUpdate. It always uses one transaction, but a large
 // one waits for its time slice.
 type automationOp struct {
-	store.Reaction
+	store.AutomationUpdate
 	size    int
 	command [16]byte   // command key, if Command is set
 	events  *publishOp // nil if there are none
-	result  store.Reacted
+	result  store.AutomationResult
 	batched bool // an automationBatchOp handles the time slice and the limits
 	wrote   bool // the last step wrote the update
 
@@ -58,7 +58,7 @@ func (r *automationOp) step(t *transaction) (finished bool, err error) {
 		}
 		t.budget -= r.size
 	}
-	r.result = store.Reacted{}
+	r.result = store.AutomationResult{}
 	r.rules = make(map[string]int64)
 	r.progress = r.progress[:0]
 	r.runs = r.runs[:0]
@@ -213,8 +213,8 @@ func spaceKey(add *sqlite.Stmt, conn *connection, space string, now int64) (key 
 const runOverhead = 400
 
 // newAutomationOp validates and prepares an update outside the writer goroutine.
-func newAutomationOp(r store.Reaction) (op *automationOp, err error) {
-	op = &automationOp{Reaction: r}
+func newAutomationOp(r store.AutomationUpdate) (op *automationOp, err error) {
+	op = &automationOp{AutomationUpdate: r}
 	if r.Command != nil {
 		if c := *r.Command; (store.Ref{Space: c.Space, Name: c.Stream}) != r.Ref || r.Result == nil {
 			return nil, fmt.Errorf("command for stream %q must name stream %q and have a Result function", c.Stream, r.Name)
@@ -232,8 +232,8 @@ func newAutomationOp(r store.Reaction) (op *automationOp, err error) {
 			return nil, err
 		}
 	}
-	if op.size > store.MaxReaction {
-		return nil, fmt.Errorf("automation update is too large: %d bytes, limit is %d", op.size, store.MaxReaction)
+	if op.size > store.MaxAutomationUpdate {
+		return nil, fmt.Errorf("automation update is too large: %d bytes, limit is %d", op.size, store.MaxAutomationUpdate)
 	}
 	return op, nil
 }

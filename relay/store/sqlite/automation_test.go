@@ -17,11 +17,11 @@ import (
 	"zombiezen.com/go/sqlite/sqlitex"
 )
 
-func react(t testing.TB, s store.Store, r store.Reaction) store.Reacted {
+func applyUpdate(t testing.TB, s store.Store, r store.AutomationUpdate) store.AutomationResult {
 	t.Helper()
-	done, err := s.React(t.Context(), r)
+	done, err := s.UpdateAutomation(t.Context(), r)
 	if err != nil {
-		t.Fatalf("React(%s): %v", r.Name, err)
+		t.Fatalf("UpdateAutomation(%s): %v", r.Name, err)
 	}
 	return done
 }
@@ -43,9 +43,9 @@ func seedAutomations(t testing.TB, s store.Store) {
 	t.Helper()
 	ref := named("events")
 	for version := range uint64(2) {
-		react(t, s, store.Reaction{Ref: ref, Rule: &store.Rule{Name: "alarm", Version: version + 1, Spec: []byte("{}")}})
+		applyUpdate(t, s, store.AutomationUpdate{Ref: ref, Rule: &store.Rule{Name: "alarm", Version: version + 1, Spec: []byte("{}")}})
 	}
-	react(t, s, store.Reaction{
+	applyUpdate(t, s, store.AutomationUpdate{
 		Ref: ref, Stream: &store.StreamProgress{Now: 1},
 		Rules: []store.RuleProgress{{Rule: "alarm", Now: initialProgress, States: []store.ScopeState{
 			{Scope: "[]", State: []byte("{}"), Deadline: time.UnixMilli(1)}, {Scope: "[1]", State: []byte("{}")},
@@ -55,13 +55,13 @@ func seedAutomations(t testing.TB, s store.Store) {
 	})
 	for status := range store.Cancelled + 1 {
 		id := status.String()
-		react(t, s, store.Reaction{Ref: ref, NewRuns: []store.RuleRun{newRun(id, false)}})
+		applyUpdate(t, s, store.AutomationUpdate{Ref: ref, NewRuns: []store.RuleRun{newRun(id, false)}})
 		run := newRun(id, false)
 		run.Status, run.Checkpoints, run.Checkpoint = status, 1, []byte("{}")
 		run.Attempts = []store.Attempt{{Number: 1, Started: time.UnixMilli(1), Ended: time.UnixMilli(2)}}
-		react(t, s, store.Reaction{Ref: ref, Runs: []store.RunChange{{RuleRun: run, Was: 1}}})
+		applyUpdate(t, s, store.AutomationUpdate{Ref: ref, Runs: []store.RunChange{{RuleRun: run, Was: 1}}})
 	}
-	react(t, s, store.Reaction{Ref: ref, Schedule: &store.ScheduleChange{Name: "daily", Spec: []byte("{}"), Tick: time.UnixMilli(1)}})
+	applyUpdate(t, s, store.AutomationUpdate{Ref: ref, Schedule: &store.ScheduleChange{Name: "daily", Spec: []byte("{}"), Tick: time.UnixMilli(1)}})
 }
 
 // forbiddenAutomationWrites must fail on a database filled by seedAutomations.
@@ -156,17 +156,17 @@ func TestSyncedRulesWriteOneRow(t *testing.T) {
 	s := open(t, path, sqlite.Options{})
 	ref := named("events")
 	publish(t, s, publishRequest("events", "", "", ""))
-	in := store.Reaction{Ref: ref, Stream: &store.StreamProgress{Now: 1}}
+	in := store.AutomationUpdate{Ref: ref, Stream: &store.StreamProgress{Now: 1}}
 	var wg sync.WaitGroup
 	for i := range rules {
 		name := fmt.Sprint("rule-", i)
 		wg.Go(func() {
-			react(t, s, store.Reaction{Ref: ref, Rule: &store.Rule{Name: name, Version: 1, Spec: []byte("{}")}})
+			applyUpdate(t, s, store.AutomationUpdate{Ref: ref, Rule: &store.Rule{Name: name, Version: 1, Spec: []byte("{}")}})
 		})
 		in.Rules = append(in.Rules, store.RuleProgress{Rule: name, Now: store.Progress{InStep: true, Definition: "d"}})
 	}
 	wg.Wait()
-	react(t, s, in)
+	applyUpdate(t, s, in)
 	_, revision, err := s.Rules(t.Context(), ref.Space)
 	if err != nil {
 		t.Fatal(err)
@@ -177,7 +177,7 @@ func TestSyncedRulesWriteOneRow(t *testing.T) {
 	}
 	defer conn.Close()
 	before := dump(t, conn)
-	react(t, s, store.Reaction{Ref: ref, Revision: revision, Stream: &store.StreamProgress{Was: 1, Now: 2}})
+	applyUpdate(t, s, store.AutomationUpdate{Ref: ref, Revision: revision, Stream: &store.StreamProgress{Was: 1, Now: 2}})
 	changed := slices.DeleteFunc(dump(t, conn), func(row string) bool { return slices.Contains(before, row) })
 	if diff := cmp.Diff([]string{"1|2"}, changed); diff != "" {
 		t.Errorf("changed rows (-want +got):\n%s", diff)
@@ -190,7 +190,7 @@ func TestSyncedRulesWriteOneRow(t *testing.T) {
 	}
 	for i, want := range []int{2, 1} {
 		before = dump(t, conn)
-		react(t, s, store.Reaction{Ref: ref, Revision: revision, Rules: []store.RuleProgress{state(fmt.Sprint(i))}})
+		applyUpdate(t, s, store.AutomationUpdate{Ref: ref, Revision: revision, Rules: []store.RuleProgress{state(fmt.Sprint(i))}})
 		changed := slices.DeleteFunc(dump(t, conn), func(row string) bool { return slices.Contains(before, row) })
 		if len(changed) != want {
 			t.Errorf("got %d changed rows, want %d: %q", len(changed), want, changed)

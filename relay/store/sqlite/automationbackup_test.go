@@ -104,10 +104,10 @@ func TestLoadAutomations(t *testing.T) {
 	run, err := to.RuleRun(t.Context(), ref, "first")
 	do(err)
 	run.Held = false
-	react(t, to, store.Reaction{Ref: ref, Runs: []store.RunChange{{RuleRun: run, Was: run.Epoch}}})
+	applyUpdate(t, to, store.AutomationUpdate{Ref: ref, Runs: []store.RunChange{{RuleRun: run, Was: run.Epoch}}})
 	due, _, err := to.DueRuns(t.Context(), store.Due{At: time.Now(), Each: 9})
 	if err != nil || len(due) != 1 || due[0].ID != "first" {
 		t.Errorf("got due runs %+v, %v, want the released one", due, err)
 	}
-	react(t, to, store.Reaction{Ref: ref, NewRuns: []store.RuleRun{newRun("new", false)}})
+	applyUpdate(t, to, store.AutomationUpdate{Ref: ref, NewRuns: []store.RuleRun{newRun("new", false)}})
 }

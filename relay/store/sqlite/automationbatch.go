@@ -7,9 +7,9 @@ import (
 	"hearth/relay/store"
 )
 
-// ReactAll applies updates to the streams of one space in a single transaction: all of
-// them or none. Its results and errors are those of React.
-func (s *Store) ReactAll(ctx context.Context, updates []store.Reaction) ([]store.Reacted, error) {
+// UpdateAutomations applies updates to the streams of one space in a single transaction: all of
+// them or none. Its results and errors are those of UpdateAutomation.
+func (s *Store) UpdateAutomations(ctx context.Context, updates []store.AutomationUpdate) ([]store.AutomationResult, error) {
 	if len(updates) == 0 {
 		return nil, nil
 	}
@@ -30,7 +30,7 @@ func (s *Store) ReactAll(ctx context.Context, updates []store.Reaction) ([]store
 	} else if err != nil {
 		return nil, err
 	}
-	results := make([]store.Reacted, len(updates))
+	results := make([]store.AutomationResult, len(updates))
 	for i, op := range batch.ops {
 		results[i] = op.result
 	}

@@ -307,7 +307,7 @@ func withRule(b *testing.B) *sqlite.Store {
 	b.Helper()
 	s := open(b, tempPath(b), sqlite.Options{})
 	publish(b, s, publishRequest("events", ""))
-	react(b, s, store.Reaction{Ref: named("events"), Rule: &store.Rule{Name: "alarm", Version: 1, Spec: []byte("{}")}})
+	applyUpdate(b, s, store.AutomationUpdate{Ref: named("events"), Rule: &store.Rule{Name: "alarm", Version: 1, Spec: []byte("{}")}})
 	return s
 }
 
@@ -315,14 +315,14 @@ func withRule(b *testing.B) *sqlite.Store {
 func completeRun(s store.Store, n int64) error {
 	run := newRun(fmt.Sprint("fir_", n), true)
 	run.ScopeKey = fmt.Sprint("[", n%1000, "]")
-	steps := []store.Reaction{{NewRuns: []store.RuleRun{run}}}
+	steps := []store.AutomationUpdate{{NewRuns: []store.RuleRun{run}}}
 	run.Status, run.Attempts = store.Running, []store.Attempt{{Number: 1, Started: time.Now()}}
-	steps = append(steps, store.Reaction{Runs: []store.RunChange{{RuleRun: run, Was: 1}}})
+	steps = append(steps, store.AutomationUpdate{Runs: []store.RunChange{{RuleRun: run, Was: 1}}})
 	run.Status, run.Attempts = store.Succeeded, []store.Attempt{{Number: 1, Started: time.Now(), Ended: time.Now()}}
-	steps = append(steps, store.Reaction{Runs: []store.RunChange{{RuleRun: run, Was: 2}}})
+	steps = append(steps, store.AutomationUpdate{Runs: []store.RunChange{{RuleRun: run, Was: 2}}})
 	for _, r := range steps {
 		r.Ref, r.Events = named("events"), runEvents
-		if _, err := s.React(context.Background(), r); err != nil {
+		if _, err := s.UpdateAutomation(context.Background(), r); err != nil {
 			return err
 		}
 	}
@@ -361,7 +361,7 @@ func BenchmarkStoredRuns(b *testing.B) {
 			s := withRule(b)
 			const batchSize = 1000
 			for first := int64(1); first <= finished; first += batchSize {
-				started, done := store.Reaction{Ref: named("events")}, store.Reaction{Ref: named("events")}
+				started, done := store.AutomationUpdate{Ref: named("events")}, store.AutomationUpdate{Ref: named("events")}
 				for n := first; n < first+batchSize; n++ {
 					run := newRun(fmt.Sprint("fir_", n), true)
 					run.ScopeKey = fmt.Sprint("[", n%batchSize, "]")
@@ -369,10 +369,10 @@ func BenchmarkStoredRuns(b *testing.B) {
 					run.Status = store.Succeeded
 					done.Runs = append(done.Runs, store.RunChange{RuleRun: run, Was: 1})
 				}
-				react(b, s, started)
-				react(b, s, done)
+				applyUpdate(b, s, started)
+				applyUpdate(b, s, done)
 			}
-			react(b, s, store.Reaction{Ref: named("events"), NewRuns: []store.RuleRun{newRun("fir_due", false)}})
+			applyUpdate(b, s, store.AutomationUpdate{Ref: named("events"), NewRuns: []store.RuleRun{newRun("fir_due", false)}})
 			measure := func(what string, do func(n int64) error) {
 				b.Run(what, func(b *testing.B) {
 					for b.Loop() {

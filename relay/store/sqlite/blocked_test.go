@@ -8,7 +8,7 @@ import (
 
 func TestWaitingBatchBlocksAllItsStreams(t *testing.T) {
 	on := func(name string) *automationOp {
-		return &automationOp{Reaction: store.Reaction{Ref: store.Ref{Name: name}}}
+		return &automationOp{AutomationUpdate: store.AutomationUpdate{Ref: store.Ref{Name: name}}}
 	}
 	batch := &automationBatchOp{ops: []*automationOp{on("a"), on("b")}}
 	blocked := make(blockedStreams)

@@ -9,31 +9,31 @@ import (
 	"hearth/relay/store"
 )
 
-// react calls React and fails the test on error.
-func (s *testStore) react(t testing.TB, r store.Reaction) store.Reacted {
+// applyUpdate calls UpdateAutomation and fails the test on error.
+func (s *testStore) applyUpdate(t testing.TB, r store.AutomationUpdate) store.AutomationResult {
 	t.Helper()
-	done, err := s.React(t.Context(), r)
+	done, err := s.UpdateAutomation(t.Context(), r)
 	if err != nil {
-		t.Fatalf("React(%s): %v", r.Name, err)
+		t.Fatalf("UpdateAutomation(%s): %v", r.Name, err)
 	}
 	return done
 }
 
-// wantRefusedUpdate checks that React returns want and changes nothing.
-func wantRefusedUpdate[E error](t testing.TB, s *testStore, r store.Reaction, want E) {
+// wantRefusedUpdate checks that UpdateAutomation returns want and changes nothing.
+func wantRefusedUpdate[E error](t testing.TB, s *testStore, r store.AutomationUpdate, want E) {
 	t.Helper()
 	before := s.automations(t, r.Ref)
-	done, err := s.React(t.Context(), r)
+	done, err := s.UpdateAutomation(t.Context(), r)
 	wantEqualError(t, err, want)
-	equal(t, "result of a refused update", store.Reacted{}, done)
+	equal(t, "result of a refused update", store.AutomationResult{}, done)
 	equal(t, "state after a refused update", before, s.automations(t, r.Ref))
 }
 
 // refusalCheck checks that an update is refused with a specific error.
-type refusalCheck func(testing.TB, store.Reaction)
+type refusalCheck func(testing.TB, store.AutomationUpdate)
 
 func refusedWith[E error](s *testStore, want E) refusalCheck {
-	return func(t testing.TB, r store.Reaction) {
+	return func(t testing.TB, r store.AutomationUpdate) {
 		t.Helper()
 		wantRefusedUpdate(t, s, r, want)
 	}
@@ -90,8 +90,8 @@ var (
 )
 
 // install returns an update that creates a rule.
-func install(ref store.Ref, rule string) store.Reaction {
-	return store.Reaction{Ref: ref, Rule: &store.Rule{Name: rule, Version: 1, Spec: []byte(`{"name":"` + rule + `"}`)}}
+func install(ref store.Ref, rule string) store.AutomationUpdate {
+	return store.AutomationUpdate{Ref: ref, Rule: &store.Rule{Name: rule, Version: 1, Spec: []byte(`{"name":"` + rule + `"}`)}}
 }
 
 // startWithRules opens a store with a stream of three events, and rules that have
@@ -101,8 +101,8 @@ func startWithRules(t testing.TB, open opener, rules ...string) (*testStore, sto
 	s, ref := start(t, open), named("orders")
 	s.publish(t, publishTo(ref, newEvent("a", "first"), newEvent("b"), newEvent("c")))
 	for _, rule := range rules {
-		s.react(t, install(ref, rule))
-		s.react(t, store.Reaction{Ref: ref, Rules: []store.RuleProgress{{Rule: rule, Now: firstProgress}}})
+		s.applyUpdate(t, install(ref, rule))
+		s.applyUpdate(t, store.AutomationUpdate{Ref: ref, Rules: []store.RuleProgress{{Rule: rule, Now: firstProgress}}})
 	}
 	return s, ref
 }
@@ -129,14 +129,14 @@ func newRuleRun(rule, id string, seq uint64) store.RuleRun {
 
 // All parts of an update are stored together and survive a restart. Each event keeps its
 // own origin and chain.
-func testReact(t *testing.T, open opener) {
+func testUpdateAutomation(t *testing.T, open opener) {
 	s, ref := startWithRules(t, open, "alarm")
 	before := s.publishedHeads()
 	in := automationEvent(ref, "fired")
 	in.Chain = "first"
 	moved := store.Progress{InStep: true, Generation: 3, Definition: "e", SilentThrough: 2}
 	run := newRuleRun("alarm", "fir_1", 2)
-	done := s.react(t, store.Reaction{
+	done := s.applyUpdate(t, store.AutomationUpdate{
 		Ref:    ref,
 		Stream: &store.StreamProgress{Was: 0, Now: 3},
 		Rules: []store.RuleProgress{{Rule: "alarm", Was: firstProgress, Now: moved, States: []store.ScopeState{
@@ -148,7 +148,7 @@ func testReact(t *testing.T, open opener) {
 		Events:      []store.ReservedEvent{in, automationEvent(ref, "tick", "tick-1"), automationEvent(ref, "again", "tick-1"), automationEvent(ref, "known", "first")},
 	})
 	stream := s.stream(t, ref)
-	equal(t, "result", store.Reacted{
+	equal(t, "result", store.AutomationResult{
 		At: done.Runs[0].UpdatedAt, Stream: stream.Identity, First: 4, Last: 5, Runs: done.Runs,
 		Events: []store.Published{{Seq: 4, ID: done.Events[0].ID}, {Seq: 5, ID: "tick-1"}, {Seq: 5, ID: "tick-1", Duplicate: true}, {Seq: 1, ID: "first", Duplicate: true}},
 	}, done)
@@ -186,9 +186,9 @@ func testReact(t *testing.T, open opener) {
 
 // An update with a failed precondition is refused entirely, and the error names the
 // cause.
-func testReactStale(t *testing.T, open opener) {
+func testUpdateAutomationStale(t *testing.T, open opener) {
 	s, ref := startWithRules(t, open, "alarm")
-	s.react(t, store.Reaction{
+	s.applyUpdate(t, store.AutomationUpdate{
 		Ref: ref, Stream: &store.StreamProgress{Now: 2}, NewRuns: []store.RuleRun{newRuleRun("alarm", "fir_1", 2), newRuleRun("alarm", "fir_2", 3)},
 		DeadLetters: []store.DeadLetter{{Rule: "alarm", Seq: 1, Error: "e"}},
 		Schedule:    &store.ScheduleChange{Name: "daily", Spec: []byte("{}"), Tick: baseTime},
@@ -205,51 +205,53 @@ func testReactStale(t *testing.T, open opener) {
 	running := store.RuleRun{ID: "fir_2", Status: store.Running}
 	for _, c := range []struct {
 		name   string
-		change func(r *store.Reaction)
+		change func(r *store.AutomationUpdate)
 		want   refusalCheck
 	}{
-		{"stale stream cursor", func(r *store.Reaction) { r.Stream = &store.StreamProgress{Was: 1, Now: 3} }, stale("stream", "")},
-		{"stale revision", func(r *store.Reaction) { r.Revision = revision + 1 }, stale("rules", "")},
-		{"stale rule cursor", func(r *store.Reaction) {
+		{"stale stream cursor", func(r *store.AutomationUpdate) { r.Stream = &store.StreamProgress{Was: 1, Now: 3} }, stale("stream", "")},
+		{"stale revision", func(r *store.AutomationUpdate) { r.Revision = revision + 1 }, stale("rules", "")},
+		{"stale rule cursor", func(r *store.AutomationUpdate) {
 			r.Rules = []store.RuleProgress{{Rule: "alarm", Was: ahead, Now: ahead}}
 		}, stale("rule", "alarm")},
-		{"progress exists", func(r *store.Reaction) { r.Rules = []store.RuleProgress{{Rule: "alarm", Now: firstProgress}} }, stale("rule", "alarm")},
+		{"progress exists", func(r *store.AutomationUpdate) { r.Rules = []store.RuleProgress{{Rule: "alarm", Now: firstProgress}} }, stale("rule", "alarm")},
 		{
-			"progress of unknown rule", func(r *store.Reaction) { r.Rules = []store.RuleProgress{{Rule: "none", Now: firstProgress}} },
+			"progress of unknown rule", func(r *store.AutomationUpdate) { r.Rules = []store.RuleProgress{{Rule: "none", Now: firstProgress}} },
 			refusedWith(s, &store.UnknownRuleError{Space: ref.Space, Name: "none"}),
 		},
-		{"version exists", func(r *store.Reaction) { r.Rule = &store.Rule{Name: "alarm", Version: 1, Spec: []byte("{}")} }, stale("rule", "alarm")},
-		{"version skipped", func(r *store.Reaction) { r.Rule = &store.Rule{Name: "alarm", Version: 3, Spec: []byte("{}")} }, stale("rule", "alarm")},
-		{"archive unknown rule", func(r *store.Reaction) {
+		{"version exists", func(r *store.AutomationUpdate) { r.Rule = &store.Rule{Name: "alarm", Version: 1, Spec: []byte("{}")} }, stale("rule", "alarm")},
+		{"version skipped", func(r *store.AutomationUpdate) { r.Rule = &store.Rule{Name: "alarm", Version: 3, Spec: []byte("{}")} }, stale("rule", "alarm")},
+		{"archive unknown rule", func(r *store.AutomationUpdate) {
 			r.Rule = &store.Rule{Name: "none", Version: 1, Spec: []byte("{}"), Archived: true}
 		}, refusedWith(s, &store.UnknownRuleError{Space: ref.Space, Name: "none"})},
-		{"run exists", func(r *store.Reaction) { r.NewRuns = []store.RuleRun{newRuleRun("alarm", "fir_1", 3)} }, stale("run", "fir_1")},
+		{"run exists", func(r *store.AutomationUpdate) { r.NewRuns = []store.RuleRun{newRuleRun("alarm", "fir_1", 3)} }, stale("run", "fir_1")},
 		{
-			"run of unknown rule", func(r *store.Reaction) { r.NewRuns = []store.RuleRun{newRuleRun("none", "fir_3", 3)} },
+			"run of unknown rule", func(r *store.AutomationUpdate) { r.NewRuns = []store.RuleRun{newRuleRun("none", "fir_3", 3)} },
 			refusedWith(s, &store.UnknownRuleError{Space: ref.Space, Name: "none"}),
 		},
-		{"stale run epoch", func(r *store.Reaction) {
+		{"stale run epoch", func(r *store.AutomationUpdate) {
 			r.Runs = []store.RunChange{{RuleRun: store.RuleRun{ID: "fir_1", Status: store.Cancelled}, Was: 2}}
 		}, stale("run", "fir_1")},
-		{"start run out of order", func(r *store.Reaction) { r.Runs = []store.RunChange{{RuleRun: running, Was: 1}} }, stale("run", "fir_2")},
-		{"renew pending run", func(r *store.Reaction) { r.Runs = []store.RunChange{{RuleRun: running, Was: 1, Renew: true}} }, stale("run", "fir_2")},
+		{"start run out of order", func(r *store.AutomationUpdate) { r.Runs = []store.RunChange{{RuleRun: running, Was: 1}} }, stale("run", "fir_2")},
+		{"renew pending run", func(r *store.AutomationUpdate) { r.Runs = []store.RunChange{{RuleRun: running, Was: 1, Renew: true}} }, stale("run", "fir_2")},
 		{
-			"unknown run", func(r *store.Reaction) { r.Runs = []store.RunChange{{RuleRun: store.RuleRun{ID: "fir_9"}, Was: 1}} },
+			"unknown run", func(r *store.AutomationUpdate) {
+				r.Runs = []store.RunChange{{RuleRun: store.RuleRun{ID: "fir_9"}, Was: 1}}
+			},
 			refusedWith(s, &store.UnknownRunError{Ref: ref, ID: "fir_9"}),
 		},
-		{"unknown dead letter", func(r *store.Reaction) { r.Settled = []uint64{99} }, refusedWith(s, &store.UnknownDeadLetterError{Ref: ref, Number: 99})},
+		{"unknown dead letter", func(r *store.AutomationUpdate) { r.Settled = []uint64{99} }, refusedWith(s, &store.UnknownDeadLetterError{Ref: ref, Number: 99})},
 		{
-			"dead letter of unknown rule", func(r *store.Reaction) { r.DeadLetters = []store.DeadLetter{{Rule: "none", Seq: 1}} },
+			"dead letter of unknown rule", func(r *store.AutomationUpdate) { r.DeadLetters = []store.DeadLetter{{Rule: "none", Seq: 1}} },
 			refusedWith(s, &store.UnknownRuleError{Space: ref.Space, Name: "none"}),
 		},
-		{"stale tick", func(r *store.Reaction) { r.Schedule = &store.ScheduleChange{Name: "daily", Tick: farFuture} }, stale("schedule", "daily")},
+		{"stale tick", func(r *store.AutomationUpdate) { r.Schedule = &store.ScheduleChange{Name: "daily", Tick: farFuture} }, stale("schedule", "daily")},
 		{
-			"unknown schedule", func(r *store.Reaction) { r.Schedule = &store.ScheduleChange{Name: "none", Drop: true} },
+			"unknown schedule", func(r *store.AutomationUpdate) { r.Schedule = &store.ScheduleChange{Name: "none", Drop: true} },
 			refusedWith(s, &store.UnknownScheduleError{Space: ref.Space, Name: "none"}),
 		},
 	} {
 		// Include valid changes, none of which may be applied.
-		r := store.Reaction{
+		r := store.AutomationUpdate{
 			Ref: ref, Revision: revision, Stream: &store.StreamProgress{Was: 2, Now: 3},
 			Rules: []store.RuleProgress{{Rule: "alarm", Was: firstProgress, Now: store.Progress{InStep: true, Definition: "e"}, States: []store.ScopeState{
 				{Scope: "[]", State: []byte("{}")},
@@ -264,31 +266,31 @@ func testReactStale(t *testing.T, open opener) {
 		t.Run(c.name, func(t *testing.T) { c.want(t, r) })
 	}
 	// A run's dead letter cannot be deleted directly.
-	s.react(t, store.Reaction{Ref: ref, Runs: []store.RunChange{{RuleRun: store.RuleRun{ID: "fir_1", Status: store.DeadLettered, Error: "e"}, Was: 1}}})
+	s.applyUpdate(t, store.AutomationUpdate{Ref: ref, Runs: []store.RunChange{{RuleRun: store.RuleRun{ID: "fir_1", Status: store.DeadLettered, Error: "e"}, Was: 1}}})
 	deadLetters, err := s.DeadLetters(t.Context(), ref, store.DeadLetterFilter{}, 1)
 	if err != nil || deadLetters[0].RunID != "fir_1" {
 		t.Fatalf("got %+v, %v, want the dead letter of fir_1", deadLetters, err)
 	}
-	stale("letter", fmt.Sprint(deadLetters[0].Number))(t, store.Reaction{Ref: ref, Settled: []uint64{deadLetters[0].Number}})
+	stale("letter", fmt.Sprint(deadLetters[0].Number))(t, store.AutomationUpdate{Ref: ref, Settled: []uint64{deadLetters[0].Number}})
 }
 
 // An update with a command runs once. Its result is saved, but a StaleError is not.
-func testReactCommand(t *testing.T, open opener) {
+func testUpdateAutomationCommand(t *testing.T, open opener) {
 	s, ref := startWithRules(t, open)
 	command := store.Command{Space: ref.Space, Actor: "user:local", Stream: ref.Name, ID: "cmd_1"}
-	r := store.Reaction{
+	r := store.AutomationUpdate{
 		Ref: ref, Command: &command, Rule: &store.Rule{Name: "alarm", Version: 2, Spec: []byte("{}")}, Events: []store.ReservedEvent{automationEvent(ref, "installed")},
-		Result: func(r store.Reacted) []byte { return fmt.Appendf(nil, `{"outcome":{"seq":%d}}`, r.First) },
+		Result: func(r store.AutomationResult) []byte { return fmt.Appendf(nil, `{"outcome":{"seq":%d}}`, r.First) },
 	}
 	wantRefusedUpdate(t, s, r, &store.StaleError{Ref: ref, What: "rule", Name: "alarm"})
 	if _, found, err := s.SavedResult(t.Context(), command); found || err != nil {
 		t.Errorf("Recall of the refused command found a result or failed: %v", err)
 	}
 	r.Rule.Version = 1
-	first := s.react(t, r)
+	first := s.applyUpdate(t, r)
 	equal(t, "first result", uint64(4), first.First)
 	for range 2 {
-		equal(t, "repeated result", store.Reacted{Earlier: []byte(`{"outcome":{"seq":4}}`)}, s.react(t, r))
+		equal(t, "repeated result", store.AutomationResult{Earlier: []byte(`{"outcome":{"seq":4}}`)}, s.applyUpdate(t, r))
 		equal(t, "events", 4, len(s.envelopes(t, ref)))
 		s.reopen(t)
 	}

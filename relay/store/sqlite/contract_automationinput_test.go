@@ -8,32 +8,32 @@ import (
 )
 
 // Only per-stream state needs an existing stream. Events create the stream.
-func testReactWithoutStream(t *testing.T, open opener) {
+func testUpdateAutomationWithoutStream(t *testing.T, open opener) {
 	s := start(t, open)
 	ref, other := named("nowhere"), named("notes")
 	equal(t, "state of a missing stream", automationState{}, s.automations(t, ref))
-	wantRefusedUpdate(t, s, store.Reaction{Ref: ref, Stream: &store.StreamProgress{Now: 1}}, &store.NotFoundError{Ref: ref})
-	wantRefusedUpdate(t, s, store.Reaction{Ref: ref, NewRuns: []store.RuleRun{newRuleRun("alarm", "fir_1", 1)}}, &store.NotFoundError{Ref: ref})
-	s.react(t, install(ref, "alarm"))
+	wantRefusedUpdate(t, s, store.AutomationUpdate{Ref: ref, Stream: &store.StreamProgress{Now: 1}}, &store.NotFoundError{Ref: ref})
+	wantRefusedUpdate(t, s, store.AutomationUpdate{Ref: ref, NewRuns: []store.RuleRun{newRuleRun("alarm", "fir_1", 1)}}, &store.NotFoundError{Ref: ref})
+	s.applyUpdate(t, install(ref, "alarm"))
 	s.wantNoStream(t, ref)
 	r := install(ref, "other")
 	r.Events = []store.ReservedEvent{automationEvent(ref, "installed")}
-	if done := s.react(t, r); done.First != 1 || done.Stream != s.stream(t, ref).Identity {
+	if done := s.applyUpdate(t, r); done.First != 1 || done.Stream != s.stream(t, ref).Identity {
 		t.Errorf("got %+v, want position 1 of the new stream", done)
 	}
 	s.write(t, other, batch(0, "opaque"))
-	_, err := s.React(t.Context(), store.Reaction{Ref: other, Events: []store.ReservedEvent{automationEvent(other, "a")}})
+	_, err := s.UpdateAutomation(t.Context(), store.AutomationUpdate{Ref: other, Events: []store.ReservedEvent{automationEvent(other, "a")}})
 	wantEqualError(t, err, &store.WrongKindError{Ref: other, Kind: store.Entries})
-	nothing := s.react(t, store.Reaction{Ref: ref})
-	equal(t, "empty update", store.Reacted{At: nothing.At, Stream: s.stream(t, ref).Identity}, nothing)
+	nothing := s.applyUpdate(t, store.AutomationUpdate{Ref: ref})
+	equal(t, "empty update", store.AutomationResult{At: nothing.At, Stream: s.stream(t, ref).Identity}, nothing)
 }
 
 // Invalid updates are rejected and change nothing.
-func testReactMalformed(t *testing.T, open opener) {
+func testUpdateAutomationMalformed(t *testing.T, open opener) {
 	s, ref := startWithRules(t, open, "alarm")
 	long := strings.Repeat("x", store.MaxRunText+1)
 	before := s.automations(t, ref)
-	for name, r := range map[string]store.Reaction{
+	for name, r := range map[string]store.AutomationUpdate{
 		"event without type":       {Events: []store.ReservedEvent{{Origin: automationEvent(ref, "").Origin, JSON: []byte("{}")}}},
 		"event of another stream":  {Events: []store.ReservedEvent{automationEvent(named("other"), "a")}},
 		"rule without name":        {Rule: &store.Rule{Version: 1, Spec: []byte("{}")}},
@@ -51,10 +51,10 @@ func testReactMalformed(t *testing.T, open opener) {
 		"error too long":           {DeadLetters: []store.DeadLetter{{Rule: "alarm", Seq: 1, Error: long}}},
 		"dead letter with run ID":  {DeadLetters: []store.DeadLetter{{Rule: "alarm", Seq: 1, RunID: "a"}}},
 		"update and drop schedule": {Schedule: &store.ScheduleChange{Name: "a", Spec: []byte("{}"), Drop: true}},
-		"update too large":         {Rules: []store.RuleProgress{{Rule: "alarm", Was: firstProgress, Now: firstProgress, States: []store.ScopeState{{Scope: "[]", State: make([]byte, store.MaxReaction)}}}}},
+		"update too large":         {Rules: []store.RuleProgress{{Rule: "alarm", Was: firstProgress, Now: firstProgress, States: []store.ScopeState{{Scope: "[]", State: make([]byte, store.MaxAutomationUpdate)}}}}},
 	} {
 		r.Ref = ref
-		if done, err := s.React(t.Context(), r); err == nil {
+		if done, err := s.UpdateAutomation(t.Context(), r); err == nil {
 			t.Errorf("%s: got %+v, want an error", name, done)
 		}
 	}

@@ -55,7 +55,7 @@ func testRunModel(t *testing.T, open opener) {
 		ref := store.Ref{Space: fmt.Sprint("space-", histories), Name: "orders"}
 		s.publish(t, publishTo(ref, newEvent("a"), newEvent("b"), newEvent("c")))
 		for _, rule := range []string{"a", "b"} {
-			s.react(t, install(ref, rule))
+			s.applyUpdate(t, install(ref, rule))
 		}
 		var m modelRuns
 		at := func() time.Time {
@@ -63,7 +63,7 @@ func testRunModel(t *testing.T, open opener) {
 		}
 		rt.Repeat(map[string]func(*rapid.T){
 			"fire": func(rt *rapid.T) {
-				r := store.Reaction{Ref: ref}
+				r := store.AutomationUpdate{Ref: ref}
 				for range rapid.IntRange(1, 3).Draw(rt, "runs") {
 					run := newRuleRun(rapid.SampledFrom([]string{"a", "b"}).Draw(rt, "rule"), fmt.Sprint(len(m)+len(r.NewRuns)), rapid.Uint64Range(1, 3).Draw(rt, "seq"))
 					run.ScopeKey = rapid.SampledFrom([]string{"x", "y"}).Draw(rt, "scope")
@@ -71,7 +71,7 @@ func testRunModel(t *testing.T, open opener) {
 					run.NextAttemptAt = at()
 					r.NewRuns = append(r.NewRuns, run)
 				}
-				done, err := s.React(t.Context(), r)
+				done, err := s.UpdateAutomation(t.Context(), r)
 				matchError(rt, nil, err)
 				m = append(m, done.Runs...)
 			},
@@ -93,7 +93,7 @@ func testRunModel(t *testing.T, open opener) {
 				change.NextAttemptAt = at()
 				change.Error = rapid.SampledFrom([]string{"", "e"}).Draw(rt, "error")
 				begins := change.Status == store.Running && m[i].Status != store.Running
-				_, err := s.React(t.Context(), store.Reaction{Ref: ref, Runs: []store.RunChange{change}})
+				_, err := s.UpdateAutomation(t.Context(), store.AutomationUpdate{Ref: ref, Runs: []store.RunChange{change}})
 				if begins && !m.mayStart(i) {
 					matchError(rt, &store.StaleError{Ref: ref, What: "run", Name: m[i].ID}, err)
 					return

@@ -20,7 +20,7 @@ func testRuleVersions(t *testing.T, open opener) {
 			Space: ref.Space, Name: name, Version: version, Archived: archived, Spec: fmt.Appendf(nil, `{"v":%d}`, version),
 			Provenance: []byte(`{}`), Actor: []byte(`{"kind":"user"}`), Reason: "why",
 		}
-		s.react(t, store.Reaction{Ref: ref, Rule: &r})
+		s.applyUpdate(t, store.AutomationUpdate{Ref: ref, Rule: &r})
 		return r
 	}
 	_, before, err := s.Rules(t.Context(), ref.Space)
@@ -65,7 +65,7 @@ func testRuleVersions(t *testing.T, open opener) {
 		_, err = s.RuleHistory(t.Context(), ref.Space, "c", 0, 1)
 		wantEqualError(t, err, &store.UnknownRuleError{Space: ref.Space, Name: "c"})
 		// The rule in the other space has not changed this revision.
-		s.react(t, store.Reaction{Ref: ref, Revision: revision})
+		s.applyUpdate(t, store.AutomationUpdate{Ref: ref, Revision: revision})
 	}
 	check()
 	s.reopen(t)
@@ -82,7 +82,7 @@ func testRacingVersions(t *testing.T, open opener) {
 			r := install(ref, "alarm")
 			r.Rule.Version = version + 1
 			r.Events = []store.ReservedEvent{automationEvent(ref, "installed")}
-			_, err := s.React(t.Context(), r)
+			_, err := s.UpdateAutomation(t.Context(), r)
 			mu.Lock()
 			defer mu.Unlock()
 			if err == nil {
@@ -100,7 +100,7 @@ func testRacingVersions(t *testing.T, open opener) {
 func testSyncedRule(t *testing.T, open opener) {
 	s, ref := startWithRules(t, open, "a", "b")
 	synced := store.Progress{InStep: true, Definition: "d"}
-	s.react(t, store.Reaction{Ref: ref, Stream: &store.StreamProgress{Now: 2}, Rules: []store.RuleProgress{{Rule: "a", Was: firstProgress, Now: synced}}})
+	s.applyUpdate(t, store.AutomationUpdate{Ref: ref, Stream: &store.StreamProgress{Now: 2}, Rules: []store.RuleProgress{{Rule: "a", Was: firstProgress, Now: synced}}})
 	check := func(want ...store.Progress) {
 		t.Helper()
 		evaluation, err := s.Standing(t.Context(), ref)
@@ -118,20 +118,20 @@ func testSyncedRule(t *testing.T, open opener) {
 		t.Fatal(err)
 	}
 	equal(t, "evaluated streams", []store.Ref{ref}, watched)
-	s.react(t, store.Reaction{Ref: ref, Stream: &store.StreamProgress{Was: 2, Now: 3}})
+	s.applyUpdate(t, store.AutomationUpdate{Ref: ref, Stream: &store.StreamProgress{Was: 2, Now: 3}})
 	check(at(synced, 3), firstProgress)
 	// The cursor of a synced rule is ignored on write.
 	states := []store.ScopeState{{Scope: "[]", State: []byte("{}")}}
-	s.react(t, store.Reaction{Ref: ref, Rules: []store.RuleProgress{{Rule: "a", Was: at(synced, 2), Now: at(synced, 7), States: states}}})
+	s.applyUpdate(t, store.AutomationUpdate{Ref: ref, Rules: []store.RuleProgress{{Rule: "a", Was: at(synced, 2), Now: at(synced, 7), States: states}}})
 	check(at(synced, 3), firstProgress)
 	lagging := store.Progress{Cursor: 3, Definition: "d"}
-	s.react(t, store.Reaction{Ref: ref, Rules: []store.RuleProgress{{Rule: "a", Was: synced, Now: lagging}}})
+	s.applyUpdate(t, store.AutomationUpdate{Ref: ref, Rules: []store.RuleProgress{{Rule: "a", Was: synced, Now: lagging}}})
 	check(lagging, firstProgress)
 	s.reopen(t)
 	check(lagging, firstProgress)
 	// A replay moves the cursor back in a new generation.
 	back := store.Progress{Cursor: 0, Generation: 1, Definition: "d", SilentThrough: 3}
-	s.react(t, store.Reaction{Ref: ref, Rules: []store.RuleProgress{{Rule: "a", Was: lagging, Now: back, DropStates: true}}})
+	s.applyUpdate(t, store.AutomationUpdate{Ref: ref, Rules: []store.RuleProgress{{Rule: "a", Was: lagging, Now: back, DropStates: true}}})
 	check(back, firstProgress)
 	state, err := s.ScopeState(t.Context(), ref, "a", "[]")
 	if err != nil {
@@ -146,7 +146,7 @@ func testStates(t *testing.T, open opener) {
 	at := func(n int) time.Time { return baseTime.Add(time.Duration(n) * time.Microsecond) }
 	put := func(rule string, drop bool, states ...store.ScopeState) {
 		t.Helper()
-		s.react(t, store.Reaction{Ref: ref, Rules: []store.RuleProgress{{Rule: rule, Was: firstProgress, Now: firstProgress, DropStates: drop, States: states}}})
+		s.applyUpdate(t, store.AutomationUpdate{Ref: ref, Rules: []store.RuleProgress{{Rule: rule, Was: firstProgress, Now: firstProgress, DropStates: drop, States: states}}})
 	}
 	state := func(scope, text string, deadline time.Time) store.ScopeState {
 		return store.ScopeState{Scope: scope, State: []byte(text), Deadline: deadline}
@@ -209,9 +209,9 @@ func testStates(t *testing.T, open opener) {
 func testSchedules(t *testing.T, open opener) {
 	s, ref := start(t, open), named("orders")
 	later := named("later")
-	change := func(ref store.Ref, c store.ScheduleChange, reserved ...store.ReservedEvent) store.Reacted {
+	change := func(ref store.Ref, c store.ScheduleChange, reserved ...store.ReservedEvent) store.AutomationResult {
 		t.Helper()
-		return s.react(t, store.Reaction{Ref: ref, Schedule: &c, Events: reserved})
+		return s.applyUpdate(t, store.AutomationUpdate{Ref: ref, Schedule: &c, Events: reserved})
 	}
 	check := func(want ...store.Schedule) {
 		t.Helper()
@@ -247,13 +247,13 @@ func testSchedules(t *testing.T, open opener) {
 	if done := change(ref, tick, automationEvent(ref, "tick", "evt_1")); done.First != 1 {
 		t.Errorf("got %+v, want position 1", done)
 	}
-	wantRefusedUpdate(t, s, store.Reaction{Ref: ref, Schedule: &tick, Events: []store.ReservedEvent{automationEvent(ref, "tick", "evt_2")}},
+	wantRefusedUpdate(t, s, store.AutomationUpdate{Ref: ref, Schedule: &tick, Events: []store.ReservedEvent{automationEvent(ref, "tick", "evt_2")}},
 		&store.StaleError{Ref: ref, What: "schedule", Name: "daily"})
 	change(ref, store.ScheduleChange{Name: "daily", Spec: []byte(`{"a":1}`)}) // unchanged definition
 	check(store.Schedule{Name: "daily", Spec: []byte(`{"a":1}`), Ticks: ticks(next, baseTime)}, weekly)
 	change(ref, store.ScheduleChange{Name: "daily", Spec: []byte(`{"a":2}`)})
 	check(store.Schedule{Name: "daily", Spec: []byte(`{"a":2}`)}, weekly)
-	wantRefusedUpdate(t, s, store.Reaction{Ref: later, Schedule: &store.ScheduleChange{Name: "daily", Was: baseTime, Tick: next}},
+	wantRefusedUpdate(t, s, store.AutomationUpdate{Ref: later, Schedule: &store.ScheduleChange{Name: "daily", Was: baseTime, Tick: next}},
 		&store.StaleError{Ref: later, What: "schedule", Name: "daily"})
 	s.reopen(t)
 	check(store.Schedule{Name: "daily", Spec: []byte(`{"a":2}`)}, weekly)
@@ -266,7 +266,7 @@ func testSchedules(t *testing.T, open opener) {
 	}
 	wg.Wait()
 	one := store.ScheduleChange{Name: "one more", Spec: []byte("{}")}
-	wantRefusedUpdate(t, s, store.Reaction{Ref: ref, Schedule: &one}, &store.TooManySchedulesError{Space: ref.Space})
+	wantRefusedUpdate(t, s, store.AutomationUpdate{Ref: ref, Schedule: &one}, &store.TooManySchedulesError{Space: ref.Space})
 	change(store.Ref{Space: "other", Name: "orders"}, one)
 }
 
@@ -280,7 +280,7 @@ func testPruneRuns(t *testing.T, open opener) {
 	for i, status := range statuses {
 		r := newRuleRun("a", fmt.Sprint(i), 2)
 		r.Ordered = false
-		s.react(t, store.Reaction{Ref: ref, NewRuns: []store.RuleRun{r}})
+		s.applyUpdate(t, store.AutomationUpdate{Ref: ref, NewRuns: []store.RuleRun{r}})
 		s.updateRun(t, ref, r.ID, func(r *store.RuleRun) {
 			r.Status, r.Checkpoints, r.Checkpoint, r.Attempts = status, 1, []byte("{}"), []store.Attempt{{Number: 1, Started: baseTime}}
 		})
@@ -309,7 +309,7 @@ func testPruneRuns(t *testing.T, open opener) {
 	prune(store.Retention{Since: s.run(t, ref, "4").UpdatedAt}, 1)
 	check("7", "6", "5", "4", "2", "0")
 	last := s.run(t, ref, "7")
-	s.react(t, store.Reaction{Ref: ref, NewRuns: []store.RuleRun{newRuleRun("b", "another", 3)}})
+	s.applyUpdate(t, store.AutomationUpdate{Ref: ref, NewRuns: []store.RuleRun{newRuleRun("b", "another", 3)}})
 	s.setStatus(t, ref, "another", store.Succeeded)
 	another := s.run(t, ref, "another")
 	prune(store.Retention{Since: farFuture, Most: 1}, 2)
@@ -320,7 +320,7 @@ func testPruneRuns(t *testing.T, open opener) {
 	if err != nil || !evaluation.Rules[0].LastRun.Equal(last.CreatedAt) || !evaluation.Rules[1].LastRun.Equal(another.CreatedAt) {
 		t.Errorf("want last firings %v and %v, got %+v, %v", last.CreatedAt, another.CreatedAt, evaluation.Rules, err)
 	}
-	s.react(t, store.Reaction{Ref: ref, NewRuns: []store.RuleRun{newRuleRun("a", "new", 2)}})
+	s.applyUpdate(t, store.AutomationUpdate{Ref: ref, NewRuns: []store.RuleRun{newRuleRun("a", "new", 2)}})
 	prune(store.Retention{Since: farFuture}, 1)
 	check("new", "another", "5", "2", "0")
 }

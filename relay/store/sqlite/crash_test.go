@@ -263,7 +263,7 @@ func TestClosedInLargeBatch(t *testing.T) {
 func TestKilledInAutomationUpdate(t *testing.T) {
 	needtest.Long(t, "slow")
 	t.Parallel()
-	const reactions = 60
+	const updates = 60
 	path := tempPath(t)
 	ref := named("events")
 	var mu sync.Mutex
@@ -281,11 +281,11 @@ func TestKilledInAutomationUpdate(t *testing.T) {
 	// Update n writes event n, state n and run n, finishes run n-1, and sets the cursors
 	// to n+1.
 	publish(t, s, publishRequest("events", "first"))
-	react(t, s, store.Reaction{Ref: ref, Rule: &store.Rule{Name: "alarm", Version: 1, Spec: []byte("{}")}})
+	applyUpdate(t, s, store.AutomationUpdate{Ref: ref, Rule: &store.Rule{Name: "alarm", Version: 1, Spec: []byte("{}")}})
 	was := store.Progress{}
-	for n := range uint64(reactions) {
+	for n := range uint64(updates) {
 		now := store.Progress{Cursor: n + 1, Definition: "d"}
-		r := store.Reaction{
+		r := store.AutomationUpdate{
 			Ref: ref, Stream: &store.StreamProgress{Was: n, Now: n + 1},
 			Rules: []store.RuleProgress{{Rule: "alarm", Was: was, Now: now, States: []store.ScopeState{
 				{Scope: "[]", State: fmt.Append(nil, n)},
@@ -298,11 +298,11 @@ func TestKilledInAutomationUpdate(t *testing.T) {
 			run.Status = store.Succeeded
 			r.Runs = []store.RunChange{{RuleRun: run, Was: 1}}
 		}
-		react(t, s, r)
+		applyUpdate(t, s, r)
 		was = now
 	}
 	closeStore(t, s)
-	if len(killed) < reactions/8 {
+	if len(killed) < updates/8 {
 		t.Fatalf("got only %d snapshots", len(killed))
 	}
 	for i, path := range killed {
@@ -332,13 +332,13 @@ func TestKilledInAutomationUpdate(t *testing.T) {
 			t.Errorf("Verify found faults: %v", v.Faults)
 		}
 		// The last update cannot be repeated, and the next one succeeds.
-		again := store.Reaction{Ref: ref, Stream: &store.StreamProgress{Was: n, Now: n + 1}, NewRuns: []store.RuleRun{newRun(fmt.Sprint(n), true)}}
-		if _, err := s.React(t.Context(), again); err == nil {
+		again := store.AutomationUpdate{Ref: ref, Stream: &store.StreamProgress{Was: n, Now: n + 1}, NewRuns: []store.RuleRun{newRun(fmt.Sprint(n), true)}}
+		if _, err := s.UpdateAutomation(t.Context(), again); err == nil {
 			t.Error("a committed update was applied twice")
 		}
 		run := due[0]
 		run.Status = store.Succeeded
-		react(t, s, store.Reaction{Ref: ref, Runs: []store.RunChange{{RuleRun: run, Was: run.Epoch}}})
+		applyUpdate(t, s, store.AutomationUpdate{Ref: ref, Runs: []store.RunChange{{RuleRun: run, Was: run.Epoch}}})
 		closeStore(t, s)
 	}
 }

@@ -47,7 +47,7 @@ func TestFloor(t *testing.T) {
 	fireIn := func(name string) func() error {
 		return func() error {
 			p := publishRequest(name, "")
-			_, err := s.React(t.Context(), store.Reaction{Ref: p.Ref, Events: []store.ReservedEvent{{JSON: p.Events[0].JSON, Origin: p.Origin}}})
+			_, err := s.UpdateAutomation(t.Context(), store.AutomationUpdate{Ref: p.Ref, Events: []store.ReservedEvent{{JSON: p.Events[0].JSON, Origin: p.Origin}}})
 			return err
 		}
 	}

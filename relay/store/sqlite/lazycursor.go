@@ -18,7 +18,7 @@ type lazyCursor struct {
 	position uint64
 }
 
-// lazyCursors holds the moves of [store.Reaction.LazyCursor], which would otherwise add a disk
+// lazyCursors holds the moves of [store.AutomationUpdate.LazyCursor], which would otherwise add a disk
 // flush to each event. Queries and backups see them as if they were saved. A cursor is saved with
 // the next other progress in its stream, after maxUnsavedEvents, and on Close. A new rule version
 // saves all cursors in its own transaction, so it never sees the events that its predecessor passed.

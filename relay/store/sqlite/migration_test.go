@@ -330,8 +330,8 @@ func TestMigrateCauses(t *testing.T) {
 	path := tempPath(t)
 	s := open(t, path, sqlite.Options{})
 	publish(t, s, publishRequest("events", ""))
-	react(t, s, store.Reaction{Ref: named("events"), Rule: &store.Rule{Name: "alarm", Version: 1, Spec: []byte("{}")}})
-	want := react(t, s, store.Reaction{Ref: named("events"), NewRuns: []store.RuleRun{newRun("old", true)}}).Runs[0]
+	applyUpdate(t, s, store.AutomationUpdate{Ref: named("events"), Rule: &store.Rule{Name: "alarm", Version: 1, Spec: []byte("{}")}})
+	want := applyUpdate(t, s, store.AutomationUpdate{Ref: named("events"), NewRuns: []store.RuleRun{newRun("old", true)}}).Runs[0]
 	want.Active = nil
 	want.CausedAt = time.Time{}
 	closeStore(t, s)

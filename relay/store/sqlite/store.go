@@ -30,7 +30,7 @@ type Options struct {
 	Quotas map[string]uint64
 
 	// DiskSpace, if set, returns the free and total bytes of the database's disk, or zeros if
-	// they are unknown. Append, Publish and React then return a *store.FullError rather than
+	// they are unknown. Append, Publish and UpdateAutomation then return a *store.FullError rather than
 	// take the last megabytes. It runs on the writer goroutine.
 	DiskSpace func() (free, total uint64)
 

@@ -77,10 +77,10 @@ func TestCorruptRuns(t *testing.T) {
 		t.Error("RuleRuns succeeded, want an error")
 	}
 	run := newRun("pending", false)
-	if _, err := s.React(t.Context(), store.Reaction{Ref: ref, Runs: []store.RunChange{{RuleRun: run, Was: 2}}}); err == nil {
+	if _, err := s.UpdateAutomation(t.Context(), store.AutomationUpdate{Ref: ref, Runs: []store.RunChange{{RuleRun: run, Was: 2}}}); err == nil {
 		t.Error("updating a run succeeded, want an error")
 	}
-	react(t, s, store.Reaction{Ref: ref, Stream: &store.StreamProgress{Was: 1, Now: 2}})
+	applyUpdate(t, s, store.AutomationUpdate{Ref: ref, Stream: &store.StreamProgress{Was: 1, Now: 2}})
 	publish(t, s, publishRequest("events", ""))
 	if v := mustVerify(t, s, store.Verify{}); v.Sound() || len(v.Damaged) > 0 {
 		t.Errorf("got faults %v and corrupt streams %v, want only faults", v.Faults, v.Damaged)
