@@ -13,17 +13,17 @@ import (
 )
 
 const (
-	// MinWindow is the size in bytes at which a window should start on a line of unknown speed.
+	// MinWindow is the size in bytes at which a window should start on a connection of unknown speed.
 	MinWindow = 512 << 10
 
-	// RequestsPerWindow is the number of requests that fill a window on a short line.
+	// RequestsPerWindow is the number of requests that fill a window on a short connection.
 	RequestsPerWindow = 3
 
-	// MaxRequests is that number on a long line, if each request gets MinWindow bytes. There, TCP
+	// MaxRequests is that number on a long connection, if each request gets MinWindow bytes. There, TCP
 	// can keep a connection slow for many seconds, and the others must make up for it.
 	MaxRequests = 8
 
-	// A line is long from longRoundTrip on. Longer round trips than maxRoundTrip count as that.
+	// A connection is long from longRoundTrip on. Longer round trips than maxRoundTrip count as that.
 	longRoundTrip = 40 * time.Millisecond
 	maxRoundTrip  = 400 * time.Millisecond
 
@@ -31,12 +31,12 @@ const (
 	// shorter window would never grow.
 	tripsPerWindow = 10
 
-	// A round of small files lasts at least tripsPerRound round trips, because the line is idle
+	// A round of small files lasts at least tripsPerRound round trips, because the connection is idle
 	// for several of them at its end. It moves at most windowsPerRound windows.
 	tripsPerRound   = 20
 	windowsPerRound = 4
 
-	// minSample is the size in bytes of the smallest request whose duration shows the line's speed.
+	// minSample is the size in bytes of the smallest request whose duration shows the connection's speed.
 	minSample = 64 << 10
 
 	// [Window.RampSize] grows by 1/rampShare of the delivered bytes. Each transfer of four such
@@ -50,7 +50,7 @@ const (
 	windowLife = 10 * time.Second
 )
 
-// Window limits the bytes in flight in one direction to about a second of the line, or to
+// Window limits the bytes in flight in one direction to about a second of the connection, or to
 // tripsPerWindow round trips. An interruption repeats these bytes, and a small change waits for them.
 type Window struct {
 	least, most int64
@@ -63,7 +63,7 @@ type Window struct {
 	mu        sync.Mutex
 	bytes     int64         // see Size
 	latency   time.Duration // of the fastest request
-	roundTrip time.Duration // see [Line.Measure]; 0 if unknown
+	roundTrip time.Duration // see [Connection.Measure]; 0 if unknown
 	speed     float64       // in bytes per second; 0 if unknown
 	requests  int           // in flight
 	inFlight  int64
@@ -128,7 +128,7 @@ func (w *Window) IsLong() bool {
 
 func (w *Window) isLong() bool { return w.roundTrip >= longRoundTrip }
 
-// RoundSize returns the bytes that a round of small files should move. On a short line, that is one window.
+// RoundSize returns the bytes that a round of small files should move. On a short connection, that is one window.
 func (w *Window) RoundSize() int64 {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -234,7 +234,7 @@ func (w *Window) enter(n int64, force bool) bool {
 	// The last request may exceed the size, or a window below two chunks could never grow.
 	full := w.inFlight >= w.sizeLocked()
 
-	// On a long line, a constant number of requests keeps the same connections busy. An idle
+	// On a long connection, a constant number of requests keeps the same connections busy. An idle
 	// connection would fall back to slow start. Large chunks can make that up to two windows.
 	if limit := w.requestsLocked(); limit > RequestsPerWindow {
 		full = w.requests >= limit || w.inFlight >= 2*w.bytes
@@ -269,12 +269,12 @@ func (w *Window) leave(n, deliveredBefore int64, took time.Duration, err error) 
 		return
 	}
 
-	// Adding the latency keeps a line full whose requests are slow for another reason than their size.
+	// Adding the latency keeps a connection full whose requests are slow for another reason than their size.
 	took = max(took, time.Millisecond)
 	w.latency = min(w.latency, took)
 	horizon := max(time.Second+w.latency, tripsPerWindow*w.roundTrip)
 
-	// A quick request misses what the slow connections of a long line have moved meanwhile.
+	// A quick request misses what the slow connections of a long connection have moved meanwhile.
 	speed := float64(w.delivered-deliveredBefore) / took.Seconds()
 	if w.isLong() && took < horizon {
 		speed = max(speed, w.speed)

@@ -13,7 +13,7 @@ const chunkSize = 512 << 10
 
 var testLimits = Limits{Memory: 48 << 20, Least: MinWindow, Up: 24 << 20, Down: 12 << 20}
 
-// send simulates rounds of requests that fill w, on a line with a speed in bytes per second.
+// send simulates rounds of requests that fill w, on a connection with a speed in bytes per second.
 func send(w *Window, rounds int, speed float64, latency time.Duration) {
 	for range rounds {
 		n := max(w.RequestSize(), chunkSize)
@@ -41,7 +41,7 @@ func TestWindowFollowsTheLine(t *testing.T) {
 		{"2 Mbit/s", 250e3, 100 * time.Millisecond, MinWindow, 1e6},
 		{"a relay whose bucket is slow", 20e6, 2 * time.Second, 16e6, 24 << 20},
 	} {
-		w := NewLine(testLimits).Up
+		w := NewConnection(testLimits).Up
 		send(w, 30, test.speed, test.latency)
 		if got := w.Size(); got < test.least || got > test.most {
 			t.Errorf("%s: the window holds %d bytes", test.name, got)
@@ -54,7 +54,7 @@ func TestWindowStartsOver(t *testing.T) {
 		"outage": func(w *Window) { w.Run(t.Context(), 1, true, func() error { return client.ErrUnavailable }) },
 		"pause":  func(w *Window) { w.lastEnd = w.lastEnd.Add(-2 * windowLife) },
 	} {
-		w := NewLine(testLimits).Up
+		w := NewConnection(testLimits).Up
 		send(w, 30, 100e6, 0)
 		disturb(w)
 		if got := w.Size(); got != MinWindow {
@@ -64,7 +64,7 @@ func TestWindowStartsOver(t *testing.T) {
 }
 
 func TestWindowsDivideTheBudget(t *testing.T) {
-	l := NewLine(testLimits)
+	l := NewConnection(testLimits)
 	for w, share := range map[*Window]int64{l.Up: 32 << 20, l.Down: 16 << 20} {
 		b, err := w.Take(t.Context(), share-1)
 		if err != nil {
@@ -82,7 +82,7 @@ func TestWindowsDivideTheBudget(t *testing.T) {
 }
 
 func TestRampTrailsTheWindow(t *testing.T) {
-	w := NewLine(testLimits).Up
+	w := NewConnection(testLimits).Up
 	for range 2 {
 		if got := w.RampSize(); got != MinWindow {
 			t.Errorf("the ramp starts at %d bytes", got)
@@ -101,9 +101,9 @@ func TestRampTrailsTheWindow(t *testing.T) {
 	}
 }
 
-// lineWith returns a window that has sent for a while, on a line with a speed in bytes per second.
-func lineWith(speed float64, roundTrip time.Duration) *Window {
-	l := NewLine(testLimits)
+// connectionWith returns a window that has sent for a while, on a connection with a speed in bytes per second.
+func connectionWith(speed float64, roundTrip time.Duration) *Window {
+	l := NewConnection(testLimits)
 	l.Up.noteRoundTrip(roundTrip)
 	send(l.Up, 30, speed, roundTrip)
 	return l.Up
@@ -122,7 +122,7 @@ func TestOnlyALongFastLineGetsMore(t *testing.T) {
 		{"50 Mbit/s far away", 6e6, 300 * time.Millisecond, MaxRequests, 2},
 		{"256 kbit/s far away", 32e3, 300 * time.Millisecond, RequestsPerWindow, 1},
 	} {
-		w := lineWith(test.speed, test.roundTrip)
+		w := connectionWith(test.speed, test.roundTrip)
 		round := float64(w.RoundSize()) / float64(w.Size())
 		if w.Requests() != test.requests || round < test.round-0.01 || round > test.round+0.01 {
 			t.Errorf("%s: a window has %d requests, and a round %.2f windows", test.name, w.Requests(), round)
@@ -132,7 +132,7 @@ func TestOnlyALongFastLineGetsMore(t *testing.T) {
 
 func TestWindowGrowsDuringSlowStart(t *testing.T) {
 	const roundTrip = 300 * time.Millisecond
-	l := NewLine(testLimits)
+	l := NewConnection(testLimits)
 	l.Up.noteRoundTrip(roundTrip)
 	w := l.Up
 
@@ -151,7 +151,7 @@ func TestWindowGrowsDuringSlowStart(t *testing.T) {
 
 func TestLongLineKeepsItsRequestsConstant(t *testing.T) {
 	for size, want := range map[int64]int{1: MaxRequests, 3 << 20: MaxRequests, 16 << 20: 2} {
-		w := lineWith(6e6, 300*time.Millisecond)
+		w := connectionWith(6e6, 300*time.Millisecond)
 		entered := 0
 		for entered < 100 && w.enter(size, false) {
 			entered++
@@ -163,7 +163,7 @@ func TestLongLineKeepsItsRequestsConstant(t *testing.T) {
 }
 
 func TestOnlyASlowRequestShrinksALongWindow(t *testing.T) {
-	w := lineWith(6e6, 300*time.Millisecond)
+	w := connectionWith(6e6, 300*time.Millisecond)
 	size := w.Size()
 
 	w.enter(chunkSize, true)
@@ -180,7 +180,7 @@ func TestOnlyASlowRequestShrinksALongWindow(t *testing.T) {
 }
 
 func TestBurstMakesNoEndlessRound(t *testing.T) {
-	l := NewLine(testLimits)
+	l := NewConnection(testLimits)
 	l.Up.noteRoundTrip(time.Minute)
 	send(l.Up, 1, 100e6, 0)
 	if got := l.Up.RoundSize(); got != windowsPerRound*2*MinWindow {
@@ -189,18 +189,18 @@ func TestBurstMakesNoEndlessRound(t *testing.T) {
 }
 
 func TestLongLineIsNotFastAndHasSmallRequests(t *testing.T) {
-	w := lineWith(12e6, 300*time.Millisecond)
+	w := connectionWith(12e6, 300*time.Millisecond)
 	if w.Size() != testLimits.Up || w.IsFast() || w.RequestSize() > w.Size()/MaxRequests*3/4 {
 		t.Errorf("a window of %d bytes has requests of %d, and IsFast is %t", w.Size(), w.RequestSize(), w.IsFast())
 	}
 }
 
 func TestRoundTripFollowsTheNetwork(t *testing.T) {
-	w := lineWith(6e6, time.Millisecond)
+	w := connectionWith(6e6, time.Millisecond)
 	w.Run(t.Context(), 1, true, func() error { return client.ErrUnavailable })
 	w.noteRoundTrip(time.Second)
 	if w.IsLong() {
-		t.Fatal("a router's queue makes the line long")
+		t.Fatal("a router's queue makes the connection long")
 	}
 
 	w.lastEnd = w.lastEnd.Add(-2 * windowLife)
@@ -212,7 +212,7 @@ func TestRoundTripFollowsTheNetwork(t *testing.T) {
 
 // A link refuses at once while the relay is unreachable.
 func TestFailedRequestIsNoRoundTrip(t *testing.T) {
-	l := NewLine(testLimits)
+	l := NewConnection(testLimits)
 	l.Up.noteRoundTrip(80 * time.Millisecond)
 	err := l.Measure(t.Context(), func(context.Context) error { return client.ErrUnavailable })
 	if !errors.Is(err, client.ErrUnavailable) || !l.Up.IsLong() {

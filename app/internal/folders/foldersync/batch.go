@@ -7,7 +7,7 @@ const (
 	batchFiles    = 2000
 	maxBatchBytes = 64 << 20
 
-	// firstVersions are sent early, so that the other computers can begin. A long line omits that.
+	// firstVersions are sent early, so that the other computers can begin. A long connection omits that.
 	firstVersions = 500
 
 	// maxUnindexed is the number of uploaded chunks that a round remembers before it pulls.

@@ -140,9 +140,9 @@ func (c *computer) pass(dirty ...string) Status {
 	return c.status
 }
 
-// narrow gives c a line whose windows hold one or two chunks, as on a slow network.
+// narrow gives c a connection whose windows hold one or two chunks, as on a slow network.
 func (c *computer) narrow() {
-	lines.Store(c.relay.URL, flowcontrol.NewLine(flowcontrol.Limits{Memory: lineMemory, Least: 1 << 20, Up: 1 << 20, Down: 1 << 20}))
+	connections.Store(c.relay.URL, flowcontrol.NewConnection(flowcontrol.Limits{Memory: connectionMemory, Least: 1 << 20, Up: 1 << 20, Down: 1 << 20}))
 }
 
 // stall describes the large requests of a computer, which hang once some have passed.
@@ -183,7 +183,7 @@ func (c *computer) stallAfter(requests int64) *stall {
 // stallAfterChunks is like stallAfter, with one request at a time, so that the first chunks pass.
 func (c *computer) stallAfterChunks(chunks int64) *stall {
 	s := c.stallAfter(chunks)
-	lines.Store(c.relay.URL, flowcontrol.NewLine(flowcontrol.Limits{Memory: lineMemory, Least: minChunk2, Up: minChunk2, Down: minChunk2}))
+	connections.Store(c.relay.URL, flowcontrol.NewConnection(flowcontrol.Limits{Memory: connectionMemory, Least: minChunk2, Up: minChunk2, Down: minChunk2}))
 	return s
 }
 

@@ -306,7 +306,7 @@ func (c *Cleanup) repack(ctx context.Context, d *decision, blobs []announcement)
 	}
 
 	c.crashPoint()
-	c.log.line = newLine(math.MaxInt64) // full blobs, whatever the speed
+	c.log.connection = newConnection(math.MaxInt64) // full blobs, whatever the speed
 	p := newPacker(c.log, blobSize)
 	defer p.wait()
 	err = c.log.fetch(ctx, hashes, func(h hash, data []byte) error {

@@ -24,7 +24,7 @@
 // A job is the upload or download of one large file. A transfer (transfer.go) is a goroutine that
 // runs jobs of one direction. The transfer pool (transferpool.go) holds a folder's jobs, and decides
 // when a transfer starts. A follower is a transfer that starts while others of its direction are
-// ending, and these are its leaders. A line is the connection to one relay, and its windows limit the
+// ending, and these are its leaders. A connection is the connection to one relay, and its windows limit the
 // bytes in flight.
 //
 // The timeline is the log in memory, and a step is a version in it. A change is the steps that one
@@ -57,7 +57,7 @@
 //   - Queue: the paths that are dirty, wait or have a problem, and the progress. Only the queue's
 //     methods write its fields.
 //   - Log: a replica is the stream together with its index. It pulls entries and fetches chunks;
-//     a packer stores them. The windows of a line (package flow) size the requests.
+//     a packer stores them. The windows of a connection (package flow) size the requests.
 //   - Disk: a tree looks up, reads and writes files, and the ignore rules exclude some. The kept rules
 //     stand in for an ignore file that has vanished here, and the former rules for one that another
 //     computer has replaced.

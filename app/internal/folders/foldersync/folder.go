@@ -357,7 +357,7 @@ func (f *Folder) newReplica() *replica {
 		r = f.previewed
 	}
 	f.previewed = nil
-	r.line = lineTo(f.relay.URL)
+	r.connection = connectionTo(f.relay.URL)
 	r.damaged = f.damagedBlobs
 	r.unconfirmed = f.unconfirmed
 	r.onPull = func() { f.progress.report(Syncing) }

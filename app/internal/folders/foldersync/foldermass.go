@@ -16,7 +16,7 @@ import (
 type massWatch struct {
 	announced, end uint64
 	suspects       []admin.MassChange
-	delayed        time.Time // when a burst last grew although it seemed over, as on a slow line
+	delayed        time.Time // when a burst last grew although it seemed over, as on a slow connection
 	due            time.Time // the earliest next search during a backlog
 }
 

@@ -16,7 +16,7 @@ func (f *Folder) hasBacklog() bool {
 
 func (f *Folder) isMetered() bool { return f.options.Metered != nil && f.options.Metered() }
 
-// mustHoldTransfer reports whether the line has become metered during the transfer of a large file.
+// mustHoldTransfer reports whether the connection has become metered during the transfer of a large file.
 func (f *Folder) mustHoldTransfer() bool { return f.transfers.runsAbove(heldSize) && f.isMetered() }
 
 // nextProgress returns a channel that receives when a report is due, or nil if no transfer runs.

@@ -22,7 +22,7 @@ func awaitingDownloads(t *testing.T, sent files) (a, b *computer) {
 	syncAll(a)
 
 	const window = fullTransfer / transferWindows
-	lines.Store(b.relay.URL, flowcontrol.NewLine(flowcontrol.Limits{Memory: lineMemory, Least: window, Up: window, Down: window}))
+	connections.Store(b.relay.URL, flowcontrol.NewConnection(flowcontrol.Limits{Memory: connectionMemory, Least: window, Up: window, Down: window}))
 	return a, b
 }
 
@@ -76,7 +76,7 @@ func TestFollowerAndLeaderEndSeparately(t *testing.T) {
 	}
 }
 
-// shortPhotos returns files of one chunk, of which 13 fill a transfer on a narrow line.
+// shortPhotos returns files of one chunk, of which 13 fill a transfer on a narrow connection.
 func shortPhotos(n int) files {
 	all := make(files)
 	for i := range n {
@@ -126,13 +126,13 @@ func TestSlowRequestDelaysNoLaterTransfer(t *testing.T) {
 	}
 }
 
-func TestNewFileGoesNextOnASlowLine(t *testing.T) {
+func TestNewFileGoesNextOnASlowConnection(t *testing.T) {
 	t.Parallel()
 	_, a, _ := pair(t, nil)
 	a.write(shortPhotos(40))
 
 	s := a.stallAfter(0)
-	lines.Store(a.relay.URL, newLine(1<<20))
+	connections.Store(a.relay.URL, newConnection(1<<20))
 	a.pass(".")
 	s.await(t)
 
@@ -165,7 +165,7 @@ func TestFollowerSendsOnlyWhatItsLeaderHasNotStored(t *testing.T) {
 
 			s := a.stallAfter(0)
 			const window = size / transferWindows
-			lines.Store(a.relay.URL, flowcontrol.NewLine(flowcontrol.Limits{Memory: lineMemory, Least: window, Up: window, Down: window}))
+			connections.Store(a.relay.URL, flowcontrol.NewConnection(flowcontrol.Limits{Memory: connectionMemory, Least: window, Up: window, Down: window}))
 			a.pass(".")
 			s.await(t)
 			if n := len(a.transfers.active); n != 2 {

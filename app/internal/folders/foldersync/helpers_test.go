@@ -249,7 +249,7 @@ func (w *world) computer(name string) *computer {
 		rw.WriteHeader(http.StatusBadGateway)
 	}))
 	w.t.Cleanup(server.Close)
-	lines.Store(server.URL, newLine(never)) // so that the load of the machine does not shape the blobs
+	connections.Store(server.URL, newConnection(never)) // so that the load of the machine does not shape the blobs
 	c.o = Options{
 		Dir: w.t.TempDir(), Data: w.t.TempDir(), Stream: cmp.Or(w.stream, "notes"), Computer: func() string { return name }, Format: w.format,
 		Relay:      func() (client.Relay, error) { return client.Relay{URL: server.URL}, nil },

@@ -17,7 +17,7 @@ import (
 // those of the history, belong to none.
 var layers = [][]string{
 	{ // log and disk
-		"entry", "record", "vector", "descent", "chunk", "cache", "filestate", "index", "replica", "packer", "filler", "line",
+		"entry", "record", "vector", "descent", "chunk", "cache", "filestate", "index", "replica", "packer", "filler", "connection",
 		"tree", "local", "stamp", "names", "placeholder", "sys_", "walker", "ignore", "library", "backupfolder", "scratch", "privacy", "space", "temps", "disk",
 	},
 	{"queue", "task", "progress"},

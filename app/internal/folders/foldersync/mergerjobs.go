@@ -3,7 +3,7 @@ package foldersync
 import "errors"
 
 const (
-	// heldSize is the size in bytes above which files wait while the line is metered.
+	// heldSize is the size in bytes above which files wait while the connection is metered.
 	heldSize = 10_000_000
 
 	// maxJobAttempts ends a pass although a large file keeps changing.
@@ -13,7 +13,7 @@ const (
 // Reasons why a path waits. None is a failure.
 var (
 	errTransfer = errors.New("its transfer has not ended")
-	errHeld     = errors.New("the line is metered")
+	errHeld     = errors.New("the connection is metered")
 	errNoSpace  = errors.New("it does not fit on the disk")
 )
 

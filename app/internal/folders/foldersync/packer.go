@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	blobSize  = 8 << 20 // bytes at which a blob is full, on a fast line
+	blobSize  = 8 << 20 // bytes at which a blob is full, on a fast connection
 	maxPieces = 10_000  // in a blob, so that its announcement fits in an entry
 
 	// Stored blobs are announced without waiting for their versions, once there are
@@ -24,7 +24,7 @@ const (
 // packer seals chunks into blobs, and stores them while it fills the next one.
 type packer struct {
 	replica  *replica
-	size     int64             // at which a blob is full, unless the line is too slow
+	size     int64             // at which a blob is full, unless the connection is too slow
 	onStored func(bytes int64) // receives the size of the content in each blob, on any goroutine
 	chunks   map[hash]bool     // added, and not in a blob that failed
 	err      error             // the first failure
@@ -87,7 +87,7 @@ func (p *packer) add(ctx context.Context, h hash, data []byte) error {
 // grow prepares the blob for n more bytes. A small blob waits for no memory.
 func (p *packer) grow(ctx context.Context, n int) (err error) {
 	b := &p.blob
-	up := p.replica.line.Up
+	up := p.replica.connection.Up
 	if b.size == 0 {
 		b.size = min(p.size, up.RequestSize())
 	}
@@ -109,7 +109,7 @@ func (p *packer) put(ctx context.Context) {
 		return
 	}
 
-	for p.running >= p.replica.line.Up.Requests() || len(p.results) > 0 {
+	for p.running >= p.replica.connection.Up.Requests() || len(p.results) > 0 {
 		p.collect()
 	}
 
@@ -122,12 +122,12 @@ func (p *packer) put(ctx context.Context) {
 		defer markSent()
 
 		r := p.replica
-		b.err = r.request(ctx, r.line.Up, int64(len(b.data)), func() (err error) {
+		b.err = r.request(ctx, r.connection.Up, int64(len(b.data)), func() (err error) {
 			markSent()
 			b.announcement.ID, err = r.stream.PutBlob(ctx, b.data)
 			return err
 		})
-		r.line.Up.Release(b.buffer)
+		r.connection.Up.Release(b.buffer)
 		if b.err == nil {
 			p.onStored(b.content)
 		}
@@ -170,7 +170,7 @@ func (p *packer) forget(b packedBlob) {
 // wait drops the current blob, waits for all puts, and returns the blobs that the caller must announce.
 func (p *packer) wait() []announcement {
 	p.forget(p.blob)
-	p.replica.line.Up.Release(p.blob.buffer)
+	p.replica.connection.Up.Release(p.blob.buffer)
 	p.blob = packedBlob{}
 
 	for p.running > 0 {

@@ -167,7 +167,7 @@ func (p *pass) pull(ctx context.Context) (before uint64, err error) {
 	if err != nil {
 		return 0, err
 	}
-	if err := p.log.line.Measure(ctx, p.log.pull); err != nil {
+	if err := p.log.connection.Measure(ctx, p.log.pull); err != nil {
 		return 0, err
 	}
 

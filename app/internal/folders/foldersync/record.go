@@ -126,8 +126,8 @@ func (r record) matches(other record) bool {
 
 func (r record) purge() purge { return purge{Version: r.id(), Content: r.contentID(), Size: r.size()} }
 
-// ends identifies the first and the last chunk of a file. An edit rarely changes both.
-func ends(r record) []int64 {
+// edgeChunks identifies the first and the last chunk of a file. An edit rarely changes both.
+func edgeChunks(r record) []int64 {
 	if len(r.Chunks) == 0 {
 		return nil
 	}

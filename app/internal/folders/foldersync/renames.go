@@ -30,25 +30,25 @@ type renames struct {
 
 	losesPrivateDir bool // on a disk without modes, where a new directory may be its new name
 
-	deletes   bool              // the round has deletions that wait
-	sizes     map[int64]bool    // of the files that were deleted here
-	sent      map[hash]int64    // the sync times of the content that the round has sent with such a size
-	deletions []record          // the bases of the received deletions
-	displaced []record          // the bases of the files that received directories replace
-	contents  map[hash]bool     // of the files that the round receives
-	ends      map[int64]bool    // see ends; of the files to receive
-	dirs      map[string]bool   // the directories to receive, in lowercase
-	created   map[string]bool   // the directories that the round has received, until they inherit metadata
-	similar   map[int64]string  // the deleted files that wait, by their ends
-	sources   map[hash][]string // the deleted files that can be moved, by their content
-	oldNames  map[string]string // the deleted paths that wait, by their lowercase form
-	replacing map[string]error  // see holdReplacements
+	deletes    bool              // the round has deletions that wait
+	sizes      map[int64]bool    // of the files that were deleted here
+	sent       map[hash]int64    // the sync times of the content that the round has sent with such a size
+	deletions  []record          // the bases of the received deletions
+	displaced  []record          // the bases of the files that received directories replace
+	contents   map[hash]bool     // of the files that the round receives
+	edgeChunks map[int64]bool    // see edgeChunks; of the files to receive
+	dirs       map[string]bool   // the directories to receive, in lowercase
+	created    map[string]bool   // the directories that the round has received, until they inherit metadata
+	similar    map[int64]string  // the deleted files that wait, by their edge chunks
+	sources    map[hash][]string // the deleted files that can be moved, by their content
+	oldNames   map[string]string // the deleted paths that wait, by their lowercase form
+	replacing  map[string]error  // see holdReplacements
 }
 
 func newRenames(x *index, t *tree, q *queue) *renames {
 	return &renames{
 		index: x, tree: t, queue: q, sizes: make(map[int64]bool), sent: make(map[hash]int64),
-		ends: make(map[int64]bool), dirs: make(map[string]bool), similar: make(map[int64]string),
+		edgeChunks: make(map[int64]bool), dirs: make(map[string]bool), similar: make(map[int64]string),
 		created: make(map[string]bool), sources: make(map[hash][]string), oldNames: make(map[string]string),
 		replacing: make(map[string]error), contents: make(map[hash]bool),
 	}
@@ -67,14 +67,14 @@ func (n *renames) add(f fileState) {
 			n.displaced = append(n.displaced, f.base)
 		}
 	case kindFile:
-		n.expect(ends(f.head))
+		n.expect(edgeChunks(f.head))
 	}
 }
 
-// expect notes the ends of a file to receive.
-func (n *renames) expect(ends []int64) {
-	for _, end := range ends {
-		n.ends[end] = true
+// expect notes the edge chunks of a file to receive.
+func (n *renames) expect(edgeChunks []int64) {
+	for _, edge := range edgeChunks {
+		n.edgeChunks[edge] = true
 	}
 }
 
@@ -109,15 +109,15 @@ func (n *renames) delay() error {
 	for _, base := range n.deletions {
 		lower := strings.ToLower(base.Path)
 		t, ok := work[base.Path]
-		if !ok || !n.dirs[lower] && !slices.ContainsFunc(ends(base), func(end int64) bool { return n.ends[end] }) {
+		if !ok || !n.dirs[lower] && !slices.ContainsFunc(edgeChunks(base), func(edge int64) bool { return n.edgeChunks[edge] }) {
 			continue
 		}
 		t.late = true
 		n.queue.addWork(base.Path, t)
 		n.oldNames[lower] = base.Path
 		n.sources[base.contentID()] = append(n.sources[base.contentID()], base.Path)
-		for _, end := range ends(base) {
-			n.similar[end] = base.Path
+		for _, edge := range edgeChunks(base) {
+			n.similar[edge] = base.Path
 		}
 	}
 	n.deletions = nil
@@ -194,8 +194,8 @@ func (n *renames) takeSource(ctx context.Context, head record) (*local, error) {
 	}
 
 	delete(n.sources, content)
-	for _, end := range ends(head) { // a file that was also edited keeps its metadata
-		if name, ok := n.similar[end]; ok && !n.tree.former[head.Path].isFile() {
+	for _, edge := range edgeChunks(head) { // a file that was also edited keeps its metadata
+		if name, ok := n.similar[edge]; ok && !n.tree.former[head.Path].isFile() {
 			n.tree.former[head.Path], _ = n.tree.lookup(name)
 		}
 	}
@@ -285,7 +285,7 @@ func (n *renames) changeCase(l local, computer string) (bool, error) {
 // stuck describes the new paths that wait, or could not be sent or received. A file for which the relay
 // has no room is not among them: a renamed one needs none.
 type stuck struct {
-	received map[int64]string // by the ends of their content
+	received map[int64]string // by the edge chunks of their content
 	local    map[int64]string // by their size; their content may be unknown
 }
 
@@ -293,8 +293,8 @@ func (s stuck) isEmpty() bool { return len(s.received)+len(s.local) == 0 }
 
 // add notes a path that waits.
 func (s stuck) add(name string, t task) {
-	for _, end := range t.ends {
-		s.received[end] = name
+	for _, edge := range t.edgeChunks {
+		s.received[edge] = name
 	}
 	if !t.incoming && t.size > 0 {
 		s.local[t.size] = name
@@ -314,8 +314,8 @@ func (n *renames) findStuck() (stuck, error) {
 		}
 
 		if !f.hasApplied() {
-			for _, end := range ends(f.head) {
-				s.received[end] = name
+			for _, edge := range edgeChunks(f.head) {
+				s.received[edge] = name
 			}
 			continue
 		}
@@ -404,8 +404,8 @@ func (n *renames) checkRenamed(name string, s stuck) error {
 	target := s.local[f.base.size()]
 	if !f.hasApplied() {
 		target = ""
-		for _, end := range ends(f.base) {
-			target = max(target, s.received[end])
+		for _, edge := range edgeChunks(f.base) {
+			target = max(target, s.received[edge])
 		}
 	}
 

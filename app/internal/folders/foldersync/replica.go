@@ -17,15 +17,15 @@ const requestRetry = time.Second
 
 // replica is a stream together with the index of its log.
 type replica struct {
-	index   *index
-	stream  *client.Stream
-	line    *flowcontrol.Line
-	retired map[hash][]place // pieces of retired blobs that the relay still has; nil in a sync
-	invalid map[string]error // problems with entries
-	cache   chunkCache
-	newest  uint64 // the position of the last pulled entry with versions
-	onPull  func() // is called now and then during a long pull or check
-	retries int    // how often fill repeats a download while the relay is unavailable
+	index      *index
+	stream     *client.Stream
+	connection *flowcontrol.Connection
+	retired    map[hash][]place // pieces of retired blobs that the relay still has; nil in a sync
+	invalid    map[string]error // problems with entries
+	cache      chunkCache
+	newest     uint64 // the position of the last pulled entry with versions
+	onPull     func() // is called now and then during a long pull or check
+	retries    int    // how often fill repeats a download while the relay is unavailable
 
 	damaged map[client.BlobID]bool // missing or corrupt: no safe copy, but some pieces may be intact
 	lost    map[client.BlobID]bool // not read at all
@@ -48,7 +48,7 @@ type replica struct {
 
 func newReplica(x *index, stream *client.Stream) *replica {
 	return &replica{
-		index: x, stream: stream, line: newLine(flowcontrol.MinWindow), invalid: make(map[string]error), evidence: newEvidence(),
+		index: x, stream: stream, connection: newConnection(flowcontrol.MinWindow), invalid: make(map[string]error), evidence: newEvidence(),
 		damaged: make(map[client.BlobID]bool), lost: make(map[client.BlobID]bool), corrupt: make(map[place]bool),
 		unconfirmed: make(map[client.BlobID]bool), prompt: make(map[client.BlobID]bool),
 		onPull: func() {}, onVersion: func(string) {}, onForeign: func() {},

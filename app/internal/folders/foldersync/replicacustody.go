@@ -77,7 +77,7 @@ func dropped(old, next record) (hashes []hash) {
 }
 
 // examine adds the custody of chunks to the evidence. The relay hashes their blobs, which spares
-// the line. A piece is read back only if its blob is corrupt.
+// the connection. A piece is read back only if its blob is corrupt.
 func (r *replica) examine(ctx context.Context, hashes []hash) error {
 	places := make(map[hash][]place)
 	unplaced := make(map[hash][]client.BlobID)

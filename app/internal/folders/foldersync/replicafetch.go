@@ -14,9 +14,9 @@ import (
 )
 
 const (
-	spanSize = 4 << 20 // bytes that one request reads on a fast line
+	spanSize = 4 << 20 // bytes that one request reads on a fast connection
 
-	// forcedShare is how many times smaller a span is if it exceeds the line's memory.
+	// forcedShare is how many times smaller a span is if it exceeds the connection's memory.
 	forcedShare = 4
 )
 
@@ -95,15 +95,15 @@ func countAdjacent(spans []*span, limit int64) (n int, length int64) {
 	return n, length
 }
 
-// takeSpan joins the leading spans, and returns the rest. While the line's memory is in use, it
+// takeSpan joins the leading spans, and returns the rest. While the connection's memory is in use, it
 // returns no span unless force is set. Waiting could deadlock, because the caller may hold a
 // blob's buffer.
 func (r *replica) takeSpan(spans []*span, force bool) (s *span, rest []*span) {
-	limit := r.line.Down.RequestSize()
+	limit := r.connection.Down.RequestSize()
 	n, length := countAdjacent(spans, limit)
 	s = spans[0]
 	if length > smallBuffer {
-		s.buffer = r.line.Down.TryTake(max(length, limit)) // equal sizes can be reused
+		s.buffer = r.connection.Down.TryTake(max(length, limit)) // equal sizes can be reused
 		if s.buffer == nil && !force {
 			return nil, spans
 		}
@@ -125,7 +125,7 @@ func (r *replica) readSpans(ctx context.Context, spans []*span, deliver func(has
 	arrived := make(chan *span, flowcontrol.MaxRequests+1)
 	running := 0
 	release := func(s *span) {
-		r.line.Down.Release(s.buffer)
+		r.connection.Down.Release(s.buffer)
 		s.buffer = nil
 		s.data = nil
 		running--
@@ -145,7 +145,7 @@ func (r *replica) readSpans(ctx context.Context, spans []*span, deliver func(has
 		// A read starts once the one before it has entered the window.
 		if running > 0 {
 			var entered chan struct{}
-			if len(spans) > 0 && running <= r.line.Down.Requests() && !starved {
+			if len(spans) > 0 && running <= r.connection.Down.Requests() && !starved {
 				entered = last.entered
 			}
 
@@ -180,7 +180,7 @@ func (r *replica) startRead(ctx context.Context, s *span, arrived chan<- *span) 
 	s.entered = make(chan struct{})
 	enter := sync.OnceFunc(func() { close(s.entered) })
 	go func() {
-		s.err = r.request(ctx, r.line.Down, s.at.length, func() error {
+		s.err = r.request(ctx, r.connection.Down, s.at.length, func() error {
 			enter()
 			return r.readSpan(ctx, s)
 		})

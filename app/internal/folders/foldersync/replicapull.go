@@ -42,7 +42,7 @@ func (r *replica) pull(ctx context.Context) error {
 
 	for e, err := range r.stream.Pull(ctx) {
 		if errors.Is(err, client.ErrUnavailable) {
-			// What was read stays, so that a bad line gets past a flood of foreign entries.
+			// What was read stays, so that a bad connection gets past a flood of foreign entries.
 			commitErr := commit()
 			return cmp.Or(commitErr, err)
 		}

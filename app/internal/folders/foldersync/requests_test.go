@@ -18,7 +18,7 @@ func (c *computer) countRequests() int64 {
 	return requests.Load()
 }
 
-// Each request costs a round trip, which decides the speed on a slow line.
+// Each request costs a round trip, which decides the speed on a slow connection.
 func TestRequestsPerSync(t *testing.T) {
 	t.Parallel()
 	w, a, b := pair(t, files{"note": "1"})

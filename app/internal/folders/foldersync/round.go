@@ -10,7 +10,7 @@ import (
 const roundReads = 256 << 20
 
 // round finds the paths that differ, and merges each of them at most once. It ends after about a
-// second, or some seconds on a long line, so that new changes can pass the rest.
+// second, or some seconds on a long connection, so that new changes can pass the rest.
 type round struct {
 	queue     *queue
 	scanner   *scanner
@@ -99,8 +99,8 @@ func (r *round) plan(ctx context.Context) (early, late []string, err error) {
 	early, late, err = r.scheduler.plan(dirty, wanted)
 	r.queue.resetMerged()
 
-	// Both parts of a rename belong in one batch, and a commit leaves a long line idle.
-	r.batch.early = len(late) == 0 && !r.batch.log.line.Up.IsLong()
+	// Both parts of a rename belong in one batch, and a commit leaves a long connection idle.
+	r.batch.early = len(late) == 0 && !r.batch.log.connection.Up.IsLong()
 	r.batch.downloads.keepsComplete = len(late) == 0 // a deletion may need the relay before the commit
 	r.progress.expect(r.queue.remaining())
 	return early, late, err
@@ -148,15 +148,15 @@ func (r *round) mergeAll(ctx context.Context, names []string, s stuck) error {
 	return nil
 }
 
-// isFull reports whether the round has done enough. In format 1, it cannot measure the line.
+// isFull reports whether the round has done enough. In format 1, it cannot measure the connection.
 func (r *round) isFull() bool {
 	b := r.batch
 	if r.queue.merged >= roundFiles || b.tree.hashed >= roundReads {
 		return true
 	}
 
-	line := b.log.line
-	return b.log.index.format() == format2 && (b.uploads.total >= line.Up.RoundSize() || b.downloads.total >= line.Down.RoundSize())
+	connection := b.log.connection
+	return b.log.index.format() == format2 && (b.uploads.total >= connection.Up.RoundSize() || b.downloads.total >= connection.Down.RoundSize())
 }
 
 // settle handles the result of a merge. It returns an error that affects more than the path.

@@ -126,7 +126,7 @@ func (s *scheduler) reviseWaiting(dirty map[string]bool, wanted map[hash]bool) {
 		}
 
 		q.dropWork(name)
-		s.renames.expect(t.ends)
+		s.renames.expect(t.edgeChunks)
 		if t.incoming && len(s.temps.parts) > 0 {
 			wanted[t.content] = true
 		}
@@ -200,7 +200,7 @@ func (s *scheduler) takeEnded() (names []string) {
 }
 
 // takeRenamed takes the waiting files whose old names the round deletes. A move needs neither
-// space nor the line.
+// space nor the connection.
 func (s *scheduler) takeRenamed() (names []string) {
 	if len(s.renames.sources) == 0 {
 		return nil

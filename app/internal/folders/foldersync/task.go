@@ -17,10 +17,10 @@ type task struct {
 	need     int64 // the bytes that it needs, if there is no space for them
 
 	// Of a head to receive.
-	incoming bool
-	from     string
-	content  hash
-	ends     []int64
+	incoming   bool
+	from       string
+	content    hash
+	edgeChunks []int64
 }
 
 // withPending completes t for a path whose head differs from its base.
@@ -31,7 +31,7 @@ func (t task) withPending(f fileState) task {
 		t.incoming = true
 		t.from = newer.Computer
 		t.content = newer.contentID()
-		t.ends = ends(newer)
+		t.edgeChunks = edgeChunks(newer)
 	}
 
 	t.deletion = t.deletion || newer.Kind == kindNone

@@ -41,7 +41,7 @@ type author struct {
 }
 
 // group forms the changes. Those of different authors can overlap, and so can those of one author
-// on a slow line, where later edits pass an import.
+// on a slow connection, where later edits pass an import.
 func (t *timeline) group() {
 	made := make(map[author][]*change)
 	for rest := t.steps; len(rest) > 0; {

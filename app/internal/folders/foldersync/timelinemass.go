@@ -10,7 +10,7 @@ import (
 // bursts returns the bursts after a position.
 func (t *timeline) bursts(after uint64) (bursts []*burst) {
 	open := make(map[uint64]*burst)     // by device, because computers can share a name
-	begun := make(map[*change]*burst)   // on a slow line, a change goes on after later ones
+	begun := make(map[*change]*burst)   // on a slow connection, a change goes on after later ones
 	losers := make(map[string][]*burst) // by path
 	moved := make(map[*change]map[*step]bool)
 	for _, s := range t.steps {

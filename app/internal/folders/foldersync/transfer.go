@@ -55,7 +55,7 @@ func (t *transfer) isUpload() bool { return t.jobs[0].isUpload() }
 
 func (t *transfer) advance(bytes int64) {
 	moved := t.moved.Add(bytes)
-	if !t.isUpload() && t.size-moved <= t.log.line.Down.Size() {
+	if !t.isUpload() && t.size-moved <= t.log.connection.Down.Size() {
 		t.markEnding()
 	}
 }

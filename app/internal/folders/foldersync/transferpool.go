@@ -94,8 +94,8 @@ func (tp *transferPool) start(ctx context.Context, log *replica, t *tree) error 
 	default:
 	}
 
-	for _, w := range []*flowcontrol.Window{log.line.Up, log.line.Down} {
-		upload := w == log.line.Up
+	for _, w := range []*flowcontrol.Window{log.connection.Up, log.connection.Down} {
+		upload := w == log.connection.Up
 		for tr := tp.next(upload, w); tr != nil; tr = tp.next(upload, w) {
 			if err := tp.open(tr, log, t); err != nil {
 				return err
@@ -108,8 +108,8 @@ func (tp *transferPool) start(ctx context.Context, log *replica, t *tree) error 
 
 // next returns a transfer that may start, or nil.
 //
-// A follower keeps the line busy while its leaders end and a round merges their files. It is chosen
-// once they are ending, so that a new file still goes next. A fast line leaves no time for that
+// A follower keeps the connection busy while its leaders end and a round merges their files. It is chosen
+// once they are ending, so that a new file still goes next. A fast connection leaves no time for that
 // round, so there a short follower waits in advance.
 func (tp *transferPool) next(upload bool, w *flowcontrol.Window) *transfer {
 	limit := capacity(w)
@@ -166,7 +166,7 @@ func (tp *transferPool) open(tr *transfer, log *replica, t *tree) error {
 	}
 
 	tr.log = newReplica(x, log.stream)
-	tr.log.line = log.line
+	tr.log.connection = log.connection
 	tr.log.queued = true
 	tr.log.patience = tp.patience
 	tr.log.addDamage(log)

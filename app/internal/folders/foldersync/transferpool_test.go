@@ -170,8 +170,8 @@ func TestRenameKeepsPartialDownload(t *testing.T) {
 	}
 }
 
-// The line drops after a few requests, again and again, and each time the program is restarted.
-func TestWeakLineFinishes(t *testing.T) {
+// The connection drops after a few requests, again and again, and each time the program is restarted.
+func TestWeakConnectionFinishes(t *testing.T) {
 	t.Parallel()
 	const size = 8 << 20
 	scans := make(files)
@@ -337,7 +337,7 @@ func TestCopiesAreUploadedOnce(t *testing.T) {
 	wantTraffic(t, "the download", &b.downloaded, size*101/100)
 }
 
-func TestMeteredLineHoldsLargeFiles(t *testing.T) {
+func TestMeteredConnectionHoldsLargeFiles(t *testing.T) {
 	t.Parallel()
 	_, a, b := pair(t, nil)
 	var metered atomic.Bool

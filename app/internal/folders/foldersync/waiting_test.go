@@ -13,7 +13,7 @@ import (
 	"hearth/relay/client"
 )
 
-// scanFiles returns n files that fill several rounds of a narrow line.
+// scanFiles returns n files that fill several rounds of a narrow connection.
 func scanFiles(n int) files {
 	f := make(files)
 	for i := range n {
@@ -249,7 +249,7 @@ func TestEditKeepsPartialDownload(t *testing.T) {
 	wantTraffic(t, "the whole download", &b.downloaded, size+size/4)
 }
 
-// The rounds of other folders can hold the line's memory while they wait for their own downloads.
+// The rounds of other folders can hold the connection's memory while they wait for their own downloads.
 func TestDownloadNeedsNoFreeMemory(t *testing.T) {
 	t.Parallel()
 	want := files{"video": randomText(2 << 20)}
@@ -257,8 +257,8 @@ func TestDownloadNeedsNoFreeMemory(t *testing.T) {
 	a.write(want)
 	syncAll(a)
 
-	down := lineTo(b.relay.URL).Down
-	all := down.TryTake(lineMemory / 3)
+	down := connectionTo(b.relay.URL).Down
+	all := down.TryTake(connectionMemory / 3)
 	if all == nil || down.TryTake(1) != nil {
 		t.Fatal("the test does not hold all memory for downloads")
 	}

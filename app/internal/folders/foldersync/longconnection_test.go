@@ -40,7 +40,7 @@ func TestDownloadNeedsOneLongPoll(t *testing.T) {
 	}
 }
 
-func TestRoundsSpanWindowsOnALongLine(t *testing.T) {
+func TestRoundsSpanWindowsOnALongConnection(t *testing.T) {
 	t.Parallel()
 	const window, windows = 1 << 20, 9
 	_, a, b := pair(t, nil)
@@ -52,7 +52,7 @@ func TestRoundsSpanWindowsOnALongLine(t *testing.T) {
 
 	for _, c := range []*computer{a, b} {
 		var pulls atomic.Int64
-		lines.Store(c.relay.URL, flowcontrol.NewLine(flowcontrol.Limits{Memory: lineMemory, Least: window - 1, Up: window, Down: window}))
+		connections.Store(c.relay.URL, flowcontrol.NewConnection(flowcontrol.Limits{Memory: connectionMemory, Least: window - 1, Up: window, Down: window}))
 		c.intercept(func(_ http.ResponseWriter, req *http.Request) bool {
 			if req.Method == http.MethodGet && strings.HasSuffix(req.URL.Path, "/entries") {
 				pulls.Add(1)

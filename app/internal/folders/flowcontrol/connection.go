@@ -10,23 +10,23 @@ import (
 	"golang.org/x/sync/semaphore"
 )
 
-// Line is the connection to a relay.
-type Line struct {
+// Connection is the connection to a relay.
+type Connection struct {
 	Up, Down *Window
 }
 
-// Limits are the bounds of a [Line], in bytes.
+// Limits are the bounds of a [Connection], in bytes.
 type Limits struct {
 	Memory   int64 // of all buffers; downloads get a third, because their requests are half as large
 	Least    int64 // the initial and smallest size of a window, unless its maximum is lower
 	Up, Down int64 // the maximum size of each window
 }
 
-// NewLine returns an idle line.
-func NewLine(limits Limits) *Line {
+// NewConnection returns an idle connection.
+func NewConnection(limits Limits) *Connection {
 	down := limits.Memory / 3
 	up := limits.Memory - down
-	return &Line{
+	return &Connection{
 		Up:   newWindow(semaphore.NewWeighted(up), limits.Least, limits.Up),
 		Down: newWindow(semaphore.NewWeighted(down), limits.Least, limits.Down),
 	}
@@ -34,7 +34,7 @@ func NewLine(limits Limits) *Line {
 
 // Measure calls request, which must send HTTP requests one after another. If it succeeds, the time
 // until the last response began counts as a round trip.
-func (l *Line) Measure(ctx context.Context, request func(context.Context) error) error {
+func (c *Connection) Measure(ctx context.Context, request func(context.Context) error) error {
 	var sent time.Time
 	var took time.Duration
 	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{
@@ -45,7 +45,7 @@ func (l *Line) Measure(ctx context.Context, request func(context.Context) error)
 		return err
 	}
 
-	l.Up.noteRoundTrip(took)
-	l.Down.noteRoundTrip(took)
+	c.Up.noteRoundTrip(took)
+	c.Down.noteRoundTrip(took)
 	return nil
 }
