@@ -32,14 +32,14 @@ func (r blobRelay) addFolder(t *testing.T, stream string) {
 	r.put("content", "200")
 }
 
-func (r blobRelay) seal(t *testing.T, key, stream, identityOf string, from ...string) {
+func (r blobRelay) wrap(t *testing.T, key, stream, identityOf string, from ...string) {
 	identity, err := hex.DecodeString(r.Stream(t, identityOf).Identity)
 	r.check(err)
 	name := foldername.Display(stream)
 	if len(from) > 0 { // a folder keeps its name in a move
 		name = foldername.Display(from[0])
 	}
-	e := recovery.Entry{Recipient: key, Name: name, Stream: stream, Identity: [16]byte(identity), From: from, Sealed: []byte("sealed")}
+	e := recovery.Entry{Recipient: key, Name: name, Stream: stream, Identity: [16]byte(identity), From: from, Wrapped: []byte("wrapped")}
 	r.Append(t, admin.RecoveryStream, 0, []byte("no entry"), e.Encode())
 }
 
@@ -77,15 +77,15 @@ func TestUncoveredFolders(t *testing.T) {
 	want("Photos", "Bücher")
 
 	key := newKey()
-	r.seal(t, key, "photos", "photos")
-	r.seal(t, key, "xn--bcher-kva", "photos") // as of an erased stream
+	r.wrap(t, key, "photos", "photos")
+	r.wrap(t, key, "xn--bcher-kva", "photos") // as of an erased stream
 	want("Bücher")
 
 	key = newKey()
 	want("Photos", "Bücher")
 
 	r.addFolder(t, "pictures")
-	r.seal(t, key, "pictures", "pictures", "photos")
+	r.wrap(t, key, "pictures", "pictures", "photos")
 	r.addFolder(t, "xn--bcher-kva--2")
 	shown := want("Bücher")
 
@@ -136,21 +136,21 @@ func TestProtectionWaitsForKeys(t *testing.T) {
 	want("not encrypted to the recovery file yet")
 	backUp()
 
-	r.seal(t, plan.Recipient, "work", "work")
+	r.wrap(t, plan.Recipient, "work", "work")
 	want("does not open “Work” in the last backup")
 	backUp()
 
 	// Neither a second entry nor a folder that the backup lacks is a gap.
-	r.seal(t, plan.Recipient, "work", "work")
+	r.wrap(t, plan.Recipient, "work", "work")
 	r.addFolder(t, "photos")
-	r.seal(t, plan.Recipient, "photos", "photos")
+	r.wrap(t, plan.Recipient, "photos", "photos")
 	want("Protected")
 
 	// A folder of format 1 has no blobs. An entry without a key covers nothing.
 	r.Append(t, "old", 0, []byte("x"))
 	r.announce(t, "old")
 	backUp()
-	r.seal(t, plan.Recipient, "old", "old")
+	r.wrap(t, plan.Recipient, "old", "old")
 	want("does not open “Old” in the last backup")
 	backUp()
 

@@ -23,7 +23,7 @@ func (c Coverage) AllCovered() bool {
 	return !slices.ContainsFunc(c.Folders, func(f FolderCoverage) bool { return f.State != Covered })
 }
 
-// FolderCoverage says whether a folder's key is sealed to the recipient of its relay. If the relay
+// FolderCoverage says whether a folder's key is wrapped to the recipient of its relay. If the relay
 // names none, it refers to the chosen key.
 type FolderCoverage struct {
 	Dir    string        `json:"dir"` // "" if only an earlier release has synced the folder
@@ -44,12 +44,12 @@ const (
 	CoverageLost     CoverageState = "lost"       // the recovery file was reported lost
 	CoverageLocked   CoverageState = "locked"     // the folder's key is not stored
 	CoverageRefused  CoverageState = "refused"    // the relay does not take the entry
-	CoveragePending  CoverageState = "pending"    // the next sync seals it
+	CoveragePending  CoverageState = "pending"    // the next sync wraps it
 )
 
-// SealedFolder is a folder on the relay that a recovery file opens. Any writer can create a folder
-// and seal its key, so the user must see Creator and Created before files are uploaded to it.
-type SealedFolder struct {
+// WrappedFolder is a folder on the relay that a recovery file opens. Any writer can create a folder
+// and wrap its key, so the user must see Creator and Created before files are uploaded to it.
+type WrappedFolder struct {
 	RelayFolder // Name is usable as a directory's name, and unique in its list
 
 	Creator string // untrusted text; "" if unknown

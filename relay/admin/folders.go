@@ -109,21 +109,21 @@ type Folders interface {
 	// Coverage asks the relay which of this computer's folders the recovery file covers.
 	Coverage(ctx context.Context) (Coverage, error)
 
-	// UseRecoveryKey chooses a public key on this computer, and seals the keys of all its folders to
+	// UseRecoveryKey chooses a public key on this computer, and wraps the keys of all its folders to
 	// it. That cannot be undone. The key must come from the user, never from the relay.
 	UseRecoveryKey(ctx context.Context, publicKey string) (Coverage, error)
 
-	// ReportRecoveryFileLost stops all sealing to the current recovery file for good. Call it before
+	// ReportRecoveryFileLost stops all wrapping to the current recovery file for good. Call it before
 	// Move, which tells the folder's other computers.
 	ReportRecoveryFileLost(ctx context.Context) error
 
-	// SealedFolders lists the relay's folders that the recovery file at a path opens. With an error,
+	// WrappedFolders lists the relay's folders that the recovery file at a path opens. With an error,
 	// it also returns those that it has found.
-	SealedFolders(ctx context.Context, recoveryFile string) ([]SealedFolder, error)
+	WrappedFolders(ctx context.Context, recoveryFile string) ([]WrappedFolder, error)
 
-	// JoinSealed joins a folder from SealedFolders without its passphrase. The user must have seen
+	// JoinWrapped joins a folder from WrappedFolders without its passphrase. The user must have seen
 	// its creator and date. It creates dir, whose parent must exist. See Join for choose, which may be nil.
-	JoinSealed(ctx context.Context, recoveryFile string, shown SealedFolder, dir string, choose Chooser) error
+	JoinWrapped(ctx context.Context, recoveryFile string, shown WrappedFolder, dir string, choose Chooser) error
 
 	// Traffic returns the settings for all folders, and whether the link is away from the home
 	// network. It does not block.

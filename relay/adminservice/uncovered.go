@@ -193,7 +193,7 @@ func (sv StoreView) recoveryEntries(ctx context.Context, space string) (entries 
 
 			size += len(stored.Data)
 			if e, err := recovery.Decode(stored.Data); err == nil {
-				e.Sealed = nil
+				e.Wrapped = nil
 				entries = append(entries, storedEntry{Entry: e, keys: keys, seq: stored.Seq})
 			}
 		}

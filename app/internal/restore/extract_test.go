@@ -101,7 +101,7 @@ func TestSnapshotsAreNoLockedFolder(t *testing.T) {
 	}
 }
 
-// Any writer can seal a folder under any name.
+// Any writer can wrap a folder under any name.
 func TestFolderNamesStayInsideAndApart(t *testing.T) {
 	h := newHome(t)
 	h.sync(foldersync.Options{Stream: "notes"}, files{"f": "first"})

@@ -43,7 +43,7 @@ func (b *Backup) find(stream admin.StreamRef) *folder {
 	return b.folders[at]
 }
 
-// findFolders sets b.folders, with the keys that are sealed to identities. It reads no log.
+// findFolders sets b.folders, with the keys that are wrapped to identities. It reads no log.
 func (b *Backup) findFolders(ctx context.Context, identities []byte) error {
 	streams, err := b.view.List(ctx)
 	if err != nil {
@@ -73,7 +73,7 @@ func (b *Backup) findFolders(ctx context.Context, identities []byte) error {
 			return b.explain(err)
 		}
 	}
-	return b.addSealedKeys(ctx, identities)
+	return b.addWrappedKeys(ctx, identities)
 }
 
 // markDeclared marks the folders that the recovery entries of a space name. A folder of format 1
@@ -89,7 +89,7 @@ func (b *Backup) markDeclared(ctx context.Context, space string) error {
 	return err
 }
 
-func (b *Backup) addSealedKeys(ctx context.Context, identities []byte) error {
+func (b *Backup) addWrappedKeys(ctx context.Context, identities []byte) error {
 	if len(identities) == 0 {
 		return nil
 	}
@@ -100,7 +100,7 @@ func (b *Backup) addSealedKeys(ctx context.Context, identities []byte) error {
 	}
 
 	for space := range b.view.Keys {
-		keys, err := foldersync.SealedKeys(ctx, b.relay(space), file.Identities)
+		keys, err := foldersync.WrappedKeys(ctx, b.relay(space), file.Identities)
 		if err != nil {
 			return b.explain(err)
 		}

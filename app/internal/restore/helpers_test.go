@@ -143,7 +143,7 @@ func (h *home) write(dir string, content files) {
 	}
 }
 
-// cover seals the key of a folder to the recovery file, under any name.
+// cover wraps the key of a folder to the recovery file, under any name.
 func (h *home) cover(s synced, name string) {
 	h.Helper()
 	stream, err := client.OpenPlain(s.relay, s.Stream())
@@ -152,7 +152,7 @@ func (h *home) cover(s synced, name string) {
 	head, err := stream.Head(h.Context())
 	h.must(err)
 
-	e, err := recovery.Entry{Recipient: h.publicKey, Name: name, Stream: s.Stream(), Identity: *head.ID}.Seal(recovery.Keys{Key: s.Key()})
+	e, err := recovery.Entry{Recipient: h.publicKey, Name: name, Stream: s.Stream(), Identity: *head.ID}.Wrap(recovery.Keys{Key: s.Key()})
 	h.must(err)
 	entries, err := client.OpenPlain(s.relay, admin.RecoveryStream)
 	h.must(err)

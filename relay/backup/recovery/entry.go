@@ -35,15 +35,15 @@ const (
 
 var errEntry = errors.New("not a recovery entry")
 
-// Entry holds the keys of one folder, sealed to one public key. Any writer can append one, so its
-// texts are untrusted. An entry with neither Recipient nor Sealed only says that a stream is a folder.
+// Entry holds the keys of one folder, wrapped to one public key. Any writer can append one, so its
+// texts are untrusted. An entry with neither Recipient nor Wrapped only says that a stream is a folder.
 type Entry struct {
 	Recipient string   `cbor:"1,keyasint"`           // the public key
 	Name      string   `cbor:"2,keyasint"`           // of the folder's directory
 	Stream    string   `cbor:"3,keyasint"`           // the folder's stream
 	Identity  [16]byte `cbor:"4,keyasint"`           // of that stream
 	From      []string `cbor:"5,keyasint,omitempty"` // the streams from which the folder has moved, newest first
-	Sealed    []byte   `cbor:"6,keyasint,omitempty"` // an age file; see [Entry.Seal]
+	Wrapped   []byte   `cbor:"6,keyasint,omitempty"` // an age file; see [Entry.Wrap]
 }
 
 // Keys is the secret part of an entry.
@@ -52,7 +52,7 @@ type Keys struct {
 	Earlier map[string][]byte `cbor:"3,keyasint,omitempty"` // of the streams in From, by name
 }
 
-// payload is the content of [Entry.Sealed]. Digest keeps it from being copied into another entry.
+// payload is the content of [Entry.Wrapped]. Digest keeps it from being copied into another entry.
 type payload struct {
 	Digest [sha256.Size]byte `cbor:"1,keyasint"`
 	Keys
@@ -86,7 +86,7 @@ func Decode(data []byte) (Entry, error) {
 	if err := decoding.Unmarshal(body, &e); err != nil {
 		return Entry{}, fmt.Errorf("%w: %w", errEntry, err)
 	}
-	if !e.hasValidNames() || (e.Recipient == "") != (len(e.Sealed) == 0) {
+	if !e.hasValidNames() || (e.Recipient == "") != (len(e.Wrapped) == 0) {
 		return Entry{}, errEntry
 	}
 	return e, nil
@@ -102,12 +102,12 @@ func (e Entry) hasValidNames() bool {
 
 // digest returns the hash of the plain part.
 func (e Entry) digest() [sha256.Size]byte {
-	e.Sealed = nil
+	e.Wrapped = nil
 	return sha256.Sum256(marshal(e))
 }
 
-// Seal returns e with keys encrypted to e.Recipient.
-func (e Entry) Seal(keys Keys) (Entry, error) {
+// Wrap returns e with keys encrypted to e.Recipient.
+func (e Entry) Wrap(keys Keys) (Entry, error) {
 	if !e.hasValidNames() || len(keys.Earlier) > MaxFrom {
 		return Entry{}, errors.New("the folder's names do not fit a recovery entry")
 	}
@@ -117,8 +117,8 @@ func (e Entry) Seal(keys Keys) (Entry, error) {
 		return Entry{}, err
 	}
 
-	var sealed bytes.Buffer
-	w, err := age.Encrypt(&sealed, recipient)
+	var wrapped bytes.Buffer
+	w, err := age.Encrypt(&wrapped, recipient)
 	if err != nil {
 		return Entry{}, err
 	}
@@ -130,14 +130,14 @@ func (e Entry) Seal(keys Keys) (Entry, error) {
 		return Entry{}, err
 	}
 
-	e.Sealed = sealed.Bytes()
+	e.Wrapped = wrapped.Bytes()
 	return e, nil
 }
 
 // Open decrypts the keys with one of the identities. The caller must try them on the stream,
-// because anyone can seal anything.
+// because anyone can wrap anything.
 func (e Entry) Open(identities []age.Identity) (Keys, error) {
-	r, err := age.Decrypt(bytes.NewReader(e.Sealed), identities...)
+	r, err := age.Decrypt(bytes.NewReader(e.Wrapped), identities...)
 	if err != nil {
 		return Keys{}, err
 	}

@@ -10,9 +10,9 @@ import (
 	"filippo.io/age"
 )
 
-func sealedEntry(t testing.TB, e Entry, keys Keys) Entry {
+func wrappedEntry(t testing.TB, e Entry, keys Keys) Entry {
 	t.Helper()
-	e, err := e.Seal(keys)
+	e, err := e.Wrap(keys)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -35,7 +35,7 @@ func TestEntryOpensOnlyWholeAndWithItsKey(t *testing.T) {
 
 	for publicKey, identity := range identities {
 		largest.Recipient = publicKey
-		data := sealedEntry(t, largest, keys).Encode()
+		data := wrappedEntry(t, largest, keys).Encode()
 		if bytes.Contains(data, []byte("secret")) {
 			t.Fatal("the entry shows the key")
 		}
@@ -57,7 +57,7 @@ func TestEntryOpensOnlyWholeAndWithItsKey(t *testing.T) {
 			"stream":    func(e *Entry) { e.Stream = "copy" },
 			"identity":  func(e *Entry) { e.Identity[0]++ },
 			"from":      func(e *Entry) { e.From = nil },
-			"sealed":    func(e *Entry) { e.Sealed = e.Sealed[:len(e.Sealed)-1] },
+			"wrapped":   func(e *Entry) { e.Wrapped = e.Wrapped[:len(e.Wrapped)-1] },
 		} {
 			forged := e
 			change(&forged)
@@ -69,21 +69,21 @@ func TestEntryOpensOnlyWholeAndWithItsKey(t *testing.T) {
 }
 
 func TestDecodeRefusesEntriesBeyondTheLimits(t *testing.T) {
-	valid := Entry{Recipient: "age1", Name: "Notes", Stream: "notes", Sealed: []byte{1}}
+	valid := Entry{Recipient: "age1", Name: "Notes", Stream: "notes", Wrapped: []byte{1}}
 	if _, err := Decode(valid.Encode()); err != nil {
 		t.Fatal(err)
 	}
 
 	for name, change := range map[string]func(*Entry){
-		"no name":        func(e *Entry) { e.Name = "" },
-		"long name":      func(e *Entry) { e.Name = strings.Repeat("n", maxName+1) },
-		"invalid name":   func(e *Entry) { e.Name = "\xff" },
-		"long stream":    func(e *Entry) { e.Stream = strings.Repeat("s", maxStream+1) },
-		"long recipient": func(e *Entry) { e.Recipient = strings.Repeat("a", maxRecipient+1) },
-		"many moves":     func(e *Entry) { e.From = strings.Fields(strings.Repeat("a ", MaxFrom+1)) },
-		"nothing sealed": func(e *Entry) { e.Sealed = nil },
-		"no recipient":   func(e *Entry) { e.Recipient = "" },
-		"too large":      func(e *Entry) { e.Sealed = make([]byte, maxEntry) },
+		"no name":         func(e *Entry) { e.Name = "" },
+		"long name":       func(e *Entry) { e.Name = strings.Repeat("n", maxName+1) },
+		"invalid name":    func(e *Entry) { e.Name = "\xff" },
+		"long stream":     func(e *Entry) { e.Stream = strings.Repeat("s", maxStream+1) },
+		"long recipient":  func(e *Entry) { e.Recipient = strings.Repeat("a", maxRecipient+1) },
+		"many moves":      func(e *Entry) { e.From = strings.Fields(strings.Repeat("a ", MaxFrom+1)) },
+		"nothing wrapped": func(e *Entry) { e.Wrapped = nil },
+		"no recipient":    func(e *Entry) { e.Recipient = "" },
+		"too large":       func(e *Entry) { e.Wrapped = make([]byte, maxEntry) },
 	} {
 		e := valid
 		change(&e)
@@ -96,7 +96,7 @@ func TestDecodeRefusesEntriesBeyondTheLimits(t *testing.T) {
 func FuzzDecodeEntry(f *testing.F) {
 	identity, _ := age.GenerateX25519Identity()
 	keys := Keys{Key: []byte("key")}
-	seed := sealedEntry(f, Entry{Recipient: identity.Recipient().String(), Name: "Notes", Stream: "notes--2", From: []string{"notes"}}, keys)
+	seed := wrappedEntry(f, Entry{Recipient: identity.Recipient().String(), Name: "Notes", Stream: "notes--2", From: []string{"notes"}}, keys)
 	f.Add(seed.Encode())
 	f.Add([]byte(entryMagic + "\xa1\x05\x9f"))
 	f.Add([]byte("hearth-recovery\x02\xa0"))

@@ -1,4 +1,4 @@
-// Package recovery reads and writes the recovery file, and seals the keys of folders to it.
+// Package recovery reads and writes the recovery file, and wraps the keys of folders to it.
 //
 // The file is an age identity file, so the age tool can decrypt backups with it. Its comments
 // say where the backups are.

@@ -18,13 +18,13 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
-// sealingFolders has the folders Notes and Photos, and cannot read the key of Photos.
-type sealingFolders struct {
+// wrappingFolders has the folders Notes and Photos, and cannot read the key of Photos.
+type wrappingFolders struct {
 	*screentest.FakeFolders
 	recipient, chosen string
 }
 
-func (f *sealingFolders) Coverage(context.Context) (admin.Coverage, error) {
+func (f *wrappingFolders) Coverage(context.Context) (admin.Coverage, error) {
 	notes := admin.FolderCoverage{Dir: "/home/Notes", Stream: "notes", State: admin.CoverageUnchosen}
 	if f.chosen != "" {
 		notes.State = admin.Covered
@@ -33,14 +33,14 @@ func (f *sealingFolders) Coverage(context.Context) (admin.Coverage, error) {
 	return admin.Coverage{Recipient: f.recipient, Chosen: f.chosen, Folders: []admin.FolderCoverage{notes, photos}}, nil
 }
 
-func (f *sealingFolders) UseRecoveryKey(ctx context.Context, publicKey string) (admin.Coverage, error) {
+func (f *wrappingFolders) UseRecoveryKey(ctx context.Context, publicKey string) (admin.Coverage, error) {
 	f.chosen = publicKey
 	return f.Coverage(ctx)
 }
 
 type keyFixture struct {
 	*screentest.Harness
-	folders *sealingFolders
+	folders *wrappingFolders
 	path    string // of a file that does not exist yet
 }
 
@@ -52,7 +52,7 @@ func newKeyFixture(t *testing.T) keyFixture {
 	h.Values.BackupKeepWeekly.Origin = admin.OriginDefault
 	h.Show(widgets.VBox(0), func() {})
 
-	folders := &sealingFolders{FakeFolders: screentest.NewFakeFolders(admin.Folder{})}
+	folders := &wrappingFolders{FakeFolders: screentest.NewFakeFolders(admin.Folder{})}
 	h.Env.Folders = folders
 	return keyFixture{Harness: h, folders: folders, path: filepath.Join(t.TempDir(), "recovery.txt")}
 }
@@ -88,7 +88,7 @@ func (s keyFixture) existingFile() (path, publicKey string) {
 func (s keyFixture) wantChosen(publicKey string) {
 	s.T.Helper()
 	if s.folders.chosen != publicKey {
-		s.T.Errorf("the folders are sealed to %q, want %q", s.folders.chosen, publicKey)
+		s.T.Errorf("the folders are wrapped to %q, want %q", s.folders.chosen, publicKey)
 	}
 }
 
@@ -159,7 +159,7 @@ func TestSyncedFolderIsNoPlaceForTheFile(t *testing.T) {
 	}
 }
 
-func TestReadOnlyFileStillSeals(t *testing.T) {
+func TestReadOnlyFileStillWraps(t *testing.T) {
 	s := newKeyFixture(t)
 	path, key := s.existingFile()
 	if err := os.Chmod(path, 0o400); err != nil {

@@ -28,7 +28,7 @@ type keyResult struct {
 	warning   string              // about the file's place
 	onlyCopy  *admin.RecoveryCopy // see [admin.Protection]
 
-	fileErr, recordErr, sealErr error
+	fileErr, recordErr, wrapErr error
 }
 
 // adoptKey updates the comments of a file whose key the relay uses, and covers this computer's
@@ -49,7 +49,7 @@ func adoptKey(ctx context.Context, env *shell.Env, c keyChoice, cover bool) (r k
 		if err == nil {
 			r.coverage = coverage
 		}
-		r.sealErr = err
+		r.wrapErr = err
 	}
 
 	if env.Owner != nil {
@@ -137,7 +137,7 @@ func (r keyResult) coverageNote() string {
 
 	if i := slices.IndexFunc(r.coverage.Folders, uncovered); i >= 0 {
 		sentences = append(sentences, "A restore still needs the passphrase of "+folderList(folderNames(r.coverage, uncovered))+".")
-		if r.cover && r.sealErr == nil {
+		if r.cover && r.wrapErr == nil {
 			sentences = append(sentences, escape.Sentence(format.ShortenMiddle(r.coverage.Folders[i].Reason, format.MaxNoticeLen)))
 		}
 	}
@@ -174,7 +174,7 @@ func (d *keyDialog) showResult(r keyResult) {
 	saveCopy := widgets.NewButton("Save a copy…", func() { d.saveCopy(r, d.showResult, func() { d.showResult(r) }) })
 	saveCopy.Hidden = r.path == ""
 	done := widgets.PrimaryButton("Done", d.Close)
-	d.show(done, widgets.Bold(title), text(r.fileNote()), coverage, errorText(errors.Join(r.fileErr, r.recordErr, r.sealErr)), warning, text(advice),
+	d.show(done, widgets.Bold(title), text(r.fileNote()), coverage, errorText(errors.Join(r.fileErr, r.recordErr, r.wrapErr)), warning, text(advice),
 		widgets.HBoxGrow(style.SmallGap, 1, saveCopy, widgets.ButtonRow(done)))
 }
 

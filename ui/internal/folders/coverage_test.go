@@ -16,25 +16,25 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
-// sealingManager is a manager whose recovery file opens the folders in sealed.
-type sealingManager struct {
+// wrappingManager is a manager whose recovery file opens the folders in wrapped.
+type wrappingManager struct {
 	*fakeManager
-	sealed []admin.SealedFolder
+	wrapped []admin.WrappedFolder
 }
 
-func (m *sealingManager) SealedFolders(context.Context, string) ([]admin.SealedFolder, error) {
-	return m.sealed, nil
+func (m *wrappingManager) WrappedFolders(context.Context, string) ([]admin.WrappedFolder, error) {
+	return m.wrapped, nil
 }
 
-func (m *sealingManager) JoinSealed(_ context.Context, file string, f admin.SealedFolder, dir string, _ admin.Chooser) error {
+func (m *wrappingManager) JoinWrapped(_ context.Context, file string, f admin.WrappedFolder, dir string, _ admin.Chooser) error {
 	return m.record("join %s %s %s", filepath.Base(file), f.Creator, filepath.Base(dir))
 }
 
-func (m *sealingManager) ReportRecoveryFileLost(context.Context) error { return m.record("lost") }
+func (m *wrappingManager) ReportRecoveryFileLost(context.Context) error { return m.record("lost") }
 
-func openSealing(t *testing.T, state admin.CoverageState) (fixture, *sealingManager) {
+func openWrapping(t *testing.T, state admin.CoverageState) (fixture, *wrappingManager) {
 	s, fake := openManaged(t, admin.Folder{Dir: "/photos", Stream: "photos"})
-	m := &sealingManager{fakeManager: fake}
+	m := &wrappingManager{fakeManager: fake}
 	m.Covers = admin.Coverage{
 		Recipient: "age1relayskey",
 		Folders:   []admin.FolderCoverage{{Dir: "/photos", Stream: "photos", State: state, Reason: "the reason"}},
@@ -60,7 +60,7 @@ func TestCoverageNotice(t *testing.T) {
 		admin.CoveragePending:  "",
 		admin.CoverageUnknown:  "",
 	} {
-		s, _ := openSealing(t, state)
+		s, _ := openWrapping(t, state)
 		if want == "" {
 			uitest.WantNoText(t, s.View.content, "recovery file")
 		} else {
@@ -70,7 +70,7 @@ func TestCoverageNotice(t *testing.T) {
 }
 
 func TestCoverageNoticeEndsWithDialog(t *testing.T) {
-	s, m := openSealing(t, admin.CoverageUnchosen)
+	s, m := openWrapping(t, admin.CoverageUnchosen)
 	s.tap("Use the recovery file…")
 	uitest.WantNoText(t, s.Dialog(), "age1relayskey")
 
@@ -96,7 +96,7 @@ func (r *decliningRelay) DeclineRecovery(_ context.Context, folders []admin.Unco
 }
 
 func TestDeclineLasts(t *testing.T) {
-	s, _ := openSealing(t, admin.CoverageUnchosen)
+	s, _ := openWrapping(t, admin.CoverageUnchosen)
 	s.tap("No, thanks…")
 	s.TapDialog("Do not ask again")
 	uitest.WantNoText(t, s.View.content, "does not cover")
@@ -108,7 +108,7 @@ func TestDeclineLasts(t *testing.T) {
 }
 
 func TestAdministratorDeclinesOnRelay(t *testing.T) {
-	s, _ := openSealing(t, admin.CoverageUnchosen)
+	s, _ := openWrapping(t, admin.CoverageUnchosen)
 	other := admin.UncoveredFolder{StreamRef: admin.StreamRef{Name: "music"}}
 	relay := &decliningRelay{uncovered: []admin.UncoveredFolder{other, {StreamRef: admin.StreamRef{Name: "photos"}}}}
 	s.Env.Owner = relay
@@ -126,7 +126,7 @@ func TestAdministratorDeclinesOnRelay(t *testing.T) {
 
 func TestJoinWithRecoveryFile(t *testing.T) {
 	file := filepath.Join(useHome(t, "recovery.txt"), "recovery.txt")
-	s, m := openSealing(t, admin.Covered)
+	s, m := openWrapping(t, admin.Covered)
 	notes := admin.RelayFolder{Name: "Notes", Stream: "notes"}
 	m.OnRelay = []admin.RelayFolder{notes}
 	s.Reload()
@@ -138,11 +138,11 @@ func TestJoinWithRecoveryFile(t *testing.T) {
 
 	useFile()
 	uitest.WantText(t, s.Dialog(), "This recovery file does not open the folder.", "Passphrase")
-	m.sealed = []admin.SealedFolder{{RelayFolder: notes, MovedTo: "notes--2"}}
+	m.wrapped = []admin.WrappedFolder{{RelayFolder: notes, MovedTo: "notes--2"}}
 	useFile()
 	uitest.WantText(t, s.Dialog(), "has moved to a new passphrase")
 
-	m.sealed = []admin.SealedFolder{{RelayFolder: notes, Creator: "Laptop", Created: time.Date(2026, 3, 4, 12, 0, 0, 0, time.Local)}}
+	m.wrapped = []admin.WrappedFolder{{RelayFolder: notes, Creator: "Laptop", Created: time.Date(2026, 3, 4, 12, 0, 0, 0, time.Local)}}
 	useFile()
 	uitest.WantText(t, s.Dialog(), "Created by “Laptop” on 2026-03-04 12:00.")
 	s.wantCalls()
@@ -154,11 +154,11 @@ func TestJoinWithRecoveryFile(t *testing.T) {
 }
 
 func TestMoveAsksAboutRecoveryFile(t *testing.T) {
-	s, _ := openSealing(t, admin.CoverageUnchosen)
+	s, _ := openWrapping(t, admin.CoverageUnchosen)
 	s.chooseMore("Move to a new passphrase…")
 	uitest.WantNoText(t, s.Dialog(), "recovery file")
 
-	s, m := openSealing(t, admin.Covered)
+	s, m := openWrapping(t, admin.Covered)
 	s.chooseMore("Move to a new passphrase…")
 	uitest.WantText(t, s.Dialog(), "The recovery file with the key ayskey was lost or stolen too")
 	for _, entry := range uitest.FindAll[*widgets.Entry](s.Dialog()) {
@@ -168,7 +168,7 @@ func TestMoveAsksAboutRecoveryFile(t *testing.T) {
 
 	m.Err = errors.New("the relay is full")
 	s.TapDialog("Move folder")
-	s.wantCalls("lost") // a move would seal the new key to the lost file
+	s.wantCalls("lost") // a move would wrap the new key to the lost file
 
 	m.Err = nil
 	s.TapDialog("Move folder")

@@ -79,14 +79,14 @@ func (m *smallDisk) Preview(context.Context, string) (admin.FolderPreview, error
 	return admin.FolderPreview{}, nil
 }
 
-func (m *smallDisk) SealedFolders(context.Context, string) (list []admin.SealedFolder, err error) {
+func (m *smallDisk) WrappedFolders(context.Context, string) (list []admin.WrappedFolder, err error) {
 	for _, f := range m.OnRelay {
-		list = append(list, admin.SealedFolder{RelayFolder: f})
+		list = append(list, admin.WrappedFolder{RelayFolder: f})
 	}
 	return list, nil
 }
 
-func (m *smallDisk) JoinSealed(ctx context.Context, _ string, f admin.SealedFolder, _ string, choose admin.Chooser) error {
+func (m *smallDisk) JoinWrapped(ctx context.Context, _ string, f admin.WrappedFolder, _ string, choose admin.Chooser) error {
 	return m.Join(ctx, admin.FolderRequest{Stream: f.Stream}, choose)
 }
 

@@ -41,7 +41,7 @@ type joinAllDialog struct {
 
 // joinChoice is a folder and its place on this computer.
 type joinChoice struct {
-	admin.SealedFolder
+	admin.WrappedFolder
 	selected bool
 	dir      string
 	renamed  bool                // the proposed directory has a number, because the name is taken
@@ -74,7 +74,7 @@ func (v *Screen) JoinRestored(recoveryFile string, restored []admin.BackupFolder
 }
 
 // UseRecoveryFile chooses the file's key for this computer's later folders, if the relay's backups
-// use it. It does nothing if that would seal a folder that the file does not already open.
+// use it. It does nothing if that would wrap a folder that the file does not already open.
 func (v *Screen) UseRecoveryFile(path string) {
 	v.env.RunAsync(func(ctx context.Context) (func(), error) {
 		file, err := recovery.Read(path)
@@ -110,12 +110,12 @@ func (d *joinAllDialog) start(status string, work func(context.Context) func()) 
 // list proposes a new directory in the home folder for each folder.
 func (d *joinAllDialog) list() {
 	d.start("Opening the folders…", func(ctx context.Context) func() {
-		sealed, err := d.screen.env.Folders.SealedFolders(ctx, d.recoveryFile)
+		wrapped, err := d.screen.env.Folders.WrappedFolders(ctx, d.recoveryFile)
 		var choices []*joinChoice
-		for _, f := range sealed {
+		for _, f := range wrapped {
 			if f.MovedTo == "" && !d.screen.syncs(f.Stream) {
 				dir := proposeDir(f.Name, choices)
-				choices = append(choices, &joinChoice{SealedFolder: f, selected: true, dir: dir, renamed: filepath.Base(dir) != f.Name})
+				choices = append(choices, &joinChoice{WrappedFolder: f, selected: true, dir: dir, renamed: filepath.Base(dir) != f.Name})
 			}
 		}
 		offersLogin := len(choices) > 0 && d.screen.offersLogin(ctx)
@@ -204,7 +204,7 @@ func (d *joinAllDialog) newRow(c *joinChoice) fyne.CanvasObject {
 	if i := slices.IndexFunc(d.expected, func(f admin.BackupFolder) bool { return f.Open && f.Stream.Name == c.Stream }); i >= 0 {
 		amount = size(d.expected[i].Bytes) + " in " + format.Plural(d.expected[i].Files, "file.", "files.")
 	}
-	origin := widgets.NewParagraph(describeCreation(c.SealedFolder)+" "+amount, style.ColorMuted)
+	origin := widgets.NewParagraph(describeCreation(c.WrappedFolder)+" "+amount, style.ColorMuted)
 
 	change := widgets.NewButton("Change…", func() {
 		widgets.FileDialog{Title: "Choose a folder, or type a new one", Path: c.dir}.ChooseFolder(d.screen.window, func(dir string) { d.change(c, dir) })
@@ -232,7 +232,7 @@ func (d *joinAllDialog) change(c *joinChoice, dir string) {
 	d.start("Measuring the folder…", func(ctx context.Context) func() {
 		present, err := d.screen.env.Folders.Preview(ctx, dir)
 		return func() {
-			*c = joinChoice{SealedFolder: c.SealedFolder, selected: true, dir: dir, present: present, err: err}
+			*c = joinChoice{WrappedFolder: c.WrappedFolder, selected: true, dir: dir, present: present, err: err}
 			d.show()
 		}
 	})
@@ -317,7 +317,7 @@ func (d *joinAllDialog) joinOne(ctx context.Context, c *joinChoice, choose admin
 		c.present = present
 		return errUnseenFiles
 	}
-	return d.screen.env.Folders.JoinSealed(ctx, d.recoveryFile, c.SealedFolder, c.dir, choose)
+	return d.screen.env.Folders.JoinWrapped(ctx, d.recoveryFile, c.WrappedFolder, c.dir, choose)
 }
 
 func describeMerge(p admin.FolderPreview) string {

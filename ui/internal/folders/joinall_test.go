@@ -20,7 +20,7 @@ import (
 // restoredFolders is the folders of a restored relay. It measures real directories.
 type restoredFolders struct {
 	*screentest.FakeFolders
-	sealed           []admin.SealedFolder
+	wrapped          []admin.WrappedFolder
 	coverage         admin.Coverage
 	listErr, joinErr error
 	joined           []string // directories
@@ -32,11 +32,11 @@ func (r *restoredFolders) Preview(_ context.Context, dir string) (admin.FolderPr
 	return admin.FolderPreview{Files: len(entries)}, nil
 }
 
-func (r *restoredFolders) SealedFolders(context.Context, string) ([]admin.SealedFolder, error) {
-	return r.sealed, r.listErr
+func (r *restoredFolders) WrappedFolders(context.Context, string) ([]admin.WrappedFolder, error) {
+	return r.wrapped, r.listErr
 }
 
-func (r *restoredFolders) JoinSealed(_ context.Context, _ string, _ admin.SealedFolder, dir string, _ admin.Chooser) error {
+func (r *restoredFolders) JoinWrapped(_ context.Context, _ string, _ admin.WrappedFolder, dir string, _ admin.Chooser) error {
 	if r.joinErr == nil {
 		r.joined = append(r.joined, filepath.Base(dir))
 	}
@@ -51,14 +51,14 @@ func (r *restoredFolders) UseRecoveryKey(_ context.Context, key string) (admin.C
 }
 
 // openRestored returns the screen of a computer that syncs the stream "here", and its home folder.
-func openRestored(t *testing.T, sealed ...string) (s *screentest.Fixture[*Screen], r *restoredFolders, home string) {
+func openRestored(t *testing.T, wrapped ...string) (s *screentest.Fixture[*Screen], r *restoredFolders, home string) {
 	home = t.TempDir()
 	t.Setenv("HOME", home)
 	t.Setenv("USERPROFILE", home)
 
 	r = &restoredFolders{FakeFolders: screentest.NewFakeFolders(admin.Folder{Dir: "/here", Stream: "here"})}
-	for _, name := range sealed {
-		r.sealed = append(r.sealed, admin.SealedFolder{RelayFolder: admin.RelayFolder{Name: name, Stream: name, Size: 3e6}, Creator: "desktop"})
+	for _, name := range wrapped {
+		r.wrapped = append(r.wrapped, admin.WrappedFolder{RelayFolder: admin.RelayFolder{Name: name, Stream: name, Size: 3e6}, Creator: "desktop"})
 	}
 	h := screentest.New(t)
 	h.Env.Folders = r
@@ -109,7 +109,7 @@ func TestJoinRestored(t *testing.T) {
 	}
 }
 
-func TestJoinRestoredWithoutSealedFolders(t *testing.T) {
+func TestJoinRestoredWithoutWrappedFolders(t *testing.T) {
 	s, r, _ := openRestored(t, "here")
 	s.View.JoinRestored("key.txt", backupFolders("here"))
 	s.Drain()
@@ -133,7 +133,7 @@ func TestJoinRestoredWithoutSealedFolders(t *testing.T) {
 	uitest.WantText(t, s.Dialog(), "The file is gone.", "Folders screen", "Try again")
 }
 
-// An old recovery file may have leaked, and the user may have declined to seal a folder.
+// An old recovery file may have leaked, and the user may have declined to wrap a folder.
 func TestUseRecoveryFile(t *testing.T) {
 	s, r, home := openRestored(t)
 	file, err := recovery.Generate()

@@ -32,7 +32,7 @@ func (c *Sync) openFirst(ctx context.Context, s *session, out io.Writer) (*folde
 	}
 
 	if s.recoveryFile != nil {
-		return c.joinSealed(ctx, s, out)
+		return c.joinWrapped(ctx, s, out)
 	}
 
 	s.Confirm = func(p foldersync.Preview) error { return c.confirmJoin(ctx, s, p, out) }

@@ -41,7 +41,7 @@ type session struct {
 
 	recoveryFile   *recovery.File // from --recovery-file
 	filePassphrase string         // from --passphrase-file
-	unsealed       bool           // Key came from the recovery file, and is not stored yet
+	unwrapped      bool           // Key came from the recovery file, and is not stored yet
 	printer        *printer
 	unattended     bool // nothing is asked
 	moving         bool // no weekly clean-up starts during a move
@@ -88,8 +88,8 @@ func (s *session) nameRelay(w io.Writer) {
 
 // save remembers the relay and the stream's key, so that later runs need no flags.
 func (s *session) save(ctx context.Context, key []byte) (err error) {
-	if s.unsealed || !bytes.Equal(key, s.Key) {
-		s.unsealed = false
+	if s.unwrapped || !bytes.Equal(key, s.Key) {
+		s.unwrapped = false
 		s.Key, err = key, folderkey.Save(ctx, s.state, key)
 	}
 	return errors.Join(err, appstate.WriteJSON(s.state, localrelay.RelayFile, s.chosen))

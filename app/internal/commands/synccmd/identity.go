@@ -25,20 +25,20 @@ func readRecoveryFile(path string) (file *recovery.File, err error) {
 	return file, err
 }
 
-// findSealed returns the folder that the recovery file opens in a stream, or after its moves.
+// findWrapped returns the folder that the recovery file opens in a stream, or after its moves.
 // If byName is set, the stream may also be that of a folder's name.
-func (s *session) findSealed(ctx context.Context, stream string, byName bool) (foldersync.SealedFolder, error) {
+func (s *session) findWrapped(ctx context.Context, stream string, byName bool) (foldersync.WrappedFolder, error) {
 	relay, err := s.Relay()
 	if err != nil {
-		return foldersync.SealedFolder{}, err
+		return foldersync.WrappedFolder{}, err
 	}
 
-	sealed, err := foldersync.FindSealed(ctx, relay, s.recoveryFile.Identities, stream)
+	wrapped, err := foldersync.FindWrapped(ctx, relay, s.recoveryFile.Identities, stream)
 	if !errors.Is(err, foldersync.ErrNotCovered) {
-		return sealed, err
+		return wrapped, err
 	}
 
-	list, _ := foldersync.SealedFolders(ctx, relay, s.recoveryFile.Identities) // it only improves the error
+	list, _ := foldersync.WrappedFolders(ctx, relay, s.recoveryFile.Identities) // it only improves the error
 	var streams []string
 	for _, f := range list {
 		if byName && foldersync.StreamName(f.Name) == stream {
@@ -51,40 +51,40 @@ func (s *session) findSealed(ctx context.Context, stream string, byName bool) (f
 	if len(streams) > 0 {
 		hint = "use --stream with one of: " + formatNames(streams) + `. For another folder, run "hearth recovery add FILE" on a computer that syncs it`
 	}
-	return sealed, terminal.WithHint(err, hint)
+	return wrapped, terminal.WithHint(err, hint)
 }
 
-// joinSealed joins a folder with the recovery file. It never creates a stream.
-func (c *Sync) joinSealed(ctx context.Context, s *session, out io.Writer) (*foldersync.Folder, error) {
+// joinWrapped joins a folder with the recovery file. It never creates a stream.
+func (c *Sync) joinWrapped(ctx context.Context, s *session, out io.Writer) (*foldersync.Folder, error) {
 	if err := durable.MakeFolder(s.state); err != nil { // finding the local relay records it there
 		return nil, err
 	}
 
-	sealed, err := s.findSealed(ctx, s.Stream, c.Stream == "")
+	wrapped, err := s.findWrapped(ctx, s.Stream, c.Stream == "")
 	if err != nil {
 		return nil, err
 	}
-	if sealed.MovedTo != "" {
-		return nil, terminal.WithHint(fmt.Errorf("the folder has moved to the stream %q, which the recovery file does not open", sealed.MovedTo),
-			"join it with --stream "+sealed.MovedTo+", and the newer recovery file or the new passphrase")
+	if wrapped.MovedTo != "" {
+		return nil, terminal.WithHint(fmt.Errorf("the folder has moved to the stream %q, which the recovery file does not open", wrapped.MovedTo),
+			"join it with --stream "+wrapped.MovedTo+", and the newer recovery file or the new passphrase")
 	}
 
 	options := s.Options
-	options.Sealed = &sealed
-	options.Stream = sealed.Stream
+	options.Wrapped = &wrapped
+	options.Stream = wrapped.Stream
 	options.Confirm = func(p foldersync.Preview) error {
 		if err := c.describeJoin(s, p, out); err != nil {
 			return err
 		}
-		return c.confirmCreator(ctx, sealed, out)
+		return c.confirmCreator(ctx, wrapped, out)
 	}
 
-	s.Stream = sealed.Stream
+	s.Stream = wrapped.Stream
 	return foldersync.Open(ctx, options)
 }
 
 // coverLaterFolders chooses the recovery file on this computer, as a restore in the window does, if
-// the relay's backups use it. It never seals a folder that the file does not already open.
+// the relay's backups use it. It never wraps a folder that the file does not already open.
 func (s *session) coverLaterFolders(ctx context.Context, out io.Writer) {
 	c, err := localrelay.Coverage(ctx, s.Data)
 	if err != nil || c.Chosen == c.Recipient || !c.AllCovered() || !s.recoveryFile.Has(c.Recipient) {
@@ -96,10 +96,10 @@ func (s *session) coverLaterFolders(ctx context.Context, out io.Writer) {
 	}
 }
 
-// confirmCreator guards against a forged folder: any writer can create one and seal its key.
-func (c *Sync) confirmCreator(ctx context.Context, sealed foldersync.SealedFolder, out io.Writer) error {
+// confirmCreator guards against a forged folder: any writer can create one and wrap its key.
+func (c *Sync) confirmCreator(ctx context.Context, wrapped foldersync.WrappedFolder, out io.Writer) error {
 	fmt.Fprintf(out, "Created by %s, %s. If that is not your folder, its creator can read what you put into it.\n",
-		terminal.Printable(cmp.Or(sealed.Creator, "an unknown computer")), terminal.FormatTime(sealed.Created))
+		terminal.Printable(cmp.Or(wrapped.Creator, "an unknown computer")), terminal.FormatTime(wrapped.Created))
 	if c.Yes {
 		return nil
 	}
@@ -116,18 +116,18 @@ func (c *Sync) confirmCreator(ctx context.Context, sealed foldersync.SealedFolde
 	return err
 }
 
-// unsealKey supplies the key of a folder that this computer already syncs.
-func (s *session) unsealKey(ctx context.Context) error {
+// unwrapKey supplies the key of a folder that this computer already syncs.
+func (s *session) unwrapKey(ctx context.Context) error {
 	relay, err := s.Relay()
 	if err != nil {
 		return err
 	}
 
-	keys, err := foldersync.SealedKeys(ctx, relay, s.recoveryFile.Identities)
+	keys, err := foldersync.WrappedKeys(ctx, relay, s.recoveryFile.Identities)
 	for _, k := range keys {
 		if k.Stream == s.Stream {
 			s.Key = k.Key
-			s.unsealed = true
+			s.unwrapped = true
 			return nil
 		}
 	}

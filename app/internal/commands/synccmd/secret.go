@@ -32,7 +32,7 @@ func (s *session) askIfNeeded(ctx context.Context, known bool) (err error) {
 		terminal.PrintError(os.Stderr, err)
 	}
 	if s.recoveryFile != nil {
-		return s.unsealKey(ctx)
+		return s.unwrapKey(ctx)
 	}
 	s.Passphrase, err = s.askPassphrase(ctx, "Passphrase: ")
 	return err

@@ -52,8 +52,8 @@ func (m *Manager) Join(ctx context.Context, r admin.FolderRequest, choose admin.
 	return m.add(ctx, r, nil, choose)
 }
 
-// add takes the key from sealed, unless that is nil. choose may be nil.
-func (m *Manager) add(ctx context.Context, r admin.FolderRequest, sealed *foldersync.SealedFolder, choose admin.Chooser) (err error) {
+// add takes the key from wrapped, unless that is nil. choose may be nil.
+func (m *Manager) add(ctx context.Context, r admin.FolderRequest, wrapped *foldersync.WrappedFolder, choose admin.Chooser) (err error) {
 	m.editing.Lock()
 	defer m.editing.Unlock()
 	dir, err := m.checkLocation(r.Dir)
@@ -85,7 +85,7 @@ func (m *Manager) add(ctx context.Context, r admin.FolderRequest, sealed *folder
 	if dirErr != nil && !errors.Is(dirErr, fs.ErrExist) {
 		return dirErr
 	}
-	if err = f.setUp(m.limited(ctx), r, sealed, choose); err == nil {
+	if err = f.setUp(m.limited(ctx), r, wrapped, choose); err == nil {
 		err = m.save(folders)
 	}
 	if err == nil {
@@ -141,7 +141,7 @@ func (m *Manager) chooseStream(dir string, streams []client.BlobStream) (stream,
 }
 
 // setUp creates or joins the stream, or continues after "hearth sync" or a move, and saves the key.
-func (f *folder) setUp(ctx context.Context, r admin.FolderRequest, sealed *foldersync.SealedFolder, choose admin.Chooser) error {
+func (f *folder) setUp(ctx context.Context, r admin.FolderRequest, wrapped *foldersync.WrappedFolder, choose admin.Chooser) error {
 	o := f.options
 	o.Stream = f.stream()
 	o.Passphrase, o.Create = r.Passphrase, !r.Join
@@ -149,9 +149,9 @@ func (f *folder) setUp(ctx context.Context, r admin.FolderRequest, sealed *folde
 	if err != nil {
 		return err
 	}
-	if sealed != nil {
-		o.Sealed = sealed
-		o.Confirm = func(foldersync.Preview) error { return nil } // JoinSealed has compared what the user saw
+	if wrapped != nil {
+		o.Wrapped = wrapped
+		o.Confirm = func(foldersync.Preview) error { return nil } // JoinWrapped has compared what the user saw
 	} else if strings.TrimSpace(r.Passphrase) == "" {
 		if known {
 			o.Key, _ = folderkey.Load(ctx, f.state) // the passphrase recovers it

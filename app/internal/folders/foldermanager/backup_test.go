@@ -221,7 +221,7 @@ func TestBackupStaysDueAfterRestart(t *testing.T) {
 	}
 }
 
-func TestMoveSealsTheKeyBeforeItsBackup(t *testing.T) {
+func TestMoveWrapsTheKeyBeforeItsBackup(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
 	identity, err := age.GenerateX25519Identity()
@@ -232,7 +232,7 @@ func TestMoveSealsTheKeyBeforeItsBackup(t *testing.T) {
 	_, err = f.UseRecoveryKey(t.Context(), key)
 	check(t, err)
 
-	check(t, f.Pause(f.dir)) // so that no sync seals it
+	check(t, f.Pause(f.dir)) // so that no sync wraps it
 	f.moveTo("", "battery staple")
 	if p, err := f.server.Protection(t.Context(), admin.ProtectionQuery{}); err != nil || len(p.Uncovered) > 0 {
 		t.Errorf("protection = %+v, %v", p, err)

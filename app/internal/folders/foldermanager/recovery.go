@@ -48,27 +48,27 @@ func (m *Manager) ReportRecoveryFileLost(ctx context.Context) error {
 	return foldersync.ReportRecoveryFileLost(ctx, m.data, relay)
 }
 
-// SealedFolders implements [admin.Folders].
-func (m *Manager) SealedFolders(ctx context.Context, recoveryFile string) (list []admin.SealedFolder, err error) {
+// WrappedFolders implements [admin.Folders].
+func (m *Manager) WrappedFolders(ctx context.Context, recoveryFile string) (list []admin.WrappedFolder, err error) {
 	relay, identities, err := m.openRecoveryFile(recoveryFile)
 	if err != nil {
 		return nil, err
 	}
 
-	sealed, err := foldersync.SealedFolders(ctx, relay, identities)
+	wrapped, err := foldersync.WrappedFolders(ctx, relay, identities)
 	here := m.List()
-	for _, s := range sealed {
+	for _, s := range wrapped {
 		syncs := func(f admin.Folder) bool { return f.Stream == s.Stream && f.State != admin.FolderOtherRelay }
 		if i := slices.IndexFunc(here, syncs); i >= 0 {
 			s.Dir = here[i].Dir
 		}
-		list = append(list, s.SealedFolder)
+		list = append(list, s.WrappedFolder)
 	}
 	return list, err
 }
 
-// JoinSealed implements [admin.Folders].
-func (m *Manager) JoinSealed(ctx context.Context, recoveryFile string, shown admin.SealedFolder, dir string, choose admin.Chooser) error {
+// JoinWrapped implements [admin.Folders].
+func (m *Manager) JoinWrapped(ctx context.Context, recoveryFile string, shown admin.WrappedFolder, dir string, choose admin.Chooser) error {
 	if _, err := m.find(foldersync.Resolve(dir)); err == nil {
 		return fmt.Errorf("%s is already synced. If it asks for a passphrase, remove it here, which keeps its files, and join it again", dir)
 	}
@@ -78,7 +78,7 @@ func (m *Manager) JoinSealed(ctx context.Context, recoveryFile string, shown adm
 		return err
 	}
 
-	s, err := foldersync.FindSealed(ctx, relay, identities, shown.Stream)
+	s, err := foldersync.FindWrapped(ctx, relay, identities, shown.Stream)
 	switch {
 	case err != nil:
 		return reword(err)

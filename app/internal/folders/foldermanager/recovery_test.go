@@ -36,7 +36,7 @@ func TestJoinWithRecoveryFile(t *testing.T) {
 	check(t, f.Pause(f.dir))
 	path := f.protect()
 
-	// A later folder is sealed by its sync, and cannot take the reserved name.
+	// A later folder is wrapped by its sync, and cannot take the reserved name.
 	later := filepath.Join(t.TempDir(), admin.RecoveryStream)
 	check(t, f.Add(t.Context(), admin.FolderRequest{Dir: later, Passphrase: passphrase}))
 	apptest.Eventually(t, "the later folder is synced", func() bool { return f.List()[1].State == admin.FolderUpToDate })
@@ -47,24 +47,24 @@ func TestJoinWithRecoveryFile(t *testing.T) {
 		t.Errorf("a wrong passphrase: %v", err)
 	}
 
-	list, err := other.SealedFolders(t.Context(), path)
+	list, err := other.WrappedFolders(t.Context(), path)
 	if err != nil || len(list) != 2 || list[0].Stream != "notes" || list[0].Creator == "" || list[1].Stream != admin.RecoveryStream+"-2" {
 		t.Fatalf("folders = %+v, %v", list, err)
 	}
 
 	unseen := list[0]
 	unseen.Creator = "someone else"
-	if err := other.JoinSealed(t.Context(), path, unseen, other.dir, nil); err == nil || len(other.List()) > 0 {
+	if err := other.JoinWrapped(t.Context(), path, unseen, other.dir, nil); err == nil || len(other.List()) > 0 {
 		t.Fatalf("a folder that was not shown: %v", err)
 	}
 
-	check(t, other.JoinSealed(t.Context(), path, list[0], other.dir, nil))
+	check(t, other.JoinWrapped(t.Context(), path, list[0], other.dir, nil))
 	other.restart()
 	other.waitFor(admin.FolderUpToDate)
 	if text, err := os.ReadFile(filepath.Join(other.dir, "todo.md")); string(text) != "one" {
 		t.Errorf("got %q, %v", text, err)
 	}
-	if list, err := other.SealedFolders(t.Context(), path); err != nil || list[0].Dir != other.dir || list[1].Dir != "" {
+	if list, err := other.WrappedFolders(t.Context(), path); err != nil || list[0].Dir != other.dir || list[1].Dir != "" {
 		t.Errorf("after the join: %+v, %v", list, err)
 	}
 }
@@ -82,11 +82,11 @@ func TestMoveAfterLosingTheRecoveryFile(t *testing.T) {
 	}
 
 	other := f.another()
-	list, err := other.SealedFolders(t.Context(), path)
+	list, err := other.WrappedFolders(t.Context(), path)
 	if err != nil || len(list) != 1 || list[0].MovedTo != "notes--2" {
 		t.Fatalf("folders = %+v, %v", list, err)
 	}
-	if err := other.JoinSealed(t.Context(), path, list[0], other.dir, nil); err == nil || !strings.Contains(err.Error(), "has moved") {
+	if err := other.JoinWrapped(t.Context(), path, list[0], other.dir, nil); err == nil || !strings.Contains(err.Error(), "has moved") {
 		t.Errorf("joining the ended stream: %v", err)
 	}
 }

@@ -31,9 +31,9 @@ type cover struct {
 
 func coveredBy(e recovery.Entry) cover { return cover{e.Recipient, e.Stream, e.Identity} }
 
-// ChooseRecoveryKey makes a public key the choice of the computer of a data folder, and seals the
+// ChooseRecoveryKey makes a public key the choice of the computer of a data folder, and wraps the
 // stored keys of all its folders to it, whatever the relay's recipient is. The key must come from
-// the user, never from the relay. A folder that cannot be sealed now causes no error: the result
+// the user, never from the relay. A folder that cannot be wrapped now causes no error: the result
 // says why, and its next sync tries again.
 func ChooseRecoveryKey(ctx context.Context, data string, finder RelayFinder, publicKey string) (admin.Coverage, error) {
 	publicKey, err := recovery.CleanPublicKey(publicKey)
@@ -52,7 +52,7 @@ func ChooseRecoveryKey(ctx context.Context, data string, finder RelayFinder, pub
 
 	failures := make(map[string]error)
 	for _, r := range folders {
-		failures[r.state] = sealStoredKey(ctx, data, finder, r, publicKey)
+		failures[r.state] = wrapStoredKey(ctx, data, finder, r, publicKey)
 	}
 	return coverage(ctx, data, finder, failures)
 }
@@ -65,7 +65,7 @@ func listSynced(data string) ([]Remembered, error) {
 	return list, err
 }
 
-func sealStoredKey(ctx context.Context, data string, finder RelayFinder, r Remembered, publicKey string) error {
+func wrapStoredKey(ctx context.Context, data string, finder RelayFinder, r Remembered, publicKey string) error {
 	relay, err := finder.ForFolder(r.state)
 	if err != nil {
 		return err
@@ -76,9 +76,9 @@ func sealStoredKey(ctx context.Context, data string, finder RelayFinder, r Remem
 		return err
 	}
 
-	ctx, cancel := context.WithTimeout(ctx, sealTimeout)
+	ctx, cancel := context.WithTimeout(ctx, wrapTimeout)
 	defer cancel()
-	return sealer{data: data, state: r.state, dir: r.Dir, stream: r.Stream, relay: relay}.seal(ctx, key, publicKey)
+	return keyWrapper{data: data, state: r.state, dir: r.Dir, stream: r.Stream, relay: relay}.wrap(ctx, key, publicKey)
 }
 
 // Coverage reports which folders of a data folder the recovery file covers. It reads no folder's
@@ -87,7 +87,7 @@ func Coverage(ctx context.Context, data string, finder RelayFinder) (admin.Cover
 	return coverage(ctx, data, finder, nil)
 }
 
-// coverage explains uncovered folders with the errors of attempts to seal them, by state directory.
+// coverage explains uncovered folders with the errors of attempts to wrap them, by state directory.
 func coverage(ctx context.Context, data string, finder RelayFinder, failures map[string]error) (admin.Coverage, error) {
 	folders, err := listSynced(data)
 	if err != nil {
@@ -143,7 +143,7 @@ func (s *coverageSurvey) ask(ctx context.Context, relay client.Relay) relayCover
 }
 
 func readCovers(ctx context.Context, relay client.Relay) (r relayCovers) {
-	ctx, cancel := context.WithTimeout(ctx, sealTimeout)
+	ctx, cancel := context.WithTimeout(ctx, wrapTimeout)
 	defer cancel()
 
 	if r.recipient, r.err = relayRecipient(ctx, relay); r.err != nil {
@@ -161,7 +161,7 @@ func readCovers(ctx context.Context, relay client.Relay) (r relayCovers) {
 	return r
 }
 
-// judge returns the coverage of a folder. failure is the error of an attempt to seal it, or nil.
+// judge returns the coverage of a folder. failure is the error of an attempt to wrap it, or nil.
 func (s *coverageSurvey) judge(ctx context.Context, r Remembered, failure error) (admin.CoverageState, string) {
 	relay, err := s.finder.ForFolder(r.state)
 	if err != nil {
@@ -179,7 +179,7 @@ func (s *coverageSurvey) judge(ctx context.Context, r Remembered, failure error)
 	}
 
 	target := cmp.Or(onRelay.recipient, s.chosen)
-	last := readSealState(r.state)
+	last := readWrapState(r.state)
 	switch {
 	case target == "":
 		return admin.CoverageNoKey, "there is no recovery file yet"

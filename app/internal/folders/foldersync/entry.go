@@ -63,7 +63,7 @@ func (e entry) ends(at client.Entry) bool { return e.MovedTo != "" && e.After ==
 // start marks the first entry of a stream of format 2.
 type start struct {
 	From []string `cbor:"1,keyasint,omitempty"` // the streams from which the folder has moved
-	Lost []hash   `cbor:"2,keyasint,omitempty"` // of the public keys to which the stream's key must not be sealed
+	Lost []hash   `cbor:"2,keyasint,omitempty"` // of the public keys to which the stream's key must not be wrapped
 }
 
 // announcement lists the pieces of a stored blob, in order.

@@ -50,7 +50,7 @@ type Folder struct {
 	ignore     ignoreRules
 	status     Status
 	mass       massWatch
-	sealing    sealSchedule
+	wrapping   wrapSchedule
 	disk       disk
 	progress   progress
 	windows    windowsNames
@@ -236,7 +236,7 @@ func (f *Folder) join(ctx context.Context) (err error) {
 	}
 	f.indexChecked = true
 
-	if err := f.adoptSealed(ctx); err != nil {
+	if err := f.adoptWrapped(ctx); err != nil {
 		return err
 	}
 
@@ -310,7 +310,7 @@ func (f *Folder) dial(ctx context.Context, relay client.Relay, s *start) (err er
 	}
 
 	f.relay = relay
-	f.sealing = sealSchedule{} // the relay may have been restored, or the folder has moved
+	f.wrapping = wrapSchedule{} // the relay may have been restored, or the folder has moved
 	f.client, err = client.Open(ctx, o)
 	return err
 }

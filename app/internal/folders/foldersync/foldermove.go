@@ -186,7 +186,7 @@ func continues(s *start, from []string) bool {
 }
 
 // adoptLost remembers the lost recovery files that the target of a move names. If this computer
-// makes the move, the target must name every lost file that it knows, or other computers would seal to them.
+// makes the move, the target must name every lost file that it knows, or other computers would wrap to them.
 func (f *Folder) adoptLost(name string, s *start, moving bool) error {
 	lost, err := addLost(f.options.Data, s.Lost)
 	if err != nil {

@@ -59,7 +59,7 @@ func (f *Folder) sync(ctx context.Context, dirty map[string]bool, watch func(dir
 		return err
 	}
 
-	f.sealIfDue(ctx) // before a first upload, which can take days
+	f.wrapIfDue(ctx) // before a first upload, which can take days
 
 	p := newPass(f, watch)
 	if err := p.run(ctx); err != nil {
@@ -75,7 +75,7 @@ func (f *Folder) sync(ctx context.Context, dirty map[string]bool, watch func(dir
 		f.queue.noteChange()
 	}
 
-	f.sealIfDue(ctx) // after a reset
+	f.wrapIfDue(ctx) // after a reset
 	f.announceIfDue(ctx)
 	f.reportRepeatedMove(ctx)
 	return p.finish()

@@ -122,4 +122,4 @@ func fieldName(expr ast.Expr) *ast.Ident {
 }
 
 // embeddable lists the plain values that a type may extend.
-var embeddable = []string{"record", "location", "CleanupEffect", "SealedFolder"}
+var embeddable = []string{"record", "location", "CleanupEffect", "WrappedFolder"}

@@ -39,9 +39,9 @@ type Options struct {
 	KDF        client.KDF // for a new stream
 	Format     int        // for a new stream: 1, 2, or 0 for the newest that the relay supports
 
-	// Sealed, if set, replaces Stream and the secrets. Unless Dir is empty, a join then needs a
+	// Wrapped, if set, replaces Stream and the secrets. Unless Dir is empty, a join then needs a
 	// Confirm that shows the folder's creator and date.
-	Sealed *SealedFolder
+	Wrapped *WrappedFolder
 
 	MaxFileSize int64 // larger files are skipped and reported; 0 means as last time
 
@@ -83,9 +83,9 @@ func (o Options) withDefaults() Options {
 	o.Dir = Resolve(o.Dir)
 	o.Passphrase = normalizePassphrase(o.Passphrase)
 	o.MaxFileSize = min(o.MaxFileSize, MaxFileSizeLimit)
-	if o.Sealed != nil {
-		o.Stream = o.Sealed.Stream
-		o.Key = o.Sealed.key.Key
+	if o.Wrapped != nil {
+		o.Stream = o.Wrapped.Stream
+		o.Key = o.Wrapped.key.Key
 		o.Passphrase = ""
 		o.Create = false
 	}

@@ -88,7 +88,7 @@ func addLost(data string, more []hash) ([]hash, error) {
 }
 
 // ReportRecoveryFileLost records that a stranger may have the relay's current recovery file, and the
-// one that was chosen on this computer. The computer never seals to them again. Its later moves
+// one that was chosen on this computer. The computer never wraps to them again. Its later moves
 // pass the report on to the folder's other computers, so call it before [Folder.Move].
 func ReportRecoveryFileLost(ctx context.Context, data string, relay client.Relay) error {
 	chosen, err := ChosenKey(data)

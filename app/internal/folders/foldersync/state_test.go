@@ -26,7 +26,7 @@ func TestDefaultStreamName(t *testing.T) {
 func TestDamagedOptionalStateStopsNoSync(t *testing.T) {
 	t.Parallel()
 	_, a, b := pair(t, nil)
-	for _, name := range []string{unannouncedFile, followedFile, sealedFile, rehashFile} {
+	for _, name := range []string{unannouncedFile, followedFile, wrappedFile, rehashFile} {
 		check(t, os.WriteFile(filepath.Join(a.state, name), nil, 0o600))
 	}
 

@@ -69,7 +69,7 @@ func EnsureBackup(ctx context.Context, o foldersync.Options, relayData string, e
 // BackUpMove makes the relay's backups due after folder has moved, and says in sentences whether it could.
 func BackUpMove(ctx context.Context, o foldersync.Options, relayData string, folder *foldersync.Folder) string {
 	const lack = "Backups from before the move have the folder only under its old passphrase. "
-	folder.Seal(ctx) // or the recovery file would not open the folder in this backup
+	folder.Wrap(ctx) // or the recovery file would not open the folder in this backup
 
 	b := openBackups(ctx, o, relayData, folder.Stream())
 	defer b.close()

@@ -22,15 +22,15 @@ import (
 )
 
 const (
-	sealedFile = "sealed.json" // in the state directory
+	wrappedFile = "sealed.json" // in the state directory
 
-	// A sync looks for its entry every sealInterval. It does so sooner after a veto or an outage,
+	// A sync looks for its entry every wrapInterval. It does so sooner after a veto or an outage,
 	// which cost the relay little and leave no refusal.
-	sealInterval = 24 * time.Hour
-	sealRetry    = 10 * time.Minute
+	wrapInterval = 24 * time.Hour
+	wrapRetry    = 10 * time.Minute
 
-	// sealTimeout limits how long a search for the entry can delay a pass.
-	sealTimeout = time.Minute
+	// wrapTimeout limits how long a search for the entry can delay a pass.
+	wrapTimeout = time.Minute
 )
 
 var (
@@ -41,9 +41,9 @@ var (
 		admin.RecoveryStream)
 )
 
-// sealState is what a computer remembers of its last attempt to seal a folder's key. Without the
+// wrapState is what a computer remembers of its last attempt to wrap a folder's key. Without the
 // secret key, only the hash distinguishes its own entry from a forged one.
-type sealState struct {
+type wrapState struct {
 	Entry   hash `json:"entry"`
 	Earlier int  `json:"earlier"` // the number of earlier keys in that entry
 
@@ -51,8 +51,8 @@ type sealState struct {
 	Failure   string `json:"failure,omitempty"`
 }
 
-func readSealState(state string) sealState {
-	return appstate.ReadOptional[sealState](state, sealedFile, nil) // a loss only repeats the entry
+func readWrapState(state string) wrapState {
+	return appstate.ReadOptional[wrapState](state, wrappedFile, nil) // a loss only repeats the entry
 }
 
 // relayRecipient returns the public key of the relay's backups, or "" if it names none.
@@ -90,37 +90,37 @@ func streamIdentity(ctx context.Context, relay client.Relay, stream string) (pro
 	return *head.ID, nil
 }
 
-// sealer seals the key of one folder. It needs no lock, so it works beside a sync.
-type sealer struct {
+// keyWrapper wraps the key of one folder. It needs no lock, so it works beside a sync.
+type keyWrapper struct {
 	data, state string
 	dir         string // "" if unknown
 	stream      string
 	relay       client.Relay
 }
 
-// seal appends the folder's entry for a public key, unless the relay has this computer's.
-func (s sealer) seal(ctx context.Context, key []byte, publicKey string) error {
+// wrap appends the folder's entry for a public key, unless the relay has this computer's.
+func (s keyWrapper) wrap(ctx context.Context, key []byte, publicKey string) error {
 	e, keys, err := s.describe(ctx, key, publicKey)
 	if err != nil {
 		return err
 	}
 
-	before := readSealState(s.state)
-	after := sealState{Entry: before.Entry, Earlier: before.Earlier}
+	before := readWrapState(s.state)
+	after := wrapState{Entry: before.Entry, Earlier: before.Earlier}
 	err = s.appendMissing(ctx, e, keys, &after)
 	if err != nil && !errors.Is(err, client.ErrUnavailable) && ctx.Err() == nil {
 		after.Recipient = publicKey
-		after.Failure = explainSealFailure(err)
+		after.Failure = explainWrapFailure(err)
 	}
 
 	if after == before {
 		return err
 	}
-	return errors.Join(err, appstate.WriteJSON(s.state, sealedFile, after))
+	return errors.Join(err, appstate.WriteJSON(s.state, wrappedFile, after))
 }
 
 // describe returns the two parts of the folder's entry. It tries key on the stream.
-func (s sealer) describe(ctx context.Context, key []byte, publicKey string) (e recovery.Entry, keys recovery.Keys, err error) {
+func (s keyWrapper) describe(ctx context.Context, key []byte, publicKey string) (e recovery.Entry, keys recovery.Keys, err error) {
 	e = recovery.Entry{Recipient: publicKey, Name: s.name(), Stream: s.stream}
 	if e.Identity, err = streamIdentity(ctx, s.relay, s.stream); err != nil {
 		return e, keys, err
@@ -157,7 +157,7 @@ func (s sealer) describe(ctx context.Context, key []byte, publicKey string) (e r
 	return e, recovery.Keys{Key: stream.Key(), Earlier: earlier}, nil
 }
 
-func (s sealer) name() string {
+func (s keyWrapper) name() string {
 	if s.dir == "" {
 		return s.stream
 	}
@@ -168,9 +168,9 @@ func openWithKey(ctx context.Context, relay client.Relay, stream string, key []b
 	return client.Open(ctx, Options{Key: key}.clientOptions(relay, stream, nil))
 }
 
-// appendMissing seals and appends e unless the relay has an equal entry with the hash in own,
+// appendMissing wraps and appends e unless the relay has an equal entry with the hash in own,
 // which it updates.
-func (s sealer) appendMissing(ctx context.Context, e recovery.Entry, keys recovery.Keys, own *sealState) error {
+func (s keyWrapper) appendMissing(ctx context.Context, e recovery.Entry, keys recovery.Keys, own *wrapState) error {
 	plain, err := client.OpenPlain(s.relay, admin.RecoveryStream)
 	if err != nil {
 		return err
@@ -198,14 +198,14 @@ func (s sealer) appendMissing(ctx context.Context, e recovery.Entry, keys recove
 		return errReadOnly
 	}
 
-	if e, err = e.Seal(keys); err != nil {
+	if e, err = e.Wrap(keys); err != nil {
 		return err
 	}
 	data := e.Encode()
 
 	// The hash is saved first, or a full disk would add an entry with each attempt.
-	*own = sealState{Entry: sha256.Sum256(data), Earlier: len(keys.Earlier)}
-	if err := appstate.WriteJSON(s.state, sealedFile, own); err != nil {
+	*own = wrapState{Entry: sha256.Sum256(data), Earlier: len(keys.Earlier)}
+	if err := appstate.WriteJSON(s.state, wrappedFile, own); err != nil {
 		return err
 	}
 	return plain.Append(ctx, data)
@@ -213,7 +213,7 @@ func (s sealer) appendMissing(ctx context.Context, e recovery.Entry, keys recove
 
 // announce appends an entry without a key, unless one names the folder. It waits until the relay
 // has a recovery file.
-func (s sealer) announce(ctx context.Context) error {
+func (s keyWrapper) announce(ctx context.Context) error {
 	plain, err := client.OpenPlain(s.relay, admin.RecoveryStream)
 	if err != nil {
 		return err
@@ -274,8 +274,8 @@ func scanEntries(ctx context.Context, plain *client.Plain, visit func(recovery.E
 	return nil
 }
 
-// explainSealFailure says why the relay has not taken an entry.
-func explainSealFailure(err error) string {
+// explainWrapFailure says why the relay has not taken an entry.
+func explainWrapFailure(err error) string {
 	switch {
 	case errors.Is(err, client.ErrWrongKind):
 		return errUnusable.Error()

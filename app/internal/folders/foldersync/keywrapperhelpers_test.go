@@ -81,7 +81,7 @@ func (c *computer) wantCoverage(state admin.CoverageState, reason string) {
 // syncNextDay makes the daily search for the entry due, and syncs.
 func (c *computer) syncNextDay() {
 	c.t.Helper()
-	c.sealing.next = c.sealing.next.Add(-sealInterval)
+	c.wrapping.next = c.wrapping.next.Add(-wrapInterval)
 	syncAll(c)
 }
 
@@ -108,15 +108,15 @@ func (c *computer) entryOf(file recoveryFile) recovery.Entry {
 }
 
 func (c *computer) appendEntry(e recovery.Entry, key []byte) {
-	e, err := e.Seal(recovery.Keys{Key: key})
+	e, err := e.Wrap(recovery.Keys{Key: key})
 	check(c.t, err)
 	check(c.t, c.recoveryStream().Append(c.t.Context(), e.Encode()))
 }
 
-// wantSealed checks the folders that a file opens. One that has ended is written as "old>new".
-func (c *computer) wantSealed(file recoveryFile, want ...string) []SealedFolder {
+// wantWrapped checks the folders that a file opens. One that has ended is written as "old>new".
+func (c *computer) wantWrapped(file recoveryFile, want ...string) []WrappedFolder {
 	c.t.Helper()
-	list, err := SealedFolders(c.t.Context(), c.address(), file.identities)
+	list, err := WrappedFolders(c.t.Context(), c.address(), file.identities)
 	check(c.t, err)
 
 	var got []string
@@ -130,14 +130,14 @@ func (c *computer) wantSealed(file recoveryFile, want ...string) []SealedFolder 
 }
 
 // newcomer returns a computer that has no secret and has not opened its folder.
-func (c *computer) newcomer(s SealedFolder) *computer {
-	other := &computer{t: c.t, o: Options{Dir: c.t.TempDir(), Data: c.t.TempDir(), Relay: c.o.Relay, Sealed: &s}}
+func (c *computer) newcomer(s WrappedFolder) *computer {
+	other := &computer{t: c.t, o: Options{Dir: c.t.TempDir(), Data: c.t.TempDir(), Relay: c.o.Relay, Wrapped: &s}}
 	other.o.Computer = func() string { return "new" }
 	c.t.Cleanup(other.close)
 	return other
 }
 
-func (c *computer) joinSealed(s SealedFolder) *computer {
+func (c *computer) joinWrapped(s WrappedFolder) *computer {
 	c.t.Helper()
 	other := c.newcomer(s)
 	other.reopen()

@@ -38,13 +38,13 @@ func TestRecoveryFileReplacesThePassphrase(t *testing.T) {
 		}
 		b.wantCoverage(admin.Covered, "")
 
-		a.wantSealed(newRecoveryFile(t))
-		s := a.wantSealed(file, "notes")[0]
+		a.wantWrapped(newRecoveryFile(t))
+		s := a.wantWrapped(file, "notes")[0]
 		if s.Name != filepath.Base(a.o.Dir) || s.Creator != "a" || s.Created.IsZero() || s.Size == 0 {
-			t.Errorf("folder = %+v", s.SealedFolder)
+			t.Errorf("folder = %+v", s.WrappedFolder)
 		}
 
-		c := a.joinSealed(s)
+		c := a.joinWrapped(s)
 		wantFiles(files{"edited": "1"}, c)
 		c.wantCopy(admin.Rewind{Path: "edited", Version: 1}, files{"edited": "0"})
 		c.wantCopy(admin.Rewind{Path: "deleted", Version: 1}, files{"deleted": "x"})
@@ -81,7 +81,7 @@ func TestRelayNamesUncoveredFolder(t *testing.T) {
 		uncovered(1)
 		a.wantEntries(uint64(2 - w.format))
 		a.wantCoverage(admin.CoverageUnchosen, "choose")
-		a.wantSealed(file)
+		a.wantWrapped(file)
 
 		a.choose(file)
 		uncovered(0)
@@ -107,13 +107,13 @@ func TestChangedRecipientGetsNoKey(t *testing.T) {
 	a.move(w, "moved")
 	syncAll(a)
 	a.wantEntries(1)
-	a.wantSealed(thief)
-	a.wantSealed(file, "notes>moved")
+	a.wantWrapped(thief)
+	a.wantWrapped(file, "notes>moved")
 
 	w.setRecipient(file)
-	a.sealing.next = a.sealing.next.Add(-sealRetry)
+	a.wrapping.next = a.wrapping.next.Add(-wrapRetry)
 	syncAll(a)
-	a.wantSealed(file, "moved")
+	a.wantWrapped(file, "moved")
 }
 
 func TestChoiceNeedsNoRecipient(t *testing.T) {
@@ -128,7 +128,7 @@ func TestChoiceNeedsNoRecipient(t *testing.T) {
 	syncAll(a)
 	a.wantCoverage(admin.CoverageUnchosen, "again")
 	a.choose(file)
-	a.wantSealed(file, "moved")
+	a.wantWrapped(file, "moved")
 
 	_, err := ChooseRecoveryKey(t.Context(), a.o.Data, a, "age1typo")
 	if chosen, _ := ChosenKey(a.o.Data); err == nil || chosen != file.publicKey {
@@ -136,7 +136,7 @@ func TestChoiceNeedsNoRecipient(t *testing.T) {
 	}
 }
 
-func TestSyncSealsWhatTheChoiceCouldNot(t *testing.T) {
+func TestSyncWrapsWhatTheChoiceCouldNot(t *testing.T) {
 	t.Parallel()
 	w, a, b := pair(t, files{"a": "1"})
 	file := w.protect()
@@ -157,7 +157,7 @@ func TestSyncSealsWhatTheChoiceCouldNot(t *testing.T) {
 
 	syncAll(a, b)
 	a.wantEntries(2)
-	a.wantSealed(file, "notes")
+	a.wantWrapped(file, "notes")
 }
 
 func TestEntryReturnsAfterDataLoss(t *testing.T) {
@@ -170,7 +170,7 @@ func TestEntryReturnsAfterDataLoss(t *testing.T) {
 		w.restore(older) // the folder's stream is whole, so the sync notices nothing
 		a.wantCoverage(admin.CoveragePending, "")
 		a.syncNextDay()
-		a.wantSealed(file, "notes")
+		a.wantWrapped(file, "notes")
 
 		// The old entry does not cover the recreated stream.
 		stale := a.entryOf(file)
@@ -178,7 +178,7 @@ func TestEntryReturnsAfterDataLoss(t *testing.T) {
 		a.appendEntry(stale, a.Key())
 		syncAll(a)
 		a.wantEntries(2)
-		wantFiles(files{"a": "1"}, a.joinSealed(a.wantSealed(file, "notes")[0]))
+		wantFiles(files{"a": "1"}, a.joinWrapped(a.wantWrapped(file, "notes")[0]))
 	})
 }
 
@@ -188,7 +188,7 @@ func TestForgedEntriesDoNotReplaceTheRealOne(t *testing.T) {
 	file := w.protect()
 
 	junk := a.entryOf(file)
-	junk.Sealed = []byte("junk")
+	junk.Wrapped = []byte("junk")
 	check(t, a.recoveryStream().Append(t.Context(), junk.Encode()))
 	check(t, a.recoveryStream().Append(t.Context(), []byte("hearth-recovery\x01\xff")))
 	a.appendEntry(a.entryOf(file), bytes.Repeat([]byte{1}, 32))
@@ -197,10 +197,10 @@ func TestForgedEntriesDoNotReplaceTheRealOne(t *testing.T) {
 	a.appendEntry(recovery.Entry{Recipient: file.publicKey, Name: "x", Stream: "../x"}, a.Key())
 	a.appendEntry(recovery.Entry{Recipient: file.publicKey, Name: "x", Stream: "notes"}, a.Key()) // another identity
 	a.post("/v1/streams/"+admin.RecoveryStream+"/entries", protocol.MediaType, protocol.Batch{Epoch: math.MaxUint32, Entries: protocol.NewEntries([]byte("x"))}.Append(nil))
-	a.wantSealed(file)
+	a.wantWrapped(file)
 
 	a.choose(file)
-	wantFiles(files{"a": "1"}, a.joinSealed(a.wantSealed(file, "notes")[0]))
+	wantFiles(files{"a": "1"}, a.joinWrapped(a.wantWrapped(file, "notes")[0]))
 }
 
 func TestForgedFolderGetsNoFile(t *testing.T) {
@@ -223,12 +223,12 @@ func TestForgedFolderGetsNoFile(t *testing.T) {
 	forged.From = []string{"notes"}
 	stranger.appendEntry(forged, stranger.Key())
 
-	list := a.wantSealed(file, "notes", "notes--2")
+	list := a.wantWrapped(file, "notes", "notes--2")
 	if s := list[1]; s.Creator != "guest" || s.Name == list[0].Name || s.Created.Before(list[0].Created) {
-		t.Errorf("the forged folder is %+v, and the real one %+v", s.SealedFolder, list[0].SealedFolder)
+		t.Errorf("the forged folder is %+v, and the real one %+v", s.WrappedFolder, list[0].WrappedFolder)
 	}
-	if s, err := FindSealed(t.Context(), a.address(), file.identities, "notes"); err != nil || s.Stream != "notes" {
-		t.Errorf("FindSealed = %+v, %v", s.SealedFolder, err)
+	if s, err := FindWrapped(t.Context(), a.address(), file.identities, "notes"); err != nil || s.Stream != "notes" {
+		t.Errorf("FindWrapped = %+v, %v", s.WrappedFolder, err)
 	}
 
 	victim := a.newcomer(list[1])
@@ -298,9 +298,9 @@ func TestUnusableRecoveryStreamNeverStopsSyncing(t *testing.T) {
 			wantFiles(files{"a": "2"}, a)
 			a.wantCoverage(admin.CoverageRefused, test.reason)
 			a.wantEntries(before.Head)
-			a.wantSealed(file)
+			a.wantWrapped(file)
 
-			if wait := time.Until(a.sealing.next); wait <= sealRetry {
+			if wait := time.Until(a.wrapping.next); wait <= wrapRetry {
 				t.Errorf("the next attempt is in %v", wait)
 			}
 		})
@@ -322,14 +322,14 @@ func TestRecoveryFileFollowsMoves(t *testing.T) {
 		syncAll(a)
 		a.wantCoverage(admin.Covered, "")
 
-		s, err := FindSealed(t.Context(), a.address(), file.identities, "notes")
+		s, err := FindWrapped(t.Context(), a.address(), file.identities, "notes")
 		check(t, err)
-		if listed := a.wantSealed(file, "third")[0]; s.SealedFolder != listed.SealedFolder || s.Name != filepath.Base(a.o.Dir) {
-			t.Errorf("found %+v, and listed %+v", s.SealedFolder, listed.SealedFolder)
+		if listed := a.wantWrapped(file, "third")[0]; s.WrappedFolder != listed.WrappedFolder || s.Name != filepath.Base(a.o.Dir) {
+			t.Errorf("found %+v, and listed %+v", s.WrappedFolder, listed.WrappedFolder)
 		}
-		a.joinSealed(s).wantCopy(admin.Rewind{Path: "deleted", Version: 1}, files{"deleted": "x"})
+		a.joinWrapped(s).wantCopy(admin.Rewind{Path: "deleted", Version: 1}, files{"deleted": "x"})
 
-		_, err = FindSealed(t.Context(), a.address(), file.identities, "other")
+		_, err = FindWrapped(t.Context(), a.address(), file.identities, "other")
 		wantError(t, err, ErrNotCovered)
 	})
 }
@@ -346,7 +346,7 @@ func TestEntryCarriesKeysThatOnlyTheComputerHas(t *testing.T) {
 	syncAll(b)
 
 	file := w.protect(b)
-	b.joinSealed(b.wantSealed(file, "moved")[0]).wantCopy(admin.Rewind{Path: "deleted", Version: 1}, files{"deleted": "x"})
+	b.joinWrapped(b.wantWrapped(file, "moved")[0]).wantCopy(admin.Rewind{Path: "deleted", Version: 1}, files{"deleted": "x"})
 }
 
 func TestLostRecoveryFileGetsNoNewKey(t *testing.T) {
@@ -371,7 +371,7 @@ func TestLostRecoveryFileGetsNoNewKey(t *testing.T) {
 	if got := c.choose(lost); got.State != admin.CoverageLost {
 		t.Errorf("on a computer that joins later: %+v", got)
 	}
-	a.wantSealed(lost, "notes>moved")
+	a.wantWrapped(lost, "notes>moved")
 
 	// A stream that is recreated keeps the report.
 	w.restore(t.TempDir())
@@ -379,7 +379,7 @@ func TestLostRecoveryFileGetsNoNewKey(t *testing.T) {
 	w.computer("d").choose(lost)
 	a.wantEntries(0)
 
-	a.wantSealed(w.protect(b), "moved")
+	a.wantWrapped(w.protect(b), "moved")
 }
 
 func TestFolderCannotTakeTheRecoveryStream(t *testing.T) {

@@ -24,8 +24,8 @@ import (
 // ErrNotCovered means that the recovery file does not open a folder.
 var ErrNotCovered = errors.New("the recovery file does not open this folder")
 
-// SealedKey is the key of a stream, from an entry that a recovery file opens.
-type SealedKey struct {
+// WrappedKey is the key of a stream, from an entry that a recovery file opens.
+type WrappedKey struct {
 	Name     string // the folder's; usable as a directory's name, and unique in its list
 	Stream   string
 	Identity protocol.Identity
@@ -35,14 +35,14 @@ type SealedKey struct {
 	earlier streamKeys // from the entries and the stream's start entry
 }
 
-// SealedKeys returns the keys that the identities open and that fit their streams, in the order of
+// WrappedKeys returns the keys that the identities open and that fit their streams, in the order of
 // their first entries. It includes streams that a move has ended, and reads no folder's log. With
 // an error, it also returns the keys that it has found.
-func SealedKeys(ctx context.Context, relay client.Relay, identities []age.Identity) ([]SealedKey, error) {
-	list, err := readSealedKeys(ctx, relay, identities)
+func WrappedKeys(ctx context.Context, relay client.Relay, identities []age.Identity) ([]WrappedKey, error) {
+	list, err := readWrappedKeys(ctx, relay, identities)
 
 	// A folder keeps its name in a move, and a later one cannot take it.
-	owners := make(map[string]SealedKey)
+	owners := make(map[string]WrappedKey)
 	for i, k := range list {
 		name := DirName(k.Name)
 		for {
@@ -60,11 +60,11 @@ func SealedKeys(ctx context.Context, relay client.Relay, identities []age.Identi
 }
 
 // knows reports whether the author of k had the key of an earlier stream, unlike a stranger.
-func (k SealedKey) knows(earlier SealedKey) bool {
+func (k WrappedKey) knows(earlier WrappedKey) bool {
 	return bytes.Equal(k.earlier[earlier.Stream], earlier.Key)
 }
 
-func readSealedKeys(ctx context.Context, relay client.Relay, identities []age.Identity) (list []SealedKey, failure error) {
+func readWrappedKeys(ctx context.Context, relay client.Relay, identities []age.Identity) (list []WrappedKey, failure error) {
 	plain, err := client.OpenPlain(relay, admin.RecoveryStream)
 	if err != nil {
 		return nil, err
@@ -96,7 +96,7 @@ func readSealedKeys(ctx context.Context, relay client.Relay, identities []age.Id
 		}
 		maps.Copy(k.earlier, inherited)
 
-		if i := slices.IndexFunc(list, func(other SealedKey) bool { return other.Stream == k.Stream }); i >= 0 {
+		if i := slices.IndexFunc(list, func(other WrappedKey) bool { return other.Stream == k.Stream }); i >= 0 {
 			maps.Copy(k.earlier, list[i].earlier)
 			list[i].earlier = k.earlier
 		} else {
@@ -106,7 +106,7 @@ func readSealedKeys(ctx context.Context, relay client.Relay, identities []age.Id
 	return list, failure
 }
 
-func openEntry(data []byte, identities []age.Identity) (k SealedKey, opens bool) {
+func openEntry(data []byte, identities []age.Identity) (k WrappedKey, opens bool) {
 	e, err := recovery.Decode(data)
 	if err != nil {
 		return k, false
@@ -120,14 +120,14 @@ func openEntry(data []byte, identities []age.Identity) (k SealedKey, opens bool)
 		return k, false
 	}
 
-	k = SealedKey{Name: e.Name, Stream: e.Stream, Identity: e.Identity, From: e.From, Key: keys.Key, earlier: make(streamKeys)}
+	k = WrappedKey{Name: e.Name, Stream: e.Stream, Identity: e.Identity, From: e.From, Key: keys.Key, earlier: make(streamKeys)}
 	maps.Copy(k.earlier, keys.Earlier)
 	return k, true
 }
 
 // try checks that the key opens its stream, and that this holds a folder. It returns the earlier
 // keys in the start entry.
-func (k SealedKey) try(ctx context.Context, relay client.Relay) (streamKeys, error) {
+func (k WrappedKey) try(ctx context.Context, relay client.Relay) (streamKeys, error) {
 	identity, err := streamIdentity(ctx, relay, k.Stream)
 	if err != nil {
 		return nil, err
@@ -173,22 +173,22 @@ func DirName(text string) string {
 	return name
 }
 
-// SealedFolder is a folder that a recovery file opens. Join it with [Options.Sealed].
-type SealedFolder struct {
-	admin.SealedFolder // without Dir
+// WrappedFolder is a folder that a recovery file opens. Join it with [Options.Wrapped].
+type WrappedFolder struct {
+	admin.WrappedFolder // without Dir
 
-	key SealedKey
+	key WrappedKey
 }
 
-// SealedFolders returns the folders that the identities open, without the streams from which they
+// WrappedFolders returns the folders that the identities open, without the streams from which they
 // have moved. It reads each log. With an error, it also returns the folders that it has found.
-func SealedFolders(ctx context.Context, relay client.Relay, identities []age.Identity) (list []SealedFolder, err error) {
-	keys, failure := SealedKeys(ctx, relay, identities)
+func WrappedFolders(ctx context.Context, relay client.Relay, identities []age.Identity) (list []WrappedFolder, err error) {
+	keys, failure := WrappedKeys(ctx, relay, identities)
 	for _, k := range keys {
 		s, err := k.describe(ctx, relay)
 		failure = cmp.Or(failure, err)
 
-		continued := slices.ContainsFunc(keys, func(next SealedKey) bool { return next.continues(s) })
+		continued := slices.ContainsFunc(keys, func(next WrappedKey) bool { return next.continues(s) })
 		if err == nil && !continued {
 			list = append(list, s)
 		}
@@ -196,19 +196,19 @@ func SealedFolders(ctx context.Context, relay client.Relay, identities []age.Ide
 	return list, failure
 }
 
-// FindSealed returns the folder in a stream, or in the stream to which it has moved. It returns
+// FindWrapped returns the folder in a stream, or in the stream to which it has moved. It returns
 // [ErrNotCovered] if the identities do not open it.
-func FindSealed(ctx context.Context, relay client.Relay, identities []age.Identity, stream string) (SealedFolder, error) {
-	keys, failure := SealedKeys(ctx, relay, identities)
-	i := slices.IndexFunc(keys, func(k SealedKey) bool { return k.Stream == stream })
+func FindWrapped(ctx context.Context, relay client.Relay, identities []age.Identity, stream string) (WrappedFolder, error) {
+	keys, failure := WrappedKeys(ctx, relay, identities)
+	i := slices.IndexFunc(keys, func(k WrappedKey) bool { return k.Stream == stream })
 	if i < 0 {
-		return SealedFolder{}, cmp.Or(failure, fmt.Errorf("%q: %w", stream, ErrNotCovered))
+		return WrappedFolder{}, cmp.Or(failure, fmt.Errorf("%q: %w", stream, ErrNotCovered))
 	}
 
 	for {
 		s, err := keys[i].describe(ctx, relay)
 		keys = slices.Delete(keys, i, i+1) // forged moves can form a circle
-		i = slices.IndexFunc(keys, func(next SealedKey) bool { return next.continues(s) })
+		i = slices.IndexFunc(keys, func(next WrappedKey) bool { return next.continues(s) })
 		if err != nil || i < 0 {
 			return s, err
 		}
@@ -217,7 +217,7 @@ func FindSealed(ctx context.Context, relay client.Relay, identities []age.Identi
 
 // continues reports whether s has moved to k's stream, or by way of others. Only the log of s
 // proves a move, so an entry alone cannot hide a folder.
-func (k SealedKey) continues(s SealedFolder) bool {
+func (k WrappedKey) continues(s WrappedFolder) bool {
 	if k.Stream == s.Stream || !slices.Contains(k.From, s.Stream) {
 		return false
 	}
@@ -226,8 +226,8 @@ func (k SealedKey) continues(s SealedFolder) bool {
 
 // describe reads the log of k's stream. It prefers the relay's record of the creator to the log's,
 // which the creator has written.
-func (k SealedKey) describe(ctx context.Context, relay client.Relay) (s SealedFolder, err error) {
-	s = SealedFolder{key: k}
+func (k WrappedKey) describe(ctx context.Context, relay client.Relay) (s WrappedFolder, err error) {
+	s = WrappedFolder{key: k}
 	s.RelayFolder = admin.RelayFolder{Name: k.Name, Stream: k.Stream}
 	if err := s.readLog(ctx, relay); err != nil {
 		return s, fmt.Errorf("cannot read the stream %q: %w", k.Stream, err)
@@ -251,7 +251,7 @@ func (k SealedKey) describe(ctx context.Context, relay client.Relay) (s SealedFo
 }
 
 // readLog finds the author of the first version, the move that ends the stream, and the size of format 1.
-func (s *SealedFolder) readLog(ctx context.Context, relay client.Relay) error {
+func (s *WrappedFolder) readLog(ctx context.Context, relay client.Relay) error {
 	stream, err := openWithKey(ctx, relay, s.Stream, s.key.Key)
 	if err != nil {
 		return err

@@ -15,7 +15,7 @@ import (
 )
 
 var (
-	errNotSealed = errors.New("this recovery file does not open the folder. " +
+	errNotWrapped = errors.New("this recovery file does not open the folder. " +
 		"Enter the passphrase, or first use the recovery file under Folders on a computer that has the folder")
 	errMovedSince = errors.New("the folder has moved to a new passphrase, which this recovery file does not replace. " +
 		"Enter that passphrase, or first use the recovery file under Folders on a computer that has the folder")
@@ -24,34 +24,34 @@ var (
 // chooseRecoveryFile starts to join without the passphrase.
 func (d *addDialog) chooseRecoveryFile() {
 	if !d.job.Running() {
-		widgets.FileDialog{Title: "Open the recovery file"}.Open(d.screen.window, d.findSealed)
+		widgets.FileDialog{Title: "Open the recovery file"}.Open(d.screen.window, d.findWrapped)
 	}
 }
 
-func (d *addDialog) findSealed(recoveryFile string) {
+func (d *addDialog) findWrapped(recoveryFile string) {
 	stream := d.request.Stream
 	d.dialog.Show(widgets.Page(widgets.NewLabel("Opening the folder…", style.ColorMuted), widgets.ButtonRow(d.cancelButton())), nil)
 	d.job.Start(d.screen.env, func(ctx context.Context) (func(), error) {
 		// An error may concern another folder.
-		list, err := d.screen.env.Folders.SealedFolders(ctx, recoveryFile)
-		i := slices.IndexFunc(list, func(f admin.SealedFolder) bool { return f.Stream == stream })
+		list, err := d.screen.env.Folders.WrappedFolders(ctx, recoveryFile)
+		i := slices.IndexFunc(list, func(f admin.WrappedFolder) bool { return f.Stream == stream })
 		switch {
 		case i < 0:
-			return nil, cmp.Or(err, errNotSealed)
+			return nil, cmp.Or(err, errNotWrapped)
 		case list[i].MovedTo != "":
 			return nil, errMovedSince
 		}
-		return func() { d.confirmSealed(recoveryFile, list[i]) }, nil
+		return func() { d.confirmWrapped(recoveryFile, list[i]) }, nil
 	}, d.showError, func() {})
 }
 
-// confirmSealed shows who created f, because any device that may write can seal a folder's key.
-func (d *addDialog) confirmSealed(recoveryFile string, f admin.SealedFolder) {
+// confirmWrapped shows who created f, because any device that may write can wrap a folder's key.
+func (d *addDialog) confirmWrapped(recoveryFile string, f admin.WrappedFolder) {
 	dir := d.request.Dir
 	back := widgets.NewButton("Back", func() { d.showError(nil) })
 	join := widgets.PrimaryButton("Join", func() {
 		d.join(func(ctx context.Context, choose admin.Chooser) error {
-			return d.screen.env.Folders.JoinSealed(ctx, recoveryFile, f, dir, choose)
+			return d.screen.env.Folders.JoinWrapped(ctx, recoveryFile, f, dir, choose)
 		})
 	})
 
@@ -69,7 +69,7 @@ func (d *addDialog) confirmSealed(recoveryFile string, f admin.SealedFolder) {
 }
 
 // describeCreation returns a sentence about the creator and the age of f.
-func describeCreation(f admin.SealedFolder) string {
+func describeCreation(f admin.WrappedFolder) string {
 	creator := "an unknown computer"
 	if f.Creator != "" {
 		creator = "“" + format.ShortenMiddle(printable(f.Creator), format.MaxTitleLen) + "”"
