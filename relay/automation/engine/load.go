@@ -59,7 +59,7 @@ type loader struct {
 
 	members    []*activeRule
 	anySynced  bool // at least one member stays synced
-	updates    []store.RuleProgress
+	progress []store.RuleProgress
 	update     store.AutomationUpdate
 	stateBytes int // estimated size of the initial states in updates
 }
@@ -97,7 +97,7 @@ func (l *loader) pause(rule string, row store.Progress) {
 	if row.InStep {
 		now := row
 		now.InStep = false
-		l.updates = append(l.updates, store.RuleProgress{Rule: rule, Was: row, Now: now})
+		l.progress = append(l.progress, store.RuleProgress{Rule: rule, Was: row, Now: now})
 	}
 }
 
@@ -105,7 +105,7 @@ func (l *loader) pause(rule string, row store.Progress) {
 func (l *loader) retire(rule string, row store.Progress) {
 	if row.Definition != store.RetiredDefinition {
 		now := store.Progress{Cursor: row.Cursor, Generation: row.Generation, Definition: store.RetiredDefinition}
-		l.updates = append(l.updates, store.RuleProgress{Rule: rule, Was: row, Now: now, DropStates: true})
+		l.progress = append(l.progress, store.RuleProgress{Rule: rule, Was: row, Now: now, DropStates: true})
 	}
 }
 
@@ -117,7 +117,7 @@ func (l *loader) activate(ctx context.Context, rule *version, row store.Progress
 		Cursor: row.Cursor, Generation: int(row.Generation), Definition: row.Definition, SilentThrough: row.SilentThrough,
 	}
 	l.members = append(l.members, m)
-	update := store.RuleProgress{Rule: rule.Name, Was: row}
+	change := store.RuleProgress{Rule: rule.Name, Was: row}
 	switch {
 	case !seen:
 		start, err := l.start(ctx, rule)
@@ -130,7 +130,7 @@ func (l *loader) activate(ctx context.Context, rule *version, row store.Progress
 		if err != nil {
 			return err
 		}
-		update.States, err = encodeStates(rule.Name, maps.Keys(states), states)
+		change.States, err = encodeStates(rule.Name, maps.Keys(states), states)
 		if err != nil {
 			return err
 		}
@@ -139,12 +139,12 @@ func (l *loader) activate(ctx context.Context, rule *version, row store.Progress
 		if err != nil {
 			return err
 		}
-		update.DropStates = true
-		update.States = states
+		change.DropStates = true
+		change.States = states
 	default:
 		l.anySynced = l.anySynced || row.InStep
 	}
-	l.updates = append(l.updates, update)
+	l.progress = append(l.progress, change)
 	return nil
 }
 
@@ -218,12 +218,12 @@ func (l *loader) write(ctx context.Context) error {
 	for _, m := range l.members {
 		byName[m.Name] = m
 	}
-	for _, update := range l.updates {
-		if m := byName[update.Rule]; m != nil {
-			update.Now = m.storedProgress(l.cursor)
+	for _, change := range l.progress {
+		if m := byName[change.Rule]; m != nil {
+			change.Now = m.storedProgress(l.cursor)
 		}
-		if update.Now != update.Was || update.DropStates {
-			l.update.Rules = append(l.update.Rules, update)
+		if change.Now != change.Was || change.DropStates {
+			l.update.Rules = append(l.update.Rules, change)
 		}
 	}
 	if len(l.update.Rules) == 0 && l.cursor == l.status.Cursor {
