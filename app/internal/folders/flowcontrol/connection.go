@@ -10,7 +10,7 @@ import (
 	"golang.org/x/sync/semaphore"
 )
 
-// Connection is the connection to a relay.
+// Connection is the network path to a relay, which any number of TCP connections share.
 type Connection struct {
 	Up, Down *Window
 }

@@ -20,7 +20,7 @@ const (
 	RequestsPerWindow = 3
 
 	// MaxRequests is that number on a long connection, if each request gets MinWindow bytes. There, TCP
-	// can keep a connection slow for many seconds, and the others must make up for it.
+	// can keep one socket slow for many seconds, and the others must make up for it.
 	MaxRequests = 8
 
 	// A connection is long from longRoundTrip on. Longer round trips than maxRoundTrip count as that.
@@ -234,7 +234,7 @@ func (w *Window) enter(n int64, force bool) bool {
 	// The last request may exceed the size, or a window below two chunks could never grow.
 	full := w.inFlight >= w.sizeLocked()
 
-	// On a long connection, a constant number of requests keeps the same connections busy. An idle
+	// On a long connection, a constant number of requests keeps the same sockets busy. An idle
 	// connection would fall back to slow start. Large chunks can make that up to two windows.
 	if limit := w.requestsLocked(); limit > RequestsPerWindow {
 		full = w.requests >= limit || w.inFlight >= 2*w.bytes
@@ -274,7 +274,7 @@ func (w *Window) leave(n, deliveredBefore int64, took time.Duration, err error) 
 	w.latency = min(w.latency, took)
 	horizon := max(time.Second+w.latency, tripsPerWindow*w.roundTrip)
 
-	// A quick request misses what the slow connections of a long connection have moved meanwhile.
+	// A quick request misses what the slow sockets of a long connection have moved meanwhile.
 	speed := float64(w.delivered-deliveredBefore) / took.Seconds()
 	if w.isLong() && took < horizon {
 		speed = max(speed, w.speed)

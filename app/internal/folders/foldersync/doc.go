@@ -24,8 +24,8 @@
 // A job is the upload or download of one large file. A transfer (transfer.go) is a goroutine that
 // runs jobs of one direction. The transfer pool (transferpool.go) holds a folder's jobs, and decides
 // when a transfer starts. A follower is a transfer that starts while others of its direction are
-// ending, and these are its leaders. A connection is the connection to one relay, and its windows limit the
-// bytes in flight.
+// ending, and these are its leaders. A connection is the network path to one relay, and its windows
+// limit the bytes in flight.
 //
 // The timeline is the log in memory, and a step is a version in it. A change is the steps that one
 // computer synced at one time. A burst is a series of deletions and overwrites by one computer, and
@@ -39,9 +39,8 @@
 // reset that this computer cannot send from its own files, and a replay logs it again. A namesake
 // is a deleted file with the base name of a former head, and may be all that is left of that file.
 //
-// To seal a folder's key is to encrypt it to the recovery file, which then covers the folder.
-// sealer.go writes sealed keys, and sealedkey.go opens them with the recovery file. (Where a chunk or a
-// piece is sealed, the word means encryption with the folder's key.)
+// To seal an entry or a chunk is to encrypt it with the folder's key. To wrap that key is to encrypt
+// it to the recovery file, which then covers the folder.
 //
 // # The engine
 //
@@ -57,7 +56,7 @@
 //   - Queue: the paths that are dirty, wait or have a problem, and the progress. Only the queue's
 //     methods write its fields.
 //   - Log: a replica is the stream together with its index. It pulls entries and fetches chunks;
-//     a packer stores them. The windows of a connection (package flow) size the requests.
+//     a packer stores them. The windows of a connection (package flowcontrol) size the requests.
 //   - Disk: a tree looks up, reads and writes files, and the ignore rules exclude some. The kept rules
 //     stand in for an ignore file that has vanished here, and the former rules for one that another
 //     computer has replaced.
@@ -69,7 +68,8 @@
 //   - History: timeline, step, burst, selection, rewind, retiredcontent and conflict.
 //   - Clean-up and move: cleanup, decision, foldermove and mover.
 //   - After a restore of the relay: folderreset, passmove, passreplay, replay, ancestry, namesakes and unrecovered.
-//   - Recovery: seal, sealed and coverage. A [Reader] reads a folder that is not synced here.
+//   - Recovery: keywrapper, folderwrap, wrappedkey, recoverykey and coverage. A [Reader] reads a folder
+//     that is not synced here.
 //   - Phones: [Served] reads and changes the files beside a sync, through a view.
 //
 // A type's methods are in its own file, or in files whose names begin with the type's. A type
