@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"hearth/internal/base/input"
+	"hearth/internal/base/durable"
 	"hearth/internal/bucket"
 	"hearth/internal/data/diskspace"
 	"hearth/relay/datafolder"
@@ -145,7 +145,7 @@ func readSnapshot(ctx context.Context, d destination) (found snapshot, err error
 		return found, err
 	}
 
-	path, resolveErr := input.EvalSymlinks(f.path)
+	path, resolveErr := durable.EvalSymlinks(f.path)
 	if resolveErr != nil { // the default folder does not exist before its first backup
 		found.InsideData = f.own
 		return found, err

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"unicode/utf8"
 
-	"hearth/internal/base/input"
+	"hearth/internal/base/durable"
 	"hearth/internal/data/appstate"
 )
 
@@ -54,7 +54,7 @@ func (f folder) checkMounted() error {
 
 // recordMount remembers the folder's mount point. A failure must not prevent a backup.
 func (f folder) recordMount() {
-	point, err := input.EvalSymlinks(f.path)
+	point, err := durable.EvalSymlinks(f.path)
 	if err != nil || f.maker.Dir == "" || f.insideData() {
 		return
 	}

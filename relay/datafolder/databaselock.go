@@ -11,7 +11,7 @@ import (
 
 	"github.com/gofrs/flock"
 
-	"hearth/internal/base/input"
+	"hearth/internal/base/durable"
 )
 
 // sharedLockTimeout is how long a read-only command waits for a stopping relay. It is
@@ -108,7 +108,7 @@ func followLinks(path string) string {
 			break
 		}
 		if !filepath.IsAbs(next) {
-			parent, _ := input.EvalSymlinks(filepath.Dir(path)) // Readlink has just passed through it
+			parent, _ := durable.EvalSymlinks(filepath.Dir(path)) // Readlink has just passed through it
 			next = filepath.Join(parent, next)
 		}
 		path = next

@@ -11,7 +11,6 @@ import (
 	"sync"
 
 	"hearth/internal/base/durable"
-	"hearth/internal/base/input"
 	"hearth/internal/data/appstate"
 )
 
@@ -48,7 +47,7 @@ func folderID(dir string, stat func(path string) (fileStat, error)) (string, err
 	if path, err = filepath.Abs(path); err != nil {
 		return "", err
 	}
-	if path, err = input.EvalSymlinks(path); err != nil {
+	if path, err = durable.EvalSymlinks(path); err != nil {
 		return "", err
 	}
 

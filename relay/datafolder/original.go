@@ -6,7 +6,6 @@ import (
 	"path/filepath"
 
 	"hearth/internal/base/durable"
-	"hearth/internal/base/input"
 	"hearth/internal/data/appstate"
 )
 
@@ -19,7 +18,7 @@ func RecordPath(dir string) error {
 	if err != nil {
 		return err
 	}
-	path, err = input.EvalSymlinks(path)
+	path, err = durable.EvalSymlinks(path)
 	if err != nil {
 		return err
 	}

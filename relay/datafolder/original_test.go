@@ -5,12 +5,12 @@ import (
 	"path/filepath"
 	"testing"
 
-	"hearth/internal/base/input"
+	"hearth/internal/base/durable"
 )
 
 func TestOriginal(t *testing.T) {
 	for file, relays := range map[string][2]string{IdentityFile: {"key", "other key"}, LinkFile: {`{"relay_id": "a"}`, `{"relay_id": "b"}`}} {
-		top, err := input.EvalSymlinks(t.TempDir())
+		top, err := durable.EvalSymlinks(t.TempDir())
 		check(t, err)
 		original, copied := filepath.Join(top, "original"), filepath.Join(top, "copy")
 		want := func(dir, path, when string) {

@@ -9,7 +9,7 @@ import (
 
 	"golang.org/x/sys/windows"
 
-	"hearth/internal/base/input"
+	"hearth/internal/base/durable"
 	"hearth/internal/base/wake"
 )
 
@@ -73,7 +73,7 @@ func activate(folder string, r request) error {
 
 // eventName names the event of a request and a data folder within the user's login session.
 func eventName(folder string, r request) (*uint16, error) {
-	folder, err := input.EvalSymlinks(folder) // also normalizes case and short names
+	folder, err := durable.EvalSymlinks(folder) // also normalizes case and short names
 	if err != nil {
 		return nil, err
 	}

@@ -8,8 +8,6 @@ import (
 	"path/filepath"
 
 	"github.com/rogpeppe/go-internal/robustio"
-
-	"hearth/internal/base/input"
 )
 
 // Resolve returns the target of path if it is a symbolic link, and otherwise path, which
@@ -26,7 +24,7 @@ func Resolve(path string) (string, error) {
 		return path, nil //nolint:nilerr // not a link; using the path reports any other problem
 	}
 
-	target, err := input.EvalSymlinks(path)
+	target, err := EvalSymlinks(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return "", fmt.Errorf("%s is a symbolic link to %s, which does not exist: mount its disk, or remove the link", path, link)
 	}

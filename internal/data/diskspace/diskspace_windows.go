@@ -6,7 +6,7 @@ import (
 
 	"golang.org/x/sys/windows"
 
-	"hearth/internal/base/input"
+	"hearth/internal/base/durable"
 )
 
 // Of returns the available and total bytes of dir's disk, or zeros if they are unknown.
@@ -26,7 +26,7 @@ func OutOfInodes(string) bool { return false }
 
 // SameDisk reports whether two paths are on one drive.
 func SameDisk(a, b string) bool {
-	a, errA := input.EvalSymlinks(a)
-	b, errB := input.EvalSymlinks(b)
+	a, errA := durable.EvalSymlinks(a)
+	b, errB := durable.EvalSymlinks(b)
 	return errA == nil && errB == nil && strings.EqualFold(filepath.VolumeName(a), filepath.VolumeName(b))
 }

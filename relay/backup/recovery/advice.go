@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"hearth/internal/base/input"
+	"hearth/internal/base/durable"
 	"hearth/internal/data/diskspace"
 	"hearth/relay/admin"
 )
@@ -94,7 +94,7 @@ func OnThisComputer(path string) bool {
 // OnRelay reports whether the file at path is on a disk of the relay that has its data folder on
 // this computer. The computer's own disk counts too, because its partitions fail together.
 func OnRelay(path, data string) bool {
-	if target, err := input.EvalSymlinks(path); err == nil {
+	if target, err := durable.EvalSymlinks(path); err == nil {
 		path = target
 	}
 	return diskspace.SameDisk(path, data) || OnThisComputer(path)
@@ -103,7 +103,7 @@ func OnRelay(path, data string) bool {
 // realFolder returns the absolute folder of a file, without symbolic links if it exists.
 func realFolder(path string) string {
 	dir, _ := filepath.Abs(filepath.Dir(path)) // fails only without a working folder
-	if resolved, err := input.EvalSymlinks(dir); err == nil {
+	if resolved, err := durable.EvalSymlinks(dir); err == nil {
 		return resolved
 	}
 	return dir

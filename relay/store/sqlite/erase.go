@@ -9,7 +9,7 @@ import (
 	"zombiezen.com/go/sqlite/sqlitex"
 
 	"hearth/internal/base/clock"
-	"hearth/internal/base/input"
+	"hearth/internal/base/durable"
 	"hearth/relay/store"
 )
 
@@ -48,7 +48,7 @@ var keptRows = map[string][]string{
 // one stream, and blocks that stream's name. The stream need not exist. from must have the
 // current schema and no writer. After an error, the caller deletes to.
 func CopyWithout(ctx context.Context, from, to string, ref store.Ref) (err error) {
-	from, err = input.EvalSymlinks(from) // SQLite keeps the WAL beside a link's target
+	from, err = durable.EvalSymlinks(from) // SQLite keeps the WAL beside a link's target
 	if err != nil {
 		return err
 	}

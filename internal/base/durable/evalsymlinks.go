@@ -1,4 +1,4 @@
-package input
+package durable
 
 import (
 	"io/fs"
