@@ -1,10 +1,8 @@
 package browse
 
 import (
-	"fmt"
 	"strings"
 	"unicode"
-	"unicode/utf16"
 
 	"hearth/internal/base/escape"
 	"hearth/internal/base/lazyregexp"
@@ -140,9 +138,7 @@ func quote(text string) string {
 		case unicode.IsPrint(r):
 			quoted = append(quoted, string(r)...)
 		default:
-			for _, unit := range utf16.AppendRune(nil, r) {
-				quoted = fmt.Appendf(quoted, `\u%04x`, unit)
-			}
+			quoted = escape.AppendUnicode(quoted, r)
 		}
 	}
 	return string(append(quoted, '"'))

@@ -2,7 +2,6 @@ package escape
 
 import (
 	"bytes"
-	"fmt"
 	"strings"
 	"unicode"
 )
@@ -55,7 +54,7 @@ func controls(s, keep string) string {
 		case r < ' ':
 			b.WriteString(JSONString(string(r)))
 		default:
-			fmt.Fprintf(&b, `\u%04x`, r)
+			b.Write(AppendUnicode(nil, r))
 		}
 	}
 	return b.String()

@@ -1,7 +1,6 @@
 package render
 
 import (
-	"fmt"
 	"strconv"
 	"strings"
 	"unicode"
@@ -146,10 +145,7 @@ func appendVisible(out []byte, r rune) []byte {
 	if isVisible(out, r) {
 		return utf8.AppendRune(out, r)
 	}
-	for _, unit := range utf16.AppendRune(nil, r) {
-		out = fmt.Appendf(out, `\u%04x`, unit)
-	}
-	return out
+	return escape.AppendUnicode(out, r)
 }
 
 // isVisible reports whether r needs no escape after out.

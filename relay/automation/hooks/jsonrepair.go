@@ -7,6 +7,7 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
+	"hearth/internal/base/escape"
 	"hearth/internal/base/lazyregexp"
 )
 
@@ -66,7 +67,7 @@ func appendString(out, text []byte) (_ []byte, n int) {
 			i++
 			out = append(out, c, text[i])
 		case c < ' ':
-			out = fmt.Appendf(out, `\u%04x`, c)
+			out = escape.AppendUnicode(out, rune(c))
 		default:
 			out = append(out, c)
 		}

@@ -5,9 +5,10 @@ import (
 	"maps"
 	"slices"
 	"strconv"
-	"unicode/utf16"
 
 	"github.com/go-json-experiment/json/jsontext"
+
+	"hearth/internal/base/escape"
 )
 
 // record is a JSON object with ordered members.
@@ -95,8 +96,6 @@ func quote(dst []byte, s string) []byte {
 	return dst
 }
 
-const hexDigits = "0123456789abcdef"
-
 func quoteASCII(dst []byte, s string) []byte {
 	dst = append(dst, '"')
 	for _, r := range s {
@@ -115,16 +114,9 @@ func quoteASCII(dst []byte, s string) []byte {
 			dst = append(dst, `\b`...)
 		case r >= ' ' && r <= '~':
 			dst = append(dst, byte(r))
-		case r > 0xffff:
-			high, low := utf16.EncodeRune(r)
-			dst = appendEscape(appendEscape(dst, high), low)
 		default:
-			dst = appendEscape(dst, r)
+			dst = escape.AppendUnicode(dst, r)
 		}
 	}
 	return append(dst, '"')
-}
-
-func appendEscape(dst []byte, r rune) []byte {
-	return append(dst, '\\', 'u', hexDigits[r>>12&0xf], hexDigits[r>>8&0xf], hexDigits[r>>4&0xf], hexDigits[r&0xf])
 }
