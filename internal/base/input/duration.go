@@ -29,13 +29,23 @@ const (
 	isoComponent = `(?:([+-]?\d+(?:[.,]\d+)?)`
 )
 
+// The patterns match two of the forms that [Duration] accepts, without a leading sign or anchors.
+const (
+	// ISOPattern matches ISO 8601, section 5.5.2, with optional signs on the components. It also
+	// matches a trailing P or T, which is invalid.
+	ISOPattern = `P` + isoComponent + `Y)?` + isoComponent + `M)?` + isoComponent + `W)?` + isoComponent + `D)?` +
+		`(?:T` + isoComponent + `H)?` + isoComponent + `M)?` + isoComponent + `S)?)?`
+
+	// ClockPattern matches hh:mm[:ss], optionally preceded by a number of days.
+	ClockPattern = `(?:(\d+) days?,? ?)?(\d+):(\d{2})(?::(\d{2}(?:\.\d+)?))?`
+)
+
 const thousandsAdvice = ", because the point does not group thousands: leave it out, or write another number of decimals to confirm"
 
 // The patterns match a duration without its sign.
 var (
-	isoRegexp = lazyregexp.New(`(?i)^P` + isoComponent + `Y)?` + isoComponent + `M)?` + isoComponent + `W)?` + isoComponent + `D)?` +
-		`(?:T` + isoComponent + `H)?` + isoComponent + `M)?` + isoComponent + `S)?)?$`)
-	clockRegexp = lazyregexp.New(`^(?:(\d+) days?,? ?)?(\d+):(\d{2})(?::(\d{2}(?:\.\d+)?))?$`)
+	isoRegexp   = lazyregexp.New(`(?i)^` + ISOPattern + `$`)
+	clockRegexp = lazyregexp.New(`^` + ClockPattern + `$`)
 
 	// termRegexp matches a number, its unit and a separator. A comma before three digits
 	// may group thousands, so it is not a decimal comma.

@@ -25,22 +25,9 @@ const (
 	year                 = 365 * Day
 )
 
-// isoComponent opens the group for one number; the unit letter follows.
-const isoComponent = `(?:([+-]?\d+(?:[.,]\d+)?)`
-
-const (
-	// isoPattern matches ISO 8601, section 5.5.2, with optional signs on the duration and
-	// its components. ParseDuration rejects a trailing P or T.
-	isoPattern = `^([+-])?P` + isoComponent + `Y)?` + isoComponent + `M)?` + isoComponent + `W)?` + isoComponent + `D)?` +
-		`(?:T` + isoComponent + `H)?` + isoComponent + `M)?` + isoComponent + `S)?)?$`
-
-	// clockPattern matches hh:mm[:ss], optionally preceded by a number of days.
-	clockPattern = `^([+-])?(?:(\d+) days?,? ?)?(\d+):(\d{2})(?::(\d{2}(?:\.\d+)?))?$`
-
-	// DurationPattern matches durations in ISO 8601 or clock form. In addition, a valid
-	// one does not end in P or T.
-	DurationPattern = isoPattern + "|" + clockPattern
-)
+// DurationPattern matches durations in ISO 8601 or clock form. In addition, a valid
+// one does not end in P or T.
+const DurationPattern = `^([+-])?` + input.ISOPattern + `$|^([+-])?` + input.ClockPattern + `$`
 
 // durationOf converts a JSON value to a duration.
 func durationOf(v any) (Duration, error) {
