@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math/big"
+	"strconv"
 	"strings"
 	"time"
 
@@ -135,7 +136,8 @@ func FormatDuration(d time.Duration) string {
 	return text
 }
 
-// SpellDuration writes a positive duration in the largest unit that divides it, as in "90 minutes".
+// SpellDuration writes a positive duration in the largest unit that divides it, as in "90 minutes",
+// or else in seconds with a fraction.
 func SpellDuration(d time.Duration) string {
 	for _, name := range []string{"day", "hour", "minute", "second"} {
 		switch unit := unitsByName[name]; {
@@ -145,7 +147,7 @@ func SpellDuration(d time.Duration) string {
 			return fmt.Sprintf("%d %ss", d/unit, name)
 		}
 	}
-	return FormatDuration(d)
+	return strconv.FormatFloat(d.Seconds(), 'f', -1, 64) + " seconds"
 }
 
 // cutSign normalizes white space and removes a leading sign.

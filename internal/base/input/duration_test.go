@@ -67,3 +67,17 @@ func FuzzDuration(f *testing.F) {
 		}
 	})
 }
+
+func TestSpellDuration(t *testing.T) {
+	for d, want := range map[time.Duration]string{
+		time.Minute:             "1 minute",
+		90 * time.Minute:        "90 minutes",
+		26 * time.Hour:          "26 hours",
+		48 * time.Hour:          "2 days",
+		1500 * time.Millisecond: "1.5 seconds",
+	} {
+		if got := SpellDuration(d); got != want {
+			t.Errorf("SpellDuration(%v) = %q, want %q", d, got, want)
+		}
+	}
+}

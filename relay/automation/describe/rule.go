@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"hearth/internal/base/input"
 	"hearth/relay/admin/render"
 	"hearth/relay/automation/rules"
 )
@@ -37,7 +38,7 @@ func trigger(r rules.Rule) string {
 	switch p := r.When.Pattern.(type) {
 	case rules.Count:
 		if p.AtLeast > 1 {
-			return fmt.Sprintf("%d %s%s arrive within %s", p.AtLeast, selected.phrase("events"), grouping, formatDuration(p.Within))
+			return fmt.Sprintf("%d %s%s arrive within %s", p.AtLeast, selected.phrase("events"), grouping, input.SpellDuration(p.Within.Time()))
 		}
 	case rules.Sequence:
 		var steps []string
@@ -52,7 +53,7 @@ func trigger(r rules.Rule) string {
 		if len(selected.conditions) > 0 {
 			among = "among events" + selected.with() + " "
 		}
-		return among + strings.Join(steps, " and then ") + grouping + " arrive within " + formatDuration(p.Within)
+		return among + strings.Join(steps, " and then ") + grouping + " arrive within " + input.SpellDuration(p.Within.Time())
 	case rules.Holds:
 		if typesOf(p.Is) != nil { // the tests name the types
 			selected.types = nil
@@ -63,9 +64,9 @@ func trigger(r rules.Rule) string {
 		return stateTrigger(p, selected.phrase("a sender"))
 	case rules.Absence:
 		if p.FromSave {
-			return fmt.Sprintf("no %s arrives for %s", selected.phrase("event"), formatDuration(p.Within))
+			return fmt.Sprintf("no %s arrives for %s", selected.phrase("event"), input.SpellDuration(p.Within.Time()))
 		}
-		return fmt.Sprintf("no %s%s arrives for %s after the last one", selected.phrase("event"), grouping, formatDuration(p.Within))
+		return fmt.Sprintf("no %s%s arrives for %s after the last one", selected.phrase("event"), grouping, input.SpellDuration(p.Within.Time()))
 	}
 	return selected.phrase("an event") + " arrives"
 }
@@ -94,7 +95,7 @@ func throttle(r rules.Rule) string {
 	if isSingleEvent(r.When.Pattern) && len(r.Scope.Fields) > 0 { // otherwise trigger has described the scope
 		each = " for each " + joinList(displayNames(r.Scope.Fields), "and")
 	}
-	return fmt.Sprintf(", at most %s in %s%s", frequency, formatDuration(t.Per), each)
+	return fmt.Sprintf(", at most %s in %s%s", frequency, input.SpellDuration(t.Per.Time()), each)
 }
 
 // isSingleEvent reports whether one event completes p.
@@ -108,14 +109,14 @@ func dedupe(d *rules.Dedupe) string {
 	if d == nil {
 		return ""
 	}
-	return fmt.Sprintf("; ignore duplicates with the same %s for %s", joinList(displayNames(d.Key), "and"), formatDuration(d.Within))
+	return fmt.Sprintf("; ignore duplicates with the same %s for %s", joinList(displayNames(d.Key), "and"), input.SpellDuration(d.Within.Time()))
 }
 
 func expiry(maxAge rules.Duration) string {
 	if maxAge == 0 {
 		return ""
 	}
-	return "; skip a run that is over " + formatDuration(maxAge) + " late"
+	return "; skip a run that is over " + input.SpellDuration(maxAge.Time()) + " late"
 }
 
 // action describes an action, or each step of a steps action.

@@ -6,43 +6,16 @@ import (
 	"strings"
 	"time"
 
+	"hearth/internal/base/input"
 	"hearth/relay/automation/rules"
 )
 
 // Schedule returns a one-line summary of s.
 func Schedule(s rules.Schedule) string {
 	if s.Cron == nil {
-		every := formatDuration(s.Every)
-		if one, ok := strings.CutPrefix(every, "1 "); ok && !strings.Contains(one, " ") {
-			every = one
-		}
-		return "Every " + every + "."
+		return "Every " + strings.TrimPrefix(input.SpellDuration(s.Every.Time()), "1 ") + "."
 	}
 	return cron(s.Cron.String()) + ", " + s.Zone.String() + "."
-}
-
-// formatDuration spells out d, as in "1 day 12 hours".
-func formatDuration(d rules.Duration) string {
-	var parts []string
-	part := func(n, unit string) {
-		if n != "1" {
-			unit += "s"
-		}
-		parts = append(parts, n+" "+unit)
-	}
-	for _, unit := range []struct {
-		length rules.Duration
-		name   string
-	}{{rules.Day, "day"}, {rules.Hour, "hour"}, {rules.Minute, "minute"}} {
-		if n := d / unit.length; n > 0 {
-			part(strconv.FormatInt(int64(n), 10), unit.name)
-		}
-		d %= unit.length
-	}
-	if d > 0 {
-		part(strconv.FormatFloat(d.Time().Seconds(), 'f', -1, 64), "second")
-	}
-	return strings.Join(parts, " ")
 }
 
 // cron describes common cron expressions in words and quotes the others.

@@ -1,6 +1,7 @@
 package describe
 
 import (
+	"hearth/internal/base/input"
 	"hearth/relay/admin/render"
 	"hearth/relay/automation/rules"
 )
@@ -38,7 +39,7 @@ func lasting(d rules.Duration) string {
 	if d == 0 {
 		return ""
 	}
-	return " for " + formatDuration(d)
+	return " for " + input.SpellDuration(d.Time())
 }
 
 // stateScope describes the scope of a state rule, whose trigger has no room for it.

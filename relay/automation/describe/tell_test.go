@@ -21,7 +21,7 @@ func TestRule(t *testing.T) {
 		},
 		{
 			`{"filter":{"kind":"on","types":["door.opened"]},"throttle":{"at_most":2,"per":"PT1H30M"}}`, `["door","floor"]`, `{"action":"notify"}`,
-			"When door.opened arrives, then notify, at most twice in 1 hour 30 minutes for each door and floor.",
+			"When door.opened arrives, then notify, at most twice in 90 minutes for each door and floor.",
 		},
 		{
 			`{"filter":{"kind":"on","types":["backup.done"]},"pattern":{"kind":"absence","within":"P1D"}}`, `["host"]`, `{"action":"notify"}`,
@@ -44,7 +44,7 @@ func TestRule(t *testing.T) {
 		},
 		{
 			`{"filter":{"kind":"not","filter":{"kind":"on","types":["a\nb"]}},"pattern":{"kind":"count","at_least":2,"within":61}}`, `[]`, `{"action":"notify"}`,
-			"When 2 events with a type other than a b arrive within 1 minute 1 second, then notify.",
+			"When 2 events with a type other than a b arrive within 61 seconds, then notify.",
 		},
 		{
 			`{"filter":{"kind":"on","types":["door.opened","door.closed"]},"pattern":{"kind":"state","is":{"kind":"on","types":["door.opened"]},"for":"10m"}}`,
@@ -109,7 +109,7 @@ func TestSchedule(t *testing.T) {
 	for _, test := range []struct{ when, want string }{
 		{`"every":"PT5M"`, "Every 5 minutes."},
 		{`"every":"P1D"`, "Every day."},
-		{`"every":"P1DT1H"`, "Every 1 day 1 hour."},
+		{`"every":"P1DT1H"`, "Every 25 hours."},
 		{`"cron":"0 4 * * *","timezone":"Europe/Berlin"`, "Every day at 04:00, Europe/Berlin."},
 		{`"cron":"30 6,18 * * *"`, "Every day at 06:30 and 18:30, UTC."},
 		{`"cron":"0 9 * * MON-fri"`, "From Monday to Friday at 09:00, UTC."},
