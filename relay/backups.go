@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"hearth/internal/data/diskspace"
+	"hearth/internal/retention"
 	"hearth/relay/access"
 	"hearth/relay/backup"
 	"hearth/relay/datafolder"
@@ -95,7 +96,7 @@ func withDefaults(dir string, p backup.Plan) backup.Plan {
 		p.Folder = defaultFolder
 	}
 	if p.Keep == 0 {
-		p.Keep = backup.DefaultKeep
+		p.Keep = retention.DefaultKeep
 	}
 	p.Own = p.Folder == defaultFolder
 	return p
@@ -104,7 +105,7 @@ func withDefaults(dir string, p backup.Plan) backup.Plan {
 // offsiteDefaults fills in the unset fields of a plan for a bucket.
 func offsiteDefaults(p backup.Plan) backup.Plan {
 	p.Folder = p.Bucket.URL
-	p.Keep = cmp.Or(p.Keep, backup.DefaultKeep)
+	p.Keep = cmp.Or(p.Keep, retention.DefaultKeep)
 	p.Incremental = true
 	return p
 }

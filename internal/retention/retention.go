@@ -29,6 +29,9 @@ const (
 	secondsPerDay = 24 * 60 * 60
 )
 
+// DefaultKeep is the default number of backups to keep: one week of daily backups.
+const DefaultKeep = 7
+
 // Policy says how many backups stay. Without Weekly and Monthly, it keeps only the newest Keep.
 type Policy struct {
 	Keep    int // newest backups; with Weekly or Monthly, also days
@@ -37,7 +40,7 @@ type Policy struct {
 }
 
 // Recommended is the policy of a new incremental plan.
-var Recommended = Policy{Keep: 7, Weekly: 4, Monthly: 12}
+var Recommended = Policy{Keep: DefaultKeep, Weekly: 4, Monthly: 12}
 
 // Check validates the policy. The error is suitable for display.
 func (p Policy) Check() error {

@@ -12,9 +12,6 @@ import (
 )
 
 const (
-	// DefaultKeep is the default number of backups to keep: one week of daily backups.
-	DefaultKeep = 7
-
 	// minInterval and maxInterval bound Plan.Every. With a shorter interval the relay
 	// would be backing up constantly; a longer one is of no practical use.
 	minInterval = time.Minute

@@ -9,6 +9,7 @@ import (
 
 	"hearth/internal/base/input"
 	"hearth/internal/bucket"
+	"hearth/internal/retention"
 	"hearth/relay/admin"
 	"hearth/relay/backup"
 )
@@ -70,7 +71,7 @@ func (s Settings) OffsitePlan() backup.Plan {
 	f := s.Saved
 	p := backup.Plan{
 		Every: *cmp.Or(f.OffsiteEvery, new(defaultEvery(f.OffsiteAt))), At: valueOf(f.OffsiteAt),
-		Keep: cmp.Or(valueOf(f.OffsiteKeep), backup.DefaultKeep), KeepWeekly: valueOf(f.OffsiteKeepWeekly), KeepMonthly: valueOf(f.OffsiteKeepMonthly),
+		Keep: cmp.Or(valueOf(f.OffsiteKeep), retention.DefaultKeep), KeepWeekly: valueOf(f.OffsiteKeepWeekly), KeepMonthly: valueOf(f.OffsiteKeepMonthly),
 		InheritWeekly: f.OffsiteKeepWeekly == nil, InheritMonthly: f.OffsiteKeepMonthly == nil,
 		Limit: int64(valueOf(f.OffsiteLimit)), Recipient: valueOf(f.BackupRecipient), Incremental: true,
 	}

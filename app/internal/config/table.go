@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
+	"hearth/internal/retention"
 	"hearth/relay"
 	"hearth/relay/admin"
-	"hearth/relay/backup"
 )
 
 // Part is the part of a running relay that a changed setting affects.
@@ -64,7 +64,7 @@ func table(f *File, o Overrides, v *admin.Values, c admin.Change) []entry {
 		bind("backup_every", PartBackups, &f.BackupEvery, &v.BackupEvery, c.BackupEvery,
 			setting[time.Duration]{fallback: defaultEvery(f.BackupAt), check: checkBackupEvery}),
 		bind("backup_at", PartBackups, &f.BackupAt, &v.BackupAt, c.BackupAt, setting[string]{clean: cleanAt, check: checkBackupAt}),
-		bind("backup_keep", PartBackups, &f.BackupKeep, &v.BackupKeep, c.BackupKeep, setting[int]{fallback: backup.DefaultKeep, check: checkBackupKeep}),
+		bind("backup_keep", PartBackups, &f.BackupKeep, &v.BackupKeep, c.BackupKeep, setting[int]{fallback: retention.DefaultKeep, check: checkBackupKeep}),
 		bind("backup_keep_weekly", PartBackups, &f.BackupKeepWeekly, &v.BackupKeepWeekly, c.BackupKeepWeekly, setting[int]{check: checkKeepWeekly}),
 		bind("backup_keep_monthly", PartBackups, &f.BackupKeepMonthly, &v.BackupKeepMonthly, c.BackupKeepMonthly, setting[int]{check: checkKeepMonthly}),
 		bind("backup_recipient", PartBackups, &f.BackupRecipient, &v.BackupRecipient, c.BackupRecipient,

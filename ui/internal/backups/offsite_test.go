@@ -56,7 +56,7 @@ func openOffsite(t *testing.T) offsiteFixture {
 
 // planOffsite makes the harness apply changes to its relay, as the program does.
 func planOffsite(h *screentest.Harness) {
-	saved := backup.Plan{Keep: backup.DefaultKeep}
+	saved := backup.Plan{Keep: retention.DefaultKeep}
 	h.OnChangeOffsite = func(c admin.OffsiteChange) error {
 		p := saved
 		p.Every = *cmp.Or(c.Every, &p.Every)
