@@ -100,7 +100,7 @@ func (s *Service) StartPairing(ctx context.Context, request admin.PairingRequest
 	if len(s.waiting()) >= maxWaiting {
 		return admin.Pairing{}, fmt.Errorf("%d pairing codes are already waiting: use one, or wait until one expires", maxWaiting)
 	}
-	maps.DeleteFunc(s.offers, func(_ string, o *offer) bool { return time.Since(o.created) > 2*codeLifetime })
+	maps.DeleteFunc(s.offers, func(_ string, o *offer) bool { return time.Since(o.created) > 2*pairing.CodeLifetime })
 	if previous := s.shortCodeOffer(); previous != nil {
 		s.endShortCode(previous, admin.ShortCodeSuperseded)
 	}
@@ -108,7 +108,7 @@ func (s *Service) StartPairing(ctx context.Context, request admin.PairingRequest
 	short := pairing.NewShortCode()
 	p := admin.Pairing{
 		ID: rand.Text(), Code: code.String(), ShortCode: short.String(), Space: space, Access: level, Admin: request.Admin,
-		Expires: clock.Now().Add(codeLifetime), State: admin.PairingWaiting,
+		Expires: clock.Now().Add(pairing.CodeLifetime), State: admin.PairingWaiting,
 	}
 	creator, _ := access.FromContext(ctx)
 	s.offers[p.ID] = &offer{Pairing: p, code: code, short: short, created: time.Now(), creator: creator.Grant}
@@ -158,7 +158,7 @@ func (s *Service) waiting() (offers []*offer) {
 // expire ends an offer that is overdue, or whose creator is no longer an administrator. It
 // checks both clocks: the monotonic clock stops during sleep, and the wall clock can be set back.
 func (o *offer) expire() {
-	valid := time.Since(o.created) < codeLifetime && clock.Now().Before(o.Expires) && o.creator.Err() == nil
+	valid := time.Since(o.created) < pairing.CodeLifetime && clock.Now().Before(o.Expires) && o.creator.Err() == nil
 	if !valid && o.State == admin.PairingWaiting {
 		o.end(admin.PairingExpired)
 	}

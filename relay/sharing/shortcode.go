@@ -3,7 +3,6 @@ package sharing
 import (
 	"encoding/json"
 	"net/http"
-	"time"
 
 	"hearth/internal/base/cause"
 	"hearth/internal/connect/pairing"
@@ -11,9 +10,6 @@ import (
 	"hearth/relay/admin"
 	"hearth/relay/protocol"
 )
-
-// codeLifetime is how long a short code and its long code are valid.
-const codeLifetime = 10 * time.Minute
 
 // maxAttempts limits the requests that a short code answers. The relay cannot tell a wrong guess
 // from a right one, so every request counts. Ten guesses succeed with odds of one in ten million.

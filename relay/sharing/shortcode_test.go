@@ -97,7 +97,7 @@ func TestOnlyNewestOfferHasShortCode(t *testing.T) {
 func TestShortCodeEndsWithOffer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := newFixture(t)
-		time.Sleep(codeLifetime)
+		time.Sleep(pairing.CodeLifetime)
 		f.want(t, guess(), "unauthorized")
 		f.wantEnded(t, admin.PairingExpired, "")
 

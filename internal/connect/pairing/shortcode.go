@@ -9,9 +9,13 @@ import (
 	"fmt"
 	"math/big"
 	"strings"
+	"time"
 
 	"golang.org/x/crypto/chacha20poly1305"
 )
+
+// CodeLifetime is how long a short code and its long code are valid.
+const CodeLifetime = 10 * time.Minute
 
 const (
 	shortLen       = 8           // digits
