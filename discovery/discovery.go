@@ -1,9 +1,15 @@
 // Package discovery announces and browses services on local networks with DNS-SD (RFC
 // 6763) over multicast DNS (RFC 6762).
 //
-// It implements its own responder on miekg/dns and x/net, because three requirements
-// cannot be added around an existing one: following network changes, announcing only each
-// interface's own addresses, and withdrawing every announced record.
+// It has its own responder and browser, built on miekg/dns and x/net. Package locate also looks up
+// relays with grandcat/zeroconf, but version 1.0.0 of that library cannot replace this package:
+//
+//   - Its responder answers no query for the host name, and its address records expire after two
+//     minutes. Clients would then fail to resolve the name in the relay's certificate.
+//   - It ignores the probes of other hosts, and detects no name conflict.
+//   - It reads the addresses once, so it misses network changes. It also announces the addresses
+//     of all interfaces on each interface.
+//   - Its browser reports neither goodbyes nor updates.
 package discovery
 
 import (

@@ -16,6 +16,11 @@ import (
 //
 // If the day or the weekday field starts with *, a date must match both; otherwise it
 // must match either.
+//
+// Hearth has its own parser, because stored schedules must keep their ticks; see [Cron.Next].
+// robfig/cron lacks L and #, and drops a tick that daylight saving skips. netresearch/go-cron
+// v0.19.0 rejects 5L and full names such as monday, and runs "0 2 * * *" twice if the clock
+// repeats that hour.
 type Cron struct {
 	text                 string
 	minutes, hours, days bitSet
