@@ -4,12 +4,12 @@
 // # WebSocket writer
 //
 // The WebSocket library performs the handshake and parses incoming frames, but this
-// package writes outgoing frames itself. The library closes the connection when a write
-// times out, and needs the whole message in memory until then. The writer here can stop
-// in the middle of a frame, release its memory and resume later. That lets a replay stall
-// for hours without using the memory budget, and lets a slow live client receive close
-// code 4429 after a complete frame. It also keeps per-connection buffers small and sends
-// many events in one write.
+// package writes outgoing frames itself. The library flushes after every message, which
+// nearly triples the CPU time of a replay of small events; the writer here sends many
+// events in one write. The library also closes the connection when a write times out. The
+// writer here can stop in the middle of a frame, release its memory and resume later. That
+// lets a replay stall for hours without using the memory budget, and lets a slow live
+// client receive close code 4429 after a complete frame.
 package eventhttp
 
 import (
