@@ -16,7 +16,7 @@ import (
 	"hearth/app/internal/terminal"
 	"hearth/discovery/locate"
 	"hearth/internal/base/cause"
-	"hearth/internal/base/escape"
+	"hearth/internal/base/wording"
 	"hearth/internal/connect/pairing"
 	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
@@ -153,7 +153,7 @@ func (c statusCommand) printLink(ctx context.Context, out io.Writer, folder stri
 	if !connected {
 		down := problem.New(problem.LinkDown, "", "")
 		if c.JSON { // the text has the reason in the line "state"
-			down.Advice = escape.Sentence(s.Message)
+			down.Advice = wording.Sentence(s.Message)
 		}
 		own = append(own, down)
 	}

@@ -11,8 +11,8 @@ import (
 
 	"github.com/miekg/dns"
 
-	"hearth/internal/base/escape"
 	"hearth/internal/base/wake"
+	"hearth/internal/base/wording"
 )
 
 // An Announcer advertises one service. It is safe for concurrent use.
@@ -320,7 +320,7 @@ func (r *responder) rename(now time.Time) {
 
 func (r *responder) status() Status {
 	if r.zone == nil {
-		return Status{Quiet: escape.ErrorSentence(r.err)}
+		return Status{Quiet: wording.ErrorSentence(r.err)}
 	}
 	s := Status{Unused: slices.Clone(r.monitor.unused)}
 	var problems []string
@@ -335,7 +335,7 @@ func (r *responder) status() Status {
 				Interface: name, Addresses: r.zone.addresses(reg.conn.iface), Name: r.service.Name, Instance: r.zone.label,
 			})
 		case reg.err != nil:
-			problems = append(problems, escape.ErrorSentence(reg.err))
+			problems = append(problems, wording.ErrorSentence(reg.err))
 			s.Unused = append(s.Unused, Unused{name, reg.err.Error()})
 		}
 	}
@@ -344,7 +344,7 @@ func (r *responder) status() Status {
 	switch {
 	case len(s.Announced) > 0:
 	case len(r.registrations) == 0 && r.monitor.err != nil:
-		s.Quiet = escape.ErrorSentence(r.monitor.err)
+		s.Quiet = wording.ErrorSentence(r.monitor.err)
 		s.PortTaken = errors.Is(r.monitor.err, ErrPortTaken)
 	case len(problems) > 0:
 		s.Quiet = slices.Min(problems) // the same in any order of the map

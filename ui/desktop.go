@@ -10,7 +10,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/driver/desktop"
 
-	"hearth/internal/base/escape"
+	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
 	"hearth/ui/internal/format"
@@ -153,7 +153,7 @@ func (di *desktopIntegration) explainNoWindow(cause error) {
 
 	go func() {
 		defer di.alerting.Store(false)
-		alertNoWindow(di.app, "Hearth keeps running in the background. "+escape.Sentence(cause.Error()))
+		alertNoWindow(di.app, "Hearth keeps running in the background. "+wording.Sentence(cause.Error()))
 	}()
 }
 
@@ -248,7 +248,7 @@ func (di *desktopIntegration) onLinkState(s admin.LinkState, list problem.List) 
 	}
 	alerts := alertsOf(list)
 	if s.Status == admin.LinkRevoked {
-		alerts = []alert{{key: "revoked", title: "Hearth has stopped syncing", text: escape.Sentence(s.Message)}}
+		alerts = []alert{{key: "revoked", title: "Hearth has stopped syncing", text: wording.Sentence(s.Message)}}
 	}
 	di.sendAlerts(alerts)
 }
@@ -283,7 +283,7 @@ func (di *desktopIntegration) showUnreachable() {
 // showFailure reports a fatal relay error and quits when the dialog is closed.
 func (di *desktopIntegration) showFailure(err error) {
 	di.failure = err
-	di.notify("Hearth has stopped", escape.Sentence(err.Error()))
+	di.notify("Hearth has stopped", wording.Sentence(err.Error()))
 	di.showUnreachable()
 	di.show()
 	di.showFailureDialog()

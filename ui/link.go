@@ -6,7 +6,7 @@ import (
 	"reflect"
 	"time"
 
-	"hearth/internal/base/escape"
+	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
@@ -33,7 +33,7 @@ func (v *mainWindow) linkState() admin.LinkState {
 		since = v.env.Now()
 	case s.Offline && v.env.Now().Sub(since) >= maxOffline:
 		s.Offline = false
-		s.Message = "Nothing has synced since " + format.DateTime(since) + ", so later changes are only on this computer. " + escape.Sentence(s.Message)
+		s.Message = "Nothing has synced since " + format.DateTime(since) + ", so later changes are only on this computer. " + wording.Sentence(s.Message)
 	}
 
 	if !since.Equal(v.env.State.OfflineSince) {

@@ -12,7 +12,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/app"
 
-	"hearth/internal/base/escape"
+	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/ui/internal/platform"
 	"hearth/ui/internal/shell"
@@ -132,7 +132,7 @@ func (p *program) run(ctx context.Context, cancel func(), mayHide bool, fill fun
 		p.viewport.startHidden()
 	} else if err := p.viewport.show(); err != nil {
 		cancel()
-		alertNoWindow(p.app, escape.Sentence(err.Error()))
+		alertNoWindow(p.app, wording.Sentence(err.Error()))
 		return err
 	}
 

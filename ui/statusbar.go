@@ -8,7 +8,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/base/escape"
+	"hearth/internal/base/wording"
 	"hearth/internal/connect/netkit"
 	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
@@ -127,13 +127,13 @@ func (b *statusBar) showLink(s admin.LinkState, list []shell.Issue) {
 		access = "Connected to " + relay
 	case admin.LinkUnreachable:
 		if !s.Offline {
-			b.setState("Cannot reach the relay", theme.ColorNameWarning, escape.Sentence(s.Message))
+			b.setState("Cannot reach the relay", theme.ColorNameWarning, wording.Sentence(s.Message))
 			b.setFix("Connection", toConnection)
 		} else if len(list) == 0 {
 			b.setState("Offline. Changes sync when you are back.", style.ColorMuted, "")
 		}
 	case admin.LinkRevoked:
-		b.setState("No access to the relay", theme.ColorNameError, escape.Sentence(s.Message))
+		b.setState("No access to the relay", theme.ColorNameError, wording.Sentence(s.Message))
 		b.setFix("Connection", toConnection)
 	case admin.LinkConnecting, admin.LinkOff:
 		b.setState("Connecting", style.ColorMuted, "")
@@ -199,7 +199,7 @@ func (b *statusBar) setScreen(s shell.Screen, usable bool) {
 func (b *statusBar) showUnreachable(err error) {
 	b.setState("Not reachable",
 		theme.ColorNameError,
-		strings.TrimSpace(escape.Sentence("cannot reach the relay: "+err.Error())+" "+b.serviceHint),
+		strings.TrimSpace(wording.Sentence("cannot reach the relay: "+err.Error())+" "+b.serviceHint),
 	)
 	b.issues = 0
 	b.fixButton.Hide()

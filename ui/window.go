@@ -11,7 +11,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/base/escape"
+	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
 	"hearth/ui/internal/automations"
@@ -239,7 +239,7 @@ func (v *mainWindow) refreshTimes() {
 	}
 	screen := v.currentScreen()
 	if err := widgets.RecoverPanic(screen.RefreshTimes); err != nil {
-		v.showError(escape.Sentence(err.Error()))
+		v.showError(wording.Sentence(err.Error()))
 	}
 	// A request can fail while the link stays connected, and then nothing signals its recovery.
 	failed := v.env.Link != nil && v.env.Owner != nil && (!v.reachable || v.loadErrors.rest != nil)

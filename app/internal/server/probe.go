@@ -16,7 +16,7 @@ import (
 
 	"hearth/app/internal/config"
 	"hearth/discovery/locate"
-	"hearth/internal/base/escape"
+	"hearth/internal/base/wording"
 	"hearth/internal/connect/certs"
 	"hearth/relay/admin"
 	"hearth/relay/protocol"
@@ -47,7 +47,7 @@ func (srv *Server) Ask(ctx context.Context, address string) (admin.Check, error)
 	baseURL, err := parseAddress(address)
 	if err != nil {
 		return admin.Check{
-			Title: "Invalid address", Outcome: admin.OutcomeBad, Detail: escape.ErrorSentence(err),
+			Title: "Invalid address", Outcome: admin.OutcomeBad, Detail: wording.ErrorSentence(err),
 			Advice: fmt.Sprintf("Enter the address that the other relay shows, such as 192.168.1.5:%d.", config.DefaultPort),
 		}, nil
 	}
@@ -63,7 +63,7 @@ func (srv *Server) Ask(ctx context.Context, address string) (admin.Check, error)
 	}
 	if probeErr != nil {
 		return admin.Check{
-			Title: baseURL, Outcome: admin.OutcomeBad, Detail: escape.ErrorSentence(probeErr),
+			Title: baseURL, Outcome: admin.OutcomeBad, Detail: wording.ErrorSentence(probeErr),
 			Advice: "Check that Hearth is running there and shared, that both computers are on the same network, and that no firewall blocks the connection.",
 		}, nil
 	}

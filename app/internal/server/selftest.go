@@ -17,7 +17,7 @@ import (
 	"hearth/app/internal/mdns"
 	"hearth/app/internal/terminal"
 	"hearth/discovery"
-	"hearth/internal/base/escape"
+	"hearth/internal/base/wording"
 	"hearth/internal/connect/certs"
 	"hearth/internal/connect/netkit"
 	"hearth/relay/admin"
@@ -87,7 +87,7 @@ func (srv *Server) remoteClient(ctx context.Context, state mdns.Snapshot) string
 func multicastChecks(results []discovery.MulticastCheck, probeErr error) (checks []admin.Check) {
 	if probeErr != nil {
 		return []admin.Check{{
-			Title: "Connected to a network", Outcome: admin.OutcomeBad, Detail: escape.ErrorSentence(probeErr),
+			Title: "Connected to a network", Outcome: admin.OutcomeBad, Detail: wording.ErrorSentence(probeErr),
 			Advice: "Connect this computer to the network that the other devices are on.",
 		}}
 	}
@@ -99,7 +99,7 @@ func multicastChecks(results []discovery.MulticastCheck, probeErr error) (checks
 			check.Detail = fmt.Sprintf("Another program has exclusive use of the discovery port (UDP %d).", netkit.MDNSPort)
 			check.Advice = "Stop that program or configure it to share the port. Until then, enter the relay's address in your apps."
 		case t.Err != nil:
-			check.Detail = escape.ErrorSentence(t.Err)
+			check.Detail = wording.ErrorSentence(t.Err)
 			check.Advice = multicastAdvice(runtime.GOOS) + " Until then, enter the relay's address in your apps."
 		default:
 			works, others = true, others+len(t.Others)
@@ -184,10 +184,10 @@ func reachabilityCheck(p config.ListenAddr, local bool, probeErr error) admin.Ch
 		check.Outcome, check.Detail = admin.OutcomeBad, "Another server responds at this address."
 		check.Advice = "Correct the announced addresses, or forward the port to this computer."
 	case local:
-		check.Outcome, check.Detail = admin.OutcomeBad, escape.ErrorSentence(probeErr)
+		check.Outcome, check.Detail = admin.OutcomeBad, wording.ErrorSentence(probeErr)
 		check.Advice = "This is a local address, so a firewall on this computer is blocking it. Allow the relay's port."
 	default: // many routers do not support NAT loopback
-		check.Outcome, check.Detail = admin.OutcomeUnknown, escape.ErrorSentence(probeErr)+" It may still work from another device."
+		check.Outcome, check.Detail = admin.OutcomeUnknown, wording.ErrorSentence(probeErr)+" It may still work from another device."
 		check.Advice = "This address belongs to another computer. Forward the port from that router or container host to this computer."
 	}
 	return check

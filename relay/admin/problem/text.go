@@ -1,7 +1,7 @@
 package problem
 
 import (
-	"hearth/internal/base/escape"
+	"hearth/internal/base/wording"
 	"hearth/relay/admin/render"
 )
 
@@ -13,4 +13,4 @@ const (
 
 func quote(name string) string { return "“" + render.Line(name, maxNameLen) + "”" }
 
-func sentence(text string) string { return escape.Sentence(render.Line(text, maxTextLen)) }
+func sentence(text string) string { return wording.Sentence(render.Line(text, maxTextLen)) }

@@ -8,7 +8,7 @@ import (
 
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/base/escape"
+	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/relay/admin/outdated"
 	"hearth/ui/internal/shell"
@@ -53,7 +53,7 @@ func (op *bulkOperation) start(work func(ctx context.Context) (summary string)) 
 	op.cancel = op.env.RunCancellable(func(ctx context.Context) (func(), error) {
 		summary := work(ctx)
 		return func() { onDone(summary) }, nil
-	}, func(err error) { onDone(escape.Sentence(err.Error())) })
+	}, func(err error) { onDone(wording.Sentence(err.Error())) })
 }
 
 func (op *bulkOperation) setBusy(busy bool) {

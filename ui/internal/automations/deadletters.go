@@ -11,7 +11,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/base/escape"
+	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
@@ -154,7 +154,7 @@ func (v *deadLetters) showDetail(l admin.DeadLetter) {
 	v.reason.Set(fmt.Sprintf("Evaluation failed at event %s of %s: %s",
 		format.Number(l.Position),
 		format.FullName(l.StreamRef),
-		escape.Sentence(l.Error),
+		wording.Sentence(l.Error),
 	))
 	v.updateLayout()
 }
@@ -179,7 +179,7 @@ func (v *deadLetters) acknowledge() {
 	v.env.RunAsync(func(ctx context.Context) (func(), error) {
 		return v.env.Reload, v.env.Owner.Acknowledge(ctx, l.StreamRef, l.Number)
 	}, func(err error) {
-		v.errorText.SetOrHide(escape.Sentence(err.Error()))
+		v.errorText.SetOrHide(wording.Sentence(err.Error()))
 		v.detail.Refresh()
 	})
 }
@@ -201,7 +201,7 @@ func (r *deadLetterRows) Row(i int) widgets.RowState {
 		l.Rule,
 		streamsShort([]string{l.Name}),
 		format.Ago(l.At, r.env.Now()),
-		escape.Sentence(l.Error),
+		wording.Sentence(l.Error),
 	}}
 }
 

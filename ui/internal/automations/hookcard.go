@@ -7,7 +7,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/base/escape"
+	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/relay/admin/render"
 	"hearth/ui/internal/format"
@@ -63,7 +63,7 @@ func (c *hookCard) set(h hookItem, now time.Time) (changed bool) {
 	c.summary.Set(h.summary)
 	refusal := ""
 	if r := h.LastRefusal; !r.At.IsZero() {
-		refusal = "Last request refused, " + format.Ago(r.At, now) + ". " + escape.Sentence(render.Line(r.Message, maxRefusalLen))
+		refusal = "Last request refused, " + format.Ago(r.At, now) + ". " + wording.Sentence(render.Line(r.Message, maxRefusalLen))
 	}
 	c.refusal.SetOrHide(refusal)
 	c.summary.Hidden, c.stream.Hidden = h.summary == "", h.LastEvent.At.IsZero()

@@ -10,7 +10,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/base/escape"
+	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/ruleeditor"
@@ -139,7 +139,7 @@ func ruleStatus(r admin.Rule, now time.Time) string {
 	for i, s := range r.Streams {
 		where := format.FullName(admin.StreamRef{Space: r.Space, Name: s.Stream})
 		if s.Trouble != "" {
-			lines = append(lines, fmt.Sprintf("Evaluation failed in %s: %s", where, escape.Sentence(s.Trouble)))
+			lines = append(lines, fmt.Sprintf("Evaluation failed in %s: %s", where, wording.Sentence(s.Trouble)))
 		}
 		if len(r.Streams) > 1 && i < maxStreamLines {
 			state, _ := ruleState(admin.Rule{On: r.On, Streams: []admin.RuleInStream{s}}, now)
@@ -235,7 +235,7 @@ func (d *ruleDetail) revert(ref admin.RuleRef, err error) {
 	}
 	d.show(d.rule)
 	if err != nil {
-		d.showError(escape.Sentence(err.Error()))
+		d.showError(wording.Sentence(err.Error()))
 	}
 }
 

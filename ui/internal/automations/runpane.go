@@ -12,7 +12,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/base/escape"
+	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
@@ -50,7 +50,7 @@ func newRunPane(env *shell.Env, onToggle func()) *runPane {
 	}
 	p.reloader = &shell.Reloader{RunAsync: env.RunAsync, Prepare: p.prepare, OnDone: func(err error) {
 		if err != nil {
-			p.ShowError(escape.Sentence("cannot load the run: " + err.Error()))
+			p.ShowError(wording.Sentence("cannot load the run: " + err.Error()))
 		}
 	}}
 	p.retry = widgets.NewIconButton("Retry", theme.ViewRefreshIcon(), func() { p.operate(admin.RetryRun) })
@@ -164,7 +164,7 @@ func (p *runPane) send(ref admin.RunRef, op admin.RunOperation) {
 		}, p.env.Owner.OperateRun(ctx, ref, op)
 	}, func(err error) {
 		if ref == p.ref {
-			p.ShowError(escape.Sentence(err.Error()))
+			p.ShowError(wording.Sentence(err.Error()))
 			p.reload()
 		}
 	})
@@ -194,7 +194,7 @@ func (p *runPane) showAttempts(now time.Time) {
 	all := p.run.Attempts
 	for i := range min(len(all), maxAttemptLines) {
 		a := all[len(all)-1-i]
-		color, text := theme.ColorNameError, escape.Sentence(a.Error)
+		color, text := theme.ColorNameError, wording.Sentence(a.Error)
 		switch {
 		case a.Error != "":
 		case a.Ended.IsZero():
@@ -234,7 +234,7 @@ func runInfo(r admin.Run, now time.Time) string {
 		lines = append(lines, "Reason: "+r.Reason)
 	}
 	if r.Step != "" {
-		lines = append(lines, "Progress: "+escape.Sentence(r.Step))
+		lines = append(lines, "Progress: "+wording.Sentence(r.Step))
 	}
 	if r.Active != nil {
 		lines = append(lines, "This run is for the "+format.StartOrEnd(*r.Active)+" of the condition.")

@@ -10,7 +10,7 @@ import (
 	"fyne.io/fyne/v2/container"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/base/escape"
+	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/ui/internal/ruleeditor"
 	"hearth/ui/internal/shell"
@@ -251,7 +251,7 @@ func (v *Screen) newErrorSink() func(error) {
 		}
 		v.failures[i] = ""
 		if err != nil {
-			v.failures[i] = escape.Sentence(err.Error())
+			v.failures[i] = wording.Sentence(err.Error())
 		}
 		v.showErrors()
 	}

@@ -6,7 +6,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/base/escape"
+	"hearth/internal/base/wording"
 	"hearth/internal/data/foldername"
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
@@ -162,7 +162,7 @@ func describeDamage(c admin.BackupContents) (paragraphs []string) {
 	for _, f := range c.Folders {
 		name := quote(folderName(f))
 		if f.Problem != "" {
-			paragraphs = append(paragraphs, name+" cannot be read. "+escape.Sentence(oneLine(f.Problem)))
+			paragraphs = append(paragraphs, name+" cannot be read. "+wording.Sentence(oneLine(f.Problem)))
 		}
 		if len(f.LostFiles) > 0 {
 			paragraphs = append(paragraphs, "Damaged in "+name+": "+nameList(f.LostFiles)+".")

@@ -10,7 +10,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/base/escape"
+	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/platform"
@@ -311,7 +311,7 @@ func describeMissing(e admin.Extraction) (paragraphs []string) {
 		for _, file := range f.Failed {
 			failed++
 			if failed <= named {
-				paragraphs = append(paragraphs, quote(path.Join(f.Name, file.Path))+" is not saved. "+escape.Sentence(oneLine(file.Reason)))
+				paragraphs = append(paragraphs, quote(path.Join(f.Name, file.Path))+" is not saved. "+wording.Sentence(oneLine(file.Reason)))
 			}
 		}
 	}

@@ -9,7 +9,7 @@ import (
 
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/base/escape"
+	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/relay/backup/recovery"
 	"hearth/ui/internal/format"
@@ -138,7 +138,7 @@ func (r keyResult) coverageNote() string {
 	if i := slices.IndexFunc(r.coverage.Folders, uncovered); i >= 0 {
 		sentences = append(sentences, "A restore still needs the passphrase of "+folderList(folderNames(r.coverage, uncovered))+".")
 		if r.cover && r.wrapErr == nil {
-			sentences = append(sentences, escape.Sentence(format.ShortenMiddle(r.coverage.Folders[i].Reason, format.MaxNoticeLen)))
+			sentences = append(sentences, wording.Sentence(format.ShortenMiddle(r.coverage.Folders[i].Reason, format.MaxNoticeLen)))
 		}
 	}
 

@@ -10,7 +10,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/base/escape"
+	"hearth/internal/base/wording"
 	"hearth/internal/retention"
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
@@ -161,7 +161,7 @@ func (l *backupList) SelectedRow() int { return l.selected }
 func (l *backupList) SelectRow(i int) {
 	l.selected = i
 	l.name.Set(l.backups[i].Name)
-	l.warnings.SetOrHide(escape.Sentence(strings.Join(l.backups[i].warnings, "; ")))
+	l.warnings.SetOrHide(wording.Sentence(strings.Join(l.backups[i].warnings, "; ")))
 	l.table.Refresh()
 }
 

@@ -7,7 +7,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/base/escape"
+	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/widgets"
@@ -119,7 +119,7 @@ func (p preview) verdict() string {
 	}
 
 	if p.OtherBackup != "" {
-		verdict += " " + escape.Sentence(oneLine(p.OtherBackup))
+		verdict += " " + wording.Sentence(oneLine(p.OtherBackup))
 	}
 	if p.Unreadable {
 		verdict += " The current data cannot be read for comparison."

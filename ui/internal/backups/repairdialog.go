@@ -11,6 +11,7 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/base/escape"
+	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
@@ -193,7 +194,7 @@ func reportPage(report admin.Report) fyne.CanvasObject {
 	page := widgets.Page()
 	counts := make(map[string]int)
 	for i, line := range report {
-		sentence := escape.Sentence(escape.TerminalLine(line.Text))
+		sentence := wording.Sentence(escape.TerminalLine(line.Text))
 		counts[line.Label]++
 		more := counts[line.Label] - maxSimilarLines
 

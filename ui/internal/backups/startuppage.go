@@ -13,7 +13,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/base/escape"
+	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/platform"
@@ -67,10 +67,10 @@ func startupExplanation(message, hint string) fyne.CanvasObject {
 	title := widgets.Bold("Hearth cannot start")
 	title.SizeName = theme.SizeNameSubHeadingText
 	advice := widgets.NewMessage(style.ColorMuted)
-	advice.SetOrHide(escape.Sentence(hint))
+	advice.SetOrHide(wording.Sentence(hint))
 	return widgets.Page(
 		widgets.HBox(style.SmallGap, logo, title),
-		widgets.NewParagraph(format.ShortenMiddle(escape.Sentence(message), maxMessageLen), theme.ColorNameForeground),
+		widgets.NewParagraph(format.ShortenMiddle(wording.Sentence(message), maxMessageLen), theme.ColorNameForeground),
 		advice,
 	)
 }

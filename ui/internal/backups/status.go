@@ -12,7 +12,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 
 	"hearth/internal/base/cause"
-	"hearth/internal/base/escape"
+	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/style"
@@ -74,7 +74,7 @@ func (r *statusRow) setSaved(b admin.Backup, place string) {
 	case b.Guest:
 		r.setResult(place+" It is not listed or counted, and a restore does not choose it. Take over, and back up again.", theme.ColorNameWarning)
 	case len(b.Findings) > 0:
-		r.setResult("Backed up and verified. "+escape.Sentence(oneLine(b.Findings[0])), theme.ColorNameWarning)
+		r.setResult("Backed up and verified. "+wording.Sentence(oneLine(b.Findings[0])), theme.ColorNameWarning)
 	default:
 		r.setResult("Backed up and verified. "+place, theme.ColorNameSuccess)
 	}
@@ -109,7 +109,7 @@ func (r *statusRow) problem() (string, cause.Code) {
 func (r *statusRow) refresh(manual bool) {
 	message, color := r.result, r.resultColor
 	if problem, _ := r.problem(); problem != "" && !manual {
-		message, color = escape.Sentence(problem), theme.ColorNameError
+		message, color = wording.Sentence(problem), theme.ColorNameError
 	}
 	message = format.ShortenMiddle(message, maxMessageLen)
 	r.message.SetColored(message, color)

@@ -9,7 +9,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/base/escape"
+	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
@@ -99,7 +99,7 @@ func (d *phoneDialog) showCode(r admin.PhoneRequest, code admin.PhoneCode, probl
 	steps.Add(widgets.NewParagraph("Valid once, until "+until+". If nothing loads, check this computer's firewall.", style.ColorMuted))
 
 	failure := widgets.NewMessage(theme.ColorNameError)
-	failure.SetOrHide(escape.Sentence(problem))
+	failure.SetOrHide(wording.Sentence(problem))
 	copyLink := widgets.NewCopyButton("Copy link", func() string { return code.URL })
 	page := widgets.Page(widgets.HBoxGrow(style.Gap, 1, image, steps), failure)
 	buttons := []fyne.CanvasObject{copyLink.Button}

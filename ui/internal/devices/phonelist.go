@@ -10,7 +10,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/base/escape"
+	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/relay/admin/render"
 	"hearth/ui/internal/format"
@@ -127,7 +127,7 @@ func (r *phoneRow) set(p admin.Phone, now time.Time) {
 	r.name.Set(p.Name)
 	r.access.Set(render.Line(access, format.MaxNoticeLen))
 	r.use.Set(use)
-	r.problem.SetOrHide(escape.Sentence(p.Problem))
+	r.problem.SetOrHide(wording.Sentence(p.Problem))
 	r.note.SetOrHide(p.Note)
 }
 

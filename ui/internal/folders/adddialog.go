@@ -14,8 +14,8 @@ import (
 	"fyne.io/fyne/v2/widget"
 	"github.com/adrg/xdg"
 
-	"hearth/internal/base/escape"
 	"hearth/internal/base/input"
+	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
@@ -252,7 +252,7 @@ func describeUpload(p admin.FolderPreview, join bool) string {
 func describeWarnings(warnings string) string {
 	lines := strings.Split(warnings, "\n")
 	for i, line := range lines {
-		lines[i] = escape.Sentence(format.Shorten(printable(line), format.MaxNoticeLen))
+		lines[i] = wording.Sentence(format.Shorten(printable(line), format.MaxNoticeLen))
 	}
 	if more := len(lines) - firstRows; more > 0 {
 		lines = append(lines[:firstRows], "And "+format.Number(more)+" more.")

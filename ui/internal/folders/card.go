@@ -12,7 +12,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/base/escape"
+	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
 	"hearth/ui/internal/format"
@@ -177,7 +177,7 @@ func (c *card) copyRow() fyne.CanvasObject {
 		c.day = 0 // rebuilds the rows
 		c.screen.Update()
 	})
-	text := escape.Sentence(c.folder.Copy) + " History lists the changes."
+	text := wording.Sentence(c.folder.Copy) + " History lists the changes."
 	return widgets.Notice("This folder was moved, restored or copied.", theme.ColorNameWarning, text, dismiss)
 }
 
@@ -191,12 +191,12 @@ func (c *card) listFiles() {
 		rows = append(rows, widget.NewSeparator(), c.copyRow())
 	}
 	if c.folder.Dropped != "" {
-		rows = append(rows, widget.NewSeparator(), widgets.NewParagraph(escape.Sentence(printable(c.folder.Dropped)), theme.ColorNameWarning))
+		rows = append(rows, widget.NewSeparator(), widgets.NewParagraph(wording.Sentence(printable(c.folder.Dropped)), theme.ColorNameWarning))
 	}
 	rows = append(rows, c.spaceRows()...)
 	for _, note := range []string{c.folder.Held, c.folder.Warning} {
 		if note != "" {
-			rows = append(rows, widget.NewSeparator(), widgets.NewParagraph(escape.Sentence(printable(note)), style.ColorMuted))
+			rows = append(rows, widget.NewSeparator(), widgets.NewParagraph(wording.Sentence(printable(note)), style.ColorMuted))
 		}
 	}
 
@@ -249,7 +249,7 @@ func (c *card) problemRows(heading *widgets.Label, problems []admin.FileProblem)
 }
 
 func problemRow(p admin.FileProblem, color fyne.ThemeColorName) fyne.CanvasObject {
-	return widgets.VBox(0, pathLabel(p.Path, color), widgets.SmallPrint(escape.Sentence(printable(p.Message))))
+	return widgets.VBox(0, pathLabel(p.Path, color), widgets.SmallPrint(wording.Sentence(printable(p.Message))))
 }
 
 // spaceRows says which files do not fit on the disk, and which directories are left off.

@@ -9,7 +9,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/base/escape"
+	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/ui/internal/backups"
 	"hearth/ui/internal/format"
@@ -115,7 +115,7 @@ func (n *coverageNotice) show(list []uncoveredFolder) {
 		about := "If you forget the passphrase, no backup can bring the files back. " +
 			"With the recovery file or its public key, this computer lets that file open its folders."
 		if first := n.uncovered[0]; first.State != admin.CoverageUnchosen {
-			about = escape.Sentence(printable(first.Reason))
+			about = wording.Sentence(printable(first.Reason))
 		}
 		n.title.Set("The recovery file does not cover " + n.names() + ".")
 		n.about.Set(about)

@@ -8,8 +8,8 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/base/escape"
 	"hearth/internal/base/input"
+	"hearth/internal/base/wording"
 	"hearth/internal/data/foldername"
 	"hearth/relay/admin"
 	"hearth/relay/backup/recovery"
@@ -104,7 +104,7 @@ func passphraseNote(passphrase *widgets.Entry, text string, onResize func()) *wi
 	passphrase.OnChanged = widgets.GuardArg(func(typed string) {
 		if warning := input.PassphraseWarning(typed); warning != shown {
 			shown = warning
-			note.Set(text + " " + escape.Sentence(warning))
+			note.Set(text + " " + wording.Sentence(warning))
 			onResize()
 		}
 	})

@@ -10,7 +10,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/base/escape"
+	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/platform"
@@ -105,7 +105,7 @@ func describePlan(w admin.Rewind, plan admin.RewindPlan) []string {
 		return paragraphs
 	}
 	add("%s cannot be restored yet", plan.Expired)
-	return append(paragraphs, escape.Sentence(printable(plan.Unread)))
+	return append(paragraphs, wording.Sentence(printable(plan.Unread)))
 }
 
 func (v *Screen) restoreFile(f admin.Folder, version admin.FileVersion) {

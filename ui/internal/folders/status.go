@@ -9,8 +9,8 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/base/escape"
 	"hearth/internal/base/input"
+	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
 	"hearth/relay/admin/render"
@@ -211,7 +211,7 @@ func describeLeft(left time.Duration) string {
 
 // explain says why a folder is not syncing, or returns "".
 func explain(f admin.Folder) string {
-	text := escape.Sentence(printable(f.Message))
+	text := wording.Sentence(printable(f.Message))
 	if f.State == admin.FolderOtherRelay {
 		text += " Nothing was uploaded. Switch back, or sync the folder with this relay."
 	}
@@ -222,7 +222,7 @@ func explain(f admin.Folder) string {
 func spaceNotice(f admin.Folder) string {
 	for _, p := range f.Problems {
 		if p.NoSpace {
-			return escape.Sentence(printable(p.Message))
+			return wording.Sentence(printable(p.Message))
 		}
 	}
 	return ""

@@ -5,7 +5,7 @@ import (
 	"errors"
 
 	"hearth/internal/base/cause"
-	"hearth/internal/base/escape"
+	"hearth/internal/base/wording"
 )
 
 // MaxTitleLen is the number of characters of a name that fit in a title.
@@ -68,14 +68,14 @@ func Error(err error) string {
 	if err == nil {
 		return ""
 	}
-	return escape.Sentence(Plain(err.Error()))
+	return wording.Sentence(Plain(err.Error()))
 }
 
 // ErrorWithHint is like [Error], but adds the advice of a Hint method in err's tree.
 func ErrorWithHint(err error) string {
 	var hinted interface{ Hint() string }
 	if errors.As(err, &hinted) && cause.Of(err) != cause.CorruptDatabase { // see Plain
-		return Error(err) + " " + escape.Sentence(hinted.Hint())
+		return Error(err) + " " + wording.Sentence(hinted.Hint())
 	}
 	return Error(err)
 }

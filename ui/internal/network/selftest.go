@@ -10,7 +10,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/base/escape"
+	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
@@ -86,7 +86,7 @@ func (t *selfTest) start() {
 
 func (t *selfTest) showError(err error) {
 	t.checks, t.finished = nil, time.Time{}
-	t.message.SetColored(escape.Sentence("cannot test the network: "+err.Error()), theme.ColorNameError)
+	t.message.SetColored(wording.Sentence("cannot test the network: "+err.Error()), theme.ColorNameError)
 	t.setResults()
 }
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"hearth/internal/base/escape"
+	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/relay/admin/jobs"
 	"hearth/relay/admin/jobs/jobrule"
@@ -95,7 +95,7 @@ func (h Health) Issues() []shell.Issue {
 	list = slices.Insert(list, critical, slices.Concat(h.Inbox.issues(), h.refusedDevices())...)
 
 	if h.Network.Trouble != "" {
-		list.add(shell.Warning, "Devices may not find this relay automatically.", escape.Sentence(h.Network.Trouble),
+		list.add(shell.Warning, "Devices may not find this relay automatically.", wording.Sentence(h.Network.Trouble),
 			"View network", shell.Link{To: shell.ToNetwork})
 	}
 	return list

@@ -14,7 +14,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/base/escape"
+	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/ui/internal/backups"
 	"hearth/ui/internal/folders"
@@ -330,7 +330,7 @@ func (v *Screen) explainsProtection() bool {
 
 // backupLine describes one destination. An unused one is no problem if the other has a backup.
 func (v *Screen) backupLine(name string, b admin.Backups) line {
-	status, color := strings.TrimSuffix(escape.Sentence(format.Ago(b.Last, v.env.Now())), "."), theme.ColorNameSuccess
+	status, color := strings.TrimSuffix(wording.Sentence(format.Ago(b.Last, v.env.Now())), "."), theme.ColorNameSuccess
 	switch {
 	case b.Failed != "" && b.Last.IsZero(): // the list may be out of reach
 		status, color = "Failed", theme.ColorNameWarning

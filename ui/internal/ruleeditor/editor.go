@@ -13,7 +13,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/base/escape"
+	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
@@ -232,7 +232,7 @@ func (e *editor[D]) showResult(message string, err error) {
 		list = append(list, textErr.Mistakes...)
 		message = "Correct the marked fields."
 	} else if err != nil {
-		message = escape.Sentence(err.Error())
+		message = wording.Sentence(err.Error())
 	}
 	if !e.asText.Checked {
 		list = e.form.showErrors(list, e.submitted || err != nil && len(e.formErrors()) == 0)

@@ -8,7 +8,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/base/escape"
+	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
@@ -52,7 +52,7 @@ func (f *footer) show(message string, color fyne.ThemeColorName, list mistakes) 
 	for _, m := range list[:min(len(list), maxErrors)] {
 		lines := widgets.VBox(1,
 			widgets.Caption(errorLocation(m)),
-			widgets.NewParagraph(escape.Sentence(m.Reason), theme.ColorNameForeground),
+			widgets.NewParagraph(wording.Sentence(m.Reason), theme.ColorNameForeground),
 		)
 		f.errors.Add(widgets.NewClickable(widgets.Padded(lines, style.SmallGap, 3), func() { f.goTo(m.Line) }))
 	}

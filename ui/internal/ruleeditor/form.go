@@ -10,7 +10,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/base/escape"
+	"hearth/internal/base/wording"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
 )
@@ -97,7 +97,7 @@ func (f *form) showErrors(list mistakes, all bool) (unplaced mistakes) {
 		if r := f.rowAt(m.Place); r == nil {
 			unplaced = append(unplaced, m)
 		} else if reasons[r] == "" && (all || r.edited) {
-			reasons[r] = escape.Sentence(m.Reason)
+			reasons[r] = wording.Sentence(m.Reason)
 		}
 	}
 	for _, r := range f.rows {

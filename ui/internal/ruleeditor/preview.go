@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"hearth/internal/base/escape"
+	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
@@ -111,7 +111,7 @@ func firingSummary(t admin.Trial, now time.Time) string {
 		text += " That was the " + format.StartOrEnd(*t.Active) + " of the condition."
 	}
 	if t.Errors > 0 && !strings.Contains(t.Warning, t.Error) {
-		text += fmt.Sprintf(" Evaluation failed for %s: %s", format.Plural(t.Errors, "event", "events"), escape.Sentence(t.Error))
+		text += fmt.Sprintf(" Evaluation failed for %s: %s", format.Plural(t.Errors, "event", "events"), wording.Sentence(t.Error))
 	}
 	return text
 }

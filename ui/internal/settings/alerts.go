@@ -10,7 +10,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/base/escape"
+	"hearth/internal/base/wording"
 	"hearth/internal/bucket"
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
@@ -101,7 +101,7 @@ func (t *alertsPage) channelRow(c admin.Channel) fyne.CanvasObject {
 	}
 	status := statusLine{widgets.NewMessage(theme.ColorNameError), t.content.Refresh}
 	if c.Warning != "" {
-		status.text.SetOrHide(escape.Sentence(c.Warning))
+		status.text.SetOrHide(wording.Sentence(c.Warning))
 	}
 	text.Add(status.text)
 	return resourceRow(text,

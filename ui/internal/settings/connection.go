@@ -7,7 +7,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/base/escape"
+	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
@@ -63,12 +63,12 @@ func (v *Screen) newConnectionPage() *connectionPage {
 func (p *connectionPage) show() {
 	s, status := p.link.State(), p.link.DeviceStatus()
 	relay := "“" + format.ShortenMiddle(s.Relay, format.MaxTitleLen) + "”"
-	access := escape.Sentence(format.Access(s.Access)) + " Not an administrator. " + administratorAdvice
+	access := wording.Sentence(format.Access(s.Access)) + " Not an administrator. " + administratorAdvice
 	switch {
 	case p.link.Remote() != nil:
-		access = escape.Sentence(format.Access(s.Access)) + " Administrator."
+		access = wording.Sentence(format.Access(s.Access)) + " Administrator."
 	case s.Mismatch != "":
-		access = escape.Sentence(format.Access(s.Access)) + " Administrator, once both sides run the same version."
+		access = wording.Sentence(format.Access(s.Access)) + " Administrator, once both sides run the same version."
 	case s.Access == admin.AccessRead: // such a key cannot be promoted
 		access = "Read only. To browse streams and refusals here, pair again with a code for an administrator."
 	}
@@ -89,7 +89,7 @@ func (p *connectionPage) show() {
 	if s.Message == "" {
 		p.message.SetColored("Folders and apps on this computer sync while Hearth is running.", style.ColorMuted)
 	} else {
-		p.message.SetColored(escape.Sentence(s.Message), color)
+		p.message.SetColored(wording.Sentence(s.Message), color)
 	}
 
 	p.lost.Update()

@@ -9,7 +9,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/base/escape"
+	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/widgets"
@@ -44,7 +44,7 @@ func ShowRepair(env *Env, w fyne.Window) {
 	job.Start(env, func(ctx context.Context) (func(), error) {
 		r, err := env.Owner.RepairBlobs(ctx, admin.RepairRequest{})
 		return func() { finish(repairSummary(r)) }, err
-	}, func(err error) { finish(escape.Sentence("cannot repair: " + err.Error())) }, bar.Stop)
+	}, func(err error) { finish(wording.Sentence("cannot repair: " + err.Error())) }, bar.Stop)
 }
 
 // repairSummary describes the result of a repair.
@@ -67,7 +67,7 @@ func repairSummary(r admin.Repair) string {
 	var problems []string
 	for _, s := range r.Sources {
 		if s.Problem != "" {
-			problems = append(problems, escape.Sentence("cannot search "+s.Location+": "+s.Problem))
+			problems = append(problems, wording.Sentence("cannot search "+s.Location+": "+s.Problem))
 		}
 	}
 

@@ -11,7 +11,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/base/escape"
+	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/style"
@@ -99,7 +99,7 @@ func verifySummary(v admin.Verification, stream admin.StreamRef) (text string, c
 		parts = append(parts, "The database is corrupt.")
 	}
 	for _, f := range slices.DeleteFunc(slices.Clone(v.Faults), isDatabaseFault) {
-		parts = append(parts, escape.Sentence(format.Plain(f)))
+		parts = append(parts, wording.Sentence(format.Plain(f)))
 	}
 
 	advice := "Nothing was changed."

@@ -8,7 +8,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/base/escape"
+	"hearth/internal/base/wording"
 	"hearth/ui/internal/style"
 )
 
@@ -87,7 +87,7 @@ func (l *RowList) Configure(c *Columns, height float32, rows RowModel) {
 			row.Set(s)
 		})
 		if err != nil { // report it in the row instead of opening a dialog per row
-			row.Set(RowState{Cells: []string{escape.Sentence(err.Error())}, IsError: true})
+			row.Set(RowState{Cells: []string{wording.Sentence(err.Error())}, IsError: true})
 		}
 	}
 	l.OnSelected = GuardArg(func(i widget.ListItemID) {

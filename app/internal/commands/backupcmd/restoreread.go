@@ -12,7 +12,7 @@ import (
 	"hearth/app/internal/restore"
 	"hearth/app/internal/runas"
 	"hearth/app/internal/terminal"
-	"hearth/internal/base/escape"
+	"hearth/internal/base/wording"
 	"hearth/relay/access"
 	"hearth/relay/admin"
 )
@@ -189,7 +189,7 @@ func withDamageAdvice(err error, replacing bool) error {
 		return terminal.WithHint(err, advice)
 	}
 
-	terminal.PrintWarning(os.Stderr, "the written files are intact, but the backup is damaged. "+escape.Sentence(advice))
+	terminal.PrintWarning(os.Stderr, "the written files are intact, but the backup is damaged. "+wording.Sentence(advice))
 	return err
 }
 

@@ -7,7 +7,7 @@ import (
 
 	"github.com/invopop/jsonschema"
 
-	"hearth/internal/base/escape"
+	"hearth/internal/base/wording"
 )
 
 // Markup that is removed from descriptions: references to the docs, and doc links.
@@ -26,7 +26,7 @@ var goComments = sync.OnceValues(func() (map[string]string, error) {
 	for name, comment := range r.CommentMap {
 		comment = reference.ReplaceAllString(comment, "")
 		comment = link.ReplaceAllString(comment, "$1")
-		r.CommentMap[name] = escape.Sentence(strings.Join(strings.Fields(comment), " "))
+		r.CommentMap[name] = wording.Sentence(strings.Join(strings.Fields(comment), " "))
 	}
 	return r.CommentMap, nil
 })

@@ -1,4 +1,5 @@
-package escape
+// Package wording turns messages and errors into text for people.
+package wording
 
 import (
 	"strings"
