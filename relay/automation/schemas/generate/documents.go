@@ -124,7 +124,7 @@ func generate() (map[string][]byte, error) {
 	return files, err
 }
 
-const openAPIFile = "../reflexhttp/openapi.json"
+const openAPIFile = "../eventhttp/openapi.json"
 
 // schema returns the document's schema with all its definitions.
 func (d document) schema() (*jsonschema.Schema, error) {

@@ -13,7 +13,7 @@ import (
 )
 
 // toolsFile is the output path of the MCP tool schemas.
-const toolsFile = "../reflexmcp/" + eventmcp.SchemasFile
+const toolsFile = "../eventmcp/" + eventmcp.SchemasFile
 
 type toolSchemas struct {
 	Input  *jsonschema.Schema `json:"input"`
