@@ -124,7 +124,7 @@ RACE := -race '-gcflags=modernc.org/...=-race=false -dwarf=false' '-gcflags=mode
 
 # The packages whose goroutines share the most state. make test-race checks them, and make test-race-all the others too.
 CONCURRENT := ./app/internal/folders/{foldersync,foldermanager,folderwatch,flow} ./app/internal/link ./relay/{.,backup,client,guard,notify,streamhttp} \
-	./relay/store/sqlite ./relay/automation/{.,engine,engine/runs,reflexhttp} ./discovery
+	./relay/store/sqlite ./relay/automation/{.,engine,runs,eventhttp} ./discovery
 
 # These packages have no quick tests, because they drive built programs.
 WINDOW := ./app/internal/windowtest

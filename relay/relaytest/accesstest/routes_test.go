@@ -87,7 +87,7 @@ func prefixed(prefix, words string) (list []string) {
 func declaredRoutes(t *testing.T) []string {
 	list := []string{"GET /", "POST /hooks/{token}", "POST /pair", "POST /pair/short", "GET /device", "DELETE /device", "POST /problems", "DELETE /problems", "GET /recovery/v1", "GET /mcp", "POST /mcp", "DELETE /mcp"}
 	list = append(list, operationRoutes()...)
-	prefixes := map[string]string{"reflexhttp": "/reflex/v1", "adminhttp": "/admin"}
+	prefixes := map[string]string{"eventhttp": "/reflex/v1", "adminhttp": "/admin"}
 	pattern := regexp.MustCompile(`"([A-Z]+) (/[^" ]*)"[:\]]`)
 	err := filepath.WalkDir("../..", func(path string, _ os.DirEntry, err error) error {
 		if err != nil || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") {
