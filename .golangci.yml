@@ -159,131 +159,112 @@ linters:
         - pattern: ^http\.([A-RT-Za-z]|S[^t]|St[^a])
           msg: Package protocol may use only HTTP status codes.
 
-    # Imports point inward; ARCHITECTURE.md has the diagram. The longest prefix
-    # wins, and $ marks an exact match. Tests may import any layer.
+    # Imports point down; ARCHITECTURE.md has the diagram. The longest prefix wins, and $ marks
+    # an exact match. Tests and their support, in folders whose names end in "test", may import any layer.
     depguard:
       rules:
+        # The layers, from the bottom.
+        base:
+          <<: &only {list-mode: lax, deny: [{pkg: hearth}]}
+          files: ["${config-path}/internal/base/**", "!$test", "!**/*test/**"]
+          allow: [hearth/internal/base]
+        internal:
+          <<: *only
+          files: ["${config-path}/internal/**", "${config-path}/assets/**", "!$test", "!**/*test/**"]
+          allow: [hearth/internal]
+        discovery-protocol:
+          <<: *only
+          files: ["${config-path}/discovery/**", "${config-path}/relay/protocol/**", "!$test", "!**/*test/**"]
+          allow: [hearth/internal, hearth/discovery]
+        admin-guard:
+          <<: *only
+          files: ["${config-path}/relay/admin/**", "${config-path}/relay/guard/**", "!$test", "!**/*test/**"]
+          allow: [hearth/internal, hearth/relay/protocol, hearth/relay/admin$, hearth/relay/admin/]
+        client:
+          <<: *only
+          files: ["${config-path}/relay/client/**", "!$test", "!**/*test/**"]
+          allow: [hearth/internal, hearth/discovery, hearth/relay/protocol, hearth/relay/client]
+        store-datafolder:
+          <<: *only
+          files: ["${config-path}/relay/store/**", "${config-path}/relay/datafolder/**", "!$test", "!**/*test/**"]
+          allow: [hearth/internal, hearth/relay/protocol, hearth/relay/admin$, hearth/relay/admin/, hearth/relay/store]
+        access-backup-browse:
+          <<: *only
+          files: ["${config-path}/relay/access/**", "${config-path}/relay/backup/**", "${config-path}/relay/browse/**", "!$test", "!**/*test/**"]
+          allow: [hearth/internal, hearth/relay/protocol, hearth/relay/admin$, hearth/relay/admin/, hearth/relay/store, hearth/relay/datafolder, hearth/relay/access, hearth/relay/backup]
+        httpkit:
+          <<: *only
+          files: ["${config-path}/relay/httpkit/**", "!$test", "!**/*test/**"]
+          allow: [hearth/internal, hearth/relay/protocol, hearth/relay/guard, hearth/relay/access]
+        apis:
+          <<: *only
+          files: ["${config-path}/relay/automation/**", "${config-path}/relay/streamhttp/**", "${config-path}/relay/adminhttp/**", "${config-path}/relay/sharing/**", "!$test", "!**/*test/**"]
+          allow: [hearth/internal, hearth/relay/protocol, hearth/relay/admin$, hearth/relay/admin/, hearth/relay/guard, hearth/relay/store, hearth/relay/datafolder, hearth/relay/access, hearth/relay/httpkit, hearth/relay/automation]
+        maintenance-systemevents:
+          <<: *only
+          files: ["${config-path}/relay/maintenance/**", "${config-path}/relay/systemevents/**", "!$test", "!**/*test/**"]
+          allow: [hearth/internal, hearth/relay/protocol, hearth/relay/admin$, hearth/relay/admin/, hearth/relay/store, hearth/relay/datafolder, hearth/relay/access, hearth/relay/backup, hearth/relay/automation]
+        telemetry-adminservice:
+          list-mode: lax
+          files: ["${config-path}/relay/telemetry/**", "${config-path}/relay/adminservice/**", "!$test", "!**/*test/**"]
+          deny: [{pkg: hearth/relay$}, {pkg: hearth/relay/adminservice}]
+        relay:
+          list-mode: lax
+          files: ["${config-path}/relay/**", "!$test", "!**/*test/**"]
+          deny: [{pkg: hearth/app}, {pkg: hearth/ui}]
+        ui:
+          <<: *only
+          files: ["${config-path}/ui/**", "!$test", "!**/*test/**"]
+          allow: [hearth/internal, hearth/relay/protocol, hearth/relay/admin$, hearth/relay/admin/, hearth/discovery/locate, hearth/assets, hearth/ui, hearth/relay/store$, hearth/relay/browse, hearth/relay/backup/recovery, hearth/relay/automation/rules, hearth/relay/automation/sender]
+        commands:
+          list-mode: lax
+          files: ["${config-path}/app/internal/commands/**", "!$test", "!**/*test/**"]
+          deny: [{pkg: hearth/ui}, {pkg: hearth/app/internal/desktop}]
+        folders:
+          list-mode: lax
+          files: ["${config-path}/app/internal/folders/**", "!$test", "!**/*test/**"]
+          deny: [{pkg: hearth/ui}, {pkg: hearth/app/internal/desktop}, {pkg: hearth/app/internal/commands}]
+        link-server:
+          list-mode: lax
+          files: ["${config-path}/app/internal/link/**", "${config-path}/app/internal/server/**", "!$test", "!**/*test/**"]
+          deny: [{pkg: hearth/ui}, {pkg: hearth/app/internal/desktop}, {pkg: hearth/app/internal/commands}, {pkg: hearth/app/internal/folders}]
+        foldersync:
+          list-mode: lax
+          files: ["${config-path}/app/internal/folders/foldersync/**", "!$test", "!**/*test/**"]
+          deny: [{pkg: hearth/app/internal/link}, {pkg: hearth/app/internal/attach}, {pkg: hearth/relay/adminhttp}]
+
+        # Libraries and test support stay in their places.
         everywhere:
           list-mode: lax
           deny: [{pkg: io/ioutil$}, {pkg: math/rand$}, {pkg: github.com/stretchr/testify}]
-        cheap-keys-only-in-tests:
+        test-support:
           list-mode: lax
-          files: ["!$test", "!**/uitest/**"]
-          deny: [{pkg: hearth/internal/testutil/fasttest}]
-        house-not-in-program:
-          list-mode: lax
-          files: ["!$test", "!**/uitest/**", "!${config-path}/bench/**", "!${config-path}/scripts/**"]
-          deny: [{pkg: hearth/relay/relaytest/housetest}]
-        fyne-only-in-ui:
+          files: ["!${config-path}/bench/**", "!${config-path}/scripts/**", "!$test", "!**/*test/**"]
+          deny: [{pkg: hearth/internal/testutil}, {pkg: hearth/relay/relaytest}]
+        fyne:
           list-mode: lax
           files: ["!${config-path}/ui/**"]
           deny: [{pkg: fyne.io}]
-        sql-only-in-store:
+        sql:
           list-mode: lax
-          files: ["!${config-path}/relay/store/sqlite/**", "!${config-path}/app/internal/folders/foldersync/index*.go", "!${config-path}/relay/client/internal/state/**", "!$test"]
+          files: ["!${config-path}/relay/store/sqlite/**", "!${config-path}/app/internal/folders/foldersync/index*.go", "!${config-path}/relay/client/internal/state/**", "!$test", "!**/*test/**"]
           deny: [{pkg: database/sql}, {pkg: modernc.org/sqlite}, {pkg: zombiezen.com/go/sqlite}]
-        s3-only-in-bucket:
+        s3:
           list-mode: lax
-          files: ["!${config-path}/internal/bucket/**", "!$test"]
+          files: ["!${config-path}/internal/bucket/**", "!$test", "!**/*test/**"]
           deny: [{pkg: github.com/minio}]
-        reflection-only-in-generator:
+        schema-reflection:
           list-mode: lax
           files: ["!${config-path}/relay/automation/schemas/generate/**"]
           deny: [{pkg: github.com/invopop/jsonschema}]
-        leaves:
+        no-io:
           list-mode: lax
-          files: ["${config-path}/assets/**", "${config-path}/discovery/**", "${config-path}/internal/bucket/**", "${config-path}/internal/e2e/**", "${config-path}/internal/manual/**", "${config-path}/internal/retention/**", "${config-path}/internal/series/**", "${config-path}/internal/testutil/**", "${config-path}/internal/base/durable/**", "${config-path}/relay/guard/**", "${config-path}/relay/automation/rules/**", "!**/housetest/**", "!$test"]
-          allow: [hearth/internal]
-          deny: [{pkg: hearth}]
-        base:
+          files: ["${config-path}/relay/protocol/**", "${config-path}/relay/admin/*.go", "${config-path}/relay/browse/**", "!$test", "!**/*test/**"]
+          deny: [{pkg: net$}, {pkg: os}, {pkg: syscall}]
+        no-http:
           list-mode: lax
-          files: ["${config-path}/internal/base/**", "!$test"]
-          allow: [hearth/internal/base]
-          deny: [{pkg: hearth}]
-        data:
-          list-mode: lax
-          files: ["${config-path}/internal/data/**", "!$test"]
-          allow: [hearth/internal/base, hearth/internal/data, hearth/relay/admin$, hearth/internal/base/durable$]
-          deny: [{pkg: hearth}]
-        connect:
-          list-mode: lax
-          files: ["${config-path}/internal/connect/**", "!$test"]
-          allow: [hearth/internal/base, hearth/internal/connect, hearth/discovery$]
-          deny: [{pkg: hearth}]
-        automation:
-          list-mode: lax
-          files: ["${config-path}/relay/automation/rules/**", "!$test"]
-          allow: [hearth/relay/automation/rules, hearth/internal/base, hearth/internal/series$]
-          deny: [{pkg: hearth}]
-        admin:
-          list-mode: lax
-          files: ["${config-path}/relay/admin/**", "!$test"]
-          allow: [hearth/relay/admin, hearth/relay/automation/rules, hearth/internal/base, hearth/internal/connect, hearth/internal/data, hearth/internal/retention$, hearth/internal/series$, hearth/relay/admin$, hearth/relay/admin/render$, hearth/relay/protocol$, hearth/relay/store$]
-          deny: [{pkg: hearth}]
-        owner-interface:
-          list-mode: lax
-          files: ["${config-path}/relay/admin/*.go", "!$test"]
-          allow: [hearth/internal/retention$, hearth/internal/series$, hearth/relay/admin$, hearth/relay/protocol$]
-          deny: [{pkg: hearth}]
-        no-net-or-os:
-          list-mode: lax
-          files: ["${config-path}/relay/admin/*.go", "${config-path}/relay/browse/**", "!$test"]
-          deny: [{pkg: net}, {pkg: os}]
-        pure:
-          list-mode: lax
-          files: ["${config-path}/relay/protocol/**", "${config-path}/relay/admin/**", "!$test"]
-          allow: [hearth/internal, hearth/relay/protocol$]
-          deny: [{pkg: hearth}, {pkg: io/fs}, {pkg: net$}, {pkg: os}, {pkg: syscall}]
-        storage:
-          list-mode: lax
-          files: ["${config-path}/relay/store/**", "${config-path}/relay/access/**", "${config-path}/relay/store/archive/**", "${config-path}/relay/backup/**", "${config-path}/relay/store/**", "!$test", "!**/sqlitetest/**"]
-          allow: [hearth/internal, hearth/relay/store/archive$, hearth/internal/base/durable$, hearth/relay/store/blobstore$, hearth/relay/protocol$, hearth/relay/store$]
-          deny: [{pkg: hearth}]
-        services:
-          list-mode: lax
-          files: ["${config-path}/relay/automation/**", "${config-path}/relay/streamhttp/**", "${config-path}/relay/adminhttp/**", "!$test"]
-          allow: [hearth/internal, hearth/relay/access$, hearth/relay/admin$, hearth/relay/admin/render$, hearth/relay/guard$, hearth/relay/store/blobstore$, hearth/relay/httpkit$, hearth/relay/automation/outbox$, hearth/relay/store$, hearth/relay/protocol$, hearth/relay/automation, hearth/relay/store$]
-          deny: [{pkg: hearth}]
-        transport-free:
-          list-mode: lax
-          files: ["${config-path}/relay/store/**", "${config-path}/relay/admin/**", "${config-path}/relay/automation/*.go", "${config-path}/relay/automation/engine/**", "!$test"]
+          files: ["${config-path}/ui/**", "${config-path}/relay/store/**", "${config-path}/relay/admin/*.go", "${config-path}/relay/browse/**", "${config-path}/relay/automation/*.go", "${config-path}/relay/automation/engine/**", "!$test", "!**/*test/**"]
           deny: [{pkg: net/http}, {pkg: hearth/relay/automation/eventhttp}, {pkg: hearth/relay/automation/eventmcp}]
-        relay:
-          list-mode: lax
-          files: ["${config-path}/relay/**", "!${config-path}/relay/client/**", "!$test"]
-          allow: [hearth/internal, hearth/relay]
-          deny: [{pkg: hearth}]
-        client:
-          list-mode: lax
-          files: ["${config-path}/relay/client/**", "!$test"]
-          allow: [hearth/internal, hearth/discovery$, hearth/relay/client, hearth/internal/base/durable$, hearth/relay/protocol$]
-          deny: [{pkg: hearth}]
-        ui:
-          list-mode: lax
-          files: ["${config-path}/ui/**", "!$test", "!**/uitest/**"]
-          allow: [hearth/internal, hearth/assets$, hearth/ui, hearth/relay/admin$, hearth/relay/admin/render$, hearth/internal/base/durable$]
-          deny: [{pkg: hearth}, {pkg: net/http}, {pkg: github.com/fxamacker/cbor}]
-        commands:
-          list-mode: lax
-          files: ["${config-path}/app/internal/commands/**", "!$test"]
-          deny: [{pkg: hearth/app/internal/desktop}, {pkg: hearth/ui}]
-        folders:
-          list-mode: lax
-          files: ["${config-path}/app/internal/folders/**", "!$test"]
-          deny: [{pkg: hearth/app/internal/commands}, {pkg: hearth/app/internal/desktop}, {pkg: hearth/ui}]
-        link-and-server:
-          list-mode: lax
-          files: ["${config-path}/app/internal/link/**", "${config-path}/app/internal/server/**", "!$test"]
-          deny: [{pkg: hearth/app/internal/commands}, {pkg: hearth/app/internal/desktop}, {pkg: hearth/app/internal/folders}, {pkg: hearth/ui}]
-        folder-engine:
-          list-mode: lax
-          files: ["${config-path}/app/internal/folders/foldersync/**", "!$test"]
-          deny: [{pkg: hearth/app/internal/link}, {pkg: hearth/app/internal/attach}, {pkg: hearth/relay/adminhttp}]
-        bench:
-          list-mode: lax
-          files: ["${config-path}/bench/**", "!$test"]
-          allow: [hearth/bench/internal/measure$, hearth/relay/relaytest/housetest$, hearth/relay/protocol$]
-          deny: [{pkg: hearth}]
 
   exclusions:
     generated: strict

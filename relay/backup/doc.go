@@ -53,4 +53,10 @@
 //     It reads no blob.
 //   - A check is the user's reading of a whole backup, outside this package. Its findings arrive
 //     through [Manager.ReportDamage].
+//
+// # Invariants
+//
+//   - A backup counts only after it has been read back. An off-site backup is read back before its
+//     upload, and the bucket's server verifies the upload's checksums.
+//   - A backup folder is accessed only under a watchdog (watch), because a network share can hang.
 package backup

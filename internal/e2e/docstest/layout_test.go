@@ -11,8 +11,8 @@ var (
 	// lintedPath matches a pattern of files or an import path in the rules of depguard.
 	lintedPath = regexp.MustCompile(`(?:\$\{config-path\}|\bhearth)/([\w/.*]+)`)
 
-	// internalPath matches a package or file below an internal folder, by its path from the root.
-	internalPath = regexp.MustCompile(`[^\w/.](?:\./|hearth/)?((?:app/|relay/|ui/)?internal/[\w/]+(?:\.\w+)?)`)
+	// internalPath matches a package or file below an internal folder or relay, by its path from the root.
+	internalPath = regexp.MustCompile("(?:[^\\w/.](?:\\./|hearth/)?((?:app/|ui/)?internal/[\\w/]+(?:\\.\\w+)?))|`(relay/[\\w/]+(?:\\.go)?)`")
 )
 
 // depguard silently skips a pattern that matches no file, and a folder that no rule names.
@@ -28,13 +28,14 @@ func TestImportRulesFitLayout(t *testing.T) {
 		}
 	}
 
-	folders, err := fs.ReadDir(repository, "internal")
+	folders, err := fs.ReadDir(repository, "relay")
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, folder := range folders {
-		if folder.IsDir() && !strings.Contains(string(config), `"${config-path}/internal/`+folder.Name()+`/**"`) {
-			t.Errorf("no rule limits the imports of internal/%s", folder.Name())
+		isProduct := folder.IsDir() && folder.Name() != "relaytest" && folder.Name() != "testdata"
+		if isProduct && !strings.Contains(string(config), `"${config-path}/relay/`+folder.Name()+`/**"`) {
+			t.Errorf("no rule limits the imports of relay/%s", folder.Name())
 		}
 	}
 }
@@ -44,8 +45,9 @@ func TestCitedPackagesExist(t *testing.T) {
 	for page, text := range readPages(t) {
 		for _, match := range internalPath.FindAllStringSubmatch(text, -1) {
 			found++
-			if _, err := fs.Stat(repository, strings.TrimSuffix(match[1], "/")); err != nil {
-				t.Errorf("%s cites %s: no such file", page, match[1])
+			path := match[1] + match[2]
+			if _, err := fs.Stat(repository, strings.TrimSuffix(path, "/")); err != nil {
+				t.Errorf("%s cites %s: no such file", page, path)
 			}
 		}
 	}

@@ -1,6 +1,10 @@
 // Package blobstore stores blobs: immutable byte strings that belong to a stream and are
 // named by their hash. A [Store] holds their content, the database holds their
 // [Inventory], and the [Service] keeps the two consistent.
+//
+// A blob is on disk before the database lists it. Only the owner deletes a blob, and must give the
+// cursor of the entry that retired it. No blob is deleted during a backup or export, or while a
+// before-restore-* folder needs it.
 package blobstore
 
 import (

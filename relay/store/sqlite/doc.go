@@ -34,4 +34,14 @@
 //   - firing holds automation runs
 //   - letter holds dead letters
 //   - batch is the dedup index, and recent is its write buffer
+//
+// # Invariants
+//
+//   - A write is acknowledged only after fsync or fdatasync. Each operation is atomic, and a refused
+//     operation does not fail the others in the same commit.
+//   - Entries leave the disk's last megabytes free, so that the relay can still start and erase.
+//   - An erasure or a repair builds a new database. A corrupt, newer or altered database is refused
+//     and left untouched.
+//   - The store checks the link of each event that it returns, and a mismatch marks the stream as corrupt.
+//   - A cursor move without any result is saved later, but before any rule changes (lazyCursors).
 package sqlite

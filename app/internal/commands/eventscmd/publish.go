@@ -1,4 +1,7 @@
 // Package eventscmd implements the append, read, publish, follow and types commands.
+//
+// The read command saves a cursor only after it has written the entries up to that cursor, and has
+// the relay check the history with each page.
 package eventscmd
 
 import (

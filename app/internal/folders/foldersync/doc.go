@@ -74,4 +74,14 @@
 //
 // A type's methods are in its own file, or in files whose names begin with the type's. A type
 // embeds only plain values, such as a record.
+//
+// # Invariants
+//
+//   - One goroutine per folder changes the folder's files and index. A phone's request takes the same
+//     lock before it changes a file.
+//   - A folder may have files that are on no computer, because directories can be left off. Restores
+//     and moves therefore work from the log, and not only from the files on disk.
+//   - A missing or different file counts as a change only if the directory is not known to be a copy,
+//     or restored in place (Folder.relocate).
+//   - One data folder at a time syncs a directory. The directory's marker names that data folder.
 package foldersync
