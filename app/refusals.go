@@ -66,7 +66,7 @@ type refusalJSON struct {
 }
 
 func newRefusalJSON(r admin.Refusal, keys []admin.Key, relay string) refusalJSON {
-	e := admin.Explain(r)
+	e := refusal.Explain(r)
 	return refusalJSON{
 		Code: r.Code, Status: r.Status, Message: r.Message,
 		Routine: e.Routine, Title: e.Title, Cause: e.What, Advice: e.Advice,

@@ -15,6 +15,7 @@ import (
 	"hearth/internal/connect/pairing"
 	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
+	"hearth/relay/admin/refusal"
 )
 
 func TestUnfinishedPairingIsRefusal(t *testing.T) {
@@ -49,7 +50,7 @@ func TestUnfinishedPairingIsRefusal(t *testing.T) {
 
 		c.sleep(time.Hour)
 		list := c.observer.Refusals()
-		if len(list) != 1 || list[0].Code != "pairing_unfinished" || list[0].Client != "192.0.2.7" || admin.Explain(list[0]).Routine {
+		if len(list) != 1 || list[0].Code != "pairing_unfinished" || list[0].Client != "192.0.2.7" || refusal.Explain(list[0]).Routine {
 			c.t.Errorf("got %+v", list)
 		}
 	})

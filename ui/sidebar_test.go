@@ -8,7 +8,7 @@ import (
 	"fyne.io/fyne/v2"
 
 	"hearth/internal/testutil/needtest"
-	"hearth/relay/admin"
+	"hearth/relay/admin/refusal"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
@@ -35,8 +35,8 @@ func TestRefusalBadge(t *testing.T) {
 	}
 	s.Reload()
 	v := s.window.refusals
-	e := admin.Explain(v.All[0])
-	uitest.WantText(t, v.Content(), e.Title, e.Advice, "bad_request", "status 400", "just now · shelf (127.0.0.1) · "+admin.Doing(v.All[0])+" · POST /v1/streams/", "new")
+	e := refusal.Explain(v.All[0])
+	uitest.WantText(t, v.Content(), e.Title, e.Advice, "bad_request", "status 400", "just now · shelf (127.0.0.1) · "+refusal.Doing(v.All[0])+" · POST /v1/streams/", "new")
 	badge := s.window.sidebar.items[refusalsTitle].badge
 	if badge.Hidden || uitest.VisibleText(badge.Panel) != "1" {
 		t.Errorf("badge = %q, want 1", uitest.VisibleText(badge.Panel))

@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/refusal"
 	"hearth/relay/protocol"
 )
 
@@ -205,7 +205,7 @@ func TestIncompleteBodyIsTemporary(t *testing.T) {
 	}
 
 	rows, err := f.relay.Load().Owner().Refusals(t.Context())
-	if err != nil || len(rows) < 2 || !admin.Explain(rows[0]).Routine || !admin.Explain(rows[1]).Routine {
+	if err != nil || len(rows) < 2 || !refusal.Explain(rows[0]).Routine || !refusal.Explain(rows[1]).Routine {
 		t.Errorf("got %+v, %v; want two routine refusals", rows, err)
 	}
 

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/refusal"
 	"hearth/relay/protocol"
 )
 
@@ -22,7 +22,7 @@ func (f *fixture) wantRow(code protocol.Code, text string) {
 	}
 
 	r := list[0]
-	e := admin.Explain(r)
+	e := refusal.Explain(r)
 	if r.Code != string(code) || r.Times != 1 || e.Routine || !strings.Contains(fmt.Sprint(e), text) {
 		f.t.Errorf("got %+v for %+v, want %s with %q", e, r, code, text)
 	}
@@ -73,7 +73,7 @@ func TestRowsAfterRestoreAndWipe(t *testing.T) {
 
 	open(t, f.options("p"))
 	list, err := f.relay.Load().Owner().Refusals(t.Context())
-	if err != nil || len(list) != 2 || !admin.Explain(list[0]).Routine {
+	if err != nil || len(list) != 2 || !refusal.Explain(list[0]).Routine {
 		t.Errorf("got %+v, %v; want a second row that is routine", list, err)
 	}
 

@@ -22,12 +22,12 @@ import (
 )
 
 var (
-	errWrongCode = cause.With(cause.WrongCode, refusal(protocol.Unauthorized, "the pairing code is wrong, expired or already used: check it, or create a new one on the relay"))
-	errNeedsLink = refusal(protocol.Forbidden, "this code is for an administrator, which only a current version of Hearth can be: update Hearth, or use an ordinary code")
-	errTooMany   = refusal(protocol.RateLimited, fmt.Sprintf("too many wrong pairing codes: try again in %.0f seconds", failureWindow.Seconds()))
+	errWrongCode = cause.With(cause.WrongCode, newRefusal(protocol.Unauthorized, "the pairing code is wrong, expired or already used: check it, or create a new one on the relay"))
+	errNeedsLink = newRefusal(protocol.Forbidden, "this code is for an administrator, which only a current version of Hearth can be: update Hearth, or use an ordinary code")
+	errTooMany   = newRefusal(protocol.RateLimited, fmt.Sprintf("too many wrong pairing codes: try again in %.0f seconds", failureWindow.Seconds()))
 )
 
-func refusal(code protocol.Code, message string) error {
+func newRefusal(code protocol.Code, message string) error {
 	return &guard.RefusedError{Code: string(code), Message: message}
 }
 
@@ -62,10 +62,10 @@ func (s *Service) servePair(w http.ResponseWriter, r *http.Request) error {
 	// Refusals are logged, so they never quote the secret.
 	var request pairing.Request
 	if json.Unmarshal(body, &request) != nil {
-		return refusal(protocol.BadRequest, `a pairing request must be a JSON object with the strings "secret" and "name"`)
+		return newRefusal(protocol.BadRequest, `a pairing request must be a JSON object with the strings "secret" and "name"`)
 	}
 	if err := keyring.Check(admin.KeyRequest{Name: request.Name}); err != nil {
-		return refusal(protocol.BadRequest, err.Error())
+		return newRefusal(protocol.BadRequest, err.Error())
 	}
 
 	key, err := s.redeem(r.Context(), access.Anonymous(r).Remote, request)
@@ -87,12 +87,12 @@ func (s *Service) servePair(w http.ResponseWriter, r *http.Request) error {
 func (s *Service) readBody(w http.ResponseWriter, r *http.Request) ([]byte, error) {
 	switch {
 	case !s.options.Enabled():
-		return nil, refusal(protocol.Forbidden, errNotShared.Error())
+		return nil, newRefusal(protocol.Forbidden, errNotShared.Error())
 	case r.TLS == nil || r.TLS.ServerName != certs.IdentityName:
-		return nil, cause.With(cause.PairingName, refusal(protocol.HTTPSRequired, "pairing requires a direct TLS connection with the server name "+certs.IdentityName))
+		return nil, cause.With(cause.PairingName, newRefusal(protocol.HTTPSRequired, "pairing requires a direct TLS connection with the server name "+certs.IdentityName))
 	case r.Method != http.MethodPost:
 		w.Header().Set("Allow", http.MethodPost)
-		return nil, refusal(protocol.MethodNotAllowed, "pairing requires POST")
+		return nil, newRefusal(protocol.MethodNotAllowed, "pairing requires POST")
 	}
 
 	body, err := io.ReadAll(io.LimitReader(r.Body, pairing.MaxMessageBytes+1))

@@ -20,6 +20,7 @@ import (
 	"hearth/internal/base/cause"
 	"hearth/internal/connect/certs"
 	"hearth/relay/admin"
+	"hearth/relay/admin/refusal"
 	"hearth/relay/httpkit"
 )
 
@@ -64,7 +65,7 @@ func TestDiagnoseKnowsTheCertificate(t *testing.T) {
 		test.certificates.host = host
 		test.handshake.Err = &net.OpError{Op: "remote error", Err: errors.New("tls: bad certificate")}
 		code, _ := test.certificates.Diagnose(test.handshake)
-		e := admin.Explain(admin.Refusal{Code: cause.TLSFailed, Cause: code})
+		e := refusal.Explain(admin.Refusal{Code: cause.TLSFailed, Cause: code})
 		if !strings.Contains(e.Advice, test.advice) || e.Routine != test.routine {
 			t.Errorf("%+v: got %+v, want %q and routine %t", test.handshake, e, test.advice, test.routine)
 		}

@@ -15,7 +15,7 @@ import (
 // from a right one, so every request counts. Ten guesses succeed with odds of one in ten million.
 const maxAttempts = 10
 
-var errShortCodeEnded = cause.With(cause.WrongCode, refusal(protocol.Unauthorized,
+var errShortCodeEnded = cause.With(cause.WrongCode, newRefusal(protocol.Unauthorized,
 	"the pairing code is wrong, or its digits were replaced or tried too often: enter the long code, or create a new code on the relay"))
 
 func (s *Service) serveShortCode(w http.ResponseWriter, r *http.Request) error {
@@ -26,10 +26,10 @@ func (s *Service) serveShortCode(w http.ResponseWriter, r *http.Request) error {
 
 	var request pairing.ShortRequest
 	if json.Unmarshal(body, &request) != nil {
-		return refusal(protocol.BadRequest, `a request for the long code must be a JSON object with the base64 strings "session_id" and "share"`)
+		return newRefusal(protocol.BadRequest, `a request for the long code must be a JSON object with the base64 strings "session_id" and "share"`)
 	}
 	if err := request.Validate(); err != nil {
-		return refusal(protocol.BadRequest, err.Error())
+		return newRefusal(protocol.BadRequest, err.Error())
 	}
 
 	short, code, err := s.takeAttempt()

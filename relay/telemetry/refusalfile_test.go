@@ -14,6 +14,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"hearth/relay/admin"
+	"hearth/relay/admin/refusal"
 )
 
 func openObserver(dir string) *Observer {
@@ -81,7 +82,7 @@ func TestStoredRefusalsKeepTheirExplanation(t *testing.T) {
 		t.Fatalf("got %+v, want two refusals", list)
 	}
 	for _, r := range list {
-		if e := admin.Explain(r); !strings.Contains(e.Title, "revoked") {
+		if e := refusal.Explain(r); !strings.Contains(e.Title, "revoked") {
 			t.Errorf("%q has the title %q", r.Message, e.Title)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"hearth/internal/base/escape"
 	"hearth/relay/access"
 	"hearth/relay/admin"
+	"hearth/relay/admin/refusal"
 	"hearth/relay/protocol"
 )
 
@@ -54,7 +55,7 @@ type row struct {
 // rowID is equal for the refusals that share a row.
 type rowID struct {
 	request     admin.Refusal
-	explanation admin.Explanation
+	explanation refusal.Explanation
 }
 
 func newRow(r admin.Refusal) *row {
@@ -68,12 +69,12 @@ func newRow(r admin.Refusal) *row {
 	stable := r
 	stable.HasCursor = r.HasCursor || r.Position > 0 // an earlier release has saved only the position
 	stable.Position, stable.Head, stable.Used = 0, 0, 0
-	explanation := admin.Explain(stable)
+	explanation := refusal.Explain(stable)
 	return &row{Refusal: r, sender: s, id: idOf(stable, explanation), routine: explanation.Routine}
 }
 
 // idOf identifies a refusal by its client, its request and its explanation.
-func idOf(r admin.Refusal, explanation admin.Explanation) rowID {
+func idOf(r admin.Refusal, explanation refusal.Explanation) rowID {
 	// Any website can cause these two codes, with any request.
 	switch protocol.Code(r.Code) {
 	case protocol.OriginRefused:

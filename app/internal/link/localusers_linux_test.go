@@ -10,6 +10,7 @@ import (
 	"hearth/app/internal/config"
 	"hearth/internal/testutil/porttest"
 	"hearth/relay/admin"
+	"hearth/relay/admin/refusal"
 )
 
 func TestLinkLendsKeyToListedUsersOnly(t *testing.T) {
@@ -58,7 +59,7 @@ func TestRelayListsTheUserThatALinkRefuses(t *testing.T) {
 		check(t, err)
 		return len(refusals) > 0
 	})
-	e := admin.Explain(refusals[0])
+	e := refusal.Explain(refusals[0])
 	if !strings.Contains(e.What, `user "4242" of the linked computer`) || !strings.Contains(e.Advice, "local_users") || refusals[0].Key == "" {
 		t.Errorf("%+v is explained as %+v", refusals[0], e)
 	}

@@ -70,7 +70,7 @@ func Name(id string, keys []admin.Key) string {
 	return "key " + id
 }
 
-// doing is like [admin.Doing], and knows the failures that precede a request.
+// doing is like [Doing], and knows the failures that precede a request.
 func doing(r admin.Refusal) string {
 	switch r.Code {
 	case cause.TLSFailed:
@@ -78,7 +78,7 @@ func doing(r admin.Refusal) string {
 	case cause.PairingUnfinished:
 		return "pairing"
 	}
-	return admin.Doing(r)
+	return Doing(r)
 }
 
 // formatStart formats t to the minute, with its date unless that is the date of now.

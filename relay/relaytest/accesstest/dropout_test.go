@@ -10,6 +10,7 @@ import (
 
 	"hearth/relay"
 	"hearth/relay/admin"
+	"hearth/relay/admin/refusal"
 	"hearth/relay/protocol"
 )
 
@@ -50,7 +51,7 @@ func TestDropoutBlamesNoApp(t *testing.T) {
 		f.drop(target, "{", 100, header(f.OwnerToken(), "Content-Type", mediaType, "Accept", "application/json, text/event-stream"))
 
 		r := f.refusals()[0]
-		e := admin.Explain(r)
+		e := refusal.Explain(r)
 		if r.Method != strings.Fields(target)[0] || r.Times != 1 || !e.Routine || !strings.Contains(e.What, "connection dropped") {
 			t.Errorf("%s: got %+v for %+v", target, e, r)
 		}
@@ -79,7 +80,7 @@ func TestHookDropoutBlamesNetwork(t *testing.T) {
 		f.drop("POST "+path, test.part, test.length, header("", "Content-Encoding", test.encoding))
 
 		r := f.refusals()[0]
-		if e := admin.Explain(r); r.Hook != test.name || e.Routine || !strings.Contains(e.Advice, test.advice) {
+		if e := refusal.Explain(r); r.Hook != test.name || e.Routine || !strings.Contains(e.Advice, test.advice) {
 			t.Errorf("%s: got %+v for %+v", test.name, e, r)
 		}
 	}

@@ -15,7 +15,7 @@ import (
 
 	"hearth/internal/connect/certs"
 	"hearth/relay"
-	"hearth/relay/admin"
+	"hearth/relay/admin/refusal"
 )
 
 // muted drops the writes after the first, as a client does that leaves without an alert.
@@ -57,7 +57,7 @@ func (f fixture) wantHandshakeRow(after time.Time, text string, routine bool) {
 	}
 
 	r := f.refusals()[0]
-	e := admin.Explain(r)
+	e := refusal.Explain(r)
 	if r.Code != "tls_failed" || r.Client != "127.0.0.1" || e.Routine != routine || !strings.Contains(e.Title+e.What+e.Advice, text) {
 		f.t.Errorf("got %+v and %+v, want %q and routine %t", r, e, text, routine)
 	}

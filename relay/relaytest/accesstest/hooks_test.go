@@ -21,6 +21,7 @@ import (
 	"hearth/internal/testutil/archivetest"
 	"hearth/relay"
 	"hearth/relay/admin"
+	"hearth/relay/admin/refusal"
 	"hearth/relay/automation"
 	"hearth/relay/relaytest"
 )
@@ -107,7 +108,7 @@ func TestHookRateAndQuota(t *testing.T) {
 	}
 	refusals, err := f.Owner().Refusals(f.ctx)
 	f.check(err)
-	if title := admin.Explain(refusals[0]).Title; !strings.Contains(title, "hook “slow”") {
+	if title := refusal.Explain(refusals[0]).Title; !strings.Contains(title, "hook “slow”") {
 		t.Errorf("%q does not name the hook", title)
 	}
 	f.want(f.do("", "POST "+f.addHook(admin.HookSpec{Name: "full", Space: "small"}), "", "Hearth-Space", "default"), 507, "quota_exceeded")

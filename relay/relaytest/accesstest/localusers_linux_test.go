@@ -10,6 +10,7 @@ import (
 	"hearth/internal/testutil/porttest"
 	"hearth/relay"
 	"hearth/relay/admin"
+	"hearth/relay/admin/refusal"
 )
 
 const otherUser = "user daemon of this computer needs an access key, or an entry in local_users"
@@ -35,7 +36,7 @@ func TestOtherUserNeedsKey(t *testing.T) {
 
 	refusals, err := f.Owner().Refusals(f.ctx)
 	f.check(err)
-	e := admin.Explain(refusals[0])
+	e := refusal.Explain(refusals[0])
 	if !strings.Contains(e.What, "user daemon") || !strings.Contains(e.Advice, "local_users") {
 		t.Errorf("the refusal is explained as %+v", e)
 	}

@@ -11,6 +11,7 @@ import (
 
 	"hearth/relay"
 	"hearth/relay/admin"
+	"hearth/relay/admin/refusal"
 )
 
 // wantRow checks the status and the explanation of the newest refusal.
@@ -20,7 +21,7 @@ func (f fixture) wantRow(status int, text string) {
 	if len(list) == 0 {
 		f.t.Fatalf("got no refusal, want %q", text)
 	}
-	if e := admin.Explain(list[0]); list[0].Status != status || e.Routine || !strings.Contains(e.Title+e.What+e.Advice, text) {
+	if e := refusal.Explain(list[0]); list[0].Status != status || e.Routine || !strings.Contains(e.Title+e.What+e.Advice, text) {
 		f.t.Errorf("got %+v and %+v, want %d with %q", list[0], e, status, text)
 	}
 }

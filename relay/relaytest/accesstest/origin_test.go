@@ -10,6 +10,7 @@ import (
 
 	"hearth/relay"
 	"hearth/relay/admin"
+	"hearth/relay/admin/refusal"
 	"hearth/relay/relaytest"
 )
 
@@ -168,7 +169,7 @@ func TestKeylessPagesDisturbNobody(t *testing.T) {
 
 	list, err := f.Owner().Refusals(f.ctx)
 	f.check(err)
-	if len(list) != 2 || list[0].Times != 301 || list[0].Space != "" || !admin.Explain(list[0]).Routine {
+	if len(list) != 2 || list[0].Times != 301 || list[0].Space != "" || !refusal.Explain(list[0]).Routine {
 		t.Errorf("got %+v, want one routine item without a space, and the real refusal", list)
 	}
 

@@ -11,6 +11,7 @@ import (
 
 	"hearth/relay"
 	"hearth/relay/admin"
+	"hearth/relay/admin/refusal"
 )
 
 func (f fixture) refusals() []admin.Refusal {
@@ -54,7 +55,7 @@ func TestRefusalsNameTheirRequests(t *testing.T) {
 			f.do(key, test.target, test.body)
 		}
 		r := f.refusals()[0]
-		e := admin.Explain(r)
+		e := refusal.Explain(r)
 		if r.Method+" "+r.Path != test.target || r.Times != 3 || !r.First.Before(r.Last) {
 			t.Errorf("%s: got %+v", test.target, r)
 		}
@@ -64,12 +65,12 @@ func TestRefusalsNameTheirRequests(t *testing.T) {
 	}
 
 	f.want(f.do("", "GET /v1/limits", "", "Authorization", key), 401, "Bearer")
-	if r := f.refusals()[0]; !strings.Contains(admin.Explain(r).What, `"Bearer"`) {
+	if r := f.refusals()[0]; !strings.Contains(refusal.Explain(r).What, `"Bearer"`) {
 		t.Errorf("a key without its scheme: got %+v", r)
 	}
 	f.SetShared(true)
 	f.do("", "POST /pair", "{}")
-	if r := f.refusals()[0]; !strings.Contains(admin.Explain(r).Advice, "server name") {
+	if r := f.refusals()[0]; !strings.Contains(refusal.Explain(r).Advice, "server name") {
 		t.Errorf("pairing: got %+v", r)
 	}
 

@@ -20,6 +20,7 @@ import (
 	"hearth/internal/testutil/needtest"
 	"hearth/relay"
 	"hearth/relay/admin"
+	"hearth/relay/admin/refusal"
 	"hearth/relay/relaytest"
 	"hearth/relay/store"
 	"hearth/relay/store/blobstore"
@@ -276,7 +277,7 @@ func TestErasedNameIsBlocked(t *testing.T) {
 	}
 	refusals, err := owner().Refusals(ctx)
 	noError(t, err)
-	if len(refusals) != 1 || !strings.Contains(admin.Explain(refusals[0]).Title, "was erased") {
+	if len(refusals) != 1 || !strings.Contains(refusal.Explain(refusals[0]).Title, "was erased") {
 		t.Errorf("refusals = %+v, want one that is explained as an erasure", refusals)
 	}
 	wantRefusal("event", srv.Reflex(t, http.MethodPost, "streams/doors/events", `{"event":{"type":"opened"}}`))

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"hearth/relay/admin"
+	"hearth/relay/admin/refusal"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 )
@@ -42,7 +43,7 @@ type refusalID struct {
 func lasts(r admin.Refusal) bool {
 	switch protocol.Code(r.Code) {
 	case protocol.CursorAhead, protocol.CursorDiverged, protocol.StreamReplaced, protocol.StreamNotFound, protocol.EpochBehind:
-		return !strings.HasPrefix(r.Path, "/blobs/") && !admin.Explain(r).Routine
+		return !strings.HasPrefix(r.Path, "/blobs/") && !refusal.Explain(r).Routine
 	default:
 		return false
 	}

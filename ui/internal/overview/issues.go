@@ -11,6 +11,7 @@ import (
 	"hearth/relay/admin/jobs"
 	"hearth/relay/admin/jobs/jobrule"
 	"hearth/relay/admin/problem"
+	"hearth/relay/admin/refusal"
 	"hearth/ui/internal/folders"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/settings"
@@ -129,7 +130,7 @@ func (h Health) ownRefusal() []admin.Fetch {
 // refusalIssue names the device, the stream, the code and the remedy of a lasting refusal.
 func refusalIssue(f admin.Fetch) shell.Issue {
 	title := fmt.Sprintf("%s cannot sync “%s”.", f.Reader(), format.FullName(f.StreamRef))
-	advice := "It is " + f.State() + ". " + admin.Explain(*f.Refusal).Advice
+	advice := "It is " + f.State() + ". " + refusal.Explain(*f.Refusal).Advice
 	return shell.Issue{Severity: shell.Warning, Title: format.Plain(title), Advice: advice}
 }
 

@@ -51,7 +51,7 @@ func (v *Screen) showRefusals() {
 			stream = "–"
 		}
 		device := cmp.Or(v.env.DeviceName(r.Key), refusal.Device(r, v.env.Keys, v.env.RelayName))
-		headline := render.Line(admin.Explain(r).Title, 2*format.MaxLineLen)
+		headline := render.Line(refusal.Explain(r).Title, 2*format.MaxLineLen)
 
 		lines = append(lines, line{
 			cells:  []string{headline, r.Code, render.Line(stream, format.MaxLineLen), device, format.Ago(r.Last, v.env.Now())},

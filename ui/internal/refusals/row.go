@@ -96,8 +96,8 @@ func (r *refusalRow) set(shown admin.Refusal, isNew bool, env *shell.Env) {
 func (r *refusalRow) refreshTimes(env *shell.Env) { r.meta.Set(requestSummary(r.refusal, env)) }
 
 // explain explains a refusal to the owner.
-func explain(r admin.Refusal) admin.Explanation {
-	e := admin.Explain(r)
+func explain(r admin.Refusal) refusal.Explanation {
+	e := refusal.Explain(r)
 	e.What = refusal.ForOwner(e.What)
 	return e
 }

@@ -21,6 +21,7 @@ import (
 
 	"hearth/internal/connect/pairing"
 	"hearth/relay/admin"
+	"hearth/relay/admin/refusal"
 	"hearth/relay/client"
 	"hearth/relay/protocol"
 	"hearth/ui/internal/format"
@@ -58,7 +59,7 @@ func TestRefusalsFilterAndMore(t *testing.T) {
 		filter string
 		want   int
 	}{
-		{"UNAUTH", 1}, {admin.Explain(list[3]).Title, 1}, {"192.0.2.99", 1}, {admin.Explain(list[0]).Title, len(list) - 1}, {"nothing like it", 0},
+		{"UNAUTH", 1}, {refusal.Explain(list[3]).Title, 1}, {"192.0.2.99", 1}, {refusal.Explain(list[0]).Title, len(list) - 1}, {"nothing like it", 0},
 	} {
 		v.filter.text.SetText(test.filter)
 		if len(v.shown) != test.want {
@@ -297,7 +298,7 @@ func TestCausesFromRelay(t *testing.T) {
 	want := func(title string, unseen int) {
 		t.Helper()
 		s.Reload()
-		if got := admin.Explain(s.View.All[0]).Title; !strings.Contains(got, title) || s.View.Unseen() != unseen {
+		if got := refusal.Explain(s.View.All[0]).Title; !strings.Contains(got, title) || s.View.Unseen() != unseen {
 			t.Errorf("got %q and %d unseen, want %q and %d", got, s.View.Unseen(), title, unseen)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 
 	"hearth/internal/data/appstate"
 	"hearth/relay/admin"
+	"hearth/relay/admin/refusal"
 )
 
 // State is what the window remembers between starts. It has its own file, because a
@@ -36,7 +37,7 @@ type State struct {
 // IsUnseen reports whether a refusal needs a person, and occurred or recurred since all were
 // marked as seen.
 func (s *State) IsUnseen(r admin.Refusal) bool {
-	return r.Last.After(s.RefusalsSeen) && !admin.Explain(r).Routine
+	return r.Last.After(s.RefusalsSeen) && !refusal.Explain(r).Routine
 }
 
 // DiskSample is the state of a relay's disk at one time. Sizes are in bytes.

@@ -9,6 +9,7 @@ import (
 
 	"hearth/internal/base/input"
 	"hearth/relay/admin"
+	"hearth/relay/admin/refusal"
 	"hearth/relay/browse"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
@@ -79,7 +80,7 @@ func (g *goToField) findCursor(cursor string) {
 		case verdict.Identity != s.Identity:
 			return 0, "", errors.New("this cursor belongs to another stream")
 		case verdict.Answer != admin.AnswerEntries:
-			return verdict.Position, admin.ExplainVerdict(verdict, s).What, nil
+			return verdict.Position, refusal.ExplainVerdict(verdict, s).What, nil
 		default:
 			return verdict.Position, "", nil
 		}

@@ -8,6 +8,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 
 	"hearth/relay/admin"
+	"hearth/relay/admin/refusal"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -90,7 +91,7 @@ func (c *cursorChecker) check() {
 }
 
 func (c *cursorChecker) showVerdict(v admin.Verdict) {
-	e := admin.ExplainVerdict(v, c.stream)
+	e := refusal.ExplainVerdict(v, c.stream)
 	color := theme.ColorNameWarning
 	if v.Answer == admin.AnswerEntries {
 		color = theme.ColorNameSuccess

@@ -12,6 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"hearth/relay/admin"
+	"hearth/relay/admin/refusal"
 	"hearth/relay/protocol"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/uitest"
@@ -188,7 +189,7 @@ func TestCheckCursor(t *testing.T) {
 		s.Drain()
 		uitest.WantText(t, m.content, test.want...)
 		if verdict, err := s.Env.Owner.Check(t.Context(), notes.StreamRef, strings.TrimSpace(test.pasted)); err == nil {
-			e := admin.ExplainVerdict(verdict, notes)
+			e := refusal.ExplainVerdict(verdict, notes)
 			uitest.WantText(t, m.content, e.Title, e.What)
 		}
 	}

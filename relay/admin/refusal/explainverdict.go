@@ -1,15 +1,17 @@
-package admin
+package refusal
 
 import (
 	"cmp"
 	"fmt"
+
+	"hearth/relay/admin"
 )
 
 // ExplainVerdict explains the result of checking a cursor against s.
-func ExplainVerdict(v Verdict, s Stream) Explanation {
+func ExplainVerdict(v admin.Verdict, s admin.Stream) Explanation {
 	name := "“" + s.Name + "”"
 	switch v.Answer {
-	case AnswerEntries:
+	case admin.AnswerEntries:
 		e := Explanation{
 			Title:  "The cursor is valid and up to date.",
 			What:   fmt.Sprintf("It points to position %s, the end of %s, and its history matches.", formatNumber(v.Position), name),
@@ -27,19 +29,19 @@ func ExplainVerdict(v Verdict, s Stream) Explanation {
 			}
 		}
 		return e
-	case AnswerReplaced:
+	case admin.AnswerReplaced:
 		return Explanation{
 			Title:  "The cursor belongs to a different stream.",
 			What:   fmt.Sprintf("Its stream identity, %s, does not match %s. The stream was recreated, or the cursor comes from elsewhere.", v.Identity, name),
 			Advice: hintReplaced,
 		}
-	case AnswerAhead:
+	case admin.AnswerAhead:
 		return Explanation{
 			Title:  "The cursor is ahead of the stream.",
 			What:   fmt.Sprintf("It points to position %s, but %s ends at %s. This happens after the relay is restored from an older backup.", formatNumber(v.Position), name, formatNumber(v.Head)),
 			Advice: hintAhead,
 		}
-	case AnswerDiverged:
+	case admin.AnswerDiverged:
 		return Explanation{
 			Title:  "The cursor has diverged from the stream.",
 			What:   fmt.Sprintf("%s has a different entry at position %s. This happens when new entries are written after a restore.", name, formatNumber(v.Position)),
@@ -52,24 +54,4 @@ func ExplainVerdict(v Verdict, s Stream) Explanation {
 			Advice: hintUnknown,
 		}
 	}
-}
-
-// Answer is the outcome of a read from a cursor.
-type Answer string
-
-// AnswerEntries means that the cursor is valid. The other values are refusal codes.
-const (
-	AnswerEntries  Answer = "entries"
-	AnswerReplaced Answer = "stream_replaced"
-	AnswerAhead    Answer = "cursor_ahead"
-	AnswerDiverged Answer = "cursor_diverged"
-)
-
-// Verdict is the result of checking a cursor against a stream.
-type Verdict struct {
-	Answer   Answer `json:"answer"`
-	Position uint64 `json:"position"` // the cursor's position
-	Identity string `json:"identity"` // the stream identity in the cursor
-	Head     uint64 `json:"head"`     // the stream's head
-	Behind   uint64 `json:"behind"`   // number of entries after a valid cursor
 }

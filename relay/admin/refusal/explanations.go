@@ -1,9 +1,10 @@
-package admin
+package refusal
 
 import (
 	"strings"
 
 	"hearth/internal/base/cause"
+	"hearth/relay/admin"
 )
 
 // Hints shared by several explanations.
@@ -41,8 +42,8 @@ var folderCauses = map[string]string{
 }
 
 // causedBy matches the refusals with the given cause.
-func causedBy(code cause.Code) func(Refusal) bool {
-	return func(r Refusal) bool { return r.Cause == code }
+func causedBy(code cause.Code) func(admin.Refusal) bool {
+	return func(r admin.Refusal) bool { return r.Cause == code }
 }
 
 // requestTemplates explains the codes of both protocols.
@@ -96,7 +97,7 @@ var requestTemplates = []template{
 	},
 	{
 		code:  "not_found",
-		when:  func(r Refusal) bool { return isUnknownPath(r) && strings.HasPrefix(r.Path, "/v1/") },
+		when:  func(r admin.Refusal) bool { return isUnknownPath(r) && strings.HasPrefix(r.Path, "/v1/") },
 		title: "A client requested an unknown URL.",
 		cause: "Hearth does not serve that path, because /v1 has only the routes for entries, such as /v1/streams/NAME/entries. Nothing was stored.",
 		hint:  "Correct the URL in the app or script. For events, rules and schedules, replace /v1 with /reflex/v1.",
@@ -108,11 +109,11 @@ var requestTemplates = []template{
 		when:  isUnknownPath,
 		title: "A client requested an unknown URL.",
 		cause: "Hearth does not serve that path. Nothing was stored.",
-		hint:  "Correct the URL in the app or script. The paths of entries start with /v1/, of events with /reflex/v1/, and of hooks with " + HookPrefix + ".",
+		hint:  "Correct the URL in the app or script. The paths of entries start with /v1/, of events with /reflex/v1/, and of hooks with " + admin.HookPrefix + ".",
 	},
 	{
 		code:  "not_found",
-		when:  func(r Refusal) bool { return r.Stream != "" },
+		when:  func(r admin.Refusal) bool { return r.Stream != "" },
 		title: "An app asked for something that is not in {stream}.",
 		cause: "The requested item does not exist.{reason}",
 		hint:  hintMissing,
@@ -143,7 +144,7 @@ var requestTemplates = []template{
 	},
 	{
 		code:  "unsupported_protocol",
-		when:  func(r Refusal) bool { return r.Action == ActionFollow },
+		when:  func(r admin.Refusal) bool { return r.Action == admin.ActionFollow },
 		title: "A WebSocket client sent no valid hello.",
 		cause: "The relay closed the connection, and sent no events.{reason}",
 		hint:  `Make the client send {"type":"hello","protocol":"reflexr.v1"} each time it connects. If it cannot, send it the events with a rule's webhook.`,
@@ -303,7 +304,7 @@ var requestTemplates = []template{
 	},
 	{
 		code:  "unauthorized",
-		when:  func(r Refusal) bool { return r.Key != "" },
+		when:  func(r admin.Refusal) bool { return r.Key != "" },
 		title: "A device's key was refused.",
 		cause: "It tried to {action}.{reason}",
 		hint:  "If the device should have access, give it a new key on the Devices screen, or with “hearth pair” or “hearth keys add”. Otherwise no action is needed.",
@@ -322,7 +323,7 @@ var requestTemplates = []template{
 	},
 	{
 		code:  "out_of_place",
-		when:  func(r Refusal) bool { return r.Head > 0 },
+		when:  func(r admin.Refusal) bool { return r.Head > 0 },
 		title: "A copy of {stream} arrived out of order.",
 		cause: "The stream ends at position {head}, and the batch does not start right after it.",
 		hint:  hintCopy,

@@ -1,15 +1,16 @@
-package admin_test
+package refusal_test
 
 import (
 	"strings"
 	"testing"
 
 	"hearth/relay/admin"
+	"hearth/relay/admin/refusal"
 )
 
 func TestEveryVerdictIsExplained(t *testing.T) {
 	s := admin.Stream{StreamRef: admin.StreamRef{Name: "notes"}}
-	unknown := admin.ExplainVerdict(admin.Verdict{Answer: "from_tomorrow"}, s)
+	unknown := refusal.ExplainVerdict(admin.Verdict{Answer: "from_tomorrow"}, s)
 	for _, test := range []struct {
 		verdict admin.Verdict
 		want    []string
@@ -23,7 +24,7 @@ func TestEveryVerdictIsExplained(t *testing.T) {
 		{admin.Verdict{Answer: admin.AnswerDiverged, Position: 1_204}, []string{"diverged", "1,204"}},
 		{admin.Verdict{Answer: "from_tomorrow"}, []string{"from_tomorrow"}},
 	} {
-		e := admin.ExplainVerdict(test.verdict, s)
+		e := refusal.ExplainVerdict(test.verdict, s)
 		got := strings.Join([]string{e.Title, e.What, e.Advice}, " ")
 		for _, want := range test.want {
 			if !strings.Contains(got, want) {

@@ -1,17 +1,20 @@
-package admin
+package refusal
 
 import (
 	"slices"
 	"strings"
 
 	"hearth/internal/base/cause"
+	"hearth/relay/admin"
 )
 
 // pathTemplates explains the mistakes that a request's path reveals. They have no code, because the
 // code depends on which check the request fails first.
 var pathTemplates = []template{
 	{
-		when:  func(r Refusal) bool { return strings.Contains(r.Path, "//") && (missesHook(r) || isUnknownPath(r)) },
+		when: func(r admin.Refusal) bool {
+			return strings.Contains(r.Path, "//") && (missesHook(r) || isUnknownPath(r))
+		},
 		title: "A client's URL has a second slash.",
 		cause: "The path has two slashes in a row. Nothing was stored.",
 		hint:  "Remove the second slash in the client's settings. If the client adds a slash itself, enter the path without its first slash.",
@@ -19,7 +22,7 @@ var pathTemplates = []template{
 	{
 		when:  missesHook,
 		title: "A sender used a wrong hook URL.",
-		cause: "The path has a hook's token, but does not start with " + HookPrefix + " and that token. Nothing was published.",
+		cause: "The path has a hook's token, but does not start with " + admin.HookPrefix + " and that token. Nothing was published.",
 		hint:  "Correct the URL in the sender's settings.",
 	},
 	{
@@ -30,18 +33,18 @@ var pathTemplates = []template{
 	},
 }
 
-func isUnknownPath(r Refusal) bool {
+func isUnknownPath(r admin.Refusal) bool {
 	return r.Code == "not_found" && r.Cause == cause.UnknownPath
 }
 
 // missesHook reports whether r was refused because a hook's token is in the wrong part of its path.
-func missesHook(r Refusal) bool {
+func missesHook(r admin.Refusal) bool {
 	const maskedToken = "hook_…"
-	misplaced := strings.Contains(r.Path, maskedToken) && !strings.HasPrefix(r.Path, HookPrefix+maskedToken)
+	misplaced := strings.Contains(r.Path, maskedToken) && !strings.HasPrefix(r.Path, admin.HookPrefix+maskedToken)
 	return misplaced && r.Stream == "" && slices.Contains([]string{"host_refused", "https_required", "unauthorized", "not_found"}, r.Code)
 }
 
-func usesSSETransport(r Refusal) bool {
+func usesSSETransport(r admin.Refusal) bool {
 	switch strings.TrimSuffix(r.Path, "/") {
 	case "/mcp":
 		return r.Method == "GET" && r.Code == "bad_request" //nolint:usestdlibvars // this package must not import net/http

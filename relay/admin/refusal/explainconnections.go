@@ -1,4 +1,4 @@
-package admin
+package refusal
 
 import "hearth/internal/base/cause"
 

@@ -1,4 +1,4 @@
-package admin_test
+package refusal_test
 
 import (
 	"strings"
@@ -6,6 +6,7 @@ import (
 
 	"hearth/internal/base/cause"
 	"hearth/relay/admin"
+	"hearth/relay/admin/refusal"
 	"hearth/relay/automation"
 	"hearth/relay/protocol"
 )
@@ -13,7 +14,7 @@ import (
 // Every code of both protocols has its own explanation in complete sentences, with and
 // without details.
 func TestEveryCodeIsExplained(t *testing.T) {
-	unknown := admin.Explain(admin.Refusal{Code: "no_such_code"})
+	unknown := refusal.Explain(admin.Refusal{Code: "no_such_code"})
 	codes := []string{"tls_failed", "pairing_unfinished"}
 	for _, code := range protocol.Codes() {
 		codes = append(codes, string(code))
@@ -30,7 +31,7 @@ func TestEveryCodeIsExplained(t *testing.T) {
 					Position: 18_502, Head: 18_430, Epoch: 2, Limit: 16 << 20,
 				},
 			} {
-				e := admin.Explain(r)
+				e := refusal.Explain(r)
 				if e.Title == unknown.Title {
 					t.Fatalf("%+v is explained as an unknown code", r)
 				}
@@ -81,7 +82,7 @@ func TestExplanationsIncludeDetails(t *testing.T) {
 		{admin.Refusal{Code: "bad_request", Message: "{head}"}, []string{"Reason: {head}."}},
 		{admin.Refusal{}, []string{"(none)"}},
 	} {
-		e := admin.Explain(test.refusal)
+		e := refusal.Explain(test.refusal)
 		got := strings.Join([]string{e.Title, e.What, e.Advice}, " ")
 		for _, want := range test.want {
 			if !strings.Contains(got, want) {
@@ -114,7 +115,7 @@ func TestRoutineRefusals(t *testing.T) {
 		{admin.Refusal{Code: "not_found", Key: "a1b2c3d4", Message: `no rule "bell"`}, "does not have", false},
 		{admin.Refusal{Code: "unauthorized", Key: "a1b2c3d4", Message: "this key has expired"}, "key was refused", false},
 	} {
-		if e := admin.Explain(test.refusal); !strings.Contains(e.Title, test.title) || e.Routine != test.routine {
+		if e := refusal.Explain(test.refusal); !strings.Contains(e.Title, test.title) || e.Routine != test.routine {
 			t.Errorf("Explain(%+v) = %+v, want %q and routine %t", test.refusal, e, test.title, test.routine)
 		}
 	}
@@ -132,7 +133,7 @@ func TestDoing(t *testing.T) {
 		{admin.Refusal{Action: admin.ActionFollow, Stream: "house"}, "follow house"},
 		{admin.Refusal{Action: admin.ActionOther, Stream: "notes"}, "use the relay"},
 	} {
-		if got := admin.Doing(test.refusal); got != test.want {
+		if got := refusal.Doing(test.refusal); got != test.want {
 			t.Errorf("Doing(%+v) = %q, want %q", test.refusal, got, test.want)
 		}
 	}
@@ -140,10 +141,10 @@ func TestDoing(t *testing.T) {
 
 func TestExplainNamesFolder(t *testing.T) {
 	r := admin.Refusal{Code: "busy", Action: admin.ActionWrite, Stream: "xn--d1acoigc6ae0f", Folder: true}
-	if e := admin.Explain(r); !strings.Contains(e.Title, "“Документы”") {
+	if e := refusal.Explain(r); !strings.Contains(e.Title, "“Документы”") {
 		t.Errorf("got the title %q", e.Title)
 	}
-	if got := admin.Doing(r); got != "write to Документы" {
+	if got := refusal.Doing(r); got != "write to Документы" {
 		t.Errorf("Doing = %q", got)
 	}
 }

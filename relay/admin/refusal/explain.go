@@ -1,4 +1,4 @@
-package admin
+package refusal
 
 import (
 	"cmp"
@@ -12,6 +12,7 @@ import (
 
 	"hearth/internal/base/cause"
 	"hearth/internal/data/foldername"
+	"hearth/relay/admin"
 )
 
 // Explanation describes a refusal or cursor check for the user, in complete sentences.
@@ -28,8 +29,8 @@ type Explanation struct {
 // The relay merges the refusals that have the same explanation, apart from their numbers. So a cause
 // needs {reason} if the messages of its code differ.
 type template struct {
-	code               string             // empty matches all codes
-	when               func(Refusal) bool // nil matches all refusals with the code
+	code               string                   // empty matches all codes
+	when               func(admin.Refusal) bool // nil matches all refusals with the code
 	title, cause, hint string
 	routine            bool
 }
@@ -39,7 +40,7 @@ var templates = slices.Concat(pathTemplates, requestTemplates, connectionTemplat
 
 // Explain explains a refusal. An unknown code gets a generic explanation that
 // quotes the refusal's message.
-func Explain(r Refusal) Explanation {
+func Explain(r admin.Refusal) Explanation {
 	if cause, ok := folderCauses[r.Code]; ok && r.Folder {
 		return Explanation{Title: "Routine sync of the folder “" + foldername.Readable(r.Stream) + "”.", What: cause, Advice: hintNone, Routine: true}
 	}
@@ -65,19 +66,19 @@ func Explain(r Refusal) Explanation {
 
 // isDropout reports whether a request's body was cut off or has stalled. Neither protocol has a code
 // for that, so each sends its code for an invalid request.
-func isDropout(r Refusal) bool {
+func isDropout(r admin.Refusal) bool {
 	invalid := r.Code == "bad_request" || r.Code == "validation_failed"
 	return invalid && cause.OfMessage(r.Message) == cause.Dropout
 }
 
 // knowsStream reports whether the request for a missing stream has named its identity, as a cursor and a
 // blob's path do. A write without an identity would have created the stream.
-func knowsStream(r Refusal) bool {
+func knowsStream(r admin.Refusal) bool {
 	hasCursor := r.HasCursor || r.Position > 0
-	return hasCursor || r.Action == ActionWrite || strings.HasPrefix(r.Path, "/blobs/")
+	return hasCursor || r.Action == admin.ActionWrite || strings.HasPrefix(r.Path, "/blobs/")
 }
 
-func explainCode(r Refusal) Explanation {
+func explainCode(r admin.Refusal) Explanation {
 	for _, e := range templates {
 		codeMatches := e.code == "" || e.code == r.Code
 		if codeMatches && (e.when == nil || e.when(r)) {
@@ -94,7 +95,7 @@ func explainCode(r Refusal) Explanation {
 
 // expand fills in a template's placeholders. It makes a single pass, so
 // placeholders in client-supplied text are not expanded.
-func expand(template string, r Refusal) string {
+func expand(template string, r admin.Refusal) string {
 	stream := "its data"
 	if r.Stream != "" {
 		stream = "“" + foldername.Readable(r.Stream) + "”"
@@ -123,19 +124,19 @@ func expand(template string, r Refusal) string {
 }
 
 // Doing describes the refused request as a verb phrase, such as "write to notes".
-func Doing(r Refusal) string {
+func Doing(r admin.Refusal) string {
 	name := cmp.Or(foldername.Readable(r.Stream), "a stream")
 	switch r.Action {
-	case ActionWrite:
+	case admin.ActionWrite:
 		return "write to " + name
-	case ActionRead:
+	case admin.ActionRead:
 		if r.Position > 0 {
 			return fmt.Sprintf("read %s after %s", name, formatNumber(r.Position))
 		}
 		return "read " + name
-	case ActionWait:
+	case admin.ActionWait:
 		return "wait for " + name
-	case ActionFollow:
+	case admin.ActionFollow:
 		return "follow " + name
 	default:
 		return "use the relay"
