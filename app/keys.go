@@ -30,7 +30,7 @@ type keysCommand struct {
 
 // Help returns the detailed help text.
 func (keysCommand) Help() string {
-	return `An access key gives one device or app access to one space. Clients send it as "Authorization: Bearer KEY". The relay may be running or stopped.
+	return `An access key gives one device or app access to one space. Clients send it as "Authorization: Bearer KEY". The relay may be running or stopped, but "dismiss" needs it running.
 
 Examples:
 

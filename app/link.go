@@ -167,10 +167,9 @@ func (c statusCommand) printLink(ctx context.Context, out io.Writer, folder stri
 		relay, _ = c.read(ctx, folder) // the relay's report is enough
 	}
 	relayVersion := s.Report.Version
-	var mismatch error
 	if relay != nil && cause.Has[*admin.MismatchError](relay.readErr) {
 		relayVersion = relay.Version
-		mismatch = relay.readErr
+		own = append(own, problem.OfMismatch(relay.readErr)...)
 		relay = nil
 	}
 
@@ -179,10 +178,6 @@ func (c statusCommand) printLink(ctx context.Context, out io.Writer, folder stri
 		list = relay.Details
 	}
 	list = list.With(own)
-
-	if mismatch != nil {
-		defer terminal.PrintWarning(os.Stderr, mismatch.Error())
-	}
 
 	if c.JSON {
 		return list, terminal.PrintJSON(out, struct {
@@ -212,7 +207,7 @@ func (c statusCommand) printLink(ctx context.Context, out io.Writer, folder stri
 			health = "needs attention"
 		}
 		if relay == nil { // the relay's status has the line
-			lines = append(lines, [2]string{"version", describeVersion(relayVersion)})
+			lines = append(lines, [2]string{"relay", "version " + describeVersion(relayVersion)})
 		}
 		lines = append(lines, [2]string{"health", health}, [2]string{"backed up", backup})
 	}

@@ -81,9 +81,7 @@ func (v *mainWindow) loadRest(ctx context.Context) func() {
 	return func() {
 		v.phones = phones
 		showRelay()
-		if v.env.Link != nil {
-			v.fillSlot()
-		}
+		v.fillSlot()
 		defer v.updateDesktop()
 		defer v.updateIssues()
 		if v.currentScreen() != screen || hidden || v.hidden() {
@@ -102,6 +100,9 @@ func (v *mainWindow) showLoadError() {
 	err := cmp.Or(v.loadErrors.live, v.loadErrors.rest)
 	if mismatch, ok := errors.AsType[*admin.MismatchError](cmp.Or(v.facts.ReadErr, err)); ok {
 		err = mismatch // the cause of any other error
+		if v.currentScreen().Title() == overviewTitle && v.facts.ReadErr != nil {
+			err = nil // it is among the issues
+		}
 	} else if v.env.Link != nil && v.env.Link.State().Mismatch != "" {
 		err = cmp.Or(err, errors.New(v.env.Link.State().Mismatch))
 	}

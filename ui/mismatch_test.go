@@ -53,7 +53,11 @@ func TestWindowOpensBesideAnotherVersion(t *testing.T) {
 
 	s := openWindow(t, h, Options{Service: "Restart the service."})
 	s.Reload()
+	uitest.WantText(t, s.window.content, mismatchText, "1 issue needs attention")
+	s.window.showScreen(s.window.automations)
+	s.Reload()
 	uitest.WantText(t, s.window.content, mismatchText)
+	uitest.WantNoText(t, s.window.content, "Loading")
 
 	service.err = nil
 	s.Reload()

@@ -11,6 +11,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
@@ -73,6 +74,7 @@ type mainWindow struct {
 	desktop     *desktopIntegration // nil until attachDesktop
 	slot        *fyne.Container
 	offline     fyne.CanvasObject // see fillSlot
+	blank       fyne.CanvasObject
 	connecting  fyne.CanvasObject
 	errorText   *widgets.Paragraph
 	errorBanner *fyne.Container
@@ -102,6 +104,7 @@ func newMainWindow(env *shell.Env, a *shell.TaskRunner, w fyne.Window, o Options
 	v.errorBanner = container.NewBorder(nil, widgets.Padded(widget.NewSeparator(), 0, style.SmallGap), nil, retry, v.errorText)
 	v.errorBanner.Hide()
 	v.offline = newOfflinePage(env)
+	v.blank = widgets.VBox(0)
 	v.connecting = widgets.Loading("this screen")
 	v.slot = container.NewStack(v.offline)
 	v.body = container.NewBorder(v.errorBanner, nil, nil, nil, v.slot)
@@ -176,6 +179,9 @@ func (v *mainWindow) fillSlot() {
 	usable := v.env.Connected() || v.env.Owner == nil || v.worksOffline(s)
 	content := s.Content()
 	switch {
+	case cause.Has[*admin.MismatchError](v.facts.ReadErr) && !v.worksOffline(s):
+		content = v.blank // the screen would load for ever below the banner
+		usable = false
 	case usable:
 	case v.env.Link.State().Status == admin.LinkConnecting:
 		content = v.connecting

@@ -79,6 +79,10 @@ func TestCommandBesideOtherRevision(t *testing.T) {
 
 		command.wantMismatch(t, advice, "status")
 		command.wantMismatch(t, "running since", "status")
+		if !command.isNewestRelease() {
+			command.wantMismatch(t, `"code": "version_mismatch"`, "status", "--json")
+			command.wantMismatch(t, advice, "recovery")
+		}
 		command.wantOnlyProtocols(t, relay, advice)
 	})
 }
@@ -106,7 +110,7 @@ func TestVersionsOfLink(t *testing.T) {
 	laptop.await(t, `"version": "dev"`, 1, "status", "--json")
 	relay.await(t, `"version": "dev"`, 1, "keys", "list", "--json")
 	for _, p := range []*program{relay, laptop} {
-		if status := p.run(t, "status"); !regexp.MustCompile(`(?m)^version +dev$`).MatchString(status) {
+		if status := p.run(t, "status"); !regexp.MustCompile(`(?m)^(relay +)?version +dev$`).MatchString(status) {
 			t.Errorf("the status has no version:\n%s", status)
 		}
 	}

@@ -44,6 +44,7 @@ const (
 	PhoneUnserved   = "phone_unserved"
 	RelayStopped    = "relay_stopped"
 	LinkDown        = "link_down"
+	VersionMismatch = "version_mismatch"
 	CopiedFolder    = "copied_folder"
 	other           = "other"
 )
@@ -149,6 +150,7 @@ var Catalog = []Kind{
 
 	{RelayStopped, Warning, StatusOnly, "relay not running", "The relay is not running.", "Start Hearth, or run hearth serve."},
 	{LinkDown, Warning, StatusOnly, "not connected", "This computer is not connected to its relay.", ""},
+	{VersionMismatch, Warning, StatusOnly, "other version", "This program cannot check or manage the relay.", ""},
 	{other, Warning, Devices, "needs attention", "The relay has a warning.", ""},
 
 	{CopiedFolder, Notice, 0, "copied data folder", "This data folder is a copy.", "It has the same access keys, and a running relay repeats the original's automations. To use only this copy, stop the original, rename its data folder, and restart this copy."},

@@ -9,6 +9,7 @@ import (
 	"github.com/dustin/go-humanize/english"
 
 	"hearth/internal/base/cause"
+	"hearth/internal/base/wording"
 	"hearth/internal/data/foldername"
 	"hearth/relay/admin"
 	"hearth/relay/admin/jobs"
@@ -117,7 +118,15 @@ func (f Facts) Problems() (l List) {
 	l.addNetwork(f.Overview)
 	l.addBackups(f)
 	l.addAutomations(f)
-	return l.With(nil)
+	return l.With(OfMismatch(f.ReadErr))
+}
+
+// OfMismatch returns a problem if err is an [*admin.MismatchError], which hides the relay's other problems.
+func OfMismatch(err error) (l List) {
+	if mismatch, ok := errors.AsType[*admin.MismatchError](err); ok {
+		l.add(VersionMismatch, "", wording.ErrorSentence(mismatch))
+	}
+	return l
 }
 
 func (l *List) addStorage(o admin.Overview) {

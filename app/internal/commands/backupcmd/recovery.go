@@ -15,6 +15,7 @@ import (
 	"hearth/app/internal/runas"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/relay/admin"
 	"hearth/relay/backup/recovery"
 	"hearth/relay/client"
@@ -63,6 +64,9 @@ func (c recoveryShowCommand) Run(ctx context.Context, out io.Writer) error {
 	}
 
 	err = r.askRelay(ctx, c.FolderFlag)
+	if cause.Has[*admin.MismatchError](err) { // the report would omit the folders that are not covered
+		return err
+	}
 	if err != nil && r.Recipient == "" && r.Chosen == "" && len(r.Folders) == 0 && attach.FindLink(ctx, data) == nil {
 		return err
 	}
@@ -137,7 +141,9 @@ func (c recoveryCreateCommand) Run(ctx context.Context, out io.Writer) error {
 	}
 
 	var before recoveryReport
-	if err := before.askOwner(ctx, c.FolderFlag); err != nil {
+	if err := before.askOwner(ctx, c.FolderFlag); cause.Has[*admin.MismatchError](err) {
+		return err
+	} else if err != nil {
 		return terminal.WithHint(err, c.NoRelayHint("create the file on the relay or an administrator's computer, with its --data; "+useAdd))
 	}
 
