@@ -8,19 +8,20 @@ import (
 // relayAdvice matches the commands in a relay's advice that must not reach another relay.
 var relayAdvice = lazyregexp.New(`"hearth ((?:erase|export|backup --delete-others) [^"]+)"`)
 
-// withDataFlag adds the data folder to these commands, because the relay cannot know the caller's --data.
-func withDataFlag(text, folder string) string {
+// WithDataFlag adds the data folder to the commands in a relay's advice,
+// because the relay cannot know the caller's --data.
+func WithDataFlag(text, folder string) string {
 	if !config.HasDatabase(folder) {
 		return text
 	}
 	return config.CompleteCommands(text, relayAdvice(), folder)
 }
 
-// dataFolderError applies [withDataFlag] to an error.
-type dataFolderError struct {
-	err    error
-	folder string
+// DataFolderError applies [WithDataFlag] to an error.
+type DataFolderError struct {
+	Err    error
+	Folder string
 }
 
-func (e dataFolderError) Error() string { return withDataFlag(e.err.Error(), e.folder) }
-func (e dataFolderError) Unwrap() error { return e.err }
+func (e DataFolderError) Error() string { return WithDataFlag(e.Err.Error(), e.Folder) }
+func (e DataFolderError) Unwrap() error { return e.Err }

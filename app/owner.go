@@ -40,7 +40,7 @@ func runAsOwner(ctx context.Context, command *kong.Context) error {
 
 	err := command.Run()
 	if err != nil && data != "" {
-		err = dataFolderError{err, data}
+		err = DataFolderError{Err: err, Folder: data}
 	}
 	if hint := runas.Hint(err); hint != "" {
 		return terminal.WithHint(err, hint)
