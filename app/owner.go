@@ -40,7 +40,7 @@ func runAsOwner(ctx context.Context, command *kong.Context) error {
 
 	err := command.Run()
 	if err != nil && data != "" {
-		err = DataFolderError{Err: err, Folder: data}
+		err = config.DataFolderError{Err: err, Folder: data}
 	}
 	if hint := runas.Hint(err); hint != "" {
 		return terminal.WithHint(err, hint)

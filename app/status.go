@@ -150,7 +150,7 @@ func (c statusCommand) read(ctx context.Context, folder string) (*statusJSON, er
 
 		problems := facts.Problems()
 		for i, p := range problems {
-			problems[i].Hint = WithDataFlag(p.Hint, folder)
+			problems[i].Hint = config.WithDataFlag(p.Hint, folder)
 		}
 		state.problemsJSON = newProblemsJSON(problems)
 		if !state.Running {

@@ -1,9 +1,6 @@
-package main
+package config
 
-import (
-	"hearth/app/internal/config"
-	"hearth/internal/base/lazyregexp"
-)
+import "hearth/internal/base/lazyregexp"
 
 // relayAdvice matches the commands in a relay's advice that must not reach another relay.
 var relayAdvice = lazyregexp.New(`"hearth ((?:erase|export|backup --delete-others) [^"]+)"`)
@@ -11,10 +8,10 @@ var relayAdvice = lazyregexp.New(`"hearth ((?:erase|export|backup --delete-other
 // WithDataFlag adds the data folder to the commands in a relay's advice,
 // because the relay cannot know the caller's --data.
 func WithDataFlag(text, folder string) string {
-	if !config.HasDatabase(folder) {
+	if !HasDatabase(folder) {
 		return text
 	}
-	return config.CompleteCommands(text, relayAdvice(), folder)
+	return CompleteCommands(text, relayAdvice(), folder)
 }
 
 // DataFolderError applies [WithDataFlag] to an error.
