@@ -17,7 +17,8 @@ import (
 	"hearth/relay/admin"
 )
 
-type eraseCommand struct {
+// Erase is the erase command.
+type Erase struct {
 	config.FolderFlag
 	Stream  string `arg:"" help:"Stream to erase."`
 	Space   string `help:"Space of the stream." default:"default" placeholder:"SPACE"`
@@ -26,7 +27,7 @@ type eraseCommand struct {
 }
 
 // Help returns the detailed help text.
-func (eraseCommand) Help() string {
+func (Erase) Help() string {
 	return `Deletes a stream with its blobs, runs and dead letters, and frees their space. It shows what is lost and asks for the stream's name. The relay must be stopped, and its disk needs room for a copy of the database without the stream. Only a backup or an export can bring the stream back.
 
 The name stays blocked, because apps create a missing stream again and upload everything. --release lifts the block, also while the relay runs. "hearth streams" lists the blocked names.
@@ -38,7 +39,7 @@ Examples:
 }
 
 // Run erases a stream or releases its name.
-func (c eraseCommand) Run(ctx context.Context, out io.Writer) error {
+func (c Erase) Run(ctx context.Context, out io.Writer) error {
 	name := admin.StreamRef{Space: c.Space, Name: c.Stream}
 	if c.Release {
 		return c.release(ctx, out, name)
@@ -72,7 +73,7 @@ func (c eraseCommand) Run(ctx context.Context, out io.Writer) error {
 }
 
 // release unblocks the name of an erased stream.
-func (c eraseCommand) release(ctx context.Context, out io.Writer, name admin.StreamRef) error {
+func (c Erase) release(ctx context.Context, out io.Writer, name admin.StreamRef) error {
 	var erased []admin.ErasedStream
 	_ = server.WithOwner(ctx, c.FolderFlag, server.Configure, func(o admin.Owner) (err error) { // they only supply the advice
 		erased, err = o.ErasedStreams(ctx)
@@ -94,7 +95,7 @@ func (c eraseCommand) release(ctx context.Context, out io.Writer, name admin.Str
 }
 
 // preview prints what would be lost. It returns false if the stream is already erased.
-func (c eraseCommand) preview(ctx context.Context, out io.Writer, folder string, name admin.StreamRef) (pending bool, err error) {
+func (c Erase) preview(ctx context.Context, out io.Writer, folder string, name admin.StreamRef) (pending bool, err error) {
 	client, _, err := attach.AttachRunning(ctx, folder)
 	if err != nil {
 		return false, err
@@ -126,7 +127,7 @@ func (c eraseCommand) preview(ctx context.Context, out io.Writer, folder string,
 	return pending, err
 }
 
-func (c eraseCommand) confirm(ctx context.Context) error {
+func (c Erase) confirm(ctx context.Context) error {
 	if c.Yes {
 		return nil
 	}

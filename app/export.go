@@ -23,10 +23,11 @@ import (
 	"hearth/relay/store/archive"
 )
 
-// archiveSuffix is the default file extension of an export.
-const archiveSuffix = ".hearth"
+// ArchiveSuffix is the default file extension of an export.
+const ArchiveSuffix = ".hearth"
 
-type exportCommand struct {
+// Export is the export command.
+type Export struct {
 	config.FolderFlag
 	Streams string `arg:"" name:"stream" help:"Streams to export, separated by commas."`
 	File    string `arg:"" optional:"" type:"path" help:"Output file, or - for standard output (default: the stream name plus ${suffix})."`
@@ -34,7 +35,7 @@ type exportCommand struct {
 }
 
 // Help returns the detailed help text.
-func (exportCommand) Help() string {
+func (Export) Help() string {
 	return `Exports the current contents of streams to one self-verifying file, including identities, links, timestamps, writers and blobs. The file is read back and verified. Use "hearth import" to load it into another relay. Encrypted entries stay encrypted.
 
 If a blob is corrupt, the file keeps what is left of it, and the exit code is 1. A missing blob fails the export.
@@ -47,7 +48,7 @@ Examples:
 }
 
 // Run exports the streams.
-func (c exportCommand) Run(ctx context.Context, out io.Writer) error {
+func (c Export) Run(ctx context.Context, out io.Writer) error {
 	file, err := c.outputPath()
 	if err != nil {
 		return err
@@ -55,7 +56,7 @@ func (c exportCommand) Run(ctx context.Context, out io.Writer) error {
 	return server.WithOwner(ctx, c.FolderFlag, server.Read, func(o admin.Owner) error { return c.export(ctx, o, file, out) })
 }
 
-func (c exportCommand) export(ctx context.Context, r admin.Reader, file string, out io.Writer) error {
+func (c Export) export(ctx context.Context, r admin.Reader, file string, out io.Writer) error {
 	var refs []admin.StreamRef
 	var total uint64
 	for name := range strings.SplitSeq(c.Streams, ",") {
@@ -118,7 +119,7 @@ func damageError(damaged uint64) error {
 }
 
 // outputPath returns the file to write. It must not exist yet.
-func (c exportCommand) outputPath() (string, error) {
+func (c Export) outputPath() (string, error) {
 	file := c.File
 	switch {
 	case file == terminal.Stdio:
@@ -126,7 +127,7 @@ func (c exportCommand) outputPath() (string, error) {
 	case file == "" && strings.Contains(c.Streams, ","):
 		return "", terminal.WithHint(errors.New("exporting several streams requires a file name"), "hearth export "+c.Streams+" FILE")
 	case file == "":
-		file = filepath.Base(c.Streams) + archiveSuffix
+		file = filepath.Base(c.Streams) + ArchiveSuffix
 		if !filepath.IsLocal(file) { // Windows reserves names such as nul and con
 			file = "stream-" + file
 		}

@@ -18,13 +18,14 @@ import (
 	"hearth/relay/admin"
 )
 
-type importCommand struct {
+// Import is the import command.
+type Import struct {
 	config.FolderFlag
 	File string `arg:"" type:"path" help:"File to import, or - for standard input."`
 }
 
 // Help returns the detailed help text.
-func (importCommand) Help() string {
+func (Import) Help() string {
 	return `Imports a file written by "hearth export". Identities, links, timestamps, writers and blobs are preserved, so existing cursors stay valid. An existing stream is extended if its history matches the file. If any stream has a different identity or history, nothing is imported.
 
 The whole file is verified before anything is changed. Each stream is imported atomically; after an interruption, run the command again to continue. The relay may be running or stopped. A missing data folder is created.
@@ -37,7 +38,7 @@ Examples:
 }
 
 // Run imports the streams in a file.
-func (c importCommand) Run(ctx context.Context, out io.Writer) (err error) {
+func (c Import) Run(ctx context.Context, out io.Writer) (err error) {
 	folder, err := c.Path()
 	if err != nil {
 		return err
@@ -74,7 +75,7 @@ func (c importCommand) Run(ctx context.Context, out io.Writer) (err error) {
 
 // openImporter connects to the running relay, or else opens one without listeners. The
 // caller must call stop.
-func (c importCommand) openImporter(ctx context.Context, folder string) (into admin.Archives, stop func() error, err error) {
+func (c Import) openImporter(ctx context.Context, folder string) (into admin.Archives, stop func() error, err error) {
 	client, _, err := attach.AttachOwner(ctx, folder)
 	if err != nil {
 		return nil, nil, err
