@@ -48,9 +48,9 @@ type commandLine struct {
 	Publish eventscmd.Publish `cmd:"" page:"protocol/events" help:"Publish events to a stream."`
 	Follow  eventscmd.Follow  `cmd:"" page:"protocol/events" help:"Print the events of a stream as they arrive."`
 	Types   eventscmd.Types   `cmd:"" page:"protocol/events" help:"Manage event type schemas."`
-	Export  Export            `cmd:"" page:"relay/export" help:"Export streams to a self-verifying file."`
-	Import  Import            `cmd:"" page:"relay/export" help:"Import streams from an exported file."`
-	Erase   Erase             `cmd:"" page:"folders/free-space" help:"Erase a stream and free its space."`
+	Export  backupcmd.Export  `cmd:"" page:"relay/export" help:"Export streams to a self-verifying file."`
+	Import  backupcmd.Import  `cmd:"" page:"relay/export" help:"Import streams from an exported file."`
+	Erase   backupcmd.Erase   `cmd:"" page:"folders/free-space" help:"Erase a stream and free its space."`
 	MCP     mcpCommand        `cmd:"" name:"mcp" page:"apps/mcp" help:"Serve an agent over stdio with the Model Context Protocol."`
 
 	Alerts    alertsCommand      `cmd:"" heading:"Alerts and automations" page:"automations/alerts" help:"List or dismiss alerts."`
@@ -100,7 +100,7 @@ func newParser(grammar any, out, errs io.Writer, exit func(int)) (*kong.Kong, er
 		kong.ConfigureHelp(kong.HelpOptions{Compact: true}),
 		kong.Exit(exit),
 		kong.BindTo(out, (*io.Writer)(nil)),
-		kong.Vars{"port": fmt.Sprint(config.DefaultPort), "folder": config.DefaultFolder(), "suffix": ArchiveSuffix, "window": windowSummary},
+		kong.Vars{"port": fmt.Sprint(config.DefaultPort), "folder": config.DefaultFolder(), "suffix": backupcmd.ArchiveSuffix, "window": windowSummary},
 	)...)
 }
 

@@ -1,2 +1,3 @@
-// Package backupcmd implements the backup, restore, recovery, verify and takeover commands.
+// Package backupcmd implements the backup, restore, recovery, verify, takeover, export, import
+// and erase commands.
 package backupcmd

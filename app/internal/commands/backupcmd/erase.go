@@ -1,4 +1,4 @@
-package main
+package backupcmd
 
 import (
 	"context"
@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"hearth/app/internal/attach"
-	"hearth/app/internal/commands/backupcmd"
 	"hearth/app/internal/config"
 	"hearth/app/internal/restore"
 	"hearth/app/internal/server"
@@ -49,7 +48,7 @@ func (c Erase) Run(ctx context.Context, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	err = backupcmd.RefuseIfLinked(ctx, folder, func(s restore.Service) string { return s.EraseCommand(name) })
+	err = RefuseIfLinked(ctx, folder, func(s restore.Service) string { return s.EraseCommand(name) })
 	if err != nil {
 		return err
 	}
