@@ -16,7 +16,8 @@ import (
 	"hearth/relay/automation/actions"
 )
 
-type channelsCommand struct {
+// Channels is the channels command.
+type Channels struct {
 	List   channelsListCommand   `cmd:"" default:"withargs" help:"List channels (default)."`
 	Add    channelsAddCommand    `cmd:"" help:"Add an ntfy or Gotify channel, or update it."`
 	Test   channelsTestCommand   `cmd:"" help:"Send a test message through a channel."`
@@ -24,7 +25,7 @@ type channelsCommand struct {
 }
 
 // Help returns the detailed help text.
-func (channelsCommand) Help() string {
+func (Channels) Help() string {
 	return `A channel sends the alerts of rules and Hearth's own problems to your phone, through ntfy or Gotify. Changes apply at once. Topics and tokens are never shown, and an update keeps them if its URL omits them and names the same server. The relay may be running or stopped.
 
 Examples:

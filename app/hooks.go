@@ -16,14 +16,15 @@ import (
 	"hearth/relay/admin"
 )
 
-type hooksCommand struct {
+// Hooks is the hooks command.
+type Hooks struct {
 	List   hooksListCommand   `cmd:"" default:"withargs" help:"List hooks (default)."`
 	Add    hooksAddCommand    `cmd:"" help:"Create a hook and print its URL once."`
 	Delete hooksDeleteCommand `cmd:"" help:"Delete a hook. Its events are kept."`
 }
 
 // Help returns the detailed help text.
-func (hooksCommand) Help() string {
+func (Hooks) Help() string {
 	return `A hook is a secret URL that publishes each request to one stream, with the payload under "data". A job can add /start, /fail or its exit status to the URL. The relay may be running or stopped.
 
 --type-field and --id-field also read the query. --rate is also the largest burst.

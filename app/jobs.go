@@ -20,7 +20,8 @@ import (
 
 const day = 24 * time.Hour
 
-type jobsCommand struct {
+// Jobs is the jobs command.
+type Jobs struct {
 	List   jobsListCommand   `cmd:"" default:"withargs" help:"List jobs and their status (default)."`
 	Add    jobsAddCommand    `cmd:"" help:"Watch a job, and print its cron line once."`
 	Edit   jobsEditCommand   `cmd:"" help:"Change a job's period or channel, and update its rules. Its URL and reports are kept."`
@@ -28,7 +29,7 @@ type jobsCommand struct {
 }
 
 // Help returns the detailed help text.
-func (jobsCommand) Help() string {
+func (Jobs) Help() string {
 	return `A job reports each run with curl. You get one alert when it starts to fail, one when it is late, and one when it works again. The relay must be running.
 
 A job is late after --every and a margin. The margin is 5 minutes if --every is below an hour, 15 minutes below a day, 2 hours below a week, 3 hours below 28 days, and otherwise 2 days.

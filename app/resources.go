@@ -16,14 +16,15 @@ import (
 // This file holds the commands for what outgoing webhooks may use: secrets and private
 // addresses.
 
-type secretsCommand struct {
+// Secrets is the secrets command.
+type Secrets struct {
 	List   secretsListCommand   `cmd:"" default:"withargs" help:"List the names of secrets (default)."`
 	Add    secretsAddCommand    `cmd:"" help:"Store a secret, or replace it."`
 	Delete secretsDeleteCommand `cmd:"" help:"Delete a secret."`
 }
 
 // Help returns the detailed help text.
-func (secretsCommand) Help() string {
+func (Secrets) Help() string {
 	return `Rules send a secret as {{ secret.NAME }}. "add" asks for the value, or reads the first line of standard input. Values are never shown. Changes apply at once. The relay may be running or stopped.
 
 Examples:
@@ -88,14 +89,15 @@ func (c secretsDeleteCommand) Run(ctx context.Context, out io.Writer) error {
 	return err
 }
 
-type allowlistCommand struct {
+// Allowlist is the allowlist command.
+type Allowlist struct {
 	List   allowlistListCommand   `cmd:"" default:"withargs" help:"List the private addresses that rules may call (default)."`
 	Add    allowlistAddCommand    `cmd:"" help:"Allow rules to call a private address."`
 	Delete allowlistDeleteCommand `cmd:"" help:"Remove an address from the allowlist."`
 }
 
 // Help returns the detailed help text.
-func (allowlistCommand) Help() string {
+func (Allowlist) Help() string {
 	return `The webhook action calls this computer or a private network only at the addresses listed here. Channels need no entry. Changes apply at once. The relay may be running or stopped.
 
 Examples:
