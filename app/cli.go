@@ -54,14 +54,14 @@ type commandLine struct {
 	MCP     mcpCommand        `cmd:"" name:"mcp" page:"apps/mcp" help:"Serve an agent over stdio with the Model Context Protocol."`
 
 	Alerts    alertsCommand      `cmd:"" heading:"Alerts and automations" page:"automations/alerts" help:"List or dismiss alerts."`
-	Channels  Channels           `cmd:"" page:"automations/alerts" help:"Manage the channels that send alerts to phones."`
-	Jobs      Jobs               `cmd:"" page:"automations/recipes" help:"Get alerts when a cron job fails or does not run."`
-	Hooks     Hooks              `cmd:"" page:"automations/webhooks" help:"Manage incoming webhooks."`
+	Channels  rulescmd.Channels  `cmd:"" page:"automations/alerts" help:"Manage the channels that send alerts to phones."`
+	Jobs      rulescmd.Jobs      `cmd:"" page:"automations/recipes" help:"Get alerts when a cron job fails or does not run."`
+	Hooks     rulescmd.Hooks     `cmd:"" page:"automations/webhooks" help:"Manage incoming webhooks."`
 	Rules     rulescmd.Rules     `cmd:"" page:"automations/first-rule" help:"Manage automation rules."`
 	Runs      rulescmd.Runs      `cmd:"" page:"reference/runs" help:"Manage automation runs."`
 	Schedules rulescmd.Schedules `cmd:"" page:"reference/rules" help:"Manage schedules."`
-	Secrets   Secrets            `cmd:"" page:"automations/webhooks" help:"Manage the secrets that rules may send."`
-	Allowlist Allowlist          `cmd:"" page:"automations/webhooks" help:"Manage the private addresses that rules may call."`
+	Secrets   rulescmd.Secrets   `cmd:"" page:"automations/webhooks" help:"Manage the secrets that rules may send."`
+	Allowlist rulescmd.Allowlist `cmd:"" page:"automations/webhooks" help:"Manage the private addresses that rules may call."`
 
 	Sync    synccmd.Sync    `cmd:"" heading:"Folders" page:"folders/sync" help:"Keep a folder equal on several computers."`
 	History synccmd.History `cmd:"" page:"folders/history" help:"List or restore the versions of a synced file."`

@@ -1,4 +1,5 @@
-// Package rulescmd implements the rules, runs and schedules commands.
+// Package rulescmd implements the rules, runs, schedules, hooks, jobs, channels, secrets and
+// allowlist commands.
 package rulescmd
 
 import (
