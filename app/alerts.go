@@ -21,13 +21,14 @@ import (
 // maxAlertLines limits the listed text of one alert, so that a log does not hide the others.
 const maxAlertLines = 20
 
-type alertsCommand struct {
+// Alerts is the alerts command.
+type Alerts struct {
 	List    alertsListCommand    `cmd:"" default:"withargs" help:"List the alerts that are not dismissed (default)."`
 	Dismiss alertsDismissCommand `cmd:"" help:"Dismiss alerts."`
 }
 
 // Help returns the detailed help text.
-func (alertsCommand) Help() string {
+func (Alerts) Help() string {
 	return `Rules raise alerts with the notify action. The list is the same as on Overview, newest first. The relay may be running or stopped. A running relay also warns, on standard error, about alerts that have not reached a channel, and about quotas that are nearly used up.
 
 Examples:

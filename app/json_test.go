@@ -249,6 +249,6 @@ func TestFindShape(t *testing.T) {
 
 // The files have every field of version 0.11, including those that few relays print.
 func TestJSONKeepsRareFields(t *testing.T) {
-	apptest.WantAllFields[statusJSON](t, "testdata/json/status.json")
-	apptest.WantAllFields[streamJSON](t, "testdata/json/stream.json")
+	apptest.WantAllFields[StatusJSON](t, "testdata/json/status.json")
+	apptest.WantAllFields[StreamJSON](t, "testdata/json/stream.json")
 }

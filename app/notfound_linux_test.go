@@ -207,10 +207,10 @@ func addVPN(t *testing.T, c apptest.Computer) {
 }
 
 // awaitProblem waits until "hearth status" has or lacks a problem, and returns that status.
-func awaitProblem(t *testing.T, c apptest.Computer, code string, want bool) (status statusJSON) {
+func awaitProblem(t *testing.T, c apptest.Computer, code string, want bool) (status StatusJSON) {
 	t.Helper()
 	waittest.Eventually(t, 500*time.Millisecond, "a change of the problem "+code, func() bool {
-		status = statusJSON{}
+		status = StatusJSON{}
 		if err := json.Unmarshal(c.Run(0, "", "status", "--json"), &status); err != nil {
 			t.Fatal(err)
 		}

@@ -23,14 +23,15 @@ import (
 // followInterval is how often --follow looks for new refusals. A row that repeats faster is printed only once in that time.
 const followInterval = time.Second
 
-type refusalsCommand struct {
+// Refusals is the refusals command.
+type Refusals struct {
 	config.FolderFlag
 	Follow bool `help:"Print the list oldest first, and then each refusal that occurs or repeats."`
 	JSON   bool `help:"Print JSON. With --follow, print one object on each line."`
 }
 
 // Help returns the detailed help text.
-func (refusalsCommand) Help() string {
+func (Refusals) Help() string {
 	return `Each refusal names the device, the request and what to do. The list is the same as in the window, newest first. A refusal that is marked as routine needs no action.
 
 The command works on the relay's computer, and on a linked computer that is an administrator. Without --follow, the relay may be stopped.
@@ -42,8 +43,8 @@ Examples:
   hearth refusals --json | jq '.[] | select(.routine | not)'`
 }
 
-// refusalJSON is an element of the --json output.
-type refusalJSON struct {
+// RefusalJSON is an element of the --json output.
+type RefusalJSON struct {
 	Code    string    `json:"code"`
 	Status  int       `json:"status,omitempty"`
 	Routine bool      `json:"routine"`
@@ -65,9 +66,10 @@ type refusalJSON struct {
 	Details string    `json:"details"`
 }
 
-func newRefusalJSON(r admin.Refusal, keys []admin.Key, relay string) refusalJSON {
+// NewRefusalJSON returns the printed form of a refusal.
+func NewRefusalJSON(r admin.Refusal, keys []admin.Key, relay string) RefusalJSON {
 	e := refusal.Explain(r)
-	return refusalJSON{
+	return RefusalJSON{
 		Code: r.Code, Status: r.Status, Message: r.Message,
 		Routine: e.Routine, Title: e.Title, Cause: e.What, Advice: e.Advice,
 		Address: r.Client, Device: refusal.Name(r.Key, keys), Key: r.Key, Hook: r.Hook,
@@ -78,7 +80,7 @@ func newRefusalJSON(r admin.Refusal, keys []admin.Key, relay string) refusalJSON
 }
 
 // String returns the refusal for people. Only its first line is not indented.
-func (r refusalJSON) String() string {
+func (r RefusalJSON) String() string {
 	heading := terminal.FormatTime(r.Last) + "  " + r.Code
 	if r.Routine {
 		heading += " (routine)"
@@ -92,7 +94,7 @@ func (r refusalJSON) String() string {
 }
 
 // listRefusals returns the refusals, newest first.
-func listRefusals(ctx context.Context, o admin.Owner) ([]refusalJSON, error) {
+func listRefusals(ctx context.Context, o admin.Owner) ([]RefusalJSON, error) {
 	refusals, err := o.Refusals(ctx)
 	if err != nil {
 		return nil, err
@@ -100,15 +102,15 @@ func listRefusals(ctx context.Context, o admin.Owner) ([]refusalJSON, error) {
 	keys, _ := o.Keys(ctx)       // a failing database costs only the names
 	values, _ := o.Settings(ctx) // a stopped relay has none
 
-	list := make([]refusalJSON, len(refusals))
+	list := make([]RefusalJSON, len(refusals))
 	for i, r := range refusals {
-		list[i] = newRefusalJSON(r, keys, values.Name.Value)
+		list[i] = NewRefusalJSON(r, keys, values.Name.Value)
 	}
 	return list, nil
 }
 
 // Run lists or follows the refusals.
-func (c refusalsCommand) Run(ctx context.Context, out io.Writer) error {
+func (c Refusals) Run(ctx context.Context, out io.Writer) error {
 	if c.Follow {
 		err := terminal.PrintUntilClosed(ctx, out, true, func(ctx context.Context) error { return c.follow(ctx, out) })
 		if errors.Is(err, context.Canceled) { // an interrupt is the normal end
@@ -117,7 +119,7 @@ func (c refusalsCommand) Run(ctx context.Context, out io.Writer) error {
 		return err
 	}
 
-	var list []refusalJSON
+	var list []RefusalJSON
 	err := server.WithOwner(ctx, c.FolderFlag, server.Read, func(o admin.Owner) (err error) {
 		list, err = listRefusals(ctx, o)
 		return err
@@ -140,7 +142,7 @@ func (c refusalsCommand) Run(ctx context.Context, out io.Writer) error {
 	return nil
 }
 
-func (c refusalsCommand) print(out io.Writer, r refusalJSON) error {
+func (c Refusals) print(out io.Writer, r RefusalJSON) error {
 	if c.JSON {
 		return terminal.PrintJSONLine(out, r)
 	}
@@ -149,7 +151,7 @@ func (c refusalsCommand) print(out io.Writer, r refusalJSON) error {
 }
 
 // follow prints the refusals of a running relay until ctx is done. It waits for a relay that restarts or is out of reach.
-func (c refusalsCommand) follow(ctx context.Context, out io.Writer) error {
+func (c Refusals) follow(ctx context.Context, out io.Writer) error {
 	folder, err := c.Path()
 	if err != nil {
 		return err
@@ -162,7 +164,7 @@ func (c refusalsCommand) follow(ctx context.Context, out io.Writer) error {
 		return err
 	}
 
-	var printed []refusalJSON
+	var printed []RefusalJSON
 	for {
 		for _, r := range slices.Backward(list) {
 			if slices.ContainsFunc(printed, r.isSame) {
@@ -182,13 +184,13 @@ func (c refusalsCommand) follow(ctx context.Context, out io.Writer) error {
 }
 
 // isSame reports whether both rows end with the same occurrence.
-func (r refusalJSON) isSame(other refusalJSON) bool {
+func (r RefusalJSON) isSame(other RefusalJSON) bool {
 	sameRequest := r.Address == other.Address && r.Path == other.Path && r.Code == other.Code
 	return sameRequest && r.Times == other.Times && r.Last.Equal(other.Last)
 }
 
 // awaitRefusals pauses, and then returns the list as soon as the relay answers.
-func awaitRefusals(ctx context.Context, o admin.Owner) ([]refusalJSON, error) {
+func awaitRefusals(ctx context.Context, o admin.Owner) ([]RefusalJSON, error) {
 	for failures := 0; ; failures++ {
 		select {
 		case <-ctx.Done():

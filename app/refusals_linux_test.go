@@ -69,7 +69,7 @@ func TestTenMistakes(t *testing.T) {
 			_ = apptest.CommandIn(laptopNet, append([]string{curl, "--noproxy", "*"}, strings.Fields(m.curl)...)...).Run() // some fail
 		}
 
-		var list []refusalJSON
+		var list []RefusalJSON
 		apptest.Eventually(t, "a row for "+m.curl, func() bool {
 			return json.Unmarshal(laptop.Run(0, "", "refusals", "--json"), &list) == nil && len(list) == i+1 && list[0].Times == 2
 		})

@@ -9,7 +9,7 @@ import (
 
 func TestRefusalTextSpeaksToTheOwner(t *testing.T) {
 	const message = "unknown key: correct it, or ask the relay's owner for a new key"
-	r := newRefusalJSON(admin.Refusal{Code: "unauthorized", Message: message}, nil, "")
+	r := NewRefusalJSON(admin.Refusal{Code: "unauthorized", Message: message}, nil, "")
 	if got := r.String(); !strings.Contains(got, "Reason: unknown key.\n") {
 		t.Errorf("got the text %q", got)
 	}

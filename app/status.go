@@ -22,7 +22,8 @@ import (
 	"hearth/relay/datafolder"
 )
 
-type statusCommand struct {
+// Status is the status command.
+type Status struct {
 	config.FolderFlag
 	JSON  bool `help:"Print JSON."`
 	Check bool `help:"Exit with 1 if a problem needs you, or if the relay is not running or not reachable."`
@@ -32,7 +33,7 @@ type statusCommand struct {
 }
 
 // Help returns the detailed help text.
-func (statusCommand) Help() string {
+func (Status) Help() string {
 	return `Shows whether a relay is running on the data folder, its version, addresses and problems, how much it stores, and whether a backup protects the data. That needs a recent, scheduled and complete backup outside the data folder. The data of a stopped relay is not modified.
 
 If the data folder has only synced folders and phones, as beside the system service, the command shows their problems.
@@ -44,8 +45,8 @@ Examples:
   hearth status --json --data /srv/hearth`
 }
 
-// statusJSON is the --json output.
-type statusJSON struct {
+// StatusJSON is the --json output.
+type StatusJSON struct {
 	Running bool   `json:"running"`
 	Folder  string `json:"folder"`
 	PID     int    `json:"pid,omitempty"`
@@ -75,7 +76,7 @@ func newProblemsJSON(list problem.List) problemsJSON {
 }
 
 // Run prints the relay's status.
-func (c statusCommand) Run(ctx context.Context, out io.Writer) error {
+func (c Status) Run(ctx context.Context, out io.Writer) error {
 	folder, err := c.Path()
 	if err != nil {
 		return err
@@ -102,7 +103,7 @@ func (c statusCommand) Run(ctx context.Context, out io.Writer) error {
 }
 
 // print prints the status, and returns its problems.
-func (c statusCommand) print(ctx context.Context, out io.Writer, folder string) (problem.List, error) {
+func (c Status) print(ctx context.Context, out io.Writer, folder string) (problem.List, error) {
 	own := foldermanager.Problems(folder)
 	own = append(own, problem.OfCopy(datafolder.Original(folder))...)
 	if linked := attach.FindLink(ctx, folder); linked != nil {
@@ -133,8 +134,8 @@ func (c statusCommand) print(ctx context.Context, out io.Writer, folder string) 
 }
 
 // read returns the status of the relay that the data folder holds or is linked to.
-func (c statusCommand) read(ctx context.Context, folder string) (*statusJSON, error) {
-	state := &statusJSON{Folder: folder}
+func (c Status) read(ctx context.Context, folder string) (*StatusJSON, error) {
+	state := &StatusJSON{Folder: folder}
 	err := server.WithOwner(ctx, c.FolderFlag, server.Read, func(owner admin.Owner) error {
 		o, err := owner.Overview(ctx)
 		state.Overview = o
@@ -181,12 +182,12 @@ func (c statusCommand) read(ctx context.Context, folder string) (*statusJSON, er
 }
 
 // hasLine reports whether the line "relay", "network" or "protection" states a problem already.
-func (s *statusJSON) hasLine(p problem.Problem) bool {
+func (s *StatusJSON) hasLine(p problem.Problem) bool {
 	isProtection := s.Protection != nil && (p.Code == problem.NoBackup || p.Title == s.Protection.Summary)
 	return isProtection || p.Code == problem.RelayStopped || p.Code == problem.Open
 }
 
-func printStatus(out io.Writer, state *statusJSON, list problem.List) error {
+func printStatus(out io.Writer, state *StatusJSON, list problem.List) error {
 	o := state.Overview
 	t := terminal.NewTable(out)
 	line := func(name, format string, args ...any) {

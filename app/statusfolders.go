@@ -23,7 +23,7 @@ func hasOnlyFolders(folder string) bool {
 }
 
 // printFolders prints the status of a data folder whose folders use a relay elsewhere.
-func (c statusCommand) printFolders(out io.Writer, folder string, list problem.List) error {
+func (c Status) printFolders(out io.Writer, folder string, list problem.List) error {
 	if c.JSON {
 		return terminal.PrintJSON(out, struct {
 			Running bool   `json:"running"` // false: no relay runs on the folder

@@ -19,7 +19,8 @@ import (
 // pageSize is the largest page that a running relay returns.
 const pageSize = 1000
 
-type streamsCommand struct {
+// Streams is the streams command.
+type Streams struct {
 	config.FolderFlag
 	Stream string `arg:"" optional:"" name:"name" help:"Stream to show (default: list all streams)."`
 	Space  string `help:"Space name (default: all spaces when listing, \"default\" for one stream)." placeholder:"SPACE"`
@@ -28,7 +29,7 @@ type streamsCommand struct {
 }
 
 // Help returns the detailed help text.
-func (streamsCommand) Help() string {
+func (Streams) Help() string {
 	return `Lists streams, or shows the identity, head, cursor and newest entries of one, and whether each device is up to date, behind or refused. The relay may be running or stopped; its data is not modified.
 
 Examples:
@@ -39,7 +40,7 @@ Examples:
 }
 
 // Run lists streams, or the entries of one.
-func (c streamsCommand) Run(ctx context.Context, out io.Writer) error {
+func (c Streams) Run(ctx context.Context, out io.Writer) error {
 	return server.WithOwner(ctx, c.FolderFlag, server.Read, func(o admin.Owner) error {
 		if c.Stream == "" {
 			return c.list(ctx, o, out)
@@ -49,7 +50,7 @@ func (c streamsCommand) Run(ctx context.Context, out io.Writer) error {
 }
 
 // list prints the streams of the selected space, or of all spaces.
-func (c streamsCommand) list(ctx context.Context, r admin.Reader, out io.Writer) error {
+func (c Streams) list(ctx context.Context, r admin.Reader, out io.Writer) error {
 	streams := []admin.Stream{} // encodes as [], not null
 	for s, err := range admin.AllStreams(ctx, r) {
 		if err != nil {
@@ -72,7 +73,7 @@ func (c streamsCommand) list(ctx context.Context, r admin.Reader, out io.Writer)
 }
 
 // printErased prints the blocked names.
-func (c streamsCommand) printErased(ctx context.Context, r admin.Reader, out io.Writer) error {
+func (c Streams) printErased(ctx context.Context, r admin.Reader, out io.Writer) error {
 	erased, err := r.ErasedStreams(ctx)
 	for _, s := range erased {
 		if c.Space == "" || s.Space == c.Space {
@@ -82,8 +83,8 @@ func (c streamsCommand) printErased(ctx context.Context, r admin.Reader, out io.
 	return err
 }
 
-// streamJSON is the --json output for one stream.
-type streamJSON struct {
+// StreamJSON is the --json output for one stream.
+type StreamJSON struct {
 	admin.Stream
 	Cursor  string        `json:"cursor"`
 	Latest  []admin.Entry `json:"latest"`
@@ -91,7 +92,7 @@ type streamJSON struct {
 }
 
 // show prints one stream.
-func (c streamsCommand) show(ctx context.Context, r admin.Reader, out io.Writer) error {
+func (c Streams) show(ctx context.Context, r admin.Reader, out io.Writer) error {
 	ref := admin.StreamRef{Space: c.Space, Name: c.Stream}
 	if ref.Space == "" {
 		ref.Space = access.DefaultSpace
@@ -116,7 +117,7 @@ func (c streamsCommand) show(ctx context.Context, r admin.Reader, out io.Writer)
 	if !c.JSON {
 		return printStream(out, s, describeFetches(fetches), entries)
 	}
-	return terminal.PrintJSON(out, streamJSON{Stream: withoutHour(s), Cursor: admin.HeadCursor(s), Latest: entries, Fetches: fetches})
+	return terminal.PrintJSON(out, StreamJSON{Stream: withoutHour(s), Cursor: admin.HeadCursor(s), Latest: entries, Fetches: fetches})
 }
 
 // latestEntries returns up to limit entries, newest first. It starts at s.Head, so that
