@@ -13,6 +13,7 @@ import (
 	"hearth/app/internal/commands/backupcmd"
 	"hearth/app/internal/commands/eventscmd"
 	"hearth/app/internal/commands/rulescmd"
+	"hearth/app/internal/commands/statuscmd"
 	"hearth/app/internal/commands/synccmd"
 	"hearth/app/internal/config"
 	"hearth/app/internal/terminal"
@@ -31,18 +32,18 @@ const (
 // commandLine is the command-line grammar, with one field per command. A heading tag starts
 // a group on the first help page, and a page tag names the command's page in the manual.
 type commandLine struct {
-	Window   windowCommand  `cmd:"" heading:"Relay and devices" default:"withargs" page:"relay/window" help:"${window}"`
-	Serve    serveCommand   `cmd:"" page:"relay/server" help:"Run the relay without a window."`
-	Status   Status         `cmd:"" page:"relay/monitoring" help:"Show the relay's status."`
-	Refusals Refusals       `cmd:"" page:"relay/refusals" help:"Show why the relay has turned devices and apps away."`
-	Pair     pairCommand    `cmd:"" page:"relay/devices" help:"Show a code that connects another device."`
-	Link     linkCommand    `cmd:"" page:"relay/devices" help:"Connect this computer to a relay on another computer."`
-	Find     findCommand    `cmd:"" page:"relay/devices" help:"Find relays on the network."`
-	Keys     keysCommand    `cmd:"" page:"reference/access" help:"Manage access keys."`
-	CA       caCommand      `cmd:"" name:"ca" page:"reference/network" help:"Print the certificate of the relay's local CA."`
-	Version  versionCommand `cmd:"" page:"upgrading" help:"Print the version."`
+	Window   windowCommand      `cmd:"" heading:"Relay and devices" default:"withargs" page:"relay/window" help:"${window}"`
+	Serve    serveCommand       `cmd:"" page:"relay/server" help:"Run the relay without a window."`
+	Status   statuscmd.Status   `cmd:"" page:"relay/monitoring" help:"Show the relay's status."`
+	Refusals statuscmd.Refusals `cmd:"" page:"relay/refusals" help:"Show why the relay has turned devices and apps away."`
+	Pair     pairCommand        `cmd:"" page:"relay/devices" help:"Show a code that connects another device."`
+	Link     linkCommand        `cmd:"" page:"relay/devices" help:"Connect this computer to a relay on another computer."`
+	Find     findCommand        `cmd:"" page:"relay/devices" help:"Find relays on the network."`
+	Keys     keysCommand        `cmd:"" page:"reference/access" help:"Manage access keys."`
+	CA       caCommand          `cmd:"" name:"ca" page:"reference/network" help:"Print the certificate of the relay's local CA."`
+	Version  versionCommand     `cmd:"" page:"upgrading" help:"Print the version."`
 
-	Streams Streams           `cmd:"" heading:"Streams for apps" page:"apps/command-line" help:"List the streams, or the entries of one."`
+	Streams statuscmd.Streams `cmd:"" heading:"Streams for apps" page:"apps/command-line" help:"List the streams, or the entries of one."`
 	Append  eventscmd.Append  `cmd:"" page:"apps/command-line" help:"Append entries to a stream."`
 	Read    eventscmd.Read    `cmd:"" page:"apps/command-line" help:"Print or search the entries or events of a stream."`
 	Publish eventscmd.Publish `cmd:"" page:"protocol/events" help:"Publish events to a stream."`
@@ -53,7 +54,7 @@ type commandLine struct {
 	Erase   backupcmd.Erase   `cmd:"" page:"folders/free-space" help:"Erase a stream and free its space."`
 	MCP     mcpCommand        `cmd:"" name:"mcp" page:"apps/mcp" help:"Serve an agent over stdio with the Model Context Protocol."`
 
-	Alerts    Alerts             `cmd:"" heading:"Alerts and automations" page:"automations/alerts" help:"List or dismiss alerts."`
+	Alerts    statuscmd.Alerts   `cmd:"" heading:"Alerts and automations" page:"automations/alerts" help:"List or dismiss alerts."`
 	Channels  rulescmd.Channels  `cmd:"" page:"automations/alerts" help:"Manage the channels that send alerts to phones."`
 	Jobs      rulescmd.Jobs      `cmd:"" page:"automations/recipes" help:"Get alerts when a cron job fails or does not run."`
 	Hooks     rulescmd.Hooks     `cmd:"" page:"automations/webhooks" help:"Manage incoming webhooks."`

@@ -18,6 +18,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"hearth/app/internal/apptest"
+	"hearth/app/internal/commands/statuscmd"
 	"hearth/relay/admin"
 )
 
@@ -249,6 +250,6 @@ func TestFindShape(t *testing.T) {
 
 // The files have every field of version 0.11, including those that few relays print.
 func TestJSONKeepsRareFields(t *testing.T) {
-	apptest.WantAllFields[StatusJSON](t, "testdata/json/status.json")
-	apptest.WantAllFields[StreamJSON](t, "testdata/json/stream.json")
+	apptest.WantAllFields[statuscmd.StatusJSON](t, "testdata/json/status.json")
+	apptest.WantAllFields[statuscmd.StreamJSON](t, "testdata/json/stream.json")
 }

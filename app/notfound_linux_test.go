@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"hearth/app/internal/apptest"
+	"hearth/app/internal/commands/statuscmd"
 	"hearth/internal/connect/netkit"
 	"hearth/internal/testutil/waittest"
 	"hearth/relay/admin/problem"
@@ -207,10 +208,10 @@ func addVPN(t *testing.T, c apptest.Computer) {
 }
 
 // awaitProblem waits until "hearth status" has or lacks a problem, and returns that status.
-func awaitProblem(t *testing.T, c apptest.Computer, code string, want bool) (status StatusJSON) {
+func awaitProblem(t *testing.T, c apptest.Computer, code string, want bool) (status statuscmd.StatusJSON) {
 	t.Helper()
 	waittest.Eventually(t, 500*time.Millisecond, "a change of the problem "+code, func() bool {
-		status = StatusJSON{}
+		status = statuscmd.StatusJSON{}
 		if err := json.Unmarshal(c.Run(0, "", "status", "--json"), &status); err != nil {
 			t.Fatal(err)
 		}

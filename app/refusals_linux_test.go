@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"hearth/app/internal/apptest"
+	"hearth/app/internal/commands/statuscmd"
 	"hearth/internal/connect/certs"
 	"hearth/internal/testutil/needtest"
 )
@@ -69,7 +70,7 @@ func TestTenMistakes(t *testing.T) {
 			_ = apptest.CommandIn(laptopNet, append([]string{curl, "--noproxy", "*"}, strings.Fields(m.curl)...)...).Run() // some fail
 		}
 
-		var list []RefusalJSON
+		var list []statuscmd.RefusalJSON
 		apptest.Eventually(t, "a row for "+m.curl, func() bool {
 			return json.Unmarshal(laptop.Run(0, "", "refusals", "--json"), &list) == nil && len(list) == i+1 && list[0].Times == 2
 		})

@@ -1,4 +1,5 @@
-package main
+// Package statuscmd implements the status, streams, refusals and alerts commands.
+package statuscmd
 
 import (
 	"cmp"
