@@ -12,14 +12,15 @@ import (
 	"hearth/relay"
 )
 
-type caCommand struct {
+// CA is the ca command.
+type CA struct {
 	config.FolderFlag
 	Replace bool `help:"Replace the CA with a new CA, which your devices must then install."`
 	Yes     bool `help:"With --replace, do not ask for confirmation."`
 }
 
 // Help returns the detailed help text.
-func (caCommand) Help() string {
+func (CA) Help() string {
 	return `Browsers and other apps need this certificate to trust the relay over HTTPS; "hearth link" does not. The CA is valid only for the relay's own .local name. Its private key is never printed.
 
 Use --replace if the private key has leaked, or if a device with Mbed TLS cannot load the CA. It works only on the relay's computer, while the relay is running or stopped. It says which clients are affected, asks for confirmation, and keeps the old CA in the data folder.
@@ -31,7 +32,7 @@ Examples:
 }
 
 // Validate checks the combination of flags.
-func (c caCommand) Validate() error {
+func (c CA) Validate() error {
 	if c.Yes && !c.Replace {
 		return errors.New("--yes needs --replace")
 	}
@@ -39,7 +40,7 @@ func (c caCommand) Validate() error {
 }
 
 // Run prints or replaces the CA certificate of a running or stopped relay.
-func (c caCommand) Run(ctx context.Context, out io.Writer) error {
+func (c CA) Run(ctx context.Context, out io.Writer) error {
 	folder, err := c.Path()
 	if err != nil {
 		return err
@@ -59,7 +60,7 @@ func (c caCommand) Run(ctx context.Context, out io.Writer) error {
 	return err
 }
 
-func (c caCommand) readCA(ctx context.Context, folder string) (string, error) {
+func (c CA) readCA(ctx context.Context, folder string) (string, error) {
 	client, _, err := attach.AttachOwner(ctx, folder)
 	if err != nil {
 		return "", err

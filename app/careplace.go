@@ -19,7 +19,7 @@ Make a new backup afterwards, because restoring an older encrypted backup brings
 `
 
 // replace replaces the CA of a running or stopped relay, after a confirmation.
-func (c caCommand) replace(ctx context.Context, out io.Writer, folder string) error {
+func (c CA) replace(ctx context.Context, out io.Writer, folder string) error {
 	if err := c.checkReplaceable(ctx, folder); err != nil {
 		return err
 	}
@@ -47,7 +47,7 @@ func replaceCA(ctx context.Context, out io.Writer, relay admin.CAReplacer) error
 }
 
 // checkReplaceable fails if folder has no relay data, or belongs to a linked computer.
-func (c caCommand) checkReplaceable(ctx context.Context, folder string) error {
+func (c CA) checkReplaceable(ctx context.Context, folder string) error {
 	linked := attach.FindLink(ctx, folder)
 	if linked != nil {
 		return linked
@@ -57,7 +57,7 @@ func (c caCommand) checkReplaceable(ctx context.Context, folder string) error {
 	return server.WithOwner(ctx, c.FolderFlag, server.Configure, func(admin.Owner) error { return nil })
 }
 
-func (c caCommand) confirm(ctx context.Context) error {
+func (c CA) confirm(ctx context.Context) error {
 	if c.Yes {
 		return nil
 	}

@@ -17,13 +17,14 @@ import (
 	"hearth/relay/admin"
 )
 
-type findCommand struct {
+// Find is the find command.
+type Find struct {
 	Timeout time.Duration `help:"How long to search." default:"3s"`
 	JSON    bool          `help:"Print JSON."`
 }
 
 // Help returns the detailed help text.
-func (findCommand) Help() string {
+func (Find) Help() string {
 	return `Lists the relays on the local network and the addresses that apps can use.
 
 Examples:
@@ -32,8 +33,8 @@ Examples:
   hearth find --timeout 10s --json`
 }
 
-// foundJSON is the --json form of a admin.FoundRelay.
-type foundJSON struct {
+// FoundJSON is the --json form of an admin.FoundRelay.
+type FoundJSON struct {
 	Name     string    `json:"name"`
 	ID       string    `json:"id,omitempty"`
 	Host     string    `json:"host"`
@@ -46,8 +47,9 @@ type foundJSON struct {
 	hasCopy  bool   // another relay in the list has the same ID
 }
 
-func foundJSONOf(r admin.FoundRelay) foundJSON {
-	f := foundJSON{Name: r.Name, ID: r.ID, Host: r.Host, URLs: r.URLs, SeenAt: r.SeenAt, Stale: r.Stale, keyLabel: "unknown"}
+// NewFoundJSON returns the printed form of a relay.
+func NewFoundJSON(r admin.FoundRelay) FoundJSON {
+	f := FoundJSON{Name: r.Name, ID: r.ID, Host: r.Host, URLs: r.URLs, SeenAt: r.SeenAt, Stale: r.Stale, keyLabel: "unknown"}
 	if r.Key != admin.KeyNotTold {
 		f.NeedsKey = new(r.Key == admin.KeyNeeded)
 		f.keyLabel = string(r.Key)
@@ -56,7 +58,7 @@ func foundJSONOf(r admin.FoundRelay) foundJSON {
 }
 
 // Run searches the network for relays.
-func (c findCommand) Run(ctx context.Context, out io.Writer) error {
+func (c Find) Run(ctx context.Context, out io.Writer) error {
 	found, err := discovery.Find(ctx, mdns.ServiceType, c.Timeout, discovery.Options{})
 	if errors.Is(err, discovery.ErrNoNetwork) {
 		return terminal.WithHint(err, "connect this computer to a network, or increase --timeout")
@@ -65,13 +67,13 @@ func (c findCommand) Run(ctx context.Context, out io.Writer) error {
 		return fmt.Errorf("cannot search for relays: %w", err)
 	}
 	relays := mdns.ToRelays(found, "")
-	list := make([]foundJSON, 0, len(relays))
+	list := make([]FoundJSON, 0, len(relays))
 	ids := make(map[string]int)
 	for _, r := range relays {
 		ids[r.ID]++
 	}
 	for _, r := range relays {
-		f := foundJSONOf(r)
+		f := NewFoundJSON(r)
 		f.hasCopy = r.ID != "" && ids[r.ID] > 1
 		list = append(list, f)
 	}
@@ -86,7 +88,7 @@ To pair by address, get a code with "hearth pair" on the relay, and run "hearth 
 	return terminal.PrintList(out, c.JSON, list, empty, "NAME\tADDRESS\tKEY\tID", printFound)
 }
 
-func printFound(t io.Writer, r foundJSON) {
+func printFound(t io.Writer, r FoundJSON) {
 	name := r.Name
 	if r.Stale {
 		name += " (not responding)"

@@ -238,7 +238,7 @@ func TestFindShape(t *testing.T) {
 	known.ID, known.Key = "abc", admin.KeyNeeded
 
 	for name, r := range map[string]admin.FoundRelay{"find/unknown": found, "find/known": known} {
-		output, err := json.Marshal([]foundJSON{foundJSONOf(r)})
+		output, err := json.Marshal([]FoundJSON{NewFoundJSON(r)})
 		if err != nil {
 			t.Fatal(err)
 		}

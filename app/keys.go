@@ -19,7 +19,8 @@ import (
 	"hearth/relay/admin"
 )
 
-type keysCommand struct {
+// Keys is the keys command.
+type Keys struct {
 	List    keysListCommand    `cmd:"" default:"withargs" help:"List access keys (default)."`
 	Add     keysAddCommand     `cmd:"" help:"Create an access key and print it once."`
 	Admin   keysAdminCommand   `cmd:"" help:"Let a linked computer manage the relay, or stop that with --off."`
@@ -29,7 +30,7 @@ type keysCommand struct {
 }
 
 // Help returns the detailed help text.
-func (keysCommand) Help() string {
+func (Keys) Help() string {
 	return `An access key gives one device or app access to one space. Clients send it as "Authorization: Bearer KEY". The relay may be running or stopped, but "dismiss" needs it running.
 
 Examples:

@@ -16,7 +16,8 @@ import (
 	"hearth/internal/connect/pairing"
 )
 
-type linkCommand struct {
+// Link is the link command.
+type Link struct {
 	config.FolderFlag
 	Code       []string          `arg:"" optional:"" help:"Pairing code from the relay: eight digits, or the long code. Omit it to resume."`
 	Relay      string            `help:"The relay's address (default: search the network)." placeholder:"HOST:PORT"`
@@ -26,7 +27,7 @@ type linkCommand struct {
 }
 
 // Help returns the detailed help text.
-func (linkCommand) Help() string {
+func (Link) Help() string {
 	return `Pairs with the relay that issued the code, stores the access key in the data folder, and serves that relay on localhost until it is interrupted. Apps and commands then work as if the relay ran on this computer.
 
 Get a code on the relay's computer with "hearth pair", or with Add device in the window.
@@ -40,7 +41,7 @@ Examples:
 }
 
 // Validate rejects arguments that would have no effect.
-func (c linkCommand) Validate() error {
+func (c Link) Validate() error {
 	if c.Disconnect && (len(c.Code) > 0 || c.Relay != "" || c.PrintKey) {
 		return errors.New("--disconnect cannot be used with a code, --relay or --print-key")
 	}
@@ -48,7 +49,7 @@ func (c linkCommand) Validate() error {
 }
 
 // Run serves the relay until ctx is canceled, unless a flag selects another action.
-func (c linkCommand) Run(ctx context.Context, out io.Writer) error {
+func (c Link) Run(ctx context.Context, out io.Writer) error {
 	folder, err := c.Path()
 	if err != nil {
 		return err
@@ -102,7 +103,7 @@ func disconnect(ctx context.Context, out io.Writer, folder string) error {
 }
 
 // serve runs the link. It calls obtain once the data folder and the port are secured.
-func (c linkCommand) serve(ctx context.Context, out io.Writer, folder string, obtain func() (link.Credentials, error)) (err error) {
+func (c Link) serve(ctx context.Context, out io.Writer, folder string, obtain func() (link.Credentials, error)) (err error) {
 	s, err := config.Load(config.ForFolder(folder))
 	if err != nil {
 		return err

@@ -101,7 +101,7 @@ func TestFindAcrossNetwork(t *testing.T) {
 const otherAddr = "192.0.2.7"
 
 // findRelays repeats "hearth find" until it finds want relays or times out.
-func findRelays(t *testing.T, namespace string, want int) []foundJSON {
+func findRelays(t *testing.T, namespace string, want int) []FoundJSON {
 	t.Helper()
 	for deadline := time.Now().Add(apptest.Timeout); ; {
 		cmd := apptest.CommandIn(namespace, headlessBinary(t), "find", "--json", "--timeout", "2s")
@@ -111,7 +111,7 @@ func findRelays(t *testing.T, namespace string, want int) []foundJSON {
 		if err != nil {
 			t.Fatalf("%v: %s", err, errs.String())
 		}
-		var found []foundJSON
+		var found []FoundJSON
 		if err := json.Unmarshal(out, &found); err != nil {
 			t.Fatalf("%v in %s", err, out)
 		}

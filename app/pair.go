@@ -23,7 +23,8 @@ import (
 
 const pairingPollInterval = 250 * time.Millisecond
 
-type pairCommand struct {
+// Pair is the pair command.
+type Pair struct {
 	config.FolderFlag
 	Space  string       `help:"Space that the device works in." default:"default" placeholder:"SPACE"`
 	Access admin.Access `help:"What the device may do: read or write (default)." enum:"read,write" default:"write" placeholder:"ACCESS"`
@@ -32,7 +33,7 @@ type pairCommand struct {
 }
 
 // Help returns the detailed help text.
-func (pairCommand) Help() string {
+func (Pair) Help() string {
 	return `Shows eight digits and a long code, and waits until a device has used either. The code works once and for ten minutes; interrupting the command cancels it. The relay must be running and shared.
 
 While it waits, it tests the network, and prints any failed check and the rule for the relay's firewall on standard error.
@@ -45,7 +46,7 @@ Examples:
 }
 
 // Run creates a pairing code.
-func (c pairCommand) Run(ctx context.Context, out io.Writer) (err error) {
+func (c Pair) Run(ctx context.Context, out io.Writer) (err error) {
 	folder, err := c.Path()
 	if err != nil {
 		return err
@@ -83,7 +84,7 @@ func (c pairCommand) Run(ctx context.Context, out io.Writer) (err error) {
 		return err
 	}
 	shortest := cmp.Or(p.ShortCode, p.Code)
-	if _, err := fmt.Fprintf(out, pairingInstructions, p.Code, escape.Quote(status.Name), shortest, connectionAdvice(info.PageURL)); err != nil {
+	if _, err := fmt.Fprintf(out, pairingInstructions, p.Code, escape.Quote(status.Name), shortest, ConnectionAdvice(info.PageURL)); err != nil {
 		return err
 	}
 
@@ -143,8 +144,8 @@ Or run "hearth link %[3]s" there. If it finds no relay, add --relay HOST:PORT.
 The code works once and for ten minutes. Waiting for the device...
 `
 
-// connectionAdvice says how to test the connection to a relay with the given welcome page.
-func connectionAdvice(pageURL string) string {
+// ConnectionAdvice says how to test the connection to a relay with the given welcome page.
+func ConnectionAdvice(pageURL string) string {
 	if pageURL == "" {
 		return `"hearth status" shows the relay's addresses.`
 	}

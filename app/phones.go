@@ -19,7 +19,8 @@ import (
 	"hearth/relay/admin"
 )
 
-type phonesCommand struct {
+// Phones is the phones command.
+type Phones struct {
 	config.FolderFlag
 	List     phonesListCommand     `cmd:"" default:"withargs" help:"List the phones (default)."`
 	Add      phonesAddCommand      `cmd:"" help:"Add or change a phone, and show a QR code for its browser."`
@@ -28,7 +29,7 @@ type phonesCommand struct {
 }
 
 // Help returns the detailed help text.
-func (phonesCommand) Help() string {
+func (Phones) Help() string {
 	return `This computer serves its synced folders to phones on TCP port ` + fmt.Sprint(netkit.PhonePort) + `, as a page and as WebDAV, while the window or "hearth sync --all" runs. It admits only VPNs and the private networks on which a phone was added.
 
 Examples:
@@ -41,7 +42,7 @@ Examples:
 }
 
 // ProvideStore supplies the subcommands with the phones of the data folder.
-func (c *phonesCommand) ProvideStore() (*phones.Store, error) {
+func (c *Phones) ProvideStore() (*phones.Store, error) {
 	data, err := c.Path()
 	return phones.NewStore(data), err
 }
@@ -80,7 +81,7 @@ func (c phonesAddCommand) Run(ctx context.Context, store *phones.Store, out io.W
 	}
 	defer warnAboutPhone(store, c.Name)
 
-	text := describePhoneCode(code)
+	text := DescribePhoneCode(code)
 	if after, err := store.Phone(c.Name); err == nil && unknown == nil {
 		text += "\n" + describePhoneChanges(before, after)
 	}
@@ -145,8 +146,8 @@ func phoneRights(p admin.Phone) (rights []string) {
 	return rights
 }
 
-// describePhoneCode returns the text below the QR code.
-func describePhoneCode(code admin.PhoneCode) string {
+// DescribePhoneCode returns the text below the QR code.
+func DescribePhoneCode(code admin.PhoneCode) string {
 	var text strings.Builder
 	fmt.Fprintf(&text, phoneInstructions, code.URL)
 	if code.FirewallTodo != "" {
@@ -231,7 +232,7 @@ type phonesRevokeCommand struct {
 }
 
 // Run revokes the phone.
-func (c phonesRevokeCommand) Run(ctx context.Context, parent *phonesCommand, store *phones.Store, out io.Writer) error {
+func (c phonesRevokeCommand) Run(ctx context.Context, parent *Phones, store *phones.Store, out io.Writer) error {
 	data, err := parent.Path()
 	if err != nil {
 		return err

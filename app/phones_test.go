@@ -10,7 +10,7 @@ import (
 func TestPhoneCodeShowsFirewallCommand(t *testing.T) {
 	code := admin.PhoneCode{FirewallTodo: "Open the ports.", FirewallCommand: "first\r\nsecond"}
 	want := "firewall.\n\nOpen the ports.\n\n  first\n  second\n"
-	if got := describePhoneCode(code); !strings.HasSuffix(got, want) {
+	if got := DescribePhoneCode(code); !strings.HasSuffix(got, want) {
 		t.Errorf("got %q, want the end %q", got, want)
 	}
 }
