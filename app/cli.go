@@ -11,6 +11,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"hearth/app/internal/commands/backupcmd"
+	"hearth/app/internal/commands/devicescmd"
 	"hearth/app/internal/commands/eventscmd"
 	"hearth/app/internal/commands/rulescmd"
 	"hearth/app/internal/commands/statuscmd"
@@ -36,11 +37,11 @@ type commandLine struct {
 	Serve    serveCommand       `cmd:"" page:"relay/server" help:"Run the relay without a window."`
 	Status   statuscmd.Status   `cmd:"" page:"relay/monitoring" help:"Show the relay's status."`
 	Refusals statuscmd.Refusals `cmd:"" page:"relay/refusals" help:"Show why the relay has turned devices and apps away."`
-	Pair     Pair               `cmd:"" page:"relay/devices" help:"Show a code that connects another device."`
-	Link     Link               `cmd:"" page:"relay/devices" help:"Connect this computer to a relay on another computer."`
-	Find     Find               `cmd:"" page:"relay/devices" help:"Find relays on the network."`
-	Keys     Keys               `cmd:"" page:"reference/access" help:"Manage access keys."`
-	CA       CA                 `cmd:"" name:"ca" page:"reference/network" help:"Print the certificate of the relay's local CA."`
+	Pair     devicescmd.Pair    `cmd:"" page:"relay/devices" help:"Show a code that connects another device."`
+	Link     devicescmd.Link    `cmd:"" page:"relay/devices" help:"Connect this computer to a relay on another computer."`
+	Find     devicescmd.Find    `cmd:"" page:"relay/devices" help:"Find relays on the network."`
+	Keys     devicescmd.Keys    `cmd:"" page:"reference/access" help:"Manage access keys."`
+	CA       devicescmd.CA      `cmd:"" name:"ca" page:"reference/network" help:"Print the certificate of the relay's local CA."`
 	Version  versionCommand     `cmd:"" page:"upgrading" help:"Print the version."`
 
 	Streams statuscmd.Streams `cmd:"" heading:"Streams for apps" page:"apps/command-line" help:"List the streams, or the entries of one."`
@@ -64,10 +65,10 @@ type commandLine struct {
 	Secrets   rulescmd.Secrets   `cmd:"" page:"automations/webhooks" help:"Manage the secrets that rules may send."`
 	Allowlist rulescmd.Allowlist `cmd:"" page:"automations/webhooks" help:"Manage the private addresses that rules may call."`
 
-	Sync    synccmd.Sync    `cmd:"" heading:"Folders" page:"folders/sync" help:"Keep a folder equal on several computers."`
-	History synccmd.History `cmd:"" page:"folders/history" help:"List or restore the versions of a synced file."`
-	Cleanup synccmd.Cleanup `cmd:"" page:"folders/free-space" help:"Free up the space of a synced folder's earlier versions."`
-	Phones  Phones          `cmd:"" page:"folders/phones" help:"Let phones browse and upload to synced folders."`
+	Sync    synccmd.Sync      `cmd:"" heading:"Folders" page:"folders/sync" help:"Keep a folder equal on several computers."`
+	History synccmd.History   `cmd:"" page:"folders/history" help:"List or restore the versions of a synced file."`
+	Cleanup synccmd.Cleanup   `cmd:"" page:"folders/free-space" help:"Free up the space of a synced folder's earlier versions."`
+	Phones  devicescmd.Phones `cmd:"" page:"folders/phones" help:"Let phones browse and upload to synced folders."`
 
 	Backup   backupcmd.Backup   `cmd:"" heading:"Backups" page:"backups/back-up" help:"Create or schedule backups."`
 	Restore  backupcmd.Restore  `cmd:"" page:"backups/restore" help:"Restore a backup."`

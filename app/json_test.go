@@ -18,6 +18,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"hearth/app/internal/apptest"
+	"hearth/app/internal/commands/devicescmd"
 	"hearth/app/internal/commands/statuscmd"
 	"hearth/relay/admin"
 )
@@ -238,7 +239,7 @@ func TestFindShape(t *testing.T) {
 	known.ID, known.Key = "abc", admin.KeyNeeded
 
 	for name, r := range map[string]admin.FoundRelay{"find/unknown": found, "find/known": known} {
-		output, err := json.Marshal([]FoundJSON{NewFoundJSON(r)})
+		output, err := json.Marshal([]devicescmd.FoundJSON{devicescmd.NewFoundJSON(r)})
 		if err != nil {
 			t.Fatal(err)
 		}

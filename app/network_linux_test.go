@@ -14,6 +14,7 @@ import (
 
 	"hearth/app/internal/apptest"
 	"hearth/app/internal/attach"
+	"hearth/app/internal/commands/devicescmd"
 	"hearth/discovery"
 )
 
@@ -101,7 +102,7 @@ func TestFindAcrossNetwork(t *testing.T) {
 const otherAddr = "192.0.2.7"
 
 // findRelays repeats "hearth find" until it finds want relays or times out.
-func findRelays(t *testing.T, namespace string, want int) []FoundJSON {
+func findRelays(t *testing.T, namespace string, want int) []devicescmd.FoundJSON {
 	t.Helper()
 	for deadline := time.Now().Add(apptest.Timeout); ; {
 		cmd := apptest.CommandIn(namespace, headlessBinary(t), "find", "--json", "--timeout", "2s")
@@ -111,7 +112,7 @@ func findRelays(t *testing.T, namespace string, want int) []FoundJSON {
 		if err != nil {
 			t.Fatalf("%v: %s", err, errs.String())
 		}
-		var found []FoundJSON
+		var found []devicescmd.FoundJSON
 		if err := json.Unmarshal(out, &found); err != nil {
 			t.Fatalf("%v in %s", err, out)
 		}

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"hearth/app/internal/apptest"
+	"hearth/app/internal/commands/devicescmd"
 	"hearth/relay/admin"
 )
 
@@ -59,7 +60,7 @@ func TestPairReportsEndOfDigits(t *testing.T) {
 
 func TestConnectionAdvice(t *testing.T) {
 	for page, want := range map[string]string{"http://127.0.0.1:2451/": "no LAN address", "http://192.0.2.7:2451/": "open http://192.0.2.7:2451/"} {
-		if got := ConnectionAdvice(page); !strings.Contains(got, want) {
+		if got := devicescmd.ConnectionAdvice(page); !strings.Contains(got, want) {
 			t.Errorf("%s: got %q, want %q", page, got, want)
 		}
 	}

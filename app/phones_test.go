@@ -4,13 +4,14 @@ import (
 	"strings"
 	"testing"
 
+	"hearth/app/internal/commands/devicescmd"
 	"hearth/relay/admin"
 )
 
 func TestPhoneCodeShowsFirewallCommand(t *testing.T) {
 	code := admin.PhoneCode{FirewallTodo: "Open the ports.", FirewallCommand: "first\r\nsecond"}
 	want := "firewall.\n\nOpen the ports.\n\n  first\n  second\n"
-	if got := DescribePhoneCode(code); !strings.HasSuffix(got, want) {
+	if got := devicescmd.DescribePhoneCode(code); !strings.HasSuffix(got, want) {
 		t.Errorf("got %q, want the end %q", got, want)
 	}
 }

@@ -1,4 +1,5 @@
-package main
+// Package devicescmd implements the keys, pair, link, find, ca and phones commands.
+package devicescmd
 
 import (
 	"cmp"
