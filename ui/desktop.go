@@ -67,13 +67,13 @@ type desktopIntegration struct {
 func newDesktopIntegration(a fyne.App, w fyne.Window, env *shell.Env, values admin.Values, isService bool) *desktopIntegration {
 	di := &desktopIntegration{app: a, window: w, viewport: newViewport(w), env: env, isService: isService, values: values, onHide: func() {}}
 	di.quit = a.Driver().Quit // unlike App.Quit, safe after Fyne has stopped
-	if desk, ok := a.(desktop.App); ok && platform.MayHaveTray() {
-		di.tray = platform.NewTray(platform.SurviveBusLoss(desk), platform.TrayActions{
+	if desk, ok := a.(desktop.App); ok && platform.Possible() {
+		di.tray = platform.New(platform.SurviveBusLoss(desk), platform.Actions{
 			Show: di.show, ShowIssue: di.showIssue, Share: di.setShared, Disconnect: di.disconnect, Quit: di.requestQuit,
 			PauseFolders: di.pauseFolders,
 		}, isService)
-		if platform.TrayClickShowsWindow {
-			platform.OnTrayClick(widgets.Guard(di.show))
+		if platform.ClickShowsWindow {
+			platform.OnClick(widgets.Guard(di.show))
 		}
 	}
 	di.sendNotification = platform.Notify
@@ -99,7 +99,7 @@ func (di *desktopIntegration) watchTray(ctx context.Context, do func(func())) {
 	reapply := time.AfterFunc(trayReapplyDelay, func() { do(di.reapplyTray) })
 	defer reapply.Stop()
 	hadTray := false
-	platform.WatchTrayHost(ctx, func(hasTray bool) {
+	platform.WatchHost(ctx, func(hasTray bool) {
 		do(func() { di.setHasTray(hasTray) })
 		if hadTray && !hasTray {
 			wait(trayLossTimeout)

@@ -65,8 +65,8 @@ func (di *desktopIntegration) onFolders(source admin.Folders) {
 }
 
 // trayFolders describes the folders for the tray. It does not block.
-func trayFolders(source admin.Folders) platform.TrayFolders {
-	state := platform.TrayFolders{Summary: folders.Summary(source)}
+func trayFolders(source admin.Folders) platform.Folders {
+	state := platform.Folders{Summary: folders.Summary(source)}
 	list := source.List()
 	state.CanPause = folders.Active(list)
 	state.CanResume = slices.ContainsFunc(list, func(f admin.Folder) bool { return f.PausedByAll })

@@ -141,8 +141,8 @@ func TestProblemsReachTheirSurfaces(t *testing.T) {
 	s, desktop := newDesktopFixture(t, screentest.DefaultSettings)
 	owner := &troubled{Owner: s.Env.Owner}
 	s.Env.Owner = owner
-	tray := new(trayHost)
-	desktop.tray = platform.NewTray(tray, platform.TrayActions{}, false)
+	host := new(trayHost)
+	desktop.tray = platform.New(host, platform.Actions{}, false)
 	var notified transcript
 	desktop.sendNotification = func(_ fyne.App, _, text string, _ func()) error {
 		_, err := io.WriteString(&notified, text)
@@ -189,8 +189,8 @@ func TestProblemsReachTheirSurfaces(t *testing.T) {
 		}
 		want("Overview, once", strings.Count(uitest.VisibleText(s.window.content), title) == 1, true)
 		want("the header", s.window.statusBar.state.Text != "Running normally", k.Code != problem.BackupDiskAway)
-		want("the tray's menu", strings.Contains(tray.menu, title), needsOwner)
-		want("the tray's icon", strings.Contains(tray.icon, "attention"), needsOwner)
+		want("the tray's menu", strings.Contains(host.menu, title), needsOwner)
+		want("the tray's icon", strings.Contains(host.icon, "attention"), needsOwner)
 	}
 
 	owner.warnings = nil

@@ -163,7 +163,7 @@ func (p *program) attach(c admin.Owner, values admin.Values, o Options) *modeSwi
 	modes.desktop.loadTextSize(p.state)
 	modes.enter(c)
 	modes.desktop.canRaise = o.Raise != nil
-	p.hidden = o.Hidden && (modes.desktop.canRaise || platform.MayHaveTray())
+	p.hidden = o.Hidden && (modes.desktop.canRaise || platform.Possible())
 	modes.desktop.hidden.Store(p.hidden)
 	platform.OnDisplayLost(o.Lost)
 	if o.Folders != nil {

@@ -30,15 +30,15 @@ func TestEmptyStreamsOfferACommandAndTheGuide(t *testing.T) {
 
 func TestFirstEntriesRaiseNoSignForADay(t *testing.T) {
 	s, desktop := newDesktopFixture(t, screentest.DefaultSettings)
-	tray := new(trayHost)
-	desktop.tray = platform.NewTray(tray, platform.TrayActions{}, false)
+	host := new(trayHost)
+	desktop.tray = platform.New(host, platform.Actions{}, false)
 	s.window.showTitle(overviewTitle)
 	s.Write("demo", "buy milk")
 	s.Reload()
 
 	uitest.WantText(t, s.window.content, "Running normally", "Next steps", "Set up backups")
-	if strings.Contains(tray.icon, "attention") {
-		t.Errorf("the tray warns on the first day:\n%s", tray.menu)
+	if strings.Contains(host.icon, "attention") {
+		t.Errorf("the tray warns on the first day:\n%s", host.menu)
 	}
 	if s.window.facts.Problems().Check() == nil {
 		t.Error("the check of hearth status passes without a backup")
@@ -47,7 +47,7 @@ func TestFirstEntriesRaiseNoSignForADay(t *testing.T) {
 	desktop.hide()
 	s.Now = time.Now().Add(25 * time.Hour)
 	s.window.refreshTimes()
-	if !strings.Contains(tray.icon, "attention") {
+	if !strings.Contains(host.icon, "attention") {
 		t.Error("the tray does not warn on the second day")
 	}
 

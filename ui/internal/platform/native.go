@@ -7,7 +7,6 @@ import (
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/widget"
-	"fyne.io/systray"
 	"github.com/go-gl/glfw/v3.4/glfw"
 
 	"hearth/ui/internal/widgets"
@@ -72,9 +71,6 @@ func handlePageKey(c fyne.Canvas, key glfw.Key) (handled bool) {
 	}
 	return handled
 }
-
-// OnTrayClick calls f on the UI thread when the tray icon is clicked.
-func OnTrayClick(f func()) { systray.SetOnTapped(func() { fyne.Do(f) }) }
 
 // IsMaximized reports whether w is maximized.
 func IsMaximized(w fyne.Window) (maximized bool) {

@@ -7,9 +7,6 @@ import "fyne.io/fyne/v2"
 // HandleDialogKeys does nothing, because Fyne's test driver has no native window.
 func HandleDialogKeys(fyne.Window) {}
 
-// OnTrayClick does nothing, because Fyne's test driver has no tray.
-func OnTrayClick(func()) {}
-
 // IsMaximized returns false, because Fyne's test driver has no native window.
 func IsMaximized(fyne.Window) bool { return false }
 

@@ -41,7 +41,7 @@ var sessionNotifier notifier
 
 // notifyDesktop sends n to the notification service of the session.
 func notifyDesktop(a fyne.App, n *fyne.Notification, onClick func()) error {
-	if !MayHaveTray() {
+	if !Possible() {
 		return errors.New("no session bus")
 	}
 

@@ -14,14 +14,14 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
-// TrayClickShowsWindow reports whether a left click on the icon shows the window. On macOS it opens
+// ClickShowsWindow reports whether a left click on the icon shows the window. On macOS it opens
 // the menu, as for other icons in the menu bar.
-const TrayClickShowsWindow = runtime.GOOS != "darwin"
+const ClickShowsWindow = runtime.GOOS != "darwin"
 
 // Tray is the system tray icon and its menu.
 type Tray struct {
 	desk      desktop.App
-	actions   TrayActions
+	actions   Actions
 	isService bool // the relay outlives this process
 	state     trayState
 	menu      *fyne.Menu
@@ -29,8 +29,8 @@ type Tray struct {
 	setTooltip func(text string)
 }
 
-// TrayActions holds the callbacks of the tray menu.
-type TrayActions struct {
+// Actions holds the callbacks of the tray menu.
+type Actions struct {
 	Show       func()
 	ShowIssue  func(title string) // title may also be the line that counts further issues
 	Share      func(on bool)      // turns sharing on, or all network access off
@@ -40,8 +40,8 @@ type TrayActions struct {
 	PauseFolders func(pause bool) // pauses all folders, or resumes the folders that it has paused
 }
 
-// TrayFolders is the state of the synced folders. It is zero without folders.
-type TrayFolders struct {
+// Folders is the state of the synced folders. It is zero without folders.
+type Folders struct {
 	Summary   string
 	CanPause  bool // a folder is not paused
 	CanResume bool // the tray has paused a folder
@@ -60,7 +60,7 @@ type trayState struct {
 
 // trayNotes is the part of the state that does not depend on the mode.
 type trayNotes struct {
-	folders TrayFolders
+	folders Folders
 	issues  [4]string // the first lines; more would crowd the menu
 }
 
@@ -72,24 +72,24 @@ func (s trayState) iconStatus() trayStatus {
 	return s.status
 }
 
-// ReserveTray shows an error icon until [NewTray] replaces it. Fyne starts the tray only if
+// Reserve shows an error icon until [New] replaces it. Fyne starts the tray only if
 // it exists when the app begins to run.
-func ReserveTray(a fyne.App, w fyne.Window, quit func()) {
-	if desk, ok := a.(desktop.App); ok && MayHaveTray() {
+func Reserve(a fyne.App, w fyne.Window, quit func()) {
+	if desk, ok := a.(desktop.App); ok && Possible() {
 		item := widgets.NewMenuItem("Quit Hearth", quit)
 		item.IsQuit = true
 		desk.SetSystemTrayIcon(statusError.icon())
 		desk.SetSystemTrayMenu(fyne.NewMenu("Hearth", item))
 		keepTrayIcon()
 		setTrayTooltip(trayState{status: statusError}.tooltip())
-		if TrayClickShowsWindow {
+		if ClickShowsWindow {
 			desk.SetSystemTrayWindow(w)
 		}
 	}
 }
 
-// NewTray creates the icon and menu. Call it, or [ReserveTray], before the Fyne app runs.
-func NewTray(desk desktop.App, actions TrayActions, isService bool) *Tray {
+// New creates the icon and menu. Call it, or [Reserve], before the Fyne app runs.
+func New(desk desktop.App, actions Actions, isService bool) *Tray {
 	t := &Tray{desk: desk, actions: actions, isService: isService, state: trayState{name: "Hearth"}, setTooltip: setTrayTooltip}
 	desk.SetSystemTrayIcon(t.state.iconStatus().icon())
 	t.menu = fyne.NewMenu("Hearth", t.items()...)
@@ -113,7 +113,7 @@ func (t *Tray) UpdateLink(s admin.LinkState) {
 }
 
 // UpdateFolders shows the state of the synced folders.
-func (t *Tray) UpdateFolders(folders TrayFolders) {
+func (t *Tray) UpdateFolders(folders Folders) {
 	s := t.state
 	s.folders = folders
 	t.set(s)

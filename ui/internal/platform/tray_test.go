@@ -26,7 +26,7 @@ func TestTrayMenu(t *testing.T) {
 	test.NewTempApp(t)
 	host := &fakeTray{}
 	var calls []string
-	tr := NewTray(host, TrayActions{
+	tr := New(host, Actions{
 		Show:      func() { calls = append(calls, "show") },
 		ShowIssue: func(title string) { calls = append(calls, title) },
 		Share:     func(on bool) { calls = append(calls, map[bool]string{true: "open", false: "close"}[on]) },
@@ -94,7 +94,7 @@ func TestTrayMenu(t *testing.T) {
 }
 
 func TestTrayQuitInServiceMode(t *testing.T) {
-	tr := NewTray(new(fakeTray), TrayActions{}, true)
+	tr := New(new(fakeTray), Actions{}, true)
 	if quit := tr.menu.Items[len(tr.menu.Items)-1]; quit.Label != "Quit (relay keeps running)" || !quit.IsQuit {
 		t.Errorf("last item = %+v, want a quit item that mentions the relay", quit)
 	}
@@ -103,8 +103,8 @@ func TestTrayQuitInServiceMode(t *testing.T) {
 func TestTrayPauseItems(t *testing.T) {
 	test.NewTempApp(t)
 	var got []string
-	tr := NewTray(new(fakeTray), TrayActions{PauseFolders: func(pause bool) { got = append(got, strconv.FormatBool(pause)) }}, false)
-	for folders, want := range map[TrayFolders][]string{
+	tr := New(new(fakeTray), Actions{PauseFolders: func(pause bool) { got = append(got, strconv.FormatBool(pause)) }}, false)
+	for folders, want := range map[Folders][]string{
 		{}:                              nil,
 		{Summary: "a"}:                  {"Pause all folders"}, // disabled
 		{Summary: "a", CanPause: true}:  {"Pause all folders", "true"},

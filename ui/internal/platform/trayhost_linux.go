@@ -30,8 +30,8 @@ const (
 	busRetry = 3 * time.Second
 )
 
-// MayHaveTray reports whether a tray is possible, which requires a session bus.
-func MayHaveTray() bool {
+// Possible reports whether a tray is possible, which requires a session bus.
+func Possible() bool {
 	if address := os.Getenv(busVariable); address != "" {
 		return address != busDisabled
 	}
@@ -45,16 +45,16 @@ func setTrayTitle(title string) { systray.SetTitle(title) }
 // DisableBusAutostart keeps Fyne from starting an orphaned D-Bus daemon when there is no
 // session bus.
 func DisableBusAutostart() {
-	if !MayHaveTray() {
+	if !Possible() {
 		_ = os.Setenv(busVariable, busDisabled) // cannot fail for a valid name
 	}
 }
 
-// WatchTrayHost reports whether the desktop has a tray, immediately and on every change,
+// WatchHost reports whether the desktop has a tray, immediately and on every change,
 // until ctx is done. If the session bus restarts, it brings the icon back.
-func WatchTrayHost(ctx context.Context, report func(hasTray bool)) {
+func WatchHost(ctx context.Context, report func(hasTray bool)) {
 	report(false)
-	if !MayHaveTray() {
+	if !Possible() {
 		return
 	}
 

@@ -4,3 +4,6 @@ package platform
 
 // setTrayTooltip does nothing, because Fyne's test driver has no tray.
 func setTrayTooltip(string) {}
+
+// OnClick does nothing, because Fyne's test driver has no tray.
+func OnClick(func()) {}

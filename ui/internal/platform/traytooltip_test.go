@@ -13,7 +13,7 @@ import (
 
 func TestTooltipFollowsIcon(t *testing.T) {
 	test.NewTempApp(t)
-	tr := NewTray(new(fakeTray), TrayActions{}, false)
+	tr := New(new(fakeTray), Actions{}, false)
 	var got string
 	tr.setTooltip = func(text string) { got = text }
 
@@ -24,7 +24,7 @@ func TestTooltipFollowsIcon(t *testing.T) {
 		{tr.ShowUnreachable, "Hearth: needs attention"},
 		{func() { tr.Update(admin.Overview{Name: "Shelf"}, false) }, "Hearth\nShelf: this computer only"},
 		{func() { tr.UpdateIssues([]string{"a"}) }, "Hearth\nShelf: needs attention"},
-		{func() { tr.UpdateFolders(TrayFolders{Summary: "Folders: paused"}) }, "Hearth\nShelf: needs attention\nFolders: paused"},
+		{func() { tr.UpdateFolders(Folders{Summary: "Folders: paused"}) }, "Hearth\nShelf: needs attention\nFolders: paused"},
 		{tr.Reapply, "Hearth\nShelf: needs attention\nFolders: paused"},
 	} {
 		got = ""
@@ -38,7 +38,7 @@ func TestTooltipFollowsIcon(t *testing.T) {
 func TestTooltipWithUntrustedName(t *testing.T) {
 	const summary = "Folders: large files wait for the home network"
 	for _, part := range []string{"a", "🔥", "\x00", "a\n", "\u202e", "\xff", "<b>"} {
-		s := trayState{name: strings.Repeat(part, 200), status: statusShared, trayNotes: trayNotes{folders: TrayFolders{Summary: summary}}}
+		s := trayState{name: strings.Repeat(part, 200), status: statusShared, trayNotes: trayNotes{folders: Folders{Summary: summary}}}
 		got := s.tooltip()
 		if n := len(utf16.Encode([]rune(got))); n > maxTooltipLen || !strings.HasSuffix(got, "…: shared on this network\n"+summary) {
 			t.Errorf("%q: got %d units: %q", part, n, got)

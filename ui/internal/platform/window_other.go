@@ -6,6 +6,3 @@ import "fyne.io/fyne/v2"
 
 // Unminimize does nothing: these systems restore a window that requests the focus.
 func Unminimize(fyne.Window) {}
-
-// keepTrayIcon does nothing: on these systems, a canceled logoff does not remove the icon.
-func keepTrayIcon() {}

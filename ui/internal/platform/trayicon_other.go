@@ -1,0 +1,6 @@
+//go:build !windows
+
+package platform
+
+// keepTrayIcon does nothing: on these systems, a canceled logoff does not remove the icon.
+func keepTrayIcon() {}
