@@ -17,6 +17,7 @@ import (
 	"hearth/ui/internal/platform"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
+	"hearth/ui/internal/tray"
 	"hearth/ui/internal/widgets"
 )
 
@@ -40,8 +41,8 @@ type desktopIntegration struct {
 	app      fyne.App
 	window   fyne.Window
 	viewport *viewport
-	env      *shell.Env     // of the current mode
-	tray     *platform.Tray // nil if no tray is possible
+	env      *shell.Env // of the current mode
+	tray     *tray.Tray // nil if no tray is possible
 	alerts   alertFilter
 
 	sendNotification func(a fyne.App, title, text string, onClick func()) error
@@ -67,16 +68,16 @@ type desktopIntegration struct {
 func newDesktopIntegration(a fyne.App, w fyne.Window, env *shell.Env, values admin.Values, isService bool) *desktopIntegration {
 	di := &desktopIntegration{app: a, window: w, viewport: newViewport(w), env: env, isService: isService, values: values, onHide: func() {}}
 	di.quit = a.Driver().Quit // unlike App.Quit, safe after Fyne has stopped
-	if desk, ok := a.(desktop.App); ok && platform.Possible() {
-		di.tray = platform.New(platform.SurviveBusLoss(desk), platform.Actions{
+	if desk, ok := a.(desktop.App); ok && tray.Possible() {
+		di.tray = tray.New(tray.SurviveBusLoss(desk), tray.Actions{
 			Show: di.show, ShowIssue: di.showIssue, Share: di.setShared, Disconnect: di.disconnect, Quit: di.requestQuit,
 			PauseFolders: di.pauseFolders,
 		}, isService)
-		if platform.ClickShowsWindow {
-			platform.OnClick(widgets.Guard(di.show))
+		if tray.ClickShowsWindow {
+			tray.OnClick(widgets.Guard(di.show))
 		}
 	}
-	di.sendNotification = platform.Notify
+	di.sendNotification = tray.Notify
 	w.SetCloseIntercept(widgets.Guard(di.onCloseRequest))
 	return di
 }
@@ -99,7 +100,7 @@ func (di *desktopIntegration) watchTray(ctx context.Context, do func(func())) {
 	reapply := time.AfterFunc(trayReapplyDelay, func() { do(di.reapplyTray) })
 	defer reapply.Stop()
 	hadTray := false
-	platform.WatchHost(ctx, func(hasTray bool) {
+	tray.WatchHost(ctx, func(hasTray bool) {
 		do(func() { di.setHasTray(hasTray) })
 		if hadTray && !hasTray {
 			wait(trayLossTimeout)
@@ -158,7 +159,7 @@ func (di *desktopIntegration) explainNoWindow(cause error) {
 }
 
 func alertNoWindow(a fyne.App, text string) {
-	if err := platform.Alert(a, "Hearth cannot open its window", text); err != nil {
+	if err := tray.Alert(a, "Hearth cannot open its window", text); err != nil {
 		slog.Warn("cannot show a notification", "error", err)
 	}
 }

@@ -9,8 +9,8 @@ import (
 	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
 	"hearth/ui/internal/folders"
-	"hearth/ui/internal/platform"
 	"hearth/ui/internal/shell"
+	"hearth/ui/internal/tray"
 	"hearth/ui/internal/widgets"
 )
 
@@ -65,8 +65,8 @@ func (di *desktopIntegration) onFolders(source admin.Folders) {
 }
 
 // trayFolders describes the folders for the tray. It does not block.
-func trayFolders(source admin.Folders) platform.Folders {
-	state := platform.Folders{Summary: folders.Summary(source)}
+func trayFolders(source admin.Folders) tray.Folders {
+	state := tray.Folders{Summary: folders.Summary(source)}
 	list := source.List()
 	state.CanPause = folders.Active(list)
 	state.CanResume = slices.ContainsFunc(list, func(f admin.Folder) bool { return f.PausedByAll })

@@ -21,7 +21,7 @@ import (
 	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
 	"hearth/relay/automation/actions"
-	"hearth/ui/internal/platform"
+	"hearth/ui/internal/tray"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 )
@@ -142,7 +142,7 @@ func TestProblemsReachTheirSurfaces(t *testing.T) {
 	owner := &troubled{Owner: s.Env.Owner}
 	s.Env.Owner = owner
 	host := new(trayHost)
-	desktop.tray = platform.New(host, platform.Actions{}, false)
+	desktop.tray = tray.New(host, tray.Actions{}, false)
 	var notified transcript
 	desktop.sendNotification = func(_ fyne.App, _, text string, _ func()) error {
 		_, err := io.WriteString(&notified, text)

@@ -17,6 +17,7 @@ import (
 	"hearth/ui/internal/platform"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
+	"hearth/ui/internal/tray"
 	"hearth/ui/internal/widgets"
 )
 
@@ -106,7 +107,7 @@ func runWindow(ctx context.Context, version string, theme admin.Theme, mayHide b
 		return panicked
 	}
 
-	notify := func(title, text string) error { return platform.Notify(p.app, title, text, nil) }
+	notify := func(title, text string) error { return tray.Notify(p.app, title, text, nil) }
 	return &admin.WindowPanic{Err: panicked, Notify: notify}
 }
 
@@ -163,7 +164,7 @@ func (p *program) attach(c admin.Owner, values admin.Values, o Options) *modeSwi
 	modes.desktop.loadTextSize(p.state)
 	modes.enter(c)
 	modes.desktop.canRaise = o.Raise != nil
-	p.hidden = o.Hidden && (modes.desktop.canRaise || platform.Possible())
+	p.hidden = o.Hidden && (modes.desktop.canRaise || tray.Possible())
 	modes.desktop.hidden.Store(p.hidden)
 	platform.OnDisplayLost(o.Lost)
 	if o.Folders != nil {
@@ -196,7 +197,7 @@ func handleEvents(ctx context.Context, o Options, l *desktopIntegration, do func
 
 // newApp creates the Fyne app. A process can have only one.
 func newApp(version string, th fyne.Theme) fyne.App {
-	platform.DisableBusAutostart()
+	tray.DisableBusAutostart()
 	// Fyne creates its own cache folder but not the parent.
 	if cache, err := os.UserCacheDir(); err == nil {
 		_ = os.MkdirAll(cache, 0o700) // Fyne logs an unusable cache folder

@@ -5,8 +5,8 @@ import (
 
 	"hearth/relay/admin"
 	"hearth/ui/internal/backups"
-	"hearth/ui/internal/platform"
 	"hearth/ui/internal/style"
+	"hearth/ui/internal/tray"
 	"hearth/ui/internal/widgets"
 )
 
@@ -15,7 +15,7 @@ import (
 func RunAfterError(ctx context.Context, s admin.Startup, version string, started func() (admin.Owner, Options)) error {
 	return runWindow(ctx, version, s.Problem().Theme, false, func(p *program) {
 		quit := p.quit
-		platform.Reserve(p.app, p.window, quit)
+		tray.Reserve(p.app, p.window, quit)
 		p.window.SetCloseIntercept(widgets.Guard(quit))
 		backups.ShowStartupProblem(newEnv(nil, p.runner), p.window, s, func(restored *backups.Restored) {
 			c, o := started()

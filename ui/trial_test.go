@@ -7,7 +7,7 @@ import (
 
 	"fyne.io/fyne/v2"
 
-	"hearth/ui/internal/platform"
+	"hearth/ui/internal/tray"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 )
@@ -31,7 +31,7 @@ func TestEmptyStreamsOfferACommandAndTheGuide(t *testing.T) {
 func TestFirstEntriesRaiseNoSignForADay(t *testing.T) {
 	s, desktop := newDesktopFixture(t, screentest.DefaultSettings)
 	host := new(trayHost)
-	desktop.tray = platform.New(host, platform.Actions{}, false)
+	desktop.tray = tray.New(host, tray.Actions{}, false)
 	s.window.showTitle(overviewTitle)
 	s.Write("demo", "buy milk")
 	s.Reload()

@@ -1,5 +1,5 @@
-// Package platform integrates with the operating system: the tray, the display
-// connection and the render loop.
+// Package platform integrates with the operating system: the display connection, monitors,
+// native windows and the render loop.
 package platform
 
 import (

@@ -1,4 +1,5 @@
-package platform
+// Package tray shows the icon in the system tray, its menu, and desktop notifications.
+package tray
 
 import (
 	"cmp"

@@ -1,6 +1,6 @@
 //go:build !windows
 
-package platform
+package tray
 
 // keepTrayIcon does nothing: on these systems, a canceled logoff does not remove the icon.
 func keepTrayIcon() {}

@@ -1,6 +1,6 @@
 //go:build !linux
 
-package platform
+package tray
 
 import (
 	"context"

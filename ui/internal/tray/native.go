@@ -1,6 +1,6 @@
 //go:build !ci
 
-package platform
+package tray
 
 import (
 	"runtime"

@@ -1,4 +1,4 @@
-package platform
+package tray
 
 import (
 	"fyne.io/fyne/v2"

@@ -1,6 +1,6 @@
 //go:build ci
 
-package platform
+package tray
 
 // setTrayTooltip does nothing, because Fyne's test driver has no tray.
 func setTrayTooltip(string) {}
