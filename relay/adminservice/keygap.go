@@ -8,7 +8,7 @@ import (
 
 // judgeKeys says whether the current recovery file opens the newest backup of a destination, and
 // the covered folders in it. p is the destination's verdict without that.
-func judgeKeys(p admin.Protection, s backup.State, covered []coveredFolder) admin.Protection {
+func judgeKeys(p verdict, s backup.State, covered []coveredFolder) verdict {
 	if !p.Protected {
 		return p
 	}
@@ -17,7 +17,9 @@ func judgeKeys(p admin.Protection, s backup.State, covered []coveredFolder) admi
 	if gap == "" {
 		return p
 	}
-	return admin.Protection{State: admin.ProtectionKeyPending, Summary: "Not fully protected: " + gap + ".", Advice: "Back up now."}
+
+	pending := admin.Protection{State: admin.ProtectionKeyPending, Summary: "Not fully protected: " + gap + ".", Advice: "Back up now."}
+	return verdict{Protection: pending, reason: gap}
 }
 
 func describeKeyGap(s backup.State, covered []coveredFolder) string {

@@ -114,9 +114,21 @@ func (sv StoreView) hasData(ctx context.Context) (bool, error) {
 	return len(streams) > maxSystemStreams || slices.ContainsFunc(streams, ofUser), err
 }
 
+// verdict is the protection that one destination gives.
+type verdict struct {
+	admin.Protection
+	reason string // why the data is not protected, as a clause
+}
+
+// unprotected returns the verdict on a destination that does not protect the data.
+func unprotected(state, reason, advice string) verdict {
+	p := admin.Protection{State: state, Summary: "Not protected: " + reason + ".", Advice: advice}
+	return verdict{Protection: p, reason: reason}
+}
+
 // bestProtection judges each destination, and returns the best result. The folder is first.
 func bestProtection(states []backup.State, awake time.Duration, covered ...coveredFolder) admin.Protection {
-	var all []admin.Protection
+	var all []verdict
 	var places []string
 	for _, s := range states {
 		p := judgeKeys(judge(s, awake), s, covered)
@@ -126,9 +138,9 @@ func bestProtection(states []backup.State, awake time.Duration, covered ...cover
 		}
 	}
 
-	best := slices.MinFunc(all, func(a, b admin.Protection) int {
+	best := slices.MinFunc(all, func(a, b verdict) int {
 		return slices.Index(protectionRanks, a.State) - slices.Index(protectionRanks, b.State)
-	})
+	}).Protection
 	best.ProtectedBy = places
 	best.AbsentDisk = absentDisk(states[0], awake, covered)
 
@@ -144,12 +156,11 @@ func bestProtection(states []backup.State, awake time.Duration, covered ...cover
 		if best.AbsentDisk != nil { // it explains the folder, and hides nothing about the bucket
 			covers = i == 0 || p.Summary == best.Summary
 		}
-		if covers || !isGap(p, states[i], awake) {
+		if covers || p.reason == "" || !isGap(p.Protection, states[i], awake) {
 			continue
 		}
 
-		_, reason, _ := strings.Cut(p.Summary, ": ")
-		best.Gap = strings.ToUpper(reason[:1]) + reason[1:]
+		best.Gap = strings.ToUpper(p.reason[:1]) + p.reason[1:] + "."
 		best.GapAdvice = "Back up there now."
 		switch p.State {
 		case admin.ProtectionFirstBackup:
@@ -184,38 +195,34 @@ func isGap(p admin.Protection, s backup.State, awake time.Duration) bool {
 }
 
 // judge says whether one destination protects the data.
-func judge(s backup.State, awake time.Duration) admin.Protection {
-	no := func(state, reason, advice string) admin.Protection {
-		return admin.Protection{State: state, Summary: "Not protected: " + reason + ".", Advice: advice}
-	}
-
+func judge(s backup.State, awake time.Duration) verdict {
 	switch {
 	case s.Folder == "" || s.Every == 0 && len(s.Kept) == 0:
-		return no(admin.ProtectionNoBackup, "no backup is scheduled", "Schedule backups to another disk or to a bucket.")
+		return unprotected(admin.ProtectionNoBackup, "no backup is scheduled", "Schedule backups to another disk or to a bucket.")
 	case s.InsideData:
-		return no(admin.ProtectionInsideData, "the backups are inside the data folder", "Schedule backups to another disk or to a bucket.")
+		return unprotected(admin.ProtectionInsideData, "the backups are inside the data folder", "Schedule backups to another disk or to a bucket.")
 	case errors.Is(s.Failed, bucket.ErrOtherCopy):
-		return no(admin.ProtectionTakeover, "backups to "+s.Folder+" wait for a takeover", takeoverWarning("", "").Advice)
+		return unprotected(admin.ProtectionTakeover, "backups to "+s.Folder+" wait for a takeover", takeoverWarning("", "").Advice)
 	case s.Every == 0:
-		return no(admin.ProtectionUnscheduled, "backups are not scheduled, and the last one "+describeAge(s), "Choose a schedule. Hearth needs one even if a cron job makes the backups.")
+		return unprotected(admin.ProtectionUnscheduled, "backups are not scheduled, and the last one "+describeAge(s), "Choose a schedule. Hearth needs one even if a cron job makes the backups.")
 	case s.Unlisted != nil:
-		return no(admin.ProtectionUnavailable, "the backups in "+s.Folder+" are not available", sentence(s.Unlisted))
+		return unprotected(admin.ProtectionUnavailable, "the backups in "+s.Folder+" are not available", sentence(s.Unlisted))
 	case !s.Listed:
-		return admin.Protection{State: admin.ProtectionPending, Summary: "Checking the backups in " + s.Folder + "."}
+		return verdict{Protection: admin.Protection{State: admin.ProtectionPending, Summary: "Checking the backups in " + s.Folder + "."}}
 	case s.Loss != "" && len(s.Damaged)+len(s.Unrecorded) > 0: // the last backup may not be in Kept
 		return judgeLoss(s)
 	case len(s.Kept) == 0 && progressing(s):
-		return no(admin.ProtectionFirstBackup, "the first backup to "+s.Folder+" is "+describeProgress(s), "Keep the relay running. It counts once it is complete.")
+		return unprotected(admin.ProtectionFirstBackup, "the first backup to "+s.Folder+" is "+describeProgress(s), "Keep the relay running. It counts once it is complete.")
 	case len(s.Kept) == 0 && s.Failed != nil:
-		return no(admin.ProtectionFailed, "the backup to "+s.Folder+" failed", sentence(s.Failed))
+		return unprotected(admin.ProtectionFailed, "the backup to "+s.Folder+" failed", sentence(s.Failed))
 	case len(s.Kept) == 0:
-		return no(admin.ProtectionFirstBackup, s.Folder+" has no backup", "Back up now.")
+		return unprotected(admin.ProtectionFirstBackup, s.Folder+" has no backup", "Back up now.")
 	case late(s) && catchingUp(s, awake) && s.Failed == nil:
-		return no(admin.ProtectionPending, "the last backup "+describeAge(s), "Hearth is about to make the next one, or is making it.")
+		return unprotected(admin.ProtectionPending, "the last backup "+describeAge(s), "Hearth is about to make the next one, or is making it.")
 	case late(s):
-		return no(admin.ProtectionOverdue, "the backup to "+s.Folder+" is overdue, and the last one "+describeAge(s), overdueAdvice(s, awake))
+		return unprotected(admin.ProtectionOverdue, "the backup to "+s.Folder+" is overdue, and the last one "+describeAge(s), overdueAdvice(s, awake))
 	case age(s) > maxBackupAge:
-		return no(admin.ProtectionOverdue, "the last backup "+describeAge(s), "Choose a shorter interval.")
+		return unprotected(admin.ProtectionOverdue, "the last backup "+describeAge(s), "Choose a shorter interval.")
 	}
 
 	last := s.Kept[0]
@@ -224,7 +231,7 @@ func judge(s backup.State, awake time.Duration) admin.Protection {
 		return judgeLoss(s)
 	case len(last.Lacking) > 0 || last.LostBlobs > 0 || last.Risk != "":
 		s.Failed = nil // describe the backup, not a later attempt
-		return no(admin.ProtectionIncomplete, "the last backup in "+s.Folder+" is incomplete or at risk", backupProblem(s))
+		return unprotected(admin.ProtectionIncomplete, "the last backup in "+s.Folder+" is incomplete or at risk", backupProblem(s))
 	}
 
 	summary := fmt.Sprintf("Protected: the last backup in %s %s", s.Folder, describeAge(s))
@@ -232,22 +239,20 @@ func judge(s backup.State, awake time.Duration) admin.Protection {
 		summary += " (the check of its files has not finished)"
 	}
 	if s.SameDisk {
-		return admin.Protection{
+		return verdict{Protection: admin.Protection{
 			Protected: true, State: admin.ProtectionSameDisk, Summary: summary + ", but on the same disk as the data.",
 			Advice: "If that disk fails, you lose the data and the backups. Back up to another disk or to a bucket.",
-		}
+		}}
 	}
-	return admin.Protection{Protected: true, State: admin.ProtectionOK, Summary: summary + "."}
+	return verdict{Protection: admin.Protection{Protected: true, State: admin.ProtectionOK, Summary: summary + "."}}
 }
 
 // judgeLoss returns the verdict on a destination whose last backup has lost something.
-func judgeLoss(s backup.State) admin.Protection {
-	return admin.Protection{
-		State:   admin.ProtectionIncomplete,
-		Summary: "Not protected: the last backup in " + s.Folder + " has lost " + string(s.Loss) + ".",
-		Advice:  "Back up now, which copies what is missing.",
-		Loss:    true,
-	}
+func judgeLoss(s backup.State) verdict {
+	reason := "the last backup in " + s.Folder + " has lost " + string(s.Loss)
+	v := unprotected(admin.ProtectionIncomplete, reason, "Back up now, which copies what is missing.")
+	v.Loss = true
+	return v
 }
 
 // age returns the age of the newest backup, which must exist.
