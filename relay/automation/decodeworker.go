@@ -61,9 +61,9 @@ func DecodeBreakdown(body []byte) (b Breakdown, err error) {
 	return b, err
 }
 
-// DecodeRehearse decodes a dry run request without validating its rule. It modifies body,
+// DecodeDryRun decodes a dry run request without validating its rule. It modifies body,
 // and the result aliases it.
-func DecodeRehearse(body []byte) (a DryRunRequest, err error) {
+func DecodeDryRun(body []byte) (a DryRunRequest, err error) {
 	err = decodeObject(body, requiredField("rule", objectValue(&a.Rule)), optionalField("from_seq", uintValue(&a.FromSeq, 0)))
 	return a, err
 }

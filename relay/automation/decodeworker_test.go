@@ -16,7 +16,7 @@ func TestDecodeWorkerMessages(t *testing.T) {
 	checkpoint := func(body []byte) (any, error) { return automation.DecodeCheckpoint(body) }
 	completion := func(body []byte) (any, error) { return automation.DecodeCompletion(body) }
 	breakdown := func(body []byte) (any, error) { return automation.DecodeBreakdown(body) }
-	dryRun := func(body []byte) (any, error) { return automation.DecodeRehearse(body) }
+	dryRun := func(body []byte) (any, error) { return automation.DecodeDryRun(body) }
 	for _, c := range []struct {
 		name string
 		read func([]byte) (any, error)

@@ -109,12 +109,9 @@ type Verified struct {
 	Faults  int    `json:"faults"`  // the number of other database problems
 }
 
-// StreamCorrupt is the preferred name of [Damaged].
-type StreamCorrupt = Damaged
-
-// Damaged reports that verification found a corrupt stream. The stream is no longer
+// StreamCorrupt reports that verification found a corrupt stream. The stream is no longer
 // served.
-type Damaged struct {
+type StreamCorrupt struct {
 	Stream   string `json:"stream"`   // the stream name
 	Position uint64 `json:"position"` // the first position known to be corrupt
 }

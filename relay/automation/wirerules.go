@@ -69,20 +69,14 @@ type Firing struct {
 	Active   *bool           `json:"active,omitempty"` // true at the start of a state and false at its end
 }
 
-// DryRunRequest is the preferred name of [Rehearse].
-type DryRunRequest = Rehearse
-
-// Rehearse requests a dry run of a rule against a stream's events.
-type Rehearse struct {
+// DryRunRequest requests a dry run of a rule against a stream's events.
+type DryRunRequest struct {
 	Rule    json.RawMessage `json:"rule"`
 	FromSeq uint64          `json:"from_seq,omitempty"` // the position to start after; by default, as far back as the scan limit allows
 }
 
-// DryRunResult is the preferred name of [Rehearsal].
-type DryRunResult = Rehearsal
-
-// Rehearsal is the result of a dry run.
-type Rehearsal struct {
+// DryRunResult is the result of a dry run.
+type DryRunResult struct {
 	FromSeq uint64     `json:"from_seq"` // the position after which events were evaluated
 	UpToSeq uint64     `json:"up_to_seq"`
 	Since   time.Time  `json:"since,omitzero"`            // the time of the first evaluated event

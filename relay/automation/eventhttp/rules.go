@@ -107,7 +107,7 @@ func (x *request) explain() error {
 
 // dryRun evaluates a rule against a stream's history without side effects.
 func (x *request) dryRun() error {
-	params, body, err := readJSON(x, automation.DecodeRehearse)
+	params, body, err := readJSON(x, automation.DecodeDryRun)
 	if err != nil {
 		return err
 	}

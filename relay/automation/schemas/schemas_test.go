@@ -97,7 +97,7 @@ var messages = []message{
 	},
 	{
 		"rehearse.json", false, func(body []byte) error {
-			a, err := automation.DecodeRehearse(body)
+			a, err := automation.DecodeDryRun(body)
 			if err == nil {
 				_, err = rules.Parse(a.Rule)
 			}

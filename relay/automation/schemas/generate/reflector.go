@@ -20,10 +20,23 @@ type reflector struct {
 // newReflector returns a reflector. If strict is set, its schemas forbid unknown fields.
 func newReflector(strict bool) (*reflector, error) {
 	r := &reflector{definitions: make(jsonschema.Definitions)}
-	r.base = jsonschema.Reflector{Anonymous: true, AllowAdditionalProperties: !strict, Mapper: r.customSchema}
+	r.base = jsonschema.Reflector{Anonymous: true, AllowAdditionalProperties: !strict, Mapper: r.customSchema, Namer: schemaName}
 	comments, err := goComments()
 	r.base.CommentMap = comments
 	return r, err
+}
+
+// schemaName returns the name under which the schemas publish t.
+func schemaName(t reflect.Type) string {
+	switch t {
+	case reflect.TypeFor[automation.DryRunRequest]():
+		return "Rehearse"
+	case reflect.TypeFor[automation.DryRunResult]():
+		return "Rehearsal"
+	case reflect.TypeFor[automation.StreamCorrupt]():
+		return "Damaged"
+	}
+	return t.Name()
 }
 
 // reflect returns the schema of t, as a reference if t is a named type.
@@ -105,7 +118,7 @@ func (r *reflector) eventUnion(events map[string]any) *jsonschema.Schema {
 	for _, eventType := range slices.Sorted(maps.Keys(events)) {
 		t := reflect.TypeOf(events[eventType])
 		schema.OneOf = append(schema.OneOf, r.reflect(t))
-		event := r.definitions[t.Name()]
+		event := r.definitions[schemaName(t)]
 		properties := jsonschema.NewProperties()
 		properties.Set("type", &jsonschema.Schema{Const: eventType})
 		for p := event.Properties.Oldest(); p != nil; p = p.Next() {

@@ -47,7 +47,7 @@ func toolInput(types []reflect.Type) (*jsonschema.Schema, error) {
 	input := &jsonschema.Schema{Type: "object", Properties: jsonschema.NewProperties(), AdditionalProperties: jsonschema.FalseSchema}
 	for _, t := range types {
 		r.reflect(t)
-		definition := r.definitions[t.Name()]
+		definition := r.definitions[schemaName(t)]
 		for p := definition.Properties.Oldest(); p != nil; p = p.Next() {
 			if p.Key == "type" {
 				continue // implied by the tool name
@@ -93,8 +93,8 @@ func toolOutput(t reflect.Type) (*jsonschema.Schema, error) {
 		return nil, err
 	}
 	r.reflect(t)
-	output := r.definitions[t.Name()]
-	delete(r.definitions, t.Name())
+	output := r.definitions[schemaName(t)]
+	delete(r.definitions, schemaName(t))
 	for _, definition := range append(slices.Collect(maps.Values(r.definitions)), output) {
 		if definition.Properties == nil {
 			continue
