@@ -17,13 +17,10 @@ import (
 	"hearth/relay/telemetry"
 )
 
-// storeView lets ReadOnlyRelay embed the view without exporting a field.
-type storeView = adminservice.StoreView
-
 // ReadOnlyRelay gives access to the data of a relay that is not running. It implements
 // [admin.Relay] and the Export method of [admin.Archives].
 type ReadOnlyRelay struct {
-	storeView
+	adminservice.StoreView
 	reader  *sqlite.Reader
 	lock    *datafolder.Locks
 	dir     string
@@ -67,7 +64,7 @@ func OpenReadOnly(ctx context.Context, dir string) (_ *ReadOnlyRelay, err error)
 	blobs := maintenance.OpenBlobs(dir, r)
 	backups, offsite := newBackupManagers(dir, r, r.AccessKeys, r.Hooks, &blobstore.Service{Store: blobs.Store}, id, Options{}, nil, nil)
 	return &ReadOnlyRelay{
-		storeView: adminservice.NewStoreView(id, dir, r, blobs, backups, offsite),
+		StoreView: adminservice.NewStoreView(id, dir, r, blobs, backups, offsite),
 		dir:       dir, reader: r, lock: lock, blobs: blobs, backups: backups, offsite: offsite,
 	}, nil
 }
@@ -75,9 +72,9 @@ func OpenReadOnly(ctx context.Context, dir string) (_ *ReadOnlyRelay, err error)
 // Overview implements [admin.Relay]. It waits for the bucket with the blobs, if any.
 func (r *ReadOnlyRelay) Overview(ctx context.Context) (admin.Overview, error) {
 	_ = r.blobs.Store.Check(ctx) // the overview reports it
-	o, err := r.storeView.Overview(ctx)
+	o, err := r.StoreView.Overview(ctx)
 	o.Warnings = append(adminservice.LossWarnings(ctx, r.dir, r.reader), o.Warnings...)
-	adminservice.AddBackupStatus(r.storeView, &o)
+	adminservice.AddBackupStatus(r.StoreView, &o)
 	return o, err
 }
 
@@ -118,7 +115,7 @@ func (r *ReadOnlyRelay) PlanBackups(p backup.Plan, chosen bool) error {
 // Backups implements [admin.Relay].
 func (r *ReadOnlyRelay) Backups(ctx context.Context) (admin.Backups, error) {
 	r.backups.Refresh()
-	return r.storeView.Backups(ctx)
+	return r.StoreView.Backups(ctx)
 }
 
 // AssumeOffsite is like AssumeBackups for the backups in a bucket.
@@ -134,5 +131,5 @@ func (r *ReadOnlyRelay) PlanOffsite(p backup.Plan, chosen bool) error {
 // Offsite returns the plan and status of the backups in a bucket. It lists them the first time.
 func (r *ReadOnlyRelay) Offsite(ctx context.Context) (admin.Offsite, error) {
 	r.listed.Do(r.offsite.Refresh)
-	return r.storeView.Offsite(ctx)
+	return r.StoreView.Offsite(ctx)
 }

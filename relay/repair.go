@@ -65,7 +65,7 @@ type readOnlyRepairer struct {
 }
 
 func (r readOnlyRepairer) Verify(ctx context.Context, only admin.StreamRef, progress func(done, total uint64)) (admin.Verification, error) {
-	return adminservice.VerifyStopped(ctx, r.relay.storeView, r.blobs, only, progress)
+	return adminservice.VerifyStopped(ctx, r.relay.StoreView, r.blobs, only, progress)
 }
 
 func (r readOnlyRepairer) RepairBlobs(ctx context.Context, request admin.RepairRequest) (admin.Repair, error) {

@@ -7,8 +7,8 @@ import (
 
 // aggregate holds the groups and lines of consecutive scans.
 type aggregate struct {
-	groups map[GroupKey]*Group
-	lines  map[GroupKey]*chartLine
+	groups map[admin.GroupKey]*Group
+	lines  map[admin.GroupKey]*chartLine
 }
 
 type chartLine struct {
@@ -16,12 +16,12 @@ type chartLine struct {
 	states series.StateSet
 }
 
-func newAggregate(widths map[GroupKey]series.Widths) aggregate {
-	return aggregate{groups: make(map[GroupKey]*Group), lines: newLines(widths)}
+func newAggregate(widths map[admin.GroupKey]series.Widths) aggregate {
+	return aggregate{groups: make(map[admin.GroupKey]*Group), lines: newLines(widths)}
 }
 
-func newLines(widths map[GroupKey]series.Widths) map[GroupKey]*chartLine {
-	lines := make(map[GroupKey]*chartLine)
+func newLines(widths map[admin.GroupKey]series.Widths) map[admin.GroupKey]*chartLine {
+	lines := make(map[admin.GroupKey]*chartLine)
 	for key, w := range widths {
 		lines[key] = &chartLine{series: series.New(w)}
 	}
@@ -29,8 +29,8 @@ func newLines(widths map[GroupKey]series.Widths) map[GroupKey]*chartLine {
 }
 
 // reduceLines returns the lines that have a value.
-func reduceLines(lines map[GroupKey]*chartLine) map[GroupKey]admin.ReducedLine {
-	reduced := make(map[GroupKey]admin.ReducedLine)
+func reduceLines(lines map[admin.GroupKey]*chartLine) map[admin.GroupKey]admin.ReducedLine {
+	reduced := make(map[admin.GroupKey]admin.ReducedLine)
 	for key, l := range lines {
 		if l.series.Len() > 0 {
 			reduced[key] = admin.ReducedLine{Part: l.series.Part(), States: uint8(l.states)}
@@ -61,7 +61,7 @@ func (a *aggregate) addGroup(added Group) error {
 }
 
 // addLine adds the values of a range that adjoins the aggregate's range.
-func (a *aggregate) addLine(key GroupKey, added admin.ReducedLine) {
+func (a *aggregate) addLine(key admin.GroupKey, added admin.ReducedLine) {
 	l := a.lines[key]
 	if l == nil {
 		l = &chartLine{series: new(series.Series)}
@@ -72,8 +72,8 @@ func (a *aggregate) addLine(key GroupKey, added admin.ReducedLine) {
 }
 
 // widths names the lines for the next scan.
-func (a *aggregate) widths() map[GroupKey]series.Widths {
-	widths := make(map[GroupKey]series.Widths)
+func (a *aggregate) widths() map[admin.GroupKey]series.Widths {
+	widths := make(map[admin.GroupKey]series.Widths)
 	for key, l := range a.lines {
 		widths[key] = l.series.Widths()
 	}
@@ -81,7 +81,7 @@ func (a *aggregate) widths() map[GroupKey]series.Widths {
 }
 
 // hasLines reports whether the aggregate has drawn all its values of the named lines.
-func (a *aggregate) hasLines(lines map[GroupKey]series.Widths) bool {
+func (a *aggregate) hasLines(lines map[admin.GroupKey]series.Widths) bool {
 	for key := range lines {
 		if g := a.groups[key]; g != nil && g.Charted != 0 && a.lines[key] == nil {
 			return false

@@ -16,16 +16,13 @@ const maxGroups = 10_000
 // ErrTooManyValues means that a field has more than maxGroups values.
 var ErrTooManyValues = errors.New("the field has more than 10,000 values; group by another field, such as the device's name")
 
-// GroupKey identifies a value of the grouped field.
-type GroupKey = admin.GroupKey
-
 // NoValue is the key of the matches without a value.
-const NoValue GroupKey = 0
+const NoValue admin.GroupKey = 0
 
 // Group holds the matches that have one value in a field. Values are equal if a term cannot tell
 // them apart, as with Attic and attic, or 21 and 21.0.
 type Group struct {
-	Key     GroupKey
+	Key     admin.GroupKey
 	Value   string // shortened; safe to display
 	Term    string // finds the group's matches; empty if the value is missing or too long
 	Count   uint64
@@ -83,12 +80,12 @@ func (g *grouper) foldValue(f field, ok bool) {
 
 // groupKey hashes a result of [grouper.fold]. Among 10,000 values, the odds of a collision are
 // below one in 10^11.
-func groupKey(folded []byte) GroupKey {
+func groupKey(folded []byte) admin.GroupKey {
 	if len(folded) == 0 {
 		return NoValue
 	}
 	sum := sha256.Sum256(folded)
-	return GroupKey(binary.BigEndian.Uint64(sum[:]))
+	return admin.GroupKey(binary.BigEndian.Uint64(sum[:]))
 }
 
 // label names a group by the value in d, unless it needs no name.

@@ -32,18 +32,18 @@ type Reducer struct {
 
 	kinds  map[string]*matchKind    // by the type as a JSON string
 	groups map[string]*reducedGroup // by their folded value
-	lines  map[GroupKey]*chartLine
+	lines  map[admin.GroupKey]*chartLine
 	size   int // of the groups, their rows and the lines
 	result admin.Reduction
 
-	invalid       []uint64            // the positions of invalid envelopes, which a check will probably find damaged
-	groupRows     map[uint64]GroupKey // by position
+	invalid       []uint64                  // the positions of invalid envelopes, which a check will probably find damaged
+	groupRows     map[uint64]admin.GroupKey // by position
 	rows, samples excerpt
 }
 
 type reducedGroup struct {
 	admin.ReducedGroup
-	key      GroupKey
+	key      admin.GroupKey
 	needsRow bool
 	newest   uint64
 	rowSize  int
@@ -90,7 +90,7 @@ func NewReducer(s admin.Stream, q admin.ReduceQuery) (*Reducer, error) {
 		kinds:     make(map[string]*matchKind),
 		groups:    make(map[string]*reducedGroup),
 		lines:     newLines(q.Lines),
-		groupRows: make(map[uint64]GroupKey),
+		groupRows: make(map[uint64]admin.GroupKey),
 		result:    admin.Reduction{Identity: s.Identity, Head: s.Head},
 	}, nil
 }
@@ -199,7 +199,7 @@ func (r *Reducer) groupOf(d document) *reducedGroup {
 }
 
 // draw adds a value to the line of its group, unless all lines are taken.
-func (r *Reducer) draw(key GroupKey, m *reducible, value float64, states series.StateSet) {
+func (r *Reducer) draw(key admin.GroupKey, m *reducible, value float64, states series.StateSet) {
 	l := r.lines[key]
 	if l == nil {
 		if len(r.lines) == MaxLines {
@@ -242,7 +242,7 @@ func (r *Reducer) Finish() (shown []uint64) {
 		shown = append(shown, r.rows.positions...)
 	}
 
-	r.result.Groups = make(map[GroupKey]admin.ReducedGroup, len(r.groups))
+	r.result.Groups = make(map[admin.GroupKey]admin.ReducedGroup, len(r.groups))
 	for _, g := range r.groups {
 		r.result.Groups[g.key] = g.ReducedGroup
 		if g.needsRow {

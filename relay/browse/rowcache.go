@@ -12,12 +12,12 @@ const maxCachedBytes = 8 << 20
 // rowCache holds the newest match of each group. It is safe for concurrent use.
 type rowCache struct {
 	mu   sync.Mutex
-	rows map[GroupKey]admin.ScanMatch
+	rows map[admin.GroupKey]admin.ScanMatch
 	size int
 }
 
 // put keeps a match if it is the newest of its group, and fits.
-func (c *rowCache) put(key GroupKey, m admin.ScanMatch) {
+func (c *rowCache) put(key admin.GroupKey, m admin.ScanMatch) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 

@@ -50,7 +50,7 @@ type Round struct {
 	Samples int // limits Found.Samples for each range
 
 	// Preferred names groups that get a line with their first value, even if another group loses its line.
-	Preferred []GroupKey
+	Preferred []admin.GroupKey
 }
 
 // Found holds the matches of a round. Its records are previews.
@@ -71,7 +71,7 @@ func (r *Reader) Summarize(q Query, head uint64) *Summary {
 	return &Summary{
 		reader: r, query: q, grouper: newGrouper(q.LatestBy),
 		oldest: head + 1, newest: head, span: min(firstRange, 1+maxResultBytes/max(r.entrySize, 1)),
-		aggregate: newAggregate(nil), rows: rowCache{rows: make(map[GroupKey]admin.ScanMatch)},
+		aggregate: newAggregate(nil), rows: rowCache{rows: make(map[admin.GroupKey]admin.ScanMatch)},
 	}
 }
 
@@ -244,7 +244,7 @@ func (s *Summary) reduce(ctx context.Context, q admin.ReduceQuery, ranges []posi
 // chooseLines gives the lines to the preferred groups, then to the groups that have a line, and then
 // to the groups with the newest values. A line starts only with the first values of its group, so
 // it lacks none.
-func (s *Summary) chooseLines(tasks []*rangeTask, preferred []GroupKey) map[GroupKey]series.Widths {
+func (s *Summary) chooseLines(tasks []*rangeTask, preferred []admin.GroupKey) map[admin.GroupKey]series.Widths {
 	var added []*Group
 	for _, t := range tasks {
 		for key, g := range t.groups {
@@ -262,7 +262,7 @@ func (s *Summary) chooseLines(tasks []*rangeTask, preferred []GroupKey) map[Grou
 	}
 
 	widths := s.widths()
-	lines := make(map[GroupKey]series.Widths)
+	lines := make(map[admin.GroupKey]series.Widths)
 	for _, key := range slices.Concat(preferred, candidates) {
 		if len(lines) < MaxLines && slices.Contains(candidates, key) {
 			lines[key] = widths[key]
@@ -272,7 +272,7 @@ func (s *Summary) chooseLines(tasks []*rangeTask, preferred []GroupKey) map[Grou
 }
 
 // merge adds the groups and the chosen lines of a task.
-func (s *Summary) merge(t *rangeTask, chosen map[GroupKey]series.Widths) error {
+func (s *Summary) merge(t *rangeTask, chosen map[admin.GroupKey]series.Widths) error {
 	for _, g := range t.groups {
 		if err := s.addGroup(*g); err != nil {
 			return err
@@ -311,7 +311,7 @@ func (s *Summary) Groups() []Group {
 }
 
 // Newest returns the whole newest match of a group. The summary must group by a field.
-func (s *Summary) Newest(ctx context.Context, key GroupKey) (record Record, err error) {
+func (s *Summary) Newest(ctx context.Context, key admin.GroupKey) (record Record, err error) {
 	g := s.groups[key]
 	if m, ok := s.rows.get(g); ok {
 		record, err = s.pager.decode(ctx, m, false)
@@ -327,10 +327,10 @@ func (s *Summary) Newest(ctx context.Context, key GroupKey) (record Record, err 
 }
 
 // HasLine reports whether a group has a line.
-func (s *Summary) HasLine(key GroupKey) bool { return s.lines[key] != nil }
+func (s *Summary) HasLine(key admin.GroupKey) bool { return s.lines[key] != nil }
 
 // Line returns a copy of a group's line and the words of its boolean values, or nil if it has no line.
-func (s *Summary) Line(key GroupKey) (*series.Series, series.StateSet) {
+func (s *Summary) Line(key admin.GroupKey) (*series.Series, series.StateSet) {
 	l := s.lines[key]
 	if l == nil {
 		return nil, 0

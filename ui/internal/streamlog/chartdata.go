@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"hearth/internal/series"
+	"hearth/relay/admin"
 	"hearth/relay/browse"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
@@ -83,7 +84,7 @@ func (d *chartData) snapshot(summary *browse.Summary, places shell.ChartLines) c
 		length = format.MaxTitleLen
 	}
 
-	var drawable, skipped []browse.GroupKey
+	var drawable, skipped []admin.GroupKey
 	for _, g := range groups {
 		if summary.HasLine(g.Key) {
 			drawable = append(drawable, g.Key)

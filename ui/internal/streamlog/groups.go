@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"hearth/relay/admin"
 	"hearth/relay/browse"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/widgets"
@@ -19,7 +20,7 @@ type groupTable struct {
 	onRows  func([]row) // receives the new rows of each step
 
 	// Only the steps use these, in the background.
-	newest    map[browse.GroupKey]*row
+	newest    map[admin.GroupKey]*row
 	last      lastValues
 	formatted []string        // the columns of the rows in newest
 	names     *format.NameSet // of the values; replaced when a value is new
@@ -48,7 +49,7 @@ type groupRow struct {
 }
 
 func newGroupTable(field string, columns []string, q browse.Query, onRows func([]row)) *groupTable {
-	return &groupTable{field: field, columns: columns, query: q, onRows: onRows, newest: map[browse.GroupKey]*row{}, last: lastValues{}}
+	return &groupTable{field: field, columns: columns, query: q, onRows: onRows, newest: map[admin.GroupKey]*row{}, last: lastValues{}}
 }
 
 // groupLabel returns the value of a group, or says that its matches have none.

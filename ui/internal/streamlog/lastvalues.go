@@ -5,12 +5,13 @@ import (
 	"slices"
 	"time"
 
+	"hearth/relay/admin"
 	"hearth/relay/browse"
 )
 
 // lastValues holds the last value that each group has reported in the charted field. A device that
 // sends only what has changed would otherwise blank its cell. Only the steps of a pass use it.
-type lastValues map[browse.GroupKey]lastValue
+type lastValues map[admin.GroupKey]lastValue
 
 type lastValue struct {
 	position uint64

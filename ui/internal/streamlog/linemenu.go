@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"hearth/relay/admin"
 	"hearth/relay/browse"
 	"hearth/ui/internal/widgets"
 )
@@ -15,13 +16,13 @@ type lineMenu struct {
 	state  *state
 	button *widgets.Clickable // is drawn behind the legend's names; hidden unless the chart has groups
 	groups []browse.Group
-	order  []browse.GroupKey // of the open menu, which only grows at its end
+	order  []admin.GroupKey // of the open menu, which only grows at its end
 
-	names map[browse.GroupKey]string // of the kept groups, for a search that leaves them out
+	names map[admin.GroupKey]string // of the kept groups, for a search that leaves them out
 }
 
 func newLineMenu(s *state) *lineMenu {
-	m := &lineMenu{state: s, names: map[browse.GroupKey]string{}}
+	m := &lineMenu{state: s, names: map[admin.GroupKey]string{}}
 	m.Picker = widgets.Picker{Choices: m.choices, Multiple: true}
 	m.button = widgets.NewClickable(widgets.VBox(0), m.open)
 	m.button.Hide()
@@ -54,12 +55,12 @@ func (m *lineMenu) set(s chartSnapshot) {
 
 // choices lists the ticked groups, and then the other groups that have values.
 func (m *lineMenu) choices() ([]widgets.Choice, string) {
-	listed := map[browse.GroupKey]bool{}
+	listed := map[admin.GroupKey]bool{}
 	for _, key := range m.order {
 		listed[key] = true
 	}
 
-	groups := map[browse.GroupKey]browse.Group{}
+	groups := map[admin.GroupKey]browse.Group{}
 	for _, g := range m.groups {
 		groups[g.Key] = g
 		if g.Charted != 0 && !listed[g.Key] {
@@ -91,7 +92,7 @@ func (m *lineMenu) newChoice(g browse.Group, name string) widgets.Choice {
 	return c
 }
 
-func (m *lineMenu) toggle(key browse.GroupKey) {
+func (m *lineMenu) toggle(key admin.GroupKey) {
 	lines, ok := toggleLine(m.state.ChartLines, key)
 	if !ok {
 		m.Refuse(fmt.Sprintf("%d groups are ticked already. Untick one first.", browse.MaxLines))

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"hearth/relay/admin"
 	"hearth/relay/browse"
 	"hearth/ui/internal/shell"
 )
@@ -14,7 +15,7 @@ import (
 // A new group takes an unused place, and keeps it until the user unticks the group. The place of an
 // unticked group stays empty, so that the user can give it to another group. While a ticked group
 // has no values, another group borrows its place.
-func placeLines(old shell.ChartLines, drawable, skipped []browse.GroupKey) shell.ChartLines {
+func placeLines(old shell.ChartLines, drawable, skipped []admin.GroupKey) shell.ChartLines {
 	var free []int
 	for place, key := range old.Lines {
 		hasValues := slices.Contains(drawable, key) || slices.Contains(skipped, key)
@@ -24,8 +25,8 @@ func placeLines(old shell.ChartLines, drawable, skipped []browse.GroupKey) shell
 	}
 
 	placed := shell.ChartLines{Lines: slices.Clone(old.Lines), Unticked: old.Unticked}
-	borrowers := map[browse.GroupKey]int{}
-	var waiting []browse.GroupKey
+	borrowers := map[admin.GroupKey]int{}
+	var waiting []admin.GroupKey
 	for _, key := range drawable {
 		place, hasBorrowed := old.Borrowers[key]
 		switch {
@@ -50,9 +51,9 @@ func placeLines(old shell.ChartLines, drawable, skipped []browse.GroupKey) shell
 }
 
 // toggleLine ticks or unticks a group. It reports false if all places have ticked groups already.
-func toggleLine(c shell.ChartLines, key browse.GroupKey) (shell.ChartLines, bool) {
+func toggleLine(c shell.ChartLines, key admin.GroupKey) (shell.ChartLines, bool) {
 	c.Lines = slices.Clone(c.Lines)
-	empty := slices.IndexFunc(c.Lines, func(key browse.GroupKey) bool { return !isTicked(c, key) })
+	empty := slices.IndexFunc(c.Lines, func(key admin.GroupKey) bool { return !isTicked(c, key) })
 	switch {
 	case isTicked(c, key):
 		c.Unticked = toggled(c.Unticked, key)
@@ -72,16 +73,16 @@ func toggleLine(c shell.ChartLines, key browse.GroupKey) (shell.ChartLines, bool
 	return c, true
 }
 
-func isTicked(c shell.ChartLines, key browse.GroupKey) bool {
+func isTicked(c shell.ChartLines, key admin.GroupKey) bool {
 	return slices.Contains(c.Lines, key) && !slices.Contains(c.Unticked, key)
 }
 
-func tickedLines(c shell.ChartLines) []browse.GroupKey {
-	return slices.DeleteFunc(slices.Clone(c.Lines), func(key browse.GroupKey) bool { return !isTicked(c, key) })
+func tickedLines(c shell.ChartLines) []admin.GroupKey {
+	return slices.DeleteFunc(slices.Clone(c.Lines), func(key admin.GroupKey) bool { return !isTicked(c, key) })
 }
 
 // lineColor returns the place that a group owns or has borrowed.
-func lineColor(c shell.ChartLines, key browse.GroupKey) (place int, ok bool) {
+func lineColor(c shell.ChartLines, key admin.GroupKey) (place int, ok bool) {
 	if isTicked(c, key) {
 		return slices.Index(c.Lines, key), true
 	}
