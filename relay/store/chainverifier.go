@@ -96,7 +96,7 @@ func NewChainVerifier(ref Ref, kind Kind, id protocol.Identity) *ChainVerifier {
 	return &ChainVerifier{ref: ref, kind: kind, link: protocol.Genesis(id)}
 }
 
-// CheckEnvelopes makes v validate each event as [CheckEnvelope] does, for an untrusted stream.
+// CheckEnvelopes makes v require strict JSON and valid IDs in each event, for an untrusted stream.
 func (v *ChainVerifier) CheckEnvelopes() { v.envelopes = new(envelopeChecker) }
 
 // Seq returns the position of the last entry consumed.

@@ -110,19 +110,8 @@ func ReadEnvelope(data []byte) (e Envelope, err error) {
 	return e, nil
 }
 
-// CheckEnvelope parses an untrusted envelope. Unlike ReadEnvelope, it also requires
-// strict JSON (RFC 7493) without whitespace, and valid IDs.
-func CheckEnvelope(data []byte) (Envelope, error) {
-	e, err := ReadEnvelope(data)
-	if err != nil {
-		return e, err
-	}
-
-	err = e.check(data)
-	return e, err
-}
-
-// check validates the values of an envelope that was read from data.
+// check validates an untrusted envelope that was read from data. It requires strict JSON
+// (RFC 7493) without whitespace, and valid IDs.
 func (e *Envelope) check(data []byte) error {
 	chain, err := Text(e.CorrelationID)
 	switch {
@@ -137,7 +126,7 @@ func (e *Envelope) check(data []byte) error {
 // maxDepth is the nesting limit of jsontext.
 const maxDepth = 10_000
 
-// envelopeChecker makes the checks of CheckEnvelope for a series of envelopes. Most repeat the
+// envelopeChecker is like [Envelope.check] for a series of envelopes. Most repeat the
 // stream, actor and causation of their predecessor, which it does not parse again.
 type envelopeChecker struct {
 	stream, actor, causation string // of the last valid envelope

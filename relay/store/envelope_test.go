@@ -17,6 +17,15 @@ func envelope(seq uint64, id string, ts time.Time, origin, chain, event string) 
 	return AppendEnvelope(nil, seq, AppendID(nil, id), AppendTime(nil, ts), []byte(origin), AppendID(nil, chain), []byte(event))
 }
 
+// checkEnvelope parses and validates an untrusted envelope.
+func checkEnvelope(data []byte) (Envelope, error) {
+	e, err := ReadEnvelope(data)
+	if err != nil {
+		return e, err
+	}
+	return e, e.check(data)
+}
+
 func TestEnvelope(t *testing.T) {
 	ts := time.Date(2026, 11, 30, 11, 2, 48, 123456789, time.FixedZone("", 3600))
 	for _, c := range []struct {
@@ -131,7 +140,7 @@ func TestParseTime(t *testing.T) {
 	}
 }
 
-// After a valid envelope, an envelopeChecker still agrees with CheckEnvelope.
+// After a valid envelope, an envelopeChecker still agrees with checkEnvelope.
 func FuzzEnvelopeChecker(f *testing.F) {
 	good := string(envelope(12, "evt_1", time.Unix(1, 1000), origin, "evt_0", `{"type":"a"}`))
 	nested := func(depth int) string { return `"a","n":` + strings.Repeat("[", depth) + strings.Repeat("]", depth) }
@@ -155,7 +164,7 @@ func FuzzEnvelopeChecker(f *testing.F) {
 			if err == nil {
 				err = c.check(&e, data)
 			}
-			if _, want := CheckEnvelope(data); (err == nil) != (want == nil) {
+			if _, want := checkEnvelope(data); (err == nil) != (want == nil) {
 				t.Fatalf("%.200q: got %v, want %v", data, err, want)
 			}
 		}
@@ -186,7 +195,7 @@ func FuzzCheckEnvelope(f *testing.F) {
 	f.Add(envelope(12, "evt_1", time.Unix(1, 1000), origin, "evt_0", `{"type":"a"}`))
 	f.Add(envelope(1, "\"\\\n☃", time.Unix(1, 0), origin, "é", `{"type":"\\\"","n":[1e400,{"a":null}]}`))
 	f.Fuzz(func(t *testing.T, data []byte) {
-		e, err := CheckEnvelope(data)
+		e, err := checkEnvelope(data)
 		if err != nil {
 			return
 		}

@@ -75,6 +75,6 @@
 // state of its scope. Windows are half-open: an event exactly one window old is outside. The size
 // of a rule and its cost per event are limited. Exceeding the cost fails that rule for that event.
 //
-// [Parse] reads a rule from JSON, [FromYAML] converts YAML to JSON, and [Rule.MarshalJSON] writes
+// [Parse] reads a rule from JSON, [Drafts] converts YAML to JSON, and [Rule.MarshalJSON] writes
 // a rule with all defaults.
 package rules

@@ -45,8 +45,8 @@ func (e *TextError) Error() string {
 
 // Drafts returns the rules and schedules in text, in order. The text is a sequence of
 // YAML documents or JSON values. Each is one definition, a list, or an object with lists
-// under "rules" and "schedules". YAML is interpreted as by [FromYAML]. The error is a
-// *TextError.
+// under "rules" and "schedules". YAML follows the JSON schema of YAML 1.2, without aliases.
+// The error is a *TextError.
 func Drafts(text []byte) ([]Draft, error) {
 	if len(text) > MaxText {
 		return nil, &TextError{Msg: fmt.Sprintf("input exceeds %d bytes", MaxText)}

@@ -230,11 +230,8 @@ func (p node) filters() []Filter {
 	return filters
 }
 
-// FieldPattern matches the dotted field paths that reflexr.v1 defines.
-const FieldPattern = `^[A-Za-z_][A-Za-z0-9_]*(\.[A-Za-z_][A-Za-z0-9_]*)*$`
-
-// PathPattern matches the field path of a [Where] filter. It extends [FieldPattern] by numbered
-// names, such as switch:0 and DS18B20-1. reflexr.v1 requires that a-b stays invalid.
+// PathPattern matches the field path of a [Where] filter. It extends the dotted paths of reflexr.v1 by
+// numbered names, such as switch:0 and DS18B20-1. reflexr.v1 requires that a-b stays invalid.
 const PathPattern = `^` + namePattern + `(\.` + namePattern + `)*$`
 
 const namePattern = `[A-Za-z_]([A-Za-z0-9_]|[:-][0-9])*`

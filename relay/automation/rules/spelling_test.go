@@ -105,7 +105,7 @@ func TestSyntaxHints(t *testing.T) {
 }
 
 func TestDecimalCommaHint(t *testing.T) {
-	text, err := FromYAML([]byte("{name: s, every: 30,5}"))
+	text, err := fromYAML([]byte("{name: s, every: 30,5}"))
 	if err == nil {
 		_, err = ParseSchedule(text)
 	}

@@ -14,7 +14,7 @@ const (
 
 func parseYAML(t *testing.T, yaml string) Rule {
 	t.Helper()
-	text, err := FromYAML([]byte(yaml))
+	text, err := fromYAML([]byte(yaml))
 	if err != nil {
 		t.Fatal(err)
 	}

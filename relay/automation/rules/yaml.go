@@ -4,50 +4,21 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
-	"io"
 	"strings"
 
 	"hearth/internal/base/escape"
-	"hearth/internal/base/input"
 	"hearth/internal/base/lazyregexp"
 
 	"github.com/go-json-experiment/json/jsontext"
 	"go.yaml.in/yaml/v3"
 )
 
-// FromYAML converts a rule or schedule from YAML to JSON. JSON input is returned
-// unchanged, except that UTF-16 becomes UTF-8 and a byte order mark is removed.
+// appendYAML appends the JSON of a node.
 //
 // It follows the JSON schema of YAML 1.2 (section 10.2): numbers must use JSON syntax and
 // are copied verbatim, while on, off, yes and dates are strings. It rejects constructs on
 // which YAML parsers disagree, and aliases, which can expand a few lines to gigabytes.
 // The error is a *TextError.
-func FromYAML(text []byte) ([]byte, error) {
-	text, err := input.Text(text)
-	if err != nil {
-		return nil, splitLine(err)
-	}
-	if jsontext.Value(text).IsValid() {
-		return text, nil
-	}
-	if len(text) > MaxRule {
-		return nil, &TextError{Msg: fmt.Sprintf("input exceeds %d bytes", MaxRule)}
-	}
-	// Decode nodes rather than values to preserve the source text of scalars.
-	dec := yaml.NewDecoder(bytes.NewReader(text))
-	var document, second yaml.Node
-	switch err := dec.Decode(&document); {
-	case errors.Is(err, io.EOF):
-		return nil, errEmpty
-	case err != nil:
-		return nil, yamlSyntaxError(err, text)
-	}
-	if err := dec.Decode(&second); !errors.Is(err, io.EOF) {
-		return nil, &TextError{Msg: "input has more than one document"}
-	}
-	return appendYAML(nil, document.Content[0], 0)
-}
-
 func appendYAML(dst []byte, n *yaml.Node, depth int) ([]byte, error) {
 	switch {
 	case depth > maxDepth:
@@ -127,7 +98,7 @@ func nodeErrorf(n *yaml.Node, format string, args ...any) error {
 	return &TextError{n.Line, fmt.Sprintf(format, args...)}
 }
 
-// ToYAML converts a rule or schedule from JSON to block-style YAML. [FromYAML] reverses
+// ToYAML converts a rule or schedule from JSON to block-style YAML. [Drafts] reverses
 // it. Control characters are escaped.
 func ToYAML(text []byte) ([]byte, error) {
 	// YAML lacks some of JSON's escapes, and refuses some characters that JSON allows.

@@ -8,7 +8,27 @@ import (
 
 	"hearth/internal/base/escape"
 	"hearth/internal/base/escape/escapetest"
+	"hearth/internal/base/input"
 )
+
+// fromYAML converts the first value of text to JSON with the parsers of Drafts.
+func fromYAML(text []byte) ([]byte, error) {
+	text, err := input.Text(text)
+	if err != nil {
+		return nil, err
+	}
+
+	values, ok := jsonValues(text)
+	if !ok {
+		if values, err = yamlValues(text); err != nil {
+			return nil, err
+		}
+	}
+	if len(values) == 0 {
+		return nil, errEmpty
+	}
+	return values[0].json()
+}
 
 // Strings stay strings, and numbers are copied verbatim.
 func TestFromYAML(t *testing.T) {
@@ -29,9 +49,9 @@ func TestFromYAML(t *testing.T) {
 		"a: &x 1":                                  `{"a":1}`,
 		"cron: '0 0 * * *'\nevery: 0.5":            `{"cron":"0 0 * * *","every":0.5}`,
 	} {
-		got, err := FromYAML([]byte(text))
+		got, err := fromYAML([]byte(text))
 		if err != nil || string(got) != want {
-			t.Errorf("FromYAML(%q): unexpected result %s, %v", text, got, err)
+			t.Errorf("fromYAML(%q): unexpected result %s, %v", text, got, err)
 		}
 	}
 }
@@ -39,41 +59,39 @@ func TestFromYAML(t *testing.T) {
 // Ambiguous, unbounded and malformed YAML is rejected with a line number.
 func TestFromYAMLErrors(t *testing.T) {
 	for text, want := range map[string]string{
-		"":                             "input is empty",
-		"# nothing":                    "input is empty",
-		"a: 1\n---\nb: 2":              "more than one document",
-		"a: &x [1]\nb: *x":             "line 2: aliases are not supported",
-		"a: &x {b: 1}\n<<: *x":         "line 2: aliases are not supported",
-		"a: &x [*x]":                   "aliases are not supported",
-		"a: 1\nb: 2\na: 3":             `line 3: duplicate key "a"`,
-		"1: a\n'1': b":                 `line 2: duplicate key "1"`,
-		"a: 010":                       "line 1: 010 is ambiguous in YAML",
-		"a: 0x1f":                      "is ambiguous in YAML",
-		"a: 1_000":                     "is ambiguous in YAML",
-		"a: .5":                        "is ambiguous in YAML",
-		"a: +1":                        "is ambiguous in YAML",
-		"a: .inf":                      "is ambiguous in YAML",
-		"a: !!binary aGk=":             "unsupported tag !!binary",
-		"a: !!int '1'":                 "unsupported tag !!int",
-		"a: !person {}":                "unsupported tag !person",
-		"[a]: 1":                       "line 1: keys must be strings",
-		"a: [":                         "line 1",
-		"a: b: c":                      "contains a colon",
-		"\tb: 1":                       "indented with a tab",
-		"a: \xff":                      "UTF-8",
-		strings.Repeat("[", 100):       "line",
-		strings.Repeat("a: 1\n", 14e3): "input exceeds 65536 bytes",
+		"":                       "input is empty",
+		"# nothing":              "input is empty",
+		"a: &x [1]\nb: *x":       "line 2: aliases are not supported",
+		"a: &x {b: 1}\n<<: *x":   "line 2: aliases are not supported",
+		"a: &x [*x]":             "aliases are not supported",
+		"a: 1\nb: 2\na: 3":       `line 3: duplicate key "a"`,
+		"1: a\n'1': b":           `line 2: duplicate key "1"`,
+		"a: 010":                 "line 1: 010 is ambiguous in YAML",
+		"a: 0x1f":                "is ambiguous in YAML",
+		"a: 1_000":               "is ambiguous in YAML",
+		"a: .5":                  "is ambiguous in YAML",
+		"a: +1":                  "is ambiguous in YAML",
+		"a: .inf":                "is ambiguous in YAML",
+		"a: !!binary aGk=":       "unsupported tag !!binary",
+		"a: !!int '1'":           "unsupported tag !!int",
+		"a: !person {}":          "unsupported tag !person",
+		"[a]: 1":                 "line 1: keys must be strings",
+		"a: [":                   "line 1",
+		"a: b: c":                "contains a colon",
+		"\tb: 1":                 "indented with a tab",
+		"a: \xff":                "UTF-8",
+		strings.Repeat("[", 100): "line",
 		strings.Repeat("[", 70) + strings.Repeat("]", 70) + " #": "nested too deeply",
 	} {
-		got, err := FromYAML([]byte(text))
+		got, err := fromYAML([]byte(text))
 		if err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("FromYAML(%.40q) = %s, %v, want %q", text, got, err, want)
+			t.Errorf("fromYAML(%.40q) = %s, %v, want %q", text, got, err, want)
 		}
 	}
 }
 
 func TestRuleInYAML(t *testing.T) {
-	text, err := FromYAML([]byte(`
+	text, err := fromYAML([]byte(`
 # Too many errors of one service.
 name: errors
 when:
@@ -109,9 +127,9 @@ func FuzzFromYAML(f *testing.F) {
 		f.Add([]byte(text))
 	}
 	f.Fuzz(func(t *testing.T, text []byte) {
-		got, err := FromYAML(text)
+		got, err := fromYAML(text)
 		if err == nil && !json.Valid(got) {
-			t.Errorf("FromYAML(%q) = %s, want valid JSON", text, got)
+			t.Errorf("fromYAML(%q) = %s, want valid JSON", text, got)
 		}
 	})
 }
@@ -130,7 +148,7 @@ func TestToYAML(t *testing.T) {
 			t.Errorf("%s: %v", text, err)
 			continue
 		}
-		if got, err := FromYAML(written); err != nil || string(got) != text {
+		if got, err := fromYAML(written); err != nil || string(got) != text {
 			t.Errorf("round trip of %s\nthrough\n%s\nreturned\n%s, %v", text, written, got, err)
 		}
 	}
@@ -145,7 +163,7 @@ func TestYAMLStringRoundTrip(t *testing.T) {
 			t.Fatalf("%q: printed %q, %v", s, printed, err)
 		}
 		var got map[string][]string
-		if text, err = FromYAML(printed); err != nil || json.Unmarshal(text, &got) != nil || !slices.Equal(got[s], []string{s}) {
+		if text, err = fromYAML(printed); err != nil || json.Unmarshal(text, &got) != nil || !slices.Equal(got[s], []string{s}) {
 			t.Fatalf("%q: printed %q, read %q, %v", s, printed, text, err)
 		}
 	}

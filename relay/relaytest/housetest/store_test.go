@@ -40,7 +40,7 @@ func envelopeAt(t *testing.T, db *sqlite.Reader, stream string, seq uint64) (sto
 		t.Fatal(err)
 	}
 
-	e, err := store.CheckEnvelope(record.Data)
+	e, err := store.ReadEnvelope(record.Data)
 	if err != nil {
 		t.Fatal(err)
 	}
