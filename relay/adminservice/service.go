@@ -1,5 +1,4 @@
-// Package adminservice implements the owner's operations of package admin: [Service] for
-// a running relay, and [StoreView] and [Editor] for the data of a running or stopped one.
+// Package adminservice implements the owner's operations for a running or a stopped relay.
 package adminservice
 
 import (

@@ -1,5 +1,4 @@
-// Package automation implements the reflexr.v1 protocol on top of the relay's store: events,
-// commands, pages and subscriptions.
+// Package automation serves events, commands and subscriptions by the protocol reflexr.v1.
 //
 // The REST, WebSocket and MCP transports parse requests with the Decode functions and
 // pass them to one [Service], so they all behave the same. Service methods return a

@@ -1,5 +1,4 @@
-// Package datafolder locks a data folder for a relay or a link, reports whether a process runs on
-// the folder, and finds the original of a copied folder.
+// Package datafolder locks a data folder, and keeps the small files that describe its state.
 package datafolder
 
 import (

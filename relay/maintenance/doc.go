@@ -1,5 +1,5 @@
-// Package maintenance moves data between archives and a relay. It exports and imports streams,
-// restores and reads backups, and replaces the database for an erasure or a repair.
+// Package maintenance exports, imports, restores, erases and repairs a relay's data.
+//
 // docs/design/storage.md gives the reasons.
 //
 // # Terms

@@ -16,7 +16,7 @@ type Recovery struct {
 	Creator   string `cbor:"2,keyasint,omitempty"` // the name of the access key that wrote it, if any
 	ReadOnly  bool   `cbor:"3,keyasint,omitempty"` // the client may not append
 
-	// Backup is nil without a stream, and from an earlier relay.
+	// Backup is nil without a stream. The protocol lets a relay omit it.
 	Backup *StreamBackup `cbor:"4,keyasint,omitempty"`
 }
 

@@ -1,5 +1,4 @@
-// Package store defines the operations, types and errors of a stream store. Package
-// sqlite implements them.
+// Package store defines the operations, types and errors of a stream store.
 package store
 
 import (

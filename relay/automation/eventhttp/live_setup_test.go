@@ -12,7 +12,7 @@ import (
 	"github.com/coder/websocket"
 )
 
-// The wire frames, declared independently of package reflex.
+// The wire frames, declared independently of package automation.
 type (
 	welcome struct {
 		Type     string `json:"type"`

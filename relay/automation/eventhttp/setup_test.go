@@ -29,7 +29,7 @@ func init() { testhook.NoVerify = "true" }
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// The wire messages, declared independently of package reflex.
+// The wire messages, declared independently of package automation.
 type (
 	envelope struct {
 		Seq           uint64          `json:"seq"`

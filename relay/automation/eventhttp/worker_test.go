@@ -20,7 +20,7 @@ import (
 	"hearth/relay/automation"
 )
 
-// work is the response to a claim, declared independently of package reflex.
+// work is the response to a claim, declared independently of package automation.
 type work struct {
 	Run struct {
 		ID     string

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// The fuzz tests in package reflex also compare the scanner with encoding/json.
+// The fuzz tests in package automation also compare the scanner with encoding/json.
 func TestCompactEvent(t *testing.T) {
 	nested := func(n int) string { return `{"a":` + strings.Repeat("[", n-1) + strings.Repeat("]", n-1) + `}` }
 	for _, test := range []struct{ in, want, kind, deep string }{

@@ -1,5 +1,4 @@
-// Package localrelay connects a synced folder to the relay or link that runs on this computer,
-// also with the owner's rights for a clean-up or a backup.
+// Package localrelay connects a synced folder to the relay or link on this computer.
 package localrelay
 
 import (
