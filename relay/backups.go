@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"log/slog"
+	"math"
 	"path/filepath"
 	"slices"
 
@@ -69,17 +70,19 @@ func (r *Relay) backUpWithdrawal() {
 	r.offsite.Request()
 }
 
-// availableBytes returns the disk space that backups may use in folder, or 0 if it is
-// unknown. On a disk of the relay, it leaves the reserve.
+// availableBytes returns the disk space that backups may use in folder, or [math.MaxUint64]
+// if it is unknown. On a disk of the relay, it leaves the reserve.
 func availableBytes(dir, folder string) uint64 {
-	free := datafolder.FreeBytes(folder)
-	if free == 0 || !sharesDisk(dir, folder) {
+	free, total := diskspace.Of(folder)
+	if free == 0 && total == 0 {
+		return math.MaxUint64
+	}
+	if !sharesDisk(dir, folder) {
 		return free
 	}
 
-	_, total := diskspace.Of(folder)
 	reserve := diskspace.FileFloor.Bytes(total)
-	return max(1, free-min(free, reserve+backupListBytes))
+	return free - min(free, reserve+backupListBytes)
 }
 
 // sharesDisk reports whether folder is on the disk of the data folder dir, of its database or of its blobs.

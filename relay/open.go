@@ -125,7 +125,7 @@ func (r *Relay) openStorage(ctx context.Context) error {
 		return err
 	}
 
-	r.systemEvents = systemevents.New(o.SystemEvents, func() uint64 { return datafolder.DatabaseFreeBytes(dir) }, o.Logger)
+	r.systemEvents = systemevents.New(o.SystemEvents, func() (free, total uint64) { return datafolder.DatabaseDisk(dir) }, o.Logger)
 	storage := sqlite.Options{Publish: r.onCommit, Logger: o.Logger, Quotas: o.Quotas, DiskSpace: datafolder.DatabaseDiskFunc(dir)}
 	r.store, err = openDatabase(ctx, dir, databaseMissing, storage)
 	if err != nil {

@@ -7,6 +7,7 @@ import (
 	"crypto/sha256"
 	"errors"
 	"io/fs"
+	"math"
 	"os"
 	"path/filepath"
 	"slices"
@@ -37,7 +38,7 @@ type library struct {
 }
 
 func newLibrary(t *testing.T, p backup.Plan) *library {
-	l := &library{T: t, root: t.TempDir(), folder: t.TempDir()}
+	l := &library{T: t, root: t.TempDir(), folder: t.TempDir(), free: math.MaxUint64}
 	l.db = sqlitetest.Open(t, filepath.Join(t.TempDir(), "hearth.db"), sqlite.Options{})
 	write(t, l.db, "notes", 1, 10)
 	write(t, l.db, "photos", 1, 10)

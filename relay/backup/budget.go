@@ -1,6 +1,7 @@
 package backup
 
 import (
+	"math"
 	"path/filepath"
 
 	"hearth/internal/data/diskspace"
@@ -12,13 +13,13 @@ type budget struct {
 	maker  Maker
 	folder string
 
-	limit   uint64 // bytes for the whole backup; 0 if unknown
+	limit   uint64 // bytes for the whole backup
 	used    uint64 // bytes
 	granted uint64 // value of used at which the disk is measured again
 }
 
 func (m Maker) newBudget(folder string) *budget {
-	b := &budget{maker: m, folder: folder}
+	b := &budget{maker: m, folder: folder, limit: math.MaxUint64}
 	if m.Free != nil {
 		b.limit = m.Free(folder)
 	}
@@ -27,7 +28,7 @@ func (m Maker) newBudget(folder string) *budget {
 
 // require returns a [*NoSpaceError] unless a backup of size bytes fits.
 func (b *budget) require(size uint64) error {
-	if b.limit > 0 && size > b.limit {
+	if size > b.limit {
 		return b.noSpace(size)
 	}
 	return nil
@@ -37,11 +38,9 @@ func (b *budget) require(size uint64) error {
 // disk again after each syncBytes, because the relay and other programs may write to it too.
 func (b *budget) take(size int) error {
 	end := b.used + uint64(size)
-	if b.limit > 0 && end > b.granted {
+	if b.maker.Free != nil && end > b.granted {
 		free := b.maker.Free(b.folder)
-		if free > 0 {
-			b.limit = min(b.limit, b.used+free)
-		}
+		b.limit = b.used + min(b.limit-b.used, free)
 		if end > b.limit {
 			return b.noSpace(0)
 		}

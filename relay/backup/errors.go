@@ -86,7 +86,7 @@ func (e *NoSpaceError) Error() string {
 	}
 
 	free := "only " + humanize.Bytes(e.Free) + " free"
-	if e.Free <= 1 { // 0 would mean that it is unknown
+	if e.Free == 0 {
 		free = "no free space"
 	}
 	if e.hasReserve {

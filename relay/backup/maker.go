@@ -67,8 +67,8 @@ type Maker struct {
 	// differs from it, one encrypted backup with the accepted identity key stays.
 	AcceptedID func() string
 
-	// Free, if not nil, returns the free bytes on the folder's disk, or 0 if unknown. A backup
-	// calls it while it writes.
+	// Free, if not nil, returns the free bytes on the folder's disk, or math.MaxUint64 if unknown.
+	// A backup calls it while it writes.
 	Free func(folder string) uint64
 
 	// Rest is the ratio of sleep time to work time. A backup pauses every few

@@ -2,6 +2,7 @@ package backup_test
 
 import (
 	"errors"
+	"math"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -27,7 +28,7 @@ func TestMonthlyBackupStays(t *testing.T) {
 		}
 		l.wantCopies(deleted, current)
 
-		l.free = 1
+		l.free = 0
 		_, err := l.mgr.BackUp(t.Context(), "", nil)
 		wantError[*backup.NoSpaceError](t, err)
 		if !strings.Contains(err.Error(), "1 day and 2 months stay until you lower") || len(l.mgr.State().Kept) != 3 {
@@ -35,7 +36,7 @@ func TestMonthlyBackupStays(t *testing.T) {
 		}
 		l.wantCopies(deleted, current)
 
-		l.free = 0
+		l.free = math.MaxUint64
 		l.must(l.mgr.Change(backup.Plan{Folder: l.folder, Keep: 1, Incremental: true}, false))
 		l.backUp()
 		l.wantCopies(current)
@@ -148,7 +149,7 @@ func TestInterimBackupOnFullDisk(t *testing.T) {
 		interim, err := l.mgr.BackUpInterim(t.Context())
 		l.must(err)
 
-		l.free = 1
+		l.free = 0
 		l.put(100)
 		_, err = l.mgr.BackUpInterim(t.Context())
 		wantError[*backup.NoSpaceError](t, err)

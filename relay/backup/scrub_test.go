@@ -200,7 +200,7 @@ func TestFullDiskKeepsLastIntactBackup(t *testing.T) {
 	first := l.backUp()
 	l.spoilFile(l.backUp().Name, "flipped")
 
-	l.free = 1
+	l.free = 0
 	l.must(l.mgr.Change(backup.Plan{Folder: l.folder, Keep: 1}, false))
 	_, err := l.mgr.BackUp(t.Context(), "", nil)
 	wantError[*backup.NoSpaceError](t, err)
@@ -214,7 +214,7 @@ func TestFullDiskPrunesNothingAfterReportOfDamage(t *testing.T) {
 	second := l.backUp()
 	l.mgr.ReportDamage(l.folder, second.Name, nil)
 
-	l.free = 1
+	l.free = 0
 	l.must(l.mgr.Change(backup.Plan{Folder: l.folder, Keep: 1}, false))
 	_, err := l.mgr.BackUp(t.Context(), "", nil)
 	wantError[*backup.NoSpaceError](t, err)

@@ -16,10 +16,10 @@ func TestDiskFull(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	if FreeBytes(dir) != 1 || DatabaseFreeBytes(dir) != 1 {
-		t.Errorf("a full disk has %d and %d free bytes, want 1", FreeBytes(dir), DatabaseFreeBytes(dir))
+	if free, total := DatabaseDisk(dir); free != 0 || total == 0 {
+		t.Errorf("a full disk has %d of %d bytes free, want 0 of its size", free, total)
 	}
-	if free := FreeBytes(filepath.Join(dir, "missing")); free != 0 {
-		t.Errorf("an unknown disk has %d free bytes, want 0", free)
+	if free, total := DatabaseDisk(filepath.Join(dir, "missing")); free != 0 || total != 0 {
+		t.Errorf("an unknown disk has %d of %d bytes free, want 0 of 0", free, total)
 	}
 }

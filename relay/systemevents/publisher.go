@@ -53,7 +53,7 @@ type Publisher struct {
 	HasRule func(space string) bool
 
 	store Store
-	free  func() uint64 // free disk space in bytes; 0 if unknown
+	disk  func() (free, total uint64)
 	log   *slog.Logger
 
 	causes causeCache
@@ -80,11 +80,11 @@ type spaceQueue struct {
 	used bool // the space is known to have a stream
 }
 
-// New returns a Publisher for the given kinds of events. free returns the free
-// disk space in bytes, or 0 if it is unknown.
-func New(kinds []automation.SystemEventKind, free func() uint64, log *slog.Logger) *Publisher {
+// New returns a Publisher for the given kinds of events. disk measures the
+// disk in bytes. Its total is 0 if the size is unknown.
+func New(kinds []automation.SystemEventKind, disk func() (free, total uint64), log *slog.Logger) *Publisher {
 	p := &Publisher{
-		free: free, log: log, wakeup: make(chan struct{}, 1), stopping: make(chan struct{}), spaces: make(map[string]*spaceQueue),
+		disk: disk, log: log, wakeup: make(chan struct{}, 1), stopping: make(chan struct{}), spaces: make(map[string]*spaceQueue),
 		releases: make(chan func()), demanded: make(chan struct{}, 1),
 	}
 	p.SetKinds(kinds)

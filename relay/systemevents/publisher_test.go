@@ -41,7 +41,7 @@ type fixture struct {
 func newFixture(t *testing.T, kinds ...automation.SystemEventKind) *fixture {
 	f := new(fixture)
 	f.free.Store(10 * diskspace.Reserve)
-	f.publisher = New(kinds, f.free.Load, slog.New(slog.DiscardHandler))
+	f.publisher = New(kinds, f.disk, slog.New(slog.DiscardHandler))
 	var err error
 	f.Store, err = sqlite.Open(t.Context(), filepath.Join(t.TempDir(), "hearth.db"), sqlite.Options{Publish: f.publisher.ReportHeads})
 	if err != nil {
@@ -310,7 +310,7 @@ func TestDiskEvents(t *testing.T) {
 		f.append(t, "default", "notes")
 		time.Sleep(2 * time.Second)
 		want := readEvents(t, f.Store, "default")
-		for _, free := range []uint64{diskspace.Reserve - 1, diskspace.Reserve + 1, diskspace.Reserve - 2, 0, diskspace.Reserve + diskspace.Reserve/4, diskspace.Reserve + 1} {
+		for _, free := range []uint64{diskspace.Reserve - 1, diskspace.Reserve + 1, diskspace.Reserve - 2, unknownDisk, diskspace.Reserve + diskspace.Reserve/4, diskspace.Reserve + 1} {
 			f.free.Store(free)
 			time.Sleep(2 * diskCheckInterval)
 		}
@@ -356,7 +356,7 @@ func TestBackupFailureReason(t *testing.T) {
 func BenchmarkReportHeads(b *testing.B) {
 	for _, streams := range []int{8, 100 * maxPending} {
 		b.Run(fmt.Sprint("streams=", streams), func(b *testing.B) {
-			f := New(automation.SystemEventKinds(), func() uint64 { return 0 }, slog.New(slog.DiscardHandler))
+			f := New(automation.SystemEventKinds(), func() (_, _ uint64) { return 0, 0 }, slog.New(slog.DiscardHandler))
 			moves := make([]store.Moved, streams)
 			for i := range moves {
 				moves[i] = headChange(fmt.Sprint("stream-", i), 0, 1)
@@ -368,4 +368,29 @@ func BenchmarkReportHeads(b *testing.B) {
 			}
 		})
 	}
+}
+
+// unknownDisk, as the fixture's free space, stands for a disk that cannot be measured.
+const unknownDisk = 1 << 60
+
+func (f *fixture) disk() (free, total uint64) {
+	free = f.free.Load()
+	if free == unknownDisk {
+		return 0, 0
+	}
+	return free, 1 << 40
+}
+
+func TestFullDiskIsLow(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		f := newFixture(t, automation.DiskRoom, automation.StreamsMoved, automation.StreamsCreated)
+		f.append(t, "default", "notes")
+		time.Sleep(2 * time.Second)
+		want := readEvents(t, f.Store, "default")
+
+		f.free.Store(0)
+		time.Sleep(2 * diskCheckInterval)
+		expectEvents(t, f.Store, "default", append(want, `{"type":"disk_low","free":0}`)...)
+	})
 }

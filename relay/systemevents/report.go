@@ -125,9 +125,9 @@ func (p *Publisher) ReportVerification(only admin.StreamRef, v admin.Verificatio
 
 // checkDisk reports when disk space becomes low and when it recovers.
 func (p *Publisher) checkDisk() {
-	free := p.free()
+	free, total := p.disk()
 	switch {
-	case free == 0:
+	case total == 0:
 	case !p.diskLow && free < diskspace.Reserve && p.hasStreams():
 		p.diskLow = true
 		p.broadcast(automation.DiskLow{Free: free})
