@@ -5,13 +5,13 @@ import (
 	"time"
 )
 
-// CleanupPolicy selects the versions that a clean-up removes.
+// CleanupPolicy selects the versions that a clean-up removes. Only GiveUp affects a current one.
 type CleanupPolicy struct {
 	Keep  *time.Duration // how long a replaced version is kept; nil for no limit
-	Purge []string       // deleted files that lose all versions
+	Purge []string       // deleted files or directories that lose all versions; relative, with slashes
 
 	Unfinished bool // also remove recent unfinished uploads
-	Marked     bool // also remove the versions of [CleanupEffect.Marked]
+	Marked     bool // also remove the versions of [CleanupEffect.Marked], which any writer can log
 	GiveUp     bool // also give up lost content
 }
 

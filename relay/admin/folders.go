@@ -201,16 +201,17 @@ type FileProblem struct {
 	NoSpace       bool // a notice about the files that do not fit on the disk; Path is "."
 }
 
-// FileVersion is a version of a file. Path is relative and uses slashes.
+// FileVersion is a version of a file. Path is relative and uses slashes. Path and Computer are
+// untrusted text.
 type FileVersion struct {
-	Path     string
-	Number   int // from 1
-	Time     time.Time
-	Computer string
-	Size     int64
-	Deleted  bool
-	Current  bool
-	Expired  bool // a clean-up has removed the content
+	Path     string    `json:"path"`
+	Number   int       `json:"version"` // from 1, in stream order
+	Time     time.Time `json:"time"`    // when it was synced, by its author's clock
+	Computer string    `json:"computer"`
+	Size     int64     `json:"size"`
+	Deleted  bool      `json:"deleted"`
+	Current  bool      `json:"current"`
+	Expired  bool      `json:"expired"` // the relay no longer has its content
 }
 
 // FolderPreview describes the first upload of a folder.

@@ -94,13 +94,13 @@ func (c *Cleanup) Run(ctx context.Context, out io.Writer) error {
 		return err
 	}
 
-	policy := foldersync.Policy{Keep: c.Keep, Purge: purge, Unfinished: c.Unfinished, GiveUp: c.GiveUp}
+	policy := admin.CleanupPolicy{Keep: c.Keep, Purge: purge, Unfinished: c.Unfinished, GiveUp: c.GiveUp}
 	return withHint(localrelay.WithCleanup(ctx, s.Options, localrelay.RelayFolder(data), func(cleanup *foldersync.Cleanup) error {
 		return c.clean(ctx, cleanup, policy, s.state, out)
 	}))
 }
 
-func (c *Cleanup) clean(ctx context.Context, cleanup *foldersync.Cleanup, policy foldersync.Policy, state string, out io.Writer) error {
+func (c *Cleanup) clean(ctx context.Context, cleanup *foldersync.Cleanup, policy admin.CleanupPolicy, state string, out io.Writer) error {
 	plan, err := cleanup.Plan(ctx, policy)
 	if err != nil {
 		return err
@@ -189,7 +189,7 @@ func printDeleted(out io.Writer, cleanup *foldersync.Cleanup) error {
 	}
 
 	files = files[:min(len(files), maxListed)]
-	return terminal.PrintList(out, false, files, "No deleted files use space.", "SIZE\tDELETED\tLARGEST DELETED FILES", func(t io.Writer, v foldersync.Version) {
+	return terminal.PrintList(out, false, files, "No deleted files use space.", "SIZE\tDELETED\tLARGEST DELETED FILES", func(t io.Writer, v admin.FileVersion) {
 		fmt.Fprintf(t, "%s\t%s\t%s\n", formatSize(v.Size), terminal.FormatTime(v.Time), terminal.Printable(v.Path))
 	})
 }

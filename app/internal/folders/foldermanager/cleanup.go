@@ -32,14 +32,14 @@ func (m *Manager) SetWeeklyPeriod(dir string, keep *time.Duration) error {
 // PlanCleanup implements [admin.Folders].
 func (m *Manager) PlanCleanup(ctx context.Context, dir string, p admin.CleanupPolicy) (result admin.CleanupPlan, err error) {
 	err = m.withCleanup(ctx, dir, func(_ *folder, c *foldersync.Cleanup) error {
-		plan, err := c.Plan(ctx, foldersync.Policy(p))
+		plan, err := c.Plan(ctx, p)
 		if err != nil {
 			return err
 		}
 
 		byAge := plan
 		if len(p.Purge) > 0 || p.Unfinished || p.Marked {
-			byAge, err = c.Plan(ctx, foldersync.Policy{Keep: p.Keep})
+			byAge, err = c.Plan(ctx, admin.CleanupPolicy{Keep: p.Keep})
 			if err != nil {
 				return err
 			}
@@ -50,7 +50,7 @@ func (m *Manager) PlanCleanup(ctx context.Context, dir string, p admin.CleanupPo
 			return m.runCleanup(ctx, dir, plan, progress)
 		}
 
-		result.Deleted, err = convertVersions(c.Deleted())
+		result.Deleted, err = c.Deleted()
 		return err
 	})
 	return result, err

@@ -23,23 +23,23 @@ const recheckTimeout = 5 * time.Second
 
 // Files implements [admin.Folders].
 func (m *Manager) Files(dir string) ([]admin.FileVersion, error) {
-	return convertVersions(foldersync.Files(m.data, dir))
+	return foldersync.Files(m.data, dir)
 }
 
 // History implements [admin.Folders].
 func (m *Manager) History(dir, path string) ([]admin.FileVersion, error) {
 	versions, err := foldersync.History(m.data, dir, path)
-	hasExpired := slices.ContainsFunc(versions, func(v foldersync.Version) bool { return v.Expired })
+	hasExpired := slices.ContainsFunc(versions, func(v admin.FileVersion) bool { return v.Expired })
 	if hasExpired && m.recheck(dir, path, versions) != nil {
 		for i := range versions {
 			versions[i].Expired = false // unknown, so the window offers a restore, which says what is wrong
 		}
 	}
-	return convertVersions(versions, err)
+	return versions, err
 }
 
 // recheck asks the relay about the expired versions.
-func (m *Manager) recheck(dir, path string, versions []foldersync.Version) error {
+func (m *Manager) recheck(dir, path string, versions []admin.FileVersion) error {
 	ctx, cancel := context.WithTimeout(m.ctx, recheckTimeout)
 	defer cancel()
 
@@ -160,12 +160,4 @@ func (m *Manager) unlock(ctx context.Context, dir string) (*folder, foldersync.O
 
 func unsigned(progress func(done, total uint64)) func(done, total int64) {
 	return func(done, total int64) { progress(uint64(done), uint64(total)) }
-}
-
-func convertVersions(versions []foldersync.Version, err error) ([]admin.FileVersion, error) {
-	list := make([]admin.FileVersion, len(versions))
-	for i, v := range versions {
-		list[i] = admin.FileVersion(v)
-	}
-	return list, err
 }

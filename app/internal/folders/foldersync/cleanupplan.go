@@ -10,22 +10,6 @@ import (
 	"hearth/relay/admin"
 )
 
-// Policy selects the versions that a clean-up removes. Only GiveUp affects a current one.
-type Policy struct {
-	Keep  *time.Duration // versions that were replaced longer ago expire; nil keeps all
-	Purge []string       // deleted files or directories, relative to the folder and with slashes
-
-	// Unfinished removes the content of unfinished uploads at once. One that is still running repeats it.
-	Unfinished bool
-
-	// Marked also removes the versions that were purged or retired without a confirmation on
-	// this computer. Any writer with the folder's key can log that.
-	Marked bool
-
-	// GiveUp gives up the versions whose content the relay has lost, and deletes such current files.
-	GiveUp bool
-}
-
 // Plan is a clean-up that is ready to be shown and confirmed. Only [Cleanup.Plan] makes one, and
 // [Cleanup.Run] removes nothing that it does not describe.
 type Plan struct {
@@ -34,7 +18,7 @@ type Plan struct {
 }
 
 // Plan decides what p removes from the folder as it is now. It changes nothing.
-func (c *Cleanup) Plan(ctx context.Context, p Policy) (Plan, error) {
+func (c *Cleanup) Plan(ctx context.Context, p admin.CleanupPolicy) (Plan, error) {
 	d := &decision{policy: p, spare: sparePeriod, chunks: make(map[int64]chunkState)}
 	if p.Unfinished {
 		d.spare = math.MinInt64
@@ -107,7 +91,7 @@ type choice struct {
 	expired  []record
 	purged   []record
 	repeated []record          // purged by an earlier clean-up on this computer
-	marked   []record          // see Policy.Marked
+	marked   []record          // see admin.CleanupPolicy.Marked
 	deleted  [][]loggedVersion // the histories of the deleted paths
 }
 

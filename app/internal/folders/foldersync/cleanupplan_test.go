@@ -7,11 +7,12 @@ import (
 	"testing"
 
 	"hearth/internal/testutil/needtest"
+	"hearth/relay/admin"
 	"hearth/relay/client"
 )
 
 // plan plans a clean-up, and closes it, as the window does.
-func (w *world) plan(c *computer, p Policy) Plan {
+func (w *world) plan(c *computer, p admin.CleanupPolicy) Plan {
 	c.t.Helper()
 	cleanup := w.openCleanup(c)
 	defer func() { check(c.t, cleanup.Close()) }()
@@ -80,7 +81,7 @@ func TestRunKeepsToThePlan(t *testing.T) {
 	a.apply(files{"f": "second", "d": gone})
 	syncAll(a, b)
 
-	plan := w.plan(a, Policy{Keep: keepNothing.Keep, Purge: []string{"d"}})
+	plan := w.plan(a, admin.CleanupPolicy{Keep: keepNothing.Keep, Purge: []string{"d"}})
 	if plan.Expired != 1 || plan.Purged != 2 || !slices.Equal(plan.Emptied, []string{"d/back", "d/old"}) {
 		t.Fatalf("plan = %+v", plan)
 	}
@@ -119,7 +120,7 @@ func TestPurgeSparesTheHistoryOfExistingFiles(t *testing.T) {
 			syncAll(a)
 		}
 
-		plan, _ := w.runCleanup(a, Policy{Purge: []string{"copy"}})
+		plan, _ := w.runCleanup(a, admin.CleanupPolicy{Purge: []string{"copy"}})
 		if !slices.Equal(plan.Paths, []string{"copy"}) || !slices.Equal(plan.Shared, []string{name}) {
 			t.Errorf("plan = %+v", plan)
 		}
@@ -131,11 +132,11 @@ func TestOthersRemovalsNeedConfirmation(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct {
 		purges, retire bool
-		confirm        Policy
+		confirm        admin.CleanupPolicy
 	}{
-		"purge, confirmed by answer":      {purges: true, confirm: Policy{Marked: true}},
-		"retirement, confirmed by answer": {retire: true, confirm: Policy{Marked: true}},
-		"both, confirmed by path":         {purges: true, retire: true, confirm: Policy{Purge: []string{"photo"}}},
+		"purge, confirmed by answer":      {purges: true, confirm: admin.CleanupPolicy{Marked: true}},
+		"retirement, confirmed by answer": {retire: true, confirm: admin.CleanupPolicy{Marked: true}},
+		"both, confirmed by path":         {purges: true, retire: true, confirm: admin.CleanupPolicy{Purge: []string{"photo"}}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -155,7 +156,7 @@ func TestOthersRemovalsNeedConfirmation(t *testing.T) {
 			if plan, freed := w.runCleanup(a, test.confirm); !plan.Removes() || freed != plan.Frees || w.blobBytes() != 0 {
 				t.Errorf("%+v freed %d bytes", plan, freed)
 			}
-			if plan := w.plan(a, Policy{}); len(plan.Marked) > 0 || plan.Removes() {
+			if plan := w.plan(a, admin.CleanupPolicy{}); len(plan.Marked) > 0 || plan.Removes() {
 				t.Errorf("the next plan is %+v", plan)
 			}
 		})
@@ -169,17 +170,17 @@ func TestOnlyItsComputerRepeatsAPurge(t *testing.T) {
 	a.apply(files{"secret": gone})
 	syncAll(a, b)
 	backup := w.backUp()
-	w.runCleanup(a, Policy{Purge: []string{"secret"}})
+	w.runCleanup(a, admin.CleanupPolicy{Purge: []string{"secret"}})
 	syncAll(a, b)
 
 	w.restore(backup)
 	syncAll(a, b)
-	if plan, _ := w.runCleanup(b, Policy{}); len(plan.Marked) != 1 {
+	if plan, _ := w.runCleanup(b, admin.CleanupPolicy{}); len(plan.Marked) != 1 {
 		t.Errorf("b plans %+v", plan)
 	}
 	b.wantStored("secret")
 
-	if plan, _ := w.runCleanup(a, Policy{}); !slices.Equal(plan.Paths, []string{"secret"}) || len(plan.Marked) > 0 {
+	if plan, _ := w.runCleanup(a, admin.CleanupPolicy{}); !slices.Equal(plan.Paths, []string{"secret"}) || len(plan.Marked) > 0 {
 		t.Errorf("a plans %+v", plan)
 	}
 	a.wantStored()
@@ -192,7 +193,7 @@ func TestOnlyItsComputerRepeatsAPurge(t *testing.T) {
 		syncAll(a)
 	}
 	b.forgePurge("secret", true, false)
-	w.runCleanup(a, Policy{})
+	w.runCleanup(a, admin.CleanupPolicy{})
 	a.wantStored("secret")
 }
 
@@ -203,7 +204,7 @@ func TestPurgeReachesARetiredBlob(t *testing.T) {
 	syncAll(a)
 	b.forgePurge("other", false, true)
 
-	w.runCleanup(a, Policy{Purge: []string{"secret"}})
+	w.runCleanup(a, admin.CleanupPolicy{Purge: []string{"secret"}})
 	a.wantStored("other")
 	if size := w.blobBytes(); size >= 1000 {
 		t.Errorf("the blobs have %d bytes", size)
@@ -216,7 +217,7 @@ func TestCleanupEndsTheMassChangeThatItHasShown(t *testing.T) {
 	a.apply(files{"photos": gone})
 	syncAll(a)
 
-	plan, _ := w.runCleanup(a, Policy{Purge: []string{"photos/0", "photos/1"}})
+	plan, _ := w.runCleanup(a, admin.CleanupPolicy{Purge: []string{"photos/0", "photos/1"}})
 	if len(plan.MassChanges) != 1 || plan.MassChanges[0].Removed != 2 || len(a.mustSync().MassChanges) != 1 {
 		t.Fatalf("%+v left %v", plan, a.status.MassChanges)
 	}

@@ -25,7 +25,7 @@ const (
 // decision is the steps of a plan. A run can only take steps away.
 type decision struct {
 	admin.CleanupEffect
-	policy   Policy
+	policy   admin.CleanupPolicy
 	cursor   client.Cursor // the end of the log that the plan describes
 	now      time.Time     // by the relay's clock
 	spare    time.Duration // see sparePeriod

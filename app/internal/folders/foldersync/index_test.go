@@ -11,6 +11,8 @@ import (
 
 	"zombiezen.com/go/sqlite"
 	"zombiezen.com/go/sqlite/sqlitex"
+
+	"hearth/relay/admin"
 )
 
 // downgrade rebuilds a closed folder's index with the scripts of an earlier version.
@@ -38,7 +40,7 @@ func TestIndexWithoutConfirmationsOpens(t *testing.T) {
 	backup := w.backUp()
 	a.apply(files{"secret": gone})
 	syncAll(a)
-	w.runCleanup(a, Policy{Purge: []string{"secret"}})
+	w.runCleanup(a, admin.CleanupPolicy{Purge: []string{"secret"}})
 	syncAll(a)
 	a.close()
 
@@ -55,7 +57,7 @@ func TestIndexWithoutConfirmationsOpens(t *testing.T) {
 	a.apply(files{"copy": gone})
 	w.restore(backup)
 	syncAll(a)
-	if plan, _ := w.runCleanup(a, Policy{}); len(plan.Marked) != 1 || !a.stored()["0"] || !a.stored()["1"] {
+	if plan, _ := w.runCleanup(a, admin.CleanupPolicy{}); len(plan.Marked) != 1 || !a.stored()["0"] || !a.stored()["1"] {
 		t.Errorf("%+v left %v", plan, a.stored())
 	}
 }

@@ -136,7 +136,7 @@ func TestIndexIsCopiedOnlyIfBehind(t *testing.T) {
 	c, err := OpenCleanup(t.Context(), a.o, w)
 	check(t, err)
 	defer c.Close()
-	_, err = c.Plan(t.Context(), Policy{Keep: new(time.Duration)})
+	_, err = c.Plan(t.Context(), admin.CleanupPolicy{Keep: new(time.Duration)})
 	check(t, err)
 
 	r, err := openRewind(t.Context(), a.o, admin.Rewind{Path: "f", Version: 1})

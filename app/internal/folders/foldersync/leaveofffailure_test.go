@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"hearth/internal/testutil/needtest"
+	"hearth/relay/admin"
 )
 
 func TestCanceledLeaveOffKeepsSyncing(t *testing.T) {
@@ -116,7 +117,7 @@ func TestLeaveOffRepairsWhatItCannotReadBack(t *testing.T) {
 		a.leaveOff(nil, "V")
 		a.wantContent(files{"doc": "second"})
 
-		w.runCleanup(a, Policy{})
+		w.runCleanup(a, admin.CleanupPolicy{})
 		joined := w.computer("c")
 		syncAll(joined)
 		wantFiles(want, joined)

@@ -236,7 +236,7 @@ func (m *model) cleanUp() {
 	cleanup := m.openCleanup(c)
 	defer cleanup.Close()
 
-	var policy Policy
+	var policy admin.CleanupPolicy
 	switch m.random.IntN(4) {
 	case 0:
 		policy.Keep = new(time.Duration)
@@ -490,7 +490,7 @@ func (m *model) converge() {
 
 	if m.faults.cleanups {
 		cleanup := m.openCleanup(a)
-		_, err := cleanup.Run(m.t.Context(), cleanup.mustPlan(m.t, Policy{Marked: true}), nil) // completes the purges
+		_, err := cleanup.Run(m.t.Context(), cleanup.mustPlan(m.t, admin.CleanupPolicy{Marked: true}), nil) // completes the purges
 		m.checkCleanup(err)
 		check(m.t, cleanup.Close())
 		m.noteRemoved(a.newReplica())

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"hearth/internal/testutil/needtest"
+	"hearth/relay/admin"
 )
 
 // moveSlowly moves c's folder to a new directory, and the marker after the first paths. Until then,
@@ -173,7 +174,7 @@ func TestCopyUndoesNoPurge(t *testing.T) {
 	syncAll(b, a)
 
 	cleanup := w.openCleanup(a)
-	_, err := cleanup.Run(t.Context(), cleanup.mustPlan(t, Policy{Purge: []string{"secret"}}), nil)
+	_, err := cleanup.Run(t.Context(), cleanup.mustPlan(t, admin.CleanupPolicy{Purge: []string{"secret"}}), nil)
 	check(t, err)
 	check(t, cleanup.Close())
 

@@ -31,14 +31,14 @@ func TestPurgeWaitsForProtectedBlobs(t *testing.T) {
 	check(t, err)
 	w.start(w.dir)
 
-	plan := w.plan(a, Policy{Purge: []string{"photos/1"}})
+	plan := w.plan(a, admin.CleanupPolicy{Purge: []string{"photos/1"}})
 	wantError(t, w.runPlan(a, plan), errPurgeProtected)
 	if plan.Frees != 0 || plan.Protected/1000 != 100 || len(plan.Emptied) > 0 || w.blobBytes()/1000 != 200 {
 		t.Errorf("%+v left %d bytes", plan, w.blobBytes())
 	}
 
 	check(t, os.RemoveAll(restored.Aside))
-	w.runCleanup(a, Policy{})
+	w.runCleanup(a, admin.CleanupPolicy{})
 	if size := w.blobBytes(); size/1000 != 100 {
 		t.Errorf("the blobs have %d bytes", size)
 	}

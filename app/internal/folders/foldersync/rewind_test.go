@@ -172,7 +172,7 @@ func TestRewindLeavesExpiredFiles(t *testing.T) {
 	w, a, b := pair(t, files{"expired": randomText(100_000), "secret": "purged"})
 	a.apply(files{"expired": "1", "secret": gone, "f": "0"})
 	syncAll(a)
-	w.runCleanup(a, Policy{Keep: new(time.Duration), Purge: []string{"secret"}})
+	w.runCleanup(a, admin.CleanupPolicy{Keep: new(time.Duration), Purge: []string{"secret"}})
 
 	plan := b.rewind(admin.Rewind{Path: ".", Before: 2})
 	if diff := cmp.Diff([]string{"expired", "secret"}, plan.Expired); diff != "" {
@@ -260,7 +260,7 @@ func TestRewindKeepsNewNameOfExpiredFile(t *testing.T) {
 	syncAll(a)
 	a.apply(files{"final": "edited"})
 	syncAll(a)
-	w.runCleanup(a, Policy{Keep: new(time.Duration)})
+	w.runCleanup(a, admin.CleanupPolicy{Keep: new(time.Duration)})
 	plan := a.rewind(admin.Rewind{Path: ".", Before: 2})
 	if len(a.files()) == 0 {
 		t.Errorf("neither name is left: %s; expired %v", describe(plan.Edits), plan.Expired)

@@ -3,6 +3,8 @@ package foldersync
 import (
 	"cmp"
 	"time"
+
+	"hearth/relay/admin"
 )
 
 // step is a version in a timeline.
@@ -64,8 +66,8 @@ func (s *step) last(earlier func(*step) bool, followRenames bool) *step {
 	return found
 }
 
-func (s *step) version(number int, current bool) Version {
-	return Version{
+func (s *step) version(number int, current bool) admin.FileVersion {
+	return admin.FileVersion{
 		Path: s.Path, Number: number, Time: time.Unix(s.Synced, 0), Computer: s.Computer,
 		Size: s.size(), Deleted: s.Kind != kindFile, Current: current,
 	}

@@ -127,7 +127,7 @@ func TestRewindPassesDirectoryThatCannotBeDeleted(t *testing.T) {
 	syncAll(a, b)
 	a.apply(files{"d/secret": gone})
 	syncAll(a)
-	w.runCleanup(a, Policy{Purge: []string{"d/secret"}})
+	w.runCleanup(a, admin.CleanupPolicy{Purge: []string{"d/secret"}})
 	b.mustSync() // it keeps its copy
 
 	b.rewind(admin.Rewind{Path: ".", Before: 2})
