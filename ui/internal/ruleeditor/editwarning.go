@@ -1,29 +1,31 @@
 package ruleeditor
 
 import (
+	"reflect"
 	"slices"
 
-	"github.com/go-json-experiment/json"
+	"hearth/relay/automation/rules"
 )
 
 // editWarning warns if an edit keeps active states from firing their end, which can leave a
 // device switched on. If the rule has active states, it also warns of a changed action. It returns ""
-// for other edits, and for text that is not JSON.
+// for other edits, and for text that is not a valid rule in JSON.
 func editWarning(saved, edited string, active bool) string {
 	const advice = " If the rule has switched a device on, switch it off yourself."
 
-	var old, next ruleJSON
-	if json.Unmarshal([]byte(saved), &old) != nil || json.Unmarshal([]byte(edited), &next) != nil {
+	old, savedErr := rules.Parse([]byte(saved))
+	next, editedErr := rules.Parse([]byte(edited))
+	if savedErr != nil || editedErr != nil {
 		return ""
 	}
 	sameScope := slices.Equal(slices.Sorted(slices.Values(old.Scope.Fields)), slices.Sorted(slices.Values(next.Scope.Fields)))
-	sameAction := old.Then.Action == next.Then.Action && equalJSON(old.Then.Params, next.Then.Params)
+	sameAction := old.Then.Name == next.Then.Name && reflect.DeepEqual(old.Then.Params, next.Then.Params)
 	losesStream := slices.ContainsFunc(old.Streams, func(name string) bool { return !slices.Contains(next.Streams, name) })
 
 	switch {
-	case !old.When.Pattern.firesEnds():
+	case !old.FiresEnds():
 		return ""
-	case !next.When.Pattern.firesEnds() || !sameScope:
+	case !next.FiresEnds() || !sameScope:
 		return "After this change, a condition that holds now fires no end." + advice
 	case losesStream:
 		return "A condition that holds in a removed stream fires no end." + advice
@@ -32,5 +34,3 @@ func editWarning(saved, edited string, active bool) string {
 	}
 	return ""
 }
-
-func (p patternJSON) firesEnds() bool { return p.Fire == fireEnd || p.Fire == fireBoth }
