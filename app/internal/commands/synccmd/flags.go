@@ -45,6 +45,7 @@ type session struct {
 	printer        *printer
 	unattended     bool // nothing is asked
 	moving         bool // no weekly clean-up starts during a move
+	saved          bool // see saveIfChanged
 
 	leaveOff, bringBack []string // the directories from the flags, until they are applied
 	unfreed             uint64   // the files that --leave-off has failed to delete

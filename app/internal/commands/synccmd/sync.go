@@ -150,7 +150,7 @@ func (c *Sync) sync(ctx context.Context, data string, p *printer) error {
 	}
 }
 
-func (c *Sync) openAndSync(ctx context.Context, data string, p *printer) (err error) {
+func (c *Sync) openAndSync(ctx context.Context, data string, p *printer) error {
 	s, known, err := c.prepare(data)
 	if err != nil {
 		return err
@@ -168,48 +168,58 @@ func (c *Sync) openAndSync(ctx context.Context, data string, p *printer) (err er
 		s.nameRelay(out)
 	}
 
-	weekly := localrelay.Weekly{RelayData: localrelay.RelayFolder(data), OnResult: s.printer.printWeekly}
-	defer weekly.Wait()
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-
-	var folder *foldersync.Folder
-	saved := false
-	save := func() {
-		if key := folder.Key(); !saved || !bytes.Equal(key, s.Key) {
-			saved = true
-			if err := s.save(ctx, key); err != nil {
-				terminal.PrintError(p.errs, err)
-			}
-		}
-	}
-	dir := foldersync.Resolve(s.Dir)
-	s.OnStatus = func(status foldersync.Status) {
-		// Waiting for the relay's answer keeps a mistyped URL from being saved.
-		if status.Phase != foldersync.Retrying {
-			save()
-		}
-		if c.All && !c.Once {
-			foldermanager.ExpectSync(s.state)
-		}
-		recordStatus(data, s.state, dir, status)
-		s.printer.printStatus(status)
-		if !s.moving && len(s.leaveOff) == 0 {
-			weekly.Start(ctx, s.Options, status)
-		}
-	}
 	s.OnCopy = s.printer.printCopy
 	s.OnMoveRepeated = s.reportRepeatedMove
 
-	if folder, err = c.open(ctx, s, known, out); err != nil {
-		return err
+	dir := foldersync.Resolve(s.Dir)
+	weekly := &localrelay.Weekly{RelayData: localrelay.RelayFolder(data), OnResult: s.printer.printWeekly}
+	runner := foldermanager.Runner{
+		Options: &s.Options,
+		Weekly:  weekly,
+		Open:    func(ctx context.Context) (*foldersync.Folder, error) { return c.open(ctx, s, known, out) },
+		Sync: func(ctx context.Context, folder *foldersync.Folder) error {
+			return c.syncAndClose(ctx, s, folder, known, weekly)
+		},
+		SaveKey: func(ctx context.Context, folder *foldersync.Folder, status foldersync.Status) {
+			// Waiting for the relay's answer keeps a mistyped URL from being saved.
+			if status.Phase != foldersync.Retrying {
+				s.saveIfChanged(ctx, folder.Key())
+			}
+		},
+		Report: func(status foldersync.Status) {
+			if c.All && !c.Once {
+				foldermanager.ExpectSync(s.state)
+			}
+			recordStatus(data, s.state, dir, status)
+			s.printer.printStatus(status)
+		},
+		Busy: func() bool { return s.moving || len(s.leaveOff) > 0 },
 	}
+	return runner.Run(ctx)
+}
+
+// saveIfChanged saves the key and the relay on its first call, and then whenever the key changes.
+func (s *session) saveIfChanged(ctx context.Context, key []byte) {
+	if s.saved && bytes.Equal(key, s.Key) {
+		return
+	}
+
+	s.saved = true
+	if err := s.save(ctx, key); err != nil {
+		terminal.PrintError(s.printer.errs, err)
+	}
+}
+
+// syncAndClose syncs the open folder, and follows its moves to other streams.
+func (c *Sync) syncAndClose(ctx context.Context, s *session, folder *foldersync.Folder, known bool, weekly *localrelay.Weekly) (err error) {
 	defer func() {
 		closeErr := folder.Close()
 		err = cmp.Or(err, closeErr)
 	}()
+
+	out := s.printer.out
 	if !known {
-		save() // or, after an interrupted first pass, the next run would use the default relay
+		s.saveIfChanged(ctx, folder.Key()) // or, after an interrupted first pass, the next run would use the default relay
 	}
 	if !known && s.recoveryFile != nil {
 		s.coverLaterFolders(ctx, out)
@@ -225,7 +235,7 @@ func (c *Sync) openAndSync(ctx context.Context, data string, p *printer) (err er
 	}
 
 	for {
-		err := c.run(ctx, s, folder, &weekly)
+		err := c.run(ctx, s, folder, weekly)
 		moved, ok := errors.AsType[*foldersync.MovedError](err)
 		if !ok {
 			return err

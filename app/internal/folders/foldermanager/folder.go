@@ -155,29 +155,33 @@ func (f *folder) sync(ctx context.Context, r request) error {
 	}
 	o.UploadPurged = r.uploadPurged
 
-	weekly := localrelay.Weekly{RelayData: o.Data, OnResult: f.reportWeekly}
-	defer weekly.Wait()
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-
-	var open *foldersync.Folder
-	o.OnStatus = func(s foldersync.Status) {
-		if err := f.saveKey(ctx, open.Key()); err != nil {
-			slog.Warn("cannot save a folder's key; the next start needs the passphrase", "folder", o.Dir, "error", err)
-		}
-		f.report(s)
-		o.Key = open.Key()
-		weekly.Start(ctx, o, s)
+	runner := Runner{
+		Options: &o,
+		Weekly:  &localrelay.Weekly{RelayData: o.Data, OnResult: f.reportWeekly},
+		Open:    func(ctx context.Context) (*foldersync.Folder, error) { return f.open(ctx, o) },
+		Sync:    f.syncAndClose,
+		SaveKey: func(ctx context.Context, open *foldersync.Folder, _ foldersync.Status) {
+			o.Key = open.Key()
+			if err := f.saveKey(ctx, o.Key); err != nil {
+				slog.Warn("cannot save a folder's key; the next start needs the passphrase", "folder", o.Dir, "error", err)
+			}
+		},
+		Report: f.report,
 	}
-	if open, err = foldersync.Open(ctx, o); err != nil {
-		if errors.Is(err, client.ErrWrongPassphrase) {
-			f.key.Store(nil) // a corrupt key would also block the right passphrase
-		}
-		return err
-	}
+	return runner.Run(ctx)
+}
 
+func (f *folder) open(ctx context.Context, o foldersync.Options) (*foldersync.Folder, error) {
+	open, err := foldersync.Open(ctx, o)
+	if errors.Is(err, client.ErrWrongPassphrase) {
+		f.key.Store(nil) // a corrupt key would also block the right passphrase
+	}
+	return open, err
+}
+
+func (f *folder) syncAndClose(ctx context.Context, open *foldersync.Folder) error {
 	if err := clearExpected(f.state); err != nil { // quitting the window is no problem
-		slog.Warn("cannot record that the window syncs a folder", "folder", o.Dir, "error", err)
+		slog.Warn("cannot record that the window syncs a folder", "folder", f.options.Dir, "error", err)
 	}
 	return errors.Join(open.Run(ctx), open.Close())
 }
