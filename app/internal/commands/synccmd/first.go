@@ -9,10 +9,10 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"strings"
 
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/wording"
 	"hearth/relay/client"
 )
 
@@ -135,9 +135,5 @@ func formatFiles(bytes int64, files int) string {
 // formatNames lists untrusted names.
 func formatNames(names []string) string {
 	const limit = 30 // a few lines
-	text := terminal.Printable(strings.Join(names[:min(len(names), limit)], ", "))
-	if len(names) > limit {
-		text += fmt.Sprintf(" and %d more", len(names)-limit)
-	}
-	return text
+	return terminal.Printable(wording.List(names, limit))
 }
