@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"strings"
 	"time"
+
+	"hearth/internal/base/wording"
 )
 
 // ErasedStream is a name that stays blocked until the owner releases it.
@@ -63,11 +65,8 @@ func (e Erasure) Consequences(formatSize func(uint64) string) []string {
 	}
 
 	add := func(label string, names []string) {
-		if len(names) > maxNames {
-			names = append(names[:maxNames:maxNames], fmt.Sprintf("and %d more", len(names)-maxNames))
-		}
 		if len(names) > 0 {
-			lines = append(lines, label+": "+strings.Join(names, ", ")+".")
+			lines = append(lines, label+": "+wording.List(names, maxNames)+".")
 		}
 	}
 	add("Rules that lose the stream", e.Rules)

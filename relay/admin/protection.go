@@ -2,11 +2,10 @@ package admin
 
 import (
 	"context"
-	"fmt"
 	"slices"
-	"strings"
 	"time"
 
+	"hearth/internal/base/wording"
 	"hearth/relay/protocol"
 )
 
@@ -142,16 +141,7 @@ type UncoveredFolder struct {
 // ListFolders quotes the names of the first folders, and counts the rest.
 func ListFolders(folders []UncoveredFolder) string {
 	const maxNames = 5
-	var names []string
-	for _, f := range folders[:min(len(folders), maxNames)] {
-		names = append(names, "“"+f.Folder+"”")
-	}
-
-	list := strings.Join(names, ", ")
-	if more := len(folders) - maxNames; more > 0 {
-		list += fmt.Sprintf(" and %d more", more)
-	}
-	return list
+	return wording.ListFunc(folders, maxNames, func(f UncoveredFolder) string { return "“" + f.Folder + "”" })
 }
 
 // UncoveredSummary names the first uncovered folders in a sentence, or returns "" if there are none.

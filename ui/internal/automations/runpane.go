@@ -258,17 +258,9 @@ func positions(list []uint64) string {
 	if len(list) == 0 {
 		return "no event"
 	}
-	var parts []string
-	for _, p := range list[:min(len(list), maxMatchedEvents)] {
-		parts = append(parts, "#"+format.Number(p))
-	}
 	noun := "events "
 	if len(list) == 1 {
 		noun = "event "
 	}
-	text := noun + strings.Join(parts, ", ")
-	if more := len(list) - len(parts); more > 0 {
-		text += " and " + format.Number(more) + " more"
-	}
-	return text
+	return noun + wording.ListFunc(list, maxMatchedEvents, func(p uint64) string { return "#" + format.Number(p) })
 }

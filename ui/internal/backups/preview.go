@@ -225,14 +225,4 @@ func ruleConsequences(s admin.RestoreSummary) string {
 func nameList(names []string) string { return quoteNames(names, 4) }
 
 // quoteNames quotes up to limit names, and counts the rest.
-func quoteNames(names []string, limit int) string {
-	var quoted []string
-	for _, name := range names[:min(len(names), limit)] {
-		quoted = append(quoted, quote(name))
-	}
-	list := strings.Join(quoted, ", ")
-	if more := len(names) - len(quoted); more > 0 {
-		list += " and " + format.Number(more) + " more"
-	}
-	return list
-}
+func quoteNames(names []string, limit int) string { return wording.ListFunc(names, limit, quote) }

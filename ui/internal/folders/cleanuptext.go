@@ -1,9 +1,9 @@
 package folders
 
 import (
-	"strings"
 	"time"
 
+	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 )
@@ -111,12 +111,7 @@ func describeStreams(streams []string) string {
 func listPaths(paths []string) string { return listSome(paths, firstRows) }
 
 func listSome(paths []string, limit int) string {
-	var names []string
-	for _, path := range paths[:min(len(paths), limit)] {
-		names = append(names, "“"+format.ShortenMiddle(printable(path), format.MaxTitleLen)+"”")
-	}
-	if len(paths) > limit {
-		names = append(names, "and "+format.Number(len(paths)-limit)+" more")
-	}
-	return strings.Join(names, ", ")
+	return wording.ListFunc(paths, limit, func(path string) string {
+		return "“" + format.ShortenMiddle(printable(path), format.MaxTitleLen) + "”"
+	})
 }

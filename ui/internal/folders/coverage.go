@@ -3,7 +3,6 @@ package folders
 import (
 	"context"
 	"slices"
-	"strings"
 	"time"
 
 	"fyne.io/fyne/v2"
@@ -12,7 +11,6 @@ import (
 	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/ui/internal/backups"
-	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
@@ -126,16 +124,7 @@ func (n *coverageNotice) show(list []uncoveredFolder) {
 }
 
 func (n *coverageNotice) names() string {
-	var names []string
-	for _, f := range n.uncovered[:min(len(n.uncovered), firstRows)] {
-		names = append(names, quotedName(admin.Folder{Dir: f.Dir}))
-	}
-
-	list := strings.Join(names, ", ")
-	if more := len(n.uncovered) - len(names); more > 0 {
-		list += " and " + format.Number(more) + " more"
-	}
-	return list
+	return wording.ListFunc(n.uncovered, firstRows, func(f uncoveredFolder) string { return quotedName(admin.Folder{Dir: f.Dir}) })
 }
 
 func (n *coverageNotice) choose() {

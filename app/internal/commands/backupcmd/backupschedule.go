@@ -8,6 +8,7 @@ import (
 
 	"hearth/app/internal/config"
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/wording"
 	"hearth/internal/retention"
 	"hearth/relay/admin"
 )
@@ -44,11 +45,8 @@ func printUncounted(t io.Writer, backups []admin.Backup) {
 	}
 
 	row := func(label string, names []string, meaning string) {
-		switch {
-		case len(names) == 1:
-			fmt.Fprintf(t, "%s\t%s; %s\n", label, terminal.Printable(names[0]), meaning)
-		case len(names) > 1:
-			fmt.Fprintf(t, "%s\t%s and %d more; %s\n", label, terminal.Printable(names[0]), len(names)-1, meaning)
+		if len(names) > 0 {
+			fmt.Fprintf(t, "%s\t%s; %s\n", label, wording.ListFunc(names, 1, terminal.Printable), meaning)
 		}
 	}
 	row("damaged", damaged, "a damaged backup does not count toward the plan")
