@@ -13,9 +13,10 @@ import (
 	"sync"
 	"time"
 
+	"github.com/dustin/go-humanize/english"
+
 	"hearth/app/internal/config"
 	"hearth/app/internal/mdns"
-	"hearth/app/internal/terminal"
 	"hearth/discovery"
 	"hearth/internal/base/wording"
 	"hearth/internal/connect/certs"
@@ -112,7 +113,7 @@ func multicastChecks(results []discovery.MulticastCheck, probeErr error) (checks
 	case others > 0:
 		checks = append(checks, admin.Check{
 			Title: "Other devices respond", Outcome: admin.OutcomeGood,
-			Detail: "Received responses from " + terminal.Plural(uint64(others), "address", "addresses") + ".",
+			Detail: "Received responses from " + english.Plural(others, "address", "addresses") + ".",
 		})
 	default:
 		checks = append(checks, admin.Check{

@@ -8,8 +8,6 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"github.com/dustin/go-humanize"
-
 	jsonv2 "github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 	jsonv1 "github.com/go-json-experiment/json/v1"
@@ -49,23 +47,12 @@ func Printable(text string) string { return escape.TerminalLine(text) }
 // PrintWarning prints untrusted text as a warning.
 func PrintWarning(w io.Writer, text string) { fmt.Fprintln(w, "warning:", Printable(text)) }
 
-// FormatSize formats a byte count in SI units.
-func FormatSize(bytes uint64) string { return humanize.Bytes(bytes) }
-
 // FormatTime formats t in local time, or returns "-" for the zero time.
 func FormatTime(t time.Time) string {
 	if t.IsZero() {
 		return "-"
 	}
 	return t.Local().Format(time.DateTime)
-}
-
-// Plural formats n with the singular or plural noun.
-func Plural(n uint64, one, many string) string {
-	if n == 1 {
-		return "1 " + one
-	}
-	return fmt.Sprintf("%d %s", n, many)
 }
 
 // jsonOptions encode like package json, but indent, and write a nil slice as [].

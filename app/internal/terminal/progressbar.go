@@ -6,6 +6,8 @@ import (
 	"os"
 	"sync"
 	"time"
+
+	"github.com/dustin/go-humanize"
 )
 
 // redrawInterval is the minimum time between progress updates.
@@ -48,7 +50,7 @@ func (b *ProgressBar) draw(done, total uint64, inBytes bool) {
 
 	line := fmt.Sprintf("\r%3.0f %%  ", percent)
 	if inBytes {
-		line += FormatSize(done) + " of " + FormatSize(total) + "  "
+		line += humanize.Bytes(done) + " of " + humanize.Bytes(total) + "  "
 	}
 	fmt.Fprint(b.out, line)
 }

@@ -9,6 +9,7 @@ import (
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
+	"github.com/dustin/go-humanize"
 
 	"hearth/internal/base/wording"
 	"hearth/relay/admin"
@@ -186,7 +187,7 @@ func (d *getFilesDialog) selection(name string) admin.BackupSelection {
 }
 
 func itemRow(name string, size int64, details string) widgets.RowState {
-	return widgets.RowState{Cells: []string{oneLine(name), format.ByteSize(uint64(size)), details}}
+	return widgets.RowState{Cells: []string{oneLine(name), humanize.Bytes(uint64(size)), details}}
 }
 
 // showItems shows one level of the backup. The first row stands for all others, and is followed
@@ -269,7 +270,7 @@ func (d *getFilesDialog) showExtraction(e admin.Extraction, dir string) {
 		verdict.SetColored("Some files are not saved.", theme.ColorNameError)
 	}
 
-	summary := "Saved " + format.Plural(sum.Written, "file", "files") + " (" + format.ByteSize(uint64(sum.Bytes)) + ") in " + dir + "."
+	summary := "Saved " + format.Plural(sum.Written, "file", "files") + " (" + humanize.Bytes(uint64(sum.Bytes)) + ") in " + dir + "."
 	if sum.Present > 0 {
 		summary += " " + format.Plural(sum.Present, "file was", "files were") + " already there."
 	}

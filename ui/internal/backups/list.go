@@ -9,6 +9,7 @@ import (
 	"fyne.io/fyne/v2/container"
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
+	"github.com/dustin/go-humanize"
 
 	"hearth/internal/base/wording"
 	"hearth/internal/retention"
@@ -177,7 +178,7 @@ func (l *backupList) Row(i int) widgets.RowState {
 		note += " · kept longer (" + b.Reason + ")"
 	}
 
-	row := widgets.RowState{Cells: []string{format.DateTime(b.Made), b.destination(), format.ByteSize(size), note}}
+	row := widgets.RowState{Cells: []string{format.DateTime(b.Made), b.destination(), humanize.Bytes(size), note}}
 	if len(b.warnings) > 0 {
 		row.Cells[3] = strings.Join(b.warnings, " · ")
 		row.Colors = []fyne.ThemeColorName{3: theme.ColorNameWarning}

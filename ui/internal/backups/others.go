@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"fyne.io/fyne/v2"
+	"github.com/dustin/go-humanize"
 
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
@@ -52,7 +53,7 @@ func (c *othersCard) confirmDeletion() {
 	}
 
 	newest := c.backups[0]
-	text := "The newest is from " + format.DateTime(newest.Made) + ", with " + format.ByteSize(newest.BlobBytes) + " of files. " +
+	text := "The newest is from " + format.DateTime(newest.Made) + ", with " + humanize.Bytes(newest.BlobBytes) + " of files. " +
 		"This may be the last copy of data that the relay lacks. You cannot undo this."
 	shell.Confirm(c.window, "Delete "+format.Plural(len(c.backups), "backup?", "backups?"), text, "Delete", func() {
 		c.delete.Disable()

@@ -5,6 +5,7 @@ import (
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
+	"github.com/dustin/go-humanize"
 
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
@@ -75,9 +76,9 @@ func newFolderTable(folders []admin.BackupFolder) fyne.CanvasObject {
 // folderSize returns the size of the current files. For a locked folder, only that of all versions is known.
 func folderSize(f admin.BackupFolder) string {
 	if f.Open {
-		return format.ByteSize(uint64(f.Bytes))
+		return humanize.Bytes(uint64(f.Bytes))
 	}
-	return format.ByteSize(uint64(f.Stored))
+	return humanize.Bytes(uint64(f.Stored))
 }
 
 func newPreviewTable(columns *widgets.Columns, rows []widgets.RowState) fyne.CanvasObject {

@@ -11,6 +11,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/container"
 	"fyne.io/fyne/v2/widget"
+	"github.com/dustin/go-humanize"
 
 	"hearth/internal/base/cause"
 	"hearth/relay/admin"
@@ -269,7 +270,7 @@ func (v *Screen) RefreshTimes() {
 	b := v.state.offsite.Backups
 	offsite := backupTimes(b, v.env.Now())
 	if b.Running && b.Total > 0 {
-		offsite += " Uploading… " + format.ByteSize(b.Done) + " of " + format.ByteSize(b.Total)
+		offsite += " Uploading… " + humanize.Bytes(b.Done) + " of " + humanize.Bytes(b.Total)
 	}
 	v.offsite.times.Set(offsite)
 }

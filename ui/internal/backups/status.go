@@ -10,6 +10,7 @@ import (
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
+	"github.com/dustin/go-humanize"
 
 	"hearth/internal/base/cause"
 	"hearth/internal/base/wording"
@@ -128,9 +129,9 @@ func relayPath(folder, name string) string {
 // once written, once verified.
 func backupProgress(done, total uint64) string {
 	if done < total/2 {
-		return fmt.Sprintf("Writing… %s of %s", format.ByteSize(done), format.ByteSize(total/2))
+		return fmt.Sprintf("Writing… %s of %s", humanize.Bytes(done), humanize.Bytes(total/2))
 	}
-	return fmt.Sprintf("Verifying… %s of %s", format.ByteSize(done-total/2), format.ByteSize(total/2))
+	return fmt.Sprintf("Verifying… %s of %s", humanize.Bytes(done-total/2), humanize.Bytes(total/2))
 }
 
 // backupTimes describes the last and the next backup.

@@ -9,6 +9,7 @@ import (
 	"fyne.io/fyne/v2/layout"
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
+	"github.com/dustin/go-humanize"
 
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
@@ -156,5 +157,5 @@ func cells(k admin.Key, own bool, now time.Time) []string {
 	case k.Waiting > 0:
 		seen = "connected"
 	}
-	return []string{format.WithSpace(k.Space, k.Name), access, expires, seen, format.ByteSize(k.Traffic)}
+	return []string{format.WithSpace(k.Space, k.Name), access, expires, seen, humanize.Bytes(k.Traffic)}
 }

@@ -8,6 +8,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
+	"github.com/dustin/go-humanize"
 
 	"hearth/internal/base/input"
 	"hearth/relay/admin"
@@ -276,4 +277,4 @@ func (d *cleanupDialog) run() {
 	})
 }
 
-func size(bytes int64) string { return format.ByteSize(uint64(bytes)) }
+func size(bytes int64) string { return humanize.Bytes(uint64(bytes)) }

@@ -19,9 +19,6 @@ func Plural[T int | uint32 | uint64](n T, one, many string) string {
 	return Number(n) + " " + many
 }
 
-// ByteSize formats a size in SI units.
-func ByteSize(n uint64) string { return humanize.Bytes(n) }
-
 // MaxCount is the largest number that CappedCount prints in full.
 const MaxCount = 99
 

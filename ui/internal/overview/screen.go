@@ -13,6 +13,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
+	"github.com/dustin/go-humanize"
 
 	"hearth/internal/base/wording"
 	"hearth/relay/admin"
@@ -217,7 +218,7 @@ func (v *Screen) showFolders() {
 	for _, f := range folders.Rows(v.env.Folders) {
 		size := ""
 		if f.Size > 0 {
-			size = format.ByteSize(uint64(f.Size))
+			size = humanize.Bytes(uint64(f.Size))
 		}
 		lines = append(lines, statusLine(f.Name, size, f.Status, f.Color, shell.Link{To: shell.ToSyncedFolders}))
 	}
@@ -241,9 +242,9 @@ func (v *Screen) showStorage() {
 	forecast := timeUntilFull(v.env.State.Disk, sampleOf(o, v.env.Now()))
 	v.bar.forecast.SetOrHide(forecast)
 
-	note := format.ByteSize(o.DiskUsed+o.BlobBytes) + " used"
+	note := humanize.Bytes(o.DiskUsed+o.BlobBytes) + " used"
 	if o.DiskFree > 0 || o.DiskSize > 0 {
-		note += " · " + format.ByteSize(o.DiskFree) + " free"
+		note += " · " + humanize.Bytes(o.DiskFree) + " free"
 	}
 
 	if current+earlier+unjoined == 0 && forecast == "" { // the bar would have one segment

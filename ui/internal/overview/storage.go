@@ -5,8 +5,8 @@ import (
 	"fyne.io/fyne/v2/container"
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
+	"github.com/dustin/go-humanize"
 
-	"hearth/ui/internal/format"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
 )
@@ -60,9 +60,9 @@ func (b *storageBar) show(used, current, earlier, unjoined uint64) {
 	changed := false
 	for i, n := range bytes {
 		entry := b.legend.Objects[i].(*fyne.Container)
-		changed = changed || b.sizes[i].Text != format.ByteSize(n) || entry.Hidden != hidden[i]
+		changed = changed || b.sizes[i].Text != humanize.Bytes(n) || entry.Hidden != hidden[i]
 		entry.Hidden = hidden[i]
-		b.sizes[i].Set(format.ByteSize(n))
+		b.sizes[i].Set(humanize.Bytes(n))
 	}
 	if changed {
 		b.bytes = bytes

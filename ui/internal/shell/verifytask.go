@@ -10,6 +10,7 @@ import (
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
+	"github.com/dustin/go-humanize"
 
 	"hearth/internal/base/wording"
 	"hearth/relay/admin"
@@ -46,7 +47,7 @@ func (t *VerifyTask) verify() {
 }
 
 func (t *VerifyTask) showProgress(done, total uint64) {
-	t.setMessage(fmt.Sprintf("Verifying… %s of %s", format.ByteSize(done), format.ByteSize(total)), style.ColorMuted)
+	t.setMessage(fmt.Sprintf("Verifying… %s of %s", humanize.Bytes(done), humanize.Bytes(total)), style.ColorMuted)
 }
 
 func (t *VerifyTask) showFailure(err error) {

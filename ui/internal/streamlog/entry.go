@@ -5,6 +5,8 @@ import (
 	"encoding/hex"
 	"fmt"
 
+	"github.com/dustin/go-humanize"
+
 	"hearth/relay/admin"
 	"hearth/relay/admin/render"
 	"hearth/relay/browse"
@@ -88,7 +90,7 @@ func (v entryView) sizeLabel() string {
 	case len(v.data) == 0:
 		return "empty"
 	case v.Cut:
-		return "preview of " + format.ByteSize(uint64(len(v.data)))
+		return "preview of " + humanize.Bytes(uint64(len(v.data)))
 	default:
 		return format.Plural(len(v.data), "byte", "bytes")
 	}

@@ -9,6 +9,7 @@ import (
 	"fyne.io/fyne/v2/container"
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
+	"github.com/dustin/go-humanize"
 
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
@@ -77,7 +78,7 @@ func (p *activityPage) show(a admin.Activity, o admin.Overview) {
 	p.clients.show(a.Devices)
 	widgets.Swap(p.content, p.figures)
 
-	p.stored.Set(format.Plural(o.Entries, "entry", "entries") + " in " + format.Plural(o.Streams, "stream", "streams") + ", " + format.ByteSize(o.Bytes))
+	p.stored.Set(format.Plural(o.Entries, "entry", "entries") + " in " + format.Plural(o.Streams, "stream", "streams") + ", " + humanize.Bytes(o.Bytes))
 	verified := "Not verified yet" // the relay verifies shortly after startup and then daily
 	if !o.Checked.IsZero() {
 		verified = "Verified " + format.Ago(o.Checked, p.env.Now())

@@ -12,6 +12,8 @@ import (
 	"os"
 	"strings"
 
+	"github.com/dustin/go-humanize"
+
 	"hearth/internal/base/durable"
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
@@ -46,7 +48,7 @@ func (v *Screen) exportStream(s admin.Stream) {
 				return "", shell.WriteError(path, err)
 			}
 
-			result := fmt.Sprintf("Exported “%s” (%s, verified) to\n%s", format.FullName(s.StreamRef), format.ByteSize(m.done), path)
+			result := fmt.Sprintf("Exported “%s” (%s, verified) to\n%s", format.FullName(s.StreamRef), humanize.Bytes(m.done), path)
 
 			lost, _ := v.env.Owner.LostBlobs(ctx, s.StreamRef) // Overview reports them too
 			if len(lost) > 0 {
@@ -97,7 +99,7 @@ func (v *Screen) importStreams() {
 
 // transfer runs work behind a dialog that counts its bytes.
 func (v *Screen) transfer(title, noun string, work func(context.Context, *meter) (result string, err error)) {
-	amount := func(done, total uint64) string { return format.ByteSize(done) + " of " + format.ByteSize(total) }
+	amount := func(done, total uint64) string { return humanize.Bytes(done) + " of " + humanize.Bytes(total) }
 	transfer := shell.Transfer{Title: title, Noun: noun, Amount: amount}
 	transfer.Run(v.env, widgets.WindowOf(v.body), func(ctx context.Context, progress func(done, total uint64)) (string, error) {
 		return work(ctx, &meter{report: progress})

@@ -7,6 +7,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/container"
 	"fyne.io/fyne/v2/theme"
+	"github.com/dustin/go-humanize"
 
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
@@ -177,7 +178,7 @@ func summarize(s admin.Stream, kind streamlog.Kind) string {
 	if s.Kind != admin.KindEvents {
 		parts = append(parts, "epoch "+format.Number(s.Epoch))
 	}
-	parts = append(parts, format.ByteSize(s.Bytes+s.BlobBytes))
+	parts = append(parts, humanize.Bytes(s.Bytes+s.BlobBytes))
 	return strings.Join(parts, " · ")
 }
 

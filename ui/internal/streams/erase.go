@@ -8,6 +8,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
+	"github.com/dustin/go-humanize"
 
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
@@ -72,7 +73,7 @@ func (e EraseDialog) confirm(ref admin.StreamRef, erasure admin.Erasure, command
 	})
 
 	page := widgets.Page()
-	for _, line := range erasure.Consequences(format.ByteSize) {
+	for _, line := range erasure.Consequences(humanize.Bytes) {
 		page.Add(text(line))
 	}
 	page.Add(name)

@@ -6,6 +6,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/container"
 	"fyne.io/fyne/v2/theme"
+	"github.com/dustin/go-humanize"
 
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
@@ -93,8 +94,8 @@ func (p *properties) show(s admin.Stream) {
 		p.epochs.show(s)
 	}
 
-	p.size.Set(format.ByteSize(s.Bytes))
-	p.blobs.Set(format.Plural(s.Blobs, "blob", "blobs") + ", " + format.ByteSize(s.BlobBytes))
+	p.size.Set(humanize.Bytes(s.Bytes))
+	p.blobs.Set(format.Plural(s.Blobs, "blob", "blobs") + ", " + humanize.Bytes(s.BlobBytes))
 	p.blobsRow.Hidden = s.Blobs == 0
 
 	p.created.Set(format.Timestamp(s.CreatedAt, p.env.Now()))

@@ -13,6 +13,7 @@ import (
 	"fyne.io/fyne/v2/container"
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
+	"github.com/dustin/go-humanize"
 
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
@@ -406,7 +407,7 @@ func (r *streamRows) Row(i int) widgets.RowState {
 		name, color = name+" (hidden)", style.ColorMuted
 	}
 	return widgets.RowState{IsError: s.Damage != "", Colors: []fyne.ThemeColorName{color}, Values: chartValues(&s.Hour), Cells: []string{
-		name, format.Number(s.Head), format.Number(s.Epoch), format.ByteSize(s.Bytes + s.BlobBytes), format.Ago(s.WrittenAt, r.env.Now()), "",
+		name, format.Number(s.Head), format.Number(s.Epoch), humanize.Bytes(s.Bytes + s.BlobBytes), format.Ago(s.WrittenAt, r.env.Now()), "",
 	}}
 }
 

@@ -10,6 +10,9 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/dustin/go-humanize"
+	"github.com/dustin/go-humanize/english"
+
 	"hearth/app/internal/attach"
 	"hearth/app/internal/config"
 	"hearth/app/internal/server"
@@ -260,7 +263,7 @@ func printBackupJSON(out io.Writer, all admin.Backups, created *admin.Backup) er
 func printOthers(t io.Writer, all admin.Backups, argument string) {
 	if len(all.Others) > 0 {
 		fmt.Fprintf(t, "KEPT\t%s data that this relay lacks, up to %s; restore one, or run hearth backup --delete-others%s\n",
-			terminal.Plural(uint64(len(all.Others)), "backup holds", "backups hold"), terminal.Printable(all.Others[0].Name), terminal.Printable(argument))
+			english.Plural(len(all.Others), "backup holds", "backups hold"), terminal.Printable(all.Others[0].Name), terminal.Printable(argument))
 	}
 }
 
@@ -274,16 +277,16 @@ func printBackup(t io.Writer, path string, b admin.Backup) {
 	}
 
 	fmt.Fprintf(t, "backed up\t%s\n", terminal.Printable(path))
-	fmt.Fprintf(t, "contents\t%s, %s; %s, %s\n", terminal.Plural(uint64(b.Streams), "stream", "streams"),
-		terminal.Plural(b.Entries, "entry", "entries"), terminal.FormatSize(b.Bytes), verdict)
+	fmt.Fprintf(t, "contents\t%s, %s; %s, %s\n", english.Plural(b.Streams, "stream", "streams"),
+		english.Plural(int(b.Entries), "entry", "entries"), humanize.Bytes(b.Bytes), verdict)
 	if b.Incremental {
-		fmt.Fprintf(t, "blobs\t%s in backup-blobs, which a restore needs; %s copied\n", terminal.FormatSize(b.BlobBytes), terminal.FormatSize(b.CopiedBytes))
+		fmt.Fprintf(t, "blobs\t%s in backup-blobs, which a restore needs; %s copied\n", humanize.Bytes(b.BlobBytes), humanize.Bytes(b.CopiedBytes))
 	}
 	if b.Risk != "" {
 		fmt.Fprintf(t, "AT RISK\t%s\n", terminal.Printable(b.Risk))
 	}
 	if b.LostBlobs > 0 {
-		fmt.Fprintf(t, "MISSING\t%s missing or corrupt on the relay; run hearth verify --repair\n", terminal.Plural(uint64(b.LostBlobs), "blob is", "blobs are"))
+		fmt.Fprintf(t, "MISSING\t%s missing or corrupt on the relay; run hearth verify --repair\n", english.Plural(b.LostBlobs, "blob is", "blobs are"))
 	}
 	for _, stream := range b.Lacking {
 		fmt.Fprintf(t, "MISSING\t%s is corrupt; all older backups are kept; run hearth verify --repair\n", terminal.Printable(stream.Name))

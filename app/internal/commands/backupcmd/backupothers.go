@@ -6,6 +6,9 @@ import (
 	"fmt"
 	"io"
 
+	"github.com/dustin/go-humanize"
+	"github.com/dustin/go-humanize/english"
+
 	"hearth/app/internal/terminal"
 	"hearth/internal/bucket"
 	"hearth/relay/admin"
@@ -50,7 +53,7 @@ func (c Backup) deleteOthers(ctx context.Context, o admin.Owner, out io.Writer) 
 	fmt.Fprintln(t, "BACKUP\tCREATED\tSTREAMS\tENTRIES\tBLOBS")
 	for _, b := range others {
 		names = append(names, b.Name)
-		fmt.Fprintf(t, "%s\t%s\t%d\t%d\t%s\n", terminal.Printable(b.Name), terminal.FormatTime(b.Made), b.Streams, b.Entries, terminal.FormatSize(b.BlobBytes))
+		fmt.Fprintf(t, "%s\t%s\t%d\t%d\t%s\n", terminal.Printable(b.Name), terminal.FormatTime(b.Made), b.Streams, b.Entries, humanize.Bytes(b.BlobBytes))
 	}
 	if err := t.Flush(); err != nil {
 		return err
@@ -62,7 +65,7 @@ func (c Backup) deleteOthers(ctx context.Context, o admin.Owner, out io.Writer) 
 	if err := o.DeleteOtherBackups(ctx, admin.BackupDeletion{Place: place, Names: names}); err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(out, "Deleted %s.\n", terminal.Plural(uint64(len(names)), "backup", "backups"))
+	_, err = fmt.Fprintf(out, "Deleted %s.\n", english.Plural(len(names), "backup", "backups"))
 	return err
 }
 

@@ -7,6 +7,8 @@ import (
 	"io"
 	"slices"
 
+	"github.com/dustin/go-humanize"
+
 	"hearth/app/internal/attach"
 	"hearth/app/internal/config"
 	"hearth/app/internal/restore"
@@ -118,7 +120,7 @@ func (c Erase) preview(ctx context.Context, out io.Writer, folder string, name a
 		}
 
 		pending = true
-		for _, line := range e.Consequences(terminal.FormatSize) {
+		for _, line := range e.Consequences(humanize.Bytes) {
 			fmt.Fprintln(out, terminal.Printable(line))
 		}
 		return nil

@@ -12,6 +12,8 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/dustin/go-humanize"
+	"github.com/dustin/go-humanize/english"
 	"github.com/rogpeppe/go-internal/robustio"
 
 	"hearth/app/internal/config"
@@ -113,7 +115,7 @@ func damageError(damaged uint64) error {
 		return nil
 	}
 	return terminal.WithHint(
-		fmt.Errorf("the export has only what is left of %s", terminal.Plural(damaged, "corrupt blob", "corrupt blobs")),
+		fmt.Errorf("the export has only what is left of %s", english.Plural(int(damaged), "corrupt blob", "corrupt blobs")),
 		`run "hearth verify --repair", and export again`,
 	)
 }
@@ -200,6 +202,6 @@ func verifyArchive(in io.Reader) (damaged uint64, err error) {
 
 func printExported(out io.Writer, file string, bytes uint64, refs []admin.StreamRef) error {
 	w := bufio.NewWriter(out)
-	fmt.Fprintf(w, "exported %s to %s (%s, verified)\n", terminal.Plural(uint64(len(refs)), "stream", "streams"), file, terminal.FormatSize(bytes))
+	fmt.Fprintf(w, "exported %s to %s (%s, verified)\n", english.Plural(len(refs), "stream", "streams"), file, humanize.Bytes(bytes))
 	return w.Flush()
 }

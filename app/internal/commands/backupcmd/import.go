@@ -7,6 +7,8 @@ import (
 	"io"
 	"os"
 
+	"github.com/dustin/go-humanize/english"
+
 	"hearth/app/internal/attach"
 	"hearth/app/internal/config"
 	"hearth/app/internal/runas"
@@ -114,7 +116,7 @@ func printImported(out io.Writer, streams []admin.Imported) error {
 func importResult(s admin.Imported) string {
 	switch {
 	case s.Before == 0:
-		return "created with " + terminal.Plural(s.Head, "entry", "entries")
+		return "created with " + english.Plural(int(s.Head), "entry", "entries")
 	case s.Before < s.Archived:
 		return fmt.Sprintf("extended from %d to %d", s.Before, s.Head)
 	case s.Before == s.Archived:

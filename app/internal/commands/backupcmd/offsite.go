@@ -10,6 +10,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dustin/go-humanize"
+
 	"hearth/app/internal/terminal"
 	"hearth/internal/bucket"
 	"hearth/relay/admin"
@@ -167,14 +169,14 @@ func (c Backup) printOffsite(ctx context.Context, out io.Writer, o admin.Owner, 
 		printBackup(t, b.URL+"/"+created.Name, *created)
 	}
 	if s.Backups.Running {
-		fmt.Fprintf(t, "running\t%s of %s uploaded\n", terminal.FormatSize(s.Backups.Done), terminal.FormatSize(s.Backups.Total))
+		fmt.Fprintf(t, "running\t%s of %s uploaded\n", humanize.Bytes(s.Backups.Done), humanize.Bytes(s.Backups.Total))
 	}
 	PrintSchedule(t, s.Backups)
 	if b.URL == s.Bucket.URL {
 		printOthers(t, s.Backups, " "+b.URL)
 	}
 	if s.Limit > 0 {
-		fmt.Fprintf(t, "limit\t%s per second\n", terminal.FormatSize(uint64(s.Limit)))
+		fmt.Fprintf(t, "limit\t%s per second\n", humanize.Bytes(uint64(s.Limit)))
 	}
 	if s.HasKey {
 		fmt.Fprintf(t, "key\tstored in the secrets %s and %s\n", bucket.BackupsKey.KeyID, bucket.BackupsKey.Secret)

@@ -8,6 +8,8 @@ import (
 	"io"
 	"slices"
 
+	"github.com/dustin/go-humanize/english"
+
 	"hearth/app/internal/attach"
 	"hearth/app/internal/config"
 	"hearth/app/internal/server"
@@ -164,7 +166,7 @@ func printEarlier(t io.Writer, groups []earlierBackups) {
 			file = "the recovery file of key " + recovery.KeyID(g.Recipient)
 		}
 		fmt.Fprintf(t, "%s\t%s\n", label, terminal.Printable(fmt.Sprintf("%s %s: in %s, up to %s",
-			terminal.Plural(uint64(g.Count), "backup needs", "backups need"), file, g.Place, g.Newest)))
+			english.Plural(g.Count, "backup needs", "backups need"), file, g.Place, g.Newest)))
 	}
 }
 

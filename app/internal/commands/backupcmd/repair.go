@@ -10,6 +10,8 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/dustin/go-humanize/english"
+
 	"hearth/app/internal/attach"
 	"hearth/app/internal/config"
 	"hearth/app/internal/restore"
@@ -231,7 +233,7 @@ func explainRepairError(err error) error {
 func printRepair(t io.Writer, r admin.Repair) {
 	for _, s := range r.Sources {
 		if s.Repaired > 0 || s.Problem == "" {
-			fmt.Fprintf(t, "searched\t%s: %s\n", terminal.Printable(s.Location), terminal.Plural(uint64(s.Repaired), "sound copy", "sound copies"))
+			fmt.Fprintf(t, "searched\t%s: %s\n", terminal.Printable(s.Location), english.Plural(s.Repaired, "sound copy", "sound copies"))
 		}
 		if s.Problem != "" {
 			fmt.Fprintf(t, "unreadable\t%s: %s\n", terminal.Printable(s.Location), terminal.Printable(s.Problem))
@@ -241,11 +243,11 @@ func printRepair(t io.Writer, r admin.Repair) {
 	for _, s := range r.Streams {
 		name := describeStream(s.StreamRef)
 		if s.Repaired > 0 {
-			fmt.Fprintf(t, "repaired\t%s: %s\n", name, terminal.Plural(uint64(s.Repaired), "blob", "blobs"))
+			fmt.Fprintf(t, "repaired\t%s: %s\n", name, english.Plural(s.Repaired, "blob", "blobs"))
 		}
 		if s.Remaining() > 0 {
 			fmt.Fprintf(t, "LOST\t%s: %s without a sound copy (%d corrupt, %d missing)\n",
-				name, terminal.Plural(uint64(s.Remaining()), "blob", "blobs"), s.Corrupt, s.Missing)
+				name, english.Plural(s.Remaining(), "blob", "blobs"), s.Corrupt, s.Missing)
 		}
 	}
 }

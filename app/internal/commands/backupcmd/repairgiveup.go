@@ -7,6 +7,8 @@ import (
 	"io"
 	"slices"
 
+	"github.com/dustin/go-humanize/english"
+
 	"hearth/app/internal/terminal"
 	"hearth/relay/admin"
 	"hearth/relay/protocol"
@@ -54,7 +56,7 @@ func (c Verify) giveUp(ctx context.Context, out io.Writer, o admin.Owner, repair
 	if len(left) > 0 {
 		return errors.New("some lost blobs remain, because a before-restore folder in the data folder needs them, or they were lost just now")
 	}
-	_, err = fmt.Fprintf(out, "Gave up %s.\n", terminal.Plural(uint64(len(lost)), "blob", "blobs"))
+	_, err = fmt.Fprintf(out, "Gave up %s.\n", english.Plural(len(lost), "blob", "blobs"))
 	return err
 }
 

@@ -9,6 +9,9 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/dustin/go-humanize"
+	"github.com/dustin/go-humanize/english"
+
 	"hearth/app/internal/restore"
 	"hearth/app/internal/runas"
 	"hearth/app/internal/terminal"
@@ -202,7 +205,7 @@ func printExtraction(out io.Writer, c admin.BackupContents, e admin.Extraction) 
 	t := terminal.NewTable(out)
 	printSource(t, c)
 	for _, f := range e.Folders {
-		fmt.Fprintf(t, "wrote\t%s (%s) to %s", countFiles(f.Written), terminal.FormatSize(uint64(f.Bytes)), terminal.Printable(f.Dir))
+		fmt.Fprintf(t, "wrote\t%s (%s) to %s", countFiles(f.Written), humanize.Bytes(uint64(f.Bytes)), terminal.Printable(f.Dir))
 		if f.Present > 0 {
 			fmt.Fprintf(t, "; it had %d already", f.Present)
 		}
@@ -232,7 +235,7 @@ func printExtraction(out io.Writer, c admin.BackupContents, e admin.Extraction) 
 	return t.Flush()
 }
 
-func countFiles(n int) string { return terminal.Plural(uint64(n), "file", "files") }
+func countFiles(n int) string { return english.Plural(n, "file", "files") }
 
 func printOmitted(t io.Writer, streams []string) {
 	for _, name := range streams {
@@ -243,7 +246,7 @@ func printOmitted(t io.Writer, streams []string) {
 func (c Restore) printCheck(out io.Writer, b admin.BackupContents, lacksBlobFolder bool) error {
 	t := terminal.NewTable(out)
 	printSource(t, b)
-	fmt.Fprintf(t, "checked\t%s, %s and all blobs\n", terminal.Plural(uint64(b.Streams), "stream", "streams"), terminal.Plural(b.Entries, "entry", "entries"))
+	fmt.Fprintf(t, "checked\t%s, %s and all blobs\n", english.Plural(b.Streams, "stream", "streams"), english.Plural(int(b.Entries), "entry", "entries"))
 	if b.Encrypted {
 		fmt.Fprintf(t, "key\t%s decrypts the backup\n", terminal.Printable(c.RecoveryFile))
 	}
@@ -315,7 +318,7 @@ func printDamage(t io.Writer, b admin.BackupContents) {
 		fmt.Fprintln(t, "DAMAGED\tthe backup's file fails its checksum; the entries are verified, but not the settings, keys and rules")
 	}
 	if b.LostBlobs > 0 {
-		fmt.Fprintf(t, "DAMAGED\t%s missing or corrupt\n", terminal.Plural(uint64(b.LostBlobs), "blob is", "blobs are"))
+		fmt.Fprintf(t, "DAMAGED\t%s missing or corrupt\n", english.Plural(b.LostBlobs, "blob is", "blobs are"))
 	}
 
 	for _, f := range b.Folders {
@@ -346,9 +349,9 @@ func printBackupFolders(out io.Writer, folders []admin.BackupFolder) error {
 	for _, f := range folders {
 		fmt.Fprintf(t, "%s\t%s\t", terminal.Printable(f.Name), describeStream(f.Stream))
 		if f.Open {
-			fmt.Fprintf(t, "%d\t%s\t%s\t", f.Files, terminal.FormatSize(uint64(f.Bytes)), terminal.Printable(f.Creator))
+			fmt.Fprintf(t, "%d\t%s\t%s\t", f.Files, humanize.Bytes(uint64(f.Bytes)), terminal.Printable(f.Creator))
 		} else {
-			fmt.Fprintf(t, "-\t%s\t-\t", terminal.FormatSize(uint64(f.Stored)))
+			fmt.Fprintf(t, "-\t%s\t-\t", humanize.Bytes(uint64(f.Stored)))
 		}
 
 		switch {

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dustin/go-humanize/english"
 	"golang.org/x/time/rate"
 
 	"hearth/app/internal/restore"
@@ -89,7 +90,7 @@ func (c Restore) offerAlternative(ctx context.Context, folder string, source res
 		return false
 	}
 
-	details := terminal.Plural(best.Entries, "entry", "entries")
+	details := english.Plural(int(best.Entries), "entry", "entries")
 	if best.Flaw != "" {
 		details += "; " + best.Flaw
 	}

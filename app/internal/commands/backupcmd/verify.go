@@ -10,6 +10,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dustin/go-humanize"
+	"github.com/dustin/go-humanize/english"
+
 	"hearth/app/internal/config"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
@@ -191,15 +194,15 @@ func (c Verify) printVerification(out io.Writer, v admin.Verification, repair ad
 
 // verifyStats formats the amount of data verified and the throughput.
 func verifyStats(v admin.Verification) string {
-	text := terminal.Plural(uint64(v.Streams), "stream", "streams") + ", " + terminal.Plural(v.Entries, "entry", "entries")
+	text := english.Plural(v.Streams, "stream", "streams") + ", " + english.Plural(int(v.Entries), "entry", "entries")
 	if v.Blobs > 0 {
-		text += ", " + terminal.Plural(v.Blobs, "blob", "blobs")
+		text += ", " + english.Plural(int(v.Blobs), "blob", "blobs")
 	}
 
 	size := v.Bytes + v.BlobBytes
-	text += fmt.Sprintf(", %s in %v", terminal.FormatSize(size), v.Took.Round(time.Millisecond))
+	text += fmt.Sprintf(", %s in %v", humanize.Bytes(size), v.Took.Round(time.Millisecond))
 	if v.Took >= time.Second { // shorter runs give no meaningful rate
-		text += fmt.Sprintf(" (%s/s)", terminal.FormatSize(uint64(float64(size)/v.Took.Seconds())))
+		text += fmt.Sprintf(" (%s/s)", humanize.Bytes(uint64(float64(size)/v.Took.Seconds())))
 	}
 	return text
 }

@@ -13,6 +13,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dustin/go-humanize"
+	"github.com/dustin/go-humanize/english"
+
 	"hearth/app/internal/config"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
@@ -104,7 +107,7 @@ func (c keysListCommand) Run(ctx context.Context, out io.Writer) error {
 			status += ", " + terminal.Printable(admin.DeviceState(k.Fetches))
 		}
 		fmt.Fprintf(t, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n", k.ID, terminal.Printable(k.Name), k.Space, level, rate,
-			terminal.FormatTime(k.LastSeen), terminal.FormatSize(k.Traffic), terminal.Printable(cmp.Or(k.Address, "-")), status)
+			terminal.FormatTime(k.LastSeen), humanize.Bytes(k.Traffic), terminal.Printable(cmp.Or(k.Address, "-")), status)
 	})
 }
 
@@ -214,7 +217,7 @@ func (c keysDismissCommand) Run(ctx context.Context, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	_, err = fmt.Fprintf(out, "Dismissed %s of %s.\n", terminal.Plural(uint64(len(ids)), "refusal", "refusals"), terminal.DescribeKey(key))
+	_, err = fmt.Fprintf(out, "Dismissed %s of %s.\n", english.Plural(len(ids), "refusal", "refusals"), terminal.DescribeKey(key))
 	return err
 }
 

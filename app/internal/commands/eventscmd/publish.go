@@ -15,6 +15,8 @@ import (
 	"os"
 	"strings"
 
+	"github.com/dustin/go-humanize/english"
+
 	"hearth/app/internal/attach"
 	"hearth/app/internal/terminal"
 	"hearth/internal/base/escape"
@@ -144,7 +146,7 @@ type publisher struct {
 func (p *publisher) progress() []string {
 	var lines []string
 	if p.count > 0 {
-		lines = append(lines, terminal.Plural(p.count, "event was published", "events were published"))
+		lines = append(lines, english.Plural(int(p.count), "event was published", "events were published"))
 		if p.line > 0 {
 			lines[0] += fmt.Sprintf(", up to line %d", p.line)
 		}
@@ -152,7 +154,7 @@ func (p *publisher) progress() []string {
 
 	switch {
 	case p.unconfirmed > 0:
-		events := terminal.Plural(p.unconfirmed, "unconfirmed event", "unconfirmed events")
+		events := english.Plural(int(p.unconfirmed), "unconfirmed event", "unconfirmed events")
 		lines = append(lines, events+` may have been published: check with "hearth read" before you publish again`)
 	case p.count == 0:
 		lines = append(lines, "no events were published")

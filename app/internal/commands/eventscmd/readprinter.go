@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync/atomic"
 
+	"github.com/dustin/go-humanize/english"
 	"golang.org/x/term"
 
 	"hearth/app/internal/terminal"
@@ -136,7 +137,7 @@ func (p *printer) warnSkipped(position uint64) {
 // interrupted returns the error that says how far the output goes. It may be called during a write.
 func (p *printer) interrupted() error {
 	if p.csv {
-		return fmt.Errorf("%w after %s; the output is incomplete", terminal.ErrInterrupted, terminal.Plural(p.lines.count.Load(), "line", "lines"))
+		return fmt.Errorf("%w after %s; the output is incomplete", terminal.ErrInterrupted, english.Plural(int(p.lines.count.Load()), "line", "lines"))
 	}
 	return interruptedAt(p.position.Load())
 }

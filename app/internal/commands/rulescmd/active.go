@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dustin/go-humanize/english"
+
 	"hearth/app/internal/attach"
 	"hearth/app/internal/terminal"
 	"hearth/relay/automation"
@@ -73,7 +75,7 @@ func (r *client) stopNote(ctx context.Context, text []byte, stops, advice string
 		waiting += uint64(s.Waiting)
 	}
 	if waiting > 0 && rule.Then.Name != "notify" {
-		note += fmt.Sprintf("  this %s %s, which may have to switch a device off\n", stops, terminal.Plural(waiting, "waiting run", "waiting runs"))
+		note += fmt.Sprintf("  this %s %s, which may have to switch a device off\n", stops, english.Plural(int(waiting), "waiting run", "waiting runs"))
 	}
 	return note
 }

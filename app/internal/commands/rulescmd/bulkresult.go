@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"io"
 
+	"github.com/dustin/go-humanize/english"
+
 	"hearth/app/internal/terminal"
 	"hearth/relay/automation"
 )
@@ -38,7 +40,7 @@ func (b *bulkResult) record(name string, err error) error {
 // collected rejections.
 func (b *bulkResult) finish(out io.Writer, err error) error {
 	if failed := uint64(len(b.rejected)); b.done+failed > 1 {
-		fmt.Fprintf(out, "%s processed", terminal.Plural(b.done, b.singular, b.plural))
+		fmt.Fprintf(out, "%s processed", english.Plural(int(b.done), b.singular, b.plural))
 		if failed > 0 {
 			fmt.Fprintf(out, ", %d failed", failed)
 		}

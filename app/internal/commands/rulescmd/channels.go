@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dustin/go-humanize/english"
+
 	"hearth/app/internal/config"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
@@ -249,5 +251,5 @@ func describeRules(rules []admin.RuleRef) string {
 	if len(rules) > maxNames {
 		names = append(names, "…")
 	}
-	return fmt.Sprintf("%s (%s)", terminal.Plural(uint64(len(rules)), "rule", "rules"), strings.Join(names, ", "))
+	return fmt.Sprintf("%s (%s)", english.Plural(len(rules), "rule", "rules"), strings.Join(names, ", "))
 }

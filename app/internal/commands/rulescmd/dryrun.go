@@ -10,6 +10,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dustin/go-humanize/english"
+
 	"hearth/app/internal/attach"
 	"hearth/app/internal/terminal"
 	"hearth/relay/automation"
@@ -96,10 +98,10 @@ func (r *client) dryRun(ctx context.Context, stream string, def *definition, fro
 }
 
 func printDryRun(out io.Writer, rule rules.Rule, result dryRunResult) error {
-	fmt.Fprintf(out, "%s would have fired %s on %s in %s%s\n", terminal.Printable(result.Rule), terminal.Plural(uint64(result.Fired), "time", "times"),
-		terminal.Plural(result.Events, "event", "events"), result.Stream, sinceSuffix(result.Since))
+	fmt.Fprintf(out, "%s would have fired %s on %s in %s%s\n", terminal.Printable(result.Rule), english.Plural(result.Fired, "time", "times"),
+		english.Plural(int(result.Events), "event", "events"), result.Stream, sinceSuffix(result.Since))
 	if result.Errors > 0 {
-		fmt.Fprintf(out, "evaluation failed for %s: %s\n", terminal.Plural(uint64(result.Errors), "event", "events"), terminal.Printable(result.Error))
+		fmt.Fprintf(out, "evaluation failed for %s: %s\n", english.Plural(result.Errors, "event", "events"), terminal.Printable(result.Error))
 	}
 	for _, warning := range result.Warnings {
 		terminal.PrintWarning(out, warning)

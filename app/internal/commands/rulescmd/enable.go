@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"io"
 
+	"github.com/dustin/go-humanize/english"
+
 	"hearth/app/internal/terminal"
 	"hearth/relay/automation"
 	"hearth/relay/automation/rules"
@@ -87,7 +89,7 @@ func (c rulesEnableCommand) describe(backlog automation.Backlog, skipped bool) s
 }
 
 func formatBacklog(backlog automation.Backlog) string {
-	count := terminal.Plural(backlog.Events, "waiting event", "waiting events")
+	count := english.Plural(int(backlog.Events), "waiting event", "waiting events")
 	if backlog.Partial {
 		return "at least " + count
 	}

@@ -8,6 +8,8 @@ import (
 	"io"
 	"net/url"
 
+	"github.com/dustin/go-humanize"
+
 	"hearth/app/internal/attach"
 	"hearth/app/internal/terminal"
 	"hearth/relay/automation"
@@ -207,7 +209,7 @@ func printRun(out io.Writer, stream string, run automation.Run) error {
 		fmt.Fprintf(t, "reason\t%s\n", terminal.Printable(*run.Reason))
 	}
 	if run.Checkpoint != nil {
-		fmt.Fprintf(t, "checkpoint\t%s: %s\n", terminal.FormatSize(uint64(run.Checkpoint.Size)), terminal.Printable(run.Checkpoint.Summary))
+		fmt.Fprintf(t, "checkpoint\t%s: %s\n", humanize.Bytes(uint64(run.Checkpoint.Size)), terminal.Printable(run.Checkpoint.Summary))
 	}
 	if output := string(run.Output); output != "" && output != "null" {
 		fmt.Fprintf(t, "output\t%s\n", terminal.Printable(output))

@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/dustin/go-humanize/english"
+
 	"hearth/app/internal/config"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
@@ -172,7 +174,7 @@ func (c alertsDismissCommand) Run(ctx context.Context, out io.Writer) error {
 		if err := o.DismissAlerts(ctx, refs); err != nil {
 			return err
 		}
-		_, err = fmt.Fprintf(out, "Dismissed %s.\n", terminal.Plural(uint64(len(refs)), "alert", "alerts"))
+		_, err = fmt.Fprintf(out, "Dismissed %s.\n", english.Plural(len(refs), "alert", "alerts"))
 		return err
 	})
 }

@@ -10,6 +10,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/dustin/go-humanize"
+	"github.com/dustin/go-humanize/english"
+
 	"hearth/app/internal/attach"
 	"hearth/app/internal/commands/backupcmd"
 	"hearth/app/internal/config"
@@ -231,14 +234,14 @@ func printStatus(out io.Writer, state *StatusJSON, list problem.List) error {
 		return t.Flush()
 	}
 
-	line("contents", "%s, %s, %s", terminal.Plural(uint64(o.Streams), "stream", "streams"),
-		terminal.Plural(o.Entries, "entry", "entries"), terminal.FormatSize(o.Bytes))
+	line("contents", "%s, %s, %s", english.Plural(o.Streams, "stream", "streams"),
+		english.Plural(int(o.Entries), "entry", "entries"), humanize.Bytes(o.Bytes))
 	if o.Blobs > 0 {
-		line("blobs", "%s, %s", terminal.Plural(o.Blobs, "blob", "blobs"), terminal.FormatSize(o.BlobBytes))
+		line("blobs", "%s, %s", english.Plural(int(o.Blobs), "blob", "blobs"), humanize.Bytes(o.BlobBytes))
 	}
-	line("disk", "%s used, %s free", terminal.FormatSize(o.DiskUsed+o.BlobBytes), terminal.FormatSize(o.DiskFree))
+	line("disk", "%s used, %s free", humanize.Bytes(o.DiskUsed+o.BlobBytes), humanize.Bytes(o.DiskFree))
 	if o.AdoptedBytes > 0 {
-		line("adopted", "%s of blobs from before a restore, which a clean-up keeps while the before-restore folders exist", terminal.FormatSize(o.AdoptedBytes))
+		line("adopted", "%s of blobs from before a restore, which a clean-up keeps while the before-restore folders exist", humanize.Bytes(o.AdoptedBytes))
 	}
 	if !o.BackedUp.IsZero() {
 		line("backed up", "%s", terminal.FormatTime(o.BackedUp))

@@ -8,6 +8,9 @@ import (
 	"slices"
 	"text/tabwriter"
 
+	"github.com/dustin/go-humanize"
+	"github.com/dustin/go-humanize/english"
+
 	"hearth/app/internal/config"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
@@ -160,7 +163,7 @@ func printStreams(out io.Writer, streams []admin.Stream) error {
 	fmt.Fprintln(t, "ENTRIES\tEPOCH\tSIZE\t"+blobs+"LAST WRITE\t  NAME")
 	for _, s := range streams {
 		if blobs != "" {
-			blobs = fmt.Sprintf("%d\t%s\t", s.Blobs, terminal.FormatSize(s.BlobBytes))
+			blobs = fmt.Sprintf("%d\t%s\t", s.Blobs, humanize.Bytes(s.BlobBytes))
 		}
 		name := s.Name
 		if folder := foldername.Readable(s.Name); folder != s.Name {
@@ -172,7 +175,7 @@ func printStreams(out io.Writer, streams []admin.Stream) error {
 		if s.Damage != "" {
 			name += " (corrupt)"
 		}
-		fmt.Fprintf(t, "%d\t%d\t%s\t%s%s\t  %s\n", s.Head, s.Epoch, terminal.FormatSize(s.Bytes), blobs, terminal.FormatTime(s.WrittenAt), name)
+		fmt.Fprintf(t, "%d\t%d\t%s\t%s%s\t  %s\n", s.Head, s.Epoch, humanize.Bytes(s.Bytes), blobs, terminal.FormatTime(s.WrittenAt), name)
 	}
 	return t.Flush()
 }
@@ -201,9 +204,9 @@ func printStream(out io.Writer, s admin.Stream, readers []string, entries []admi
 	fmt.Fprintf(t, "epoch\t%d\n", s.Epoch)
 	fmt.Fprintf(t, "link\t%s\n", s.Link)
 	fmt.Fprintf(t, "cursor\t%s\n", admin.HeadCursor(s))
-	fmt.Fprintf(t, "size\t%s\n", terminal.FormatSize(s.Bytes))
+	fmt.Fprintf(t, "size\t%s\n", humanize.Bytes(s.Bytes))
 	if s.Blobs > 0 {
-		fmt.Fprintf(t, "blobs\t%d, %s\n", s.Blobs, terminal.FormatSize(s.BlobBytes))
+		fmt.Fprintf(t, "blobs\t%d, %s\n", s.Blobs, humanize.Bytes(s.BlobBytes))
 	}
 	fmt.Fprintf(t, "created\t%s\n", terminal.FormatTime(s.CreatedAt))
 	fmt.Fprintf(t, "last write\t%s\n", terminal.FormatTime(s.WrittenAt))
@@ -233,7 +236,7 @@ func printEntries(out io.Writer, entries []admin.Entry) error {
 		return err
 	}
 	if older := entries[len(entries)-1].Position - 1; older > 0 {
-		_, err := fmt.Fprintf(out, "and %s; use --limit to list more\n", terminal.Plural(older, "older entry", "older entries"))
+		_, err := fmt.Fprintf(out, "and %s; use --limit to list more\n", english.Plural(int(older), "older entry", "older entries"))
 		return err
 	}
 	return nil

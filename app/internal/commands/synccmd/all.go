@@ -11,6 +11,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/dustin/go-humanize/english"
+
 	"hearth/app/internal/folders/foldermanager"
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/folders/phones"
@@ -60,7 +62,7 @@ func (c *Sync) syncAll(ctx context.Context, data string, out io.Writer) error {
 		}
 	}
 	if failed > 0 {
-		return fmt.Errorf("%s could not be synced", terminal.Plural(uint64(failed), "folder", "folders"))
+		return fmt.Errorf("%s could not be synced", english.Plural(failed, "folder", "folders"))
 	}
 	return nil
 }

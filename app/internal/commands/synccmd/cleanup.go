@@ -8,6 +8,9 @@ import (
 	"os"
 	"time"
 
+	"github.com/dustin/go-humanize"
+	"github.com/dustin/go-humanize/english"
+
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/folders/localrelay"
 	"hearth/app/internal/terminal"
@@ -231,6 +234,6 @@ func printWeekly(out io.Writer, keep *time.Duration) {
 	fmt.Fprintf(out, "Weekly clean-up: keeps earlier versions for %s. Turn it off with --no-weekly.\n", input.SpellDuration(*keep))
 }
 
-func countVersions(n int) string { return terminal.Plural(uint64(n), "version", "versions") }
+func countVersions(n int) string { return english.Plural(n, "version", "versions") }
 
-func formatSize(bytes int64) string { return terminal.FormatSize(uint64(bytes)) }
+func formatSize(bytes int64) string { return humanize.Bytes(uint64(bytes)) }

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"io"
 
+	"github.com/dustin/go-humanize/english"
+
 	"hearth/app/internal/terminal"
 	"hearth/relay/admin"
 )
@@ -37,7 +39,7 @@ func (c *Cleanup) printPlan(out io.Writer, plan admin.CleanupEffect, removesMark
 	}
 
 	if len(plan.Emptied) > 0 {
-		fmt.Fprintf(out, "This removes %s for good.\n", terminal.Plural(uint64(len(plan.Emptied)), "deleted file", "deleted files"))
+		fmt.Fprintf(out, "This removes %s for good.\n", english.Plural(len(plan.Emptied), "deleted file", "deleted files"))
 	}
 	for _, m := range plan.MassChanges {
 		if m.Removed > 0 {
@@ -99,7 +101,7 @@ func (c *Cleanup) printLost(out io.Writer, plan admin.CleanupEffect) {
 }
 
 func describeLoss(f admin.LostFile) string {
-	earlier := terminal.Plural(uint64(f.Earlier), "earlier version", "earlier versions")
+	earlier := english.Plural(f.Earlier, "earlier version", "earlier versions")
 	switch {
 	case !f.Current:
 		return earlier

@@ -10,6 +10,8 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/dustin/go-humanize/english"
+
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/terminal"
 	"hearth/internal/base/wording"
@@ -129,7 +131,7 @@ func (c *Sync) confirm(ctx context.Context, question string) error {
 }
 
 func formatFiles(bytes int64, files int) string {
-	return formatSize(bytes) + " in " + terminal.Plural(uint64(files), "file", "files")
+	return formatSize(bytes) + " in " + english.Plural(files, "file", "files")
 }
 
 // formatNames lists untrusted names.

@@ -48,7 +48,7 @@ type session struct {
 	saved          bool // see saveIfChanged
 
 	leaveOff, bringBack []string // the directories from the flags, until they are applied
-	unfreed             uint64   // the files that --leave-off has failed to delete
+	unfreed             int      // the files that --leave-off has failed to delete
 }
 
 func (f Flags) load(data, dir string) (s *session, err error) {

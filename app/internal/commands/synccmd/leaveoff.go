@@ -11,6 +11,9 @@ import (
 	"sync"
 	"text/tabwriter"
 
+	"github.com/dustin/go-humanize"
+	"github.com/dustin/go-humanize/english"
+
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/folders/localrelay"
 	"hearth/app/internal/terminal"
@@ -85,7 +88,7 @@ func (c *Sync) leaveOff(ctx context.Context, s *session, folder *foldersync.Fold
 		summary += " Freed " + formatFiles(freed.Bytes, freed.Files) + "."
 	}
 	if len(freed.Kept) > 0 {
-		summary += " Kept " + terminal.Plural(uint64(len(freed.Kept)), "item", "items") + " on this computer."
+		summary += " Kept " + english.Plural(len(freed.Kept), "item", "items") + " on this computer."
 	}
 	fmt.Fprintln(p.out, summary)
 	return nil
@@ -125,7 +128,7 @@ func (c *Sync) ensureBackup(ctx context.Context, s *session, e foldersync.Extent
 	text, err := localrelay.EnsureBackup(ctx, s.Options, localrelay.RelayFolder(s.Data), e, func(done, total uint64) {
 		announce()
 		if total > 0 {
-			p.draw(fmt.Sprintf("Backing up %s of %s", terminal.FormatSize(done), terminal.FormatSize(total)))
+			p.draw(fmt.Sprintf("Backing up %s of %s", humanize.Bytes(done), humanize.Bytes(total)))
 		}
 	})
 	p.clear()

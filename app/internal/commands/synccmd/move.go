@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"io"
 
+	"github.com/dustin/go-humanize/english"
+
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/folders/localrelay"
 	"hearth/app/internal/terminal"
@@ -31,9 +33,9 @@ func (s *session) move(ctx context.Context, folder *foldersync.Folder, stream st
 		return err
 	}
 
-	left := terminal.Plural(uint64(versions), "earlier version", "earlier versions")
+	left := english.Plural(versions, "earlier version", "earlier versions")
 	if deleted > 0 {
-		left += ", including " + terminal.Plural(uint64(deleted), "deleted file", "deleted files")
+		left += ", including " + english.Plural(deleted, "deleted file", "deleted files")
 	}
 
 	old := s.Stream

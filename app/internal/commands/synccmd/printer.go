@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dustin/go-humanize/english"
 	"golang.org/x/term"
 
 	"hearth/app/internal/config"
@@ -165,7 +166,7 @@ func (p *printer) printResult(s foldersync.Status) {
 		warnOnce("conflict: the other version is kept as " + name)
 	}
 	if !p.upToDate || result != p.result || s.Sent+s.Received > 0 {
-		summary := fmt.Sprintf("%s: %s sent, %d received", result, terminal.Plural(uint64(s.Sent), "change", "changes"), s.Received)
+		summary := fmt.Sprintf("%s: %s sent, %d received", result, english.Plural(s.Sent, "change", "changes"), s.Received)
 		if skipped > 0 {
 			summary += fmt.Sprintf(", %d skipped", skipped)
 		}

@@ -13,6 +13,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/dustin/go-humanize/english"
+
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/terminal"
 	"hearth/internal/base/input"
@@ -200,4 +202,4 @@ func listEdits(out io.Writer, edits []admin.Edit) {
 	}
 }
 
-func countFiles(n int) string { return terminal.Plural(uint64(n), "file", "files") }
+func countFiles(n int) string { return english.Plural(n, "file", "files") }

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/alecthomas/kong"
+	"github.com/dustin/go-humanize/english"
 
 	"hearth/app/internal/folders/foldermanager"
 	"hearth/app/internal/folders/foldersync"
@@ -326,7 +327,7 @@ func (c *Sync) run(ctx context.Context, s *session, folder *foldersync.Folder, w
 		err := syncOnce(ctx, folder)
 		weekly.Start(ctx, s.Options, foldersync.Status{Err: err}) // a failed pass reports no status
 		if err == nil && s.unfreed > 0 {
-			return fmt.Errorf("%s could not be freed", terminal.Plural(s.unfreed, "file", "files"))
+			return fmt.Errorf("%s could not be freed", english.Plural(s.unfreed, "file", "files"))
 		}
 		return err
 	}
@@ -344,7 +345,7 @@ func syncOnce(ctx context.Context, folder *foldersync.Folder) error {
 	if err != nil {
 		return err
 	}
-	var failed uint64
+	var failed int
 	for _, p := range status.Problems {
 		if p.NoSpace {
 			return incompleteError{errors.New("the folder does not fit on this disk")}
@@ -354,7 +355,7 @@ func syncOnce(ctx context.Context, folder *foldersync.Folder) error {
 		}
 	}
 	if failed > 0 {
-		return incompleteError{fmt.Errorf("%s could not be synced", terminal.Plural(failed, "file", "files"))}
+		return incompleteError{fmt.Errorf("%s could not be synced", english.Plural(failed, "file", "files"))}
 	}
 	return nil
 }
