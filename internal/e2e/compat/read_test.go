@@ -62,7 +62,6 @@ func TestReleasedEntries(t *testing.T) {
 	if !strings.HasSuffix(latest, `{"room":"attic"}`+"\n") {
 		t.Errorf("--latest-by printed %q with the released relay", latest)
 	}
-
 }
 
 // Both versions print the same groups and chosen columns.
@@ -86,7 +85,6 @@ func TestReductionOutput(t *testing.T) {
 			t.Errorf("%q printed %q, want %q", read, got, want)
 		}
 	}
-
 }
 
 // A linked computer without the owner's rights appends and reads with a relay of the other version.

@@ -59,7 +59,7 @@ type loader struct {
 
 	members    []*activeRule
 	anySynced  bool // at least one member stays synced
-	progress []store.RuleProgress
+	progress   []store.RuleProgress
 	update     store.AutomationUpdate
 	stateBytes int // estimated size of the initial states in updates
 }
