@@ -52,9 +52,8 @@ func TestRestartNeitherBeginsNorEndsSilence(t *testing.T) {
 func TestOnlyLastingProblemsOutliveReports(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := loadReports(t.TempDir())
-		mustNote(t, r, problem.ComputerReport{Codes: []string{problem.FilesFailed}}) // from release 0.5
 		mustNote(t, r, problem.ComputerReport{
-			Source: problem.HashID(1), Codes: []string{problem.MassChange, problem.Conflicts}, IfSilent: []string{problem.Conflicts},
+			Source: problem.HashID(1), Codes: []string{problem.FilesFailed, problem.MassChange, problem.Conflicts}, IfSilent: []string{problem.Conflicts},
 		})
 		wantReported(t, r, problem.FilesFailed, problem.MassChange, problem.Conflicts)
 
