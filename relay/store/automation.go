@@ -50,10 +50,6 @@ type Automation interface {
 	// ordered by deadline and scope. Times are compared to the microsecond.
 	DueStates(ctx context.Context, ref Ref, rule string, at time.Time, limit int) ([]ScopeState, error)
 
-	// Deadlines lists the earliest deadline of each rule in each stream, in no particular
-	// order.
-	Deadlines(ctx context.Context) ([]Deadline, error)
-
 	// RuleRun returns a run with its attempts and checkpoint, or *UnknownRunError.
 	RuleRun(ctx context.Context, ref Ref, id string) (RuleRun, error)
 
@@ -177,13 +173,6 @@ type AutomationResult struct {
 	// Earlier is the saved result if the command had already run. In that case nothing
 	// was applied and the other fields are zero.
 	Earlier []byte
-}
-
-// Deadline is a rule's next timeout in a stream.
-type Deadline struct {
-	Ref
-	Rule string
-	At   time.Time
 }
 
 // Standing is the evaluation status of a stream.

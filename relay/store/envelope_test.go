@@ -23,7 +23,8 @@ func checkEnvelope(data []byte) (Envelope, error) {
 	if err != nil {
 		return e, err
 	}
-	return e, e.check(data)
+	err = e.check(data)
+	return e, err
 }
 
 func TestEnvelope(t *testing.T) {

@@ -20,30 +20,18 @@ type Hub struct {
 // Subscription receives updates for a set of streams. Only the latest state of each is
 // kept, so a slow subscriber uses no extra memory.
 type Subscription struct {
-	hub      *Hub
-	refs     []Ref // nil: every stream
-	woken    chan struct{}
-	callback func() // if set, replaces the woken channel
+	hub   *Hub
+	refs  []Ref // nil: every stream
+	woken chan struct{}
 
-	// Guarded by hub.mu.
-	signaled bool // callback was called since the last Take
-	pending  map[Ref]State
+	pending map[Ref]State // guarded by hub.mu
 }
 
 // Subscribe subscribes to one or more streams, which need not exist. It retains refs. The
 // caller must call Stop.
 func (h *Hub) Subscribe(refs ...Ref) *Subscription {
-	return h.subscribe(&Subscription{hub: h, refs: refs, woken: make(chan struct{}, 1)})
-}
+	s := &Subscription{hub: h, refs: refs, woken: make(chan struct{}, 1)}
 
-// SubscribeFunc is like Subscribe but signals by calling callback, at most once between
-// calls to Take. The callback runs with the hub locked, so it must not block or call into
-// the hub.
-func (h *Hub) SubscribeFunc(callback func(), refs ...Ref) *Subscription {
-	return h.subscribe(&Subscription{hub: h, refs: refs, callback: callback})
-}
-
-func (h *Hub) subscribe(s *Subscription) *Subscription {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if h.topics == nil {
@@ -56,7 +44,7 @@ func (h *Hub) subscribe(s *Subscription) *Subscription {
 		h.topics[ref][s] = struct{}{}
 	}
 	if h.closed {
-		s.wake()
+		wake.Signal(s.woken)
 	}
 	return s
 }
@@ -72,7 +60,7 @@ func (h *Hub) SubscribeAll() *Subscription {
 	}
 	h.all[s] = struct{}{}
 	if h.closed {
-		s.wake()
+		wake.Signal(s.woken)
 	}
 	return s
 }
@@ -88,11 +76,11 @@ func (h *Hub) Publish(updates []Moved) {
 				s.pending = make(map[Ref]State, 1)
 			}
 			s.pending[m.Ref] = m.State
-			s.wake()
+			wake.Signal(s.woken)
 		}
 	}
 	for s := range h.all {
-		s.wake()
+		wake.Signal(s.woken)
 	}
 }
 
@@ -101,7 +89,7 @@ func (h *Hub) Nudge() {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	for s := range h.all {
-		s.wake()
+		wake.Signal(s.woken)
 	}
 }
 
@@ -113,11 +101,11 @@ func (h *Hub) Close() {
 	h.closed = true
 	for _, subscribers := range h.topics {
 		for s := range subscribers {
-			s.wake()
+			wake.Signal(s.woken)
 		}
 	}
 	for s := range h.all {
-		s.wake()
+		wake.Signal(s.woken)
 	}
 }
 
@@ -128,8 +116,7 @@ func (h *Hub) Topics() int {
 	return len(h.topics)
 }
 
-// Woken returns a channel that signals when to call Take. It is nil for a SubscribeFunc
-// subscription.
+// Woken returns a channel that signals when to call Take.
 func (s *Subscription) Woken() <-chan struct{} { return s.woken }
 
 // Take returns the latest state of each stream that changed since the previous call, and
@@ -137,7 +124,7 @@ func (s *Subscription) Woken() <-chan struct{} { return s.woken }
 func (s *Subscription) Take() (moved map[Ref]State, closed bool) {
 	s.hub.mu.Lock()
 	defer s.hub.mu.Unlock()
-	moved, s.pending, s.signaled = s.pending, nil, false
+	moved, s.pending = s.pending, nil
 	return moved, s.hub.closed
 }
 
@@ -154,16 +141,4 @@ func (s *Subscription) Stop() {
 			delete(h.topics, ref)
 		}
 	}
-}
-
-// wake signals the subscriber without blocking. Pending signals coalesce.
-func (s *Subscription) wake() {
-	if s.callback != nil {
-		if !s.signaled {
-			s.signaled = true
-			s.callback()
-		}
-		return
-	}
-	wake.Signal(s.woken)
 }

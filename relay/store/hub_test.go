@@ -71,40 +71,6 @@ func TestWakesOnlyMatchingSubscribers(t *testing.T) {
 	}
 }
 
-// The callback fires once per Take, and also when the hub is closed.
-func TestSubscribeFunc(t *testing.T) {
-	var hub store.Hub
-	calls := 0
-	s := hub.SubscribeFunc(func() { calls++ }, ref("notes"))
-	defer s.Stop()
-	want := func(n int) {
-		t.Helper()
-		if calls != n {
-			t.Fatalf("called %d times, want %d", calls, n)
-		}
-	}
-	hub.Publish([]store.Moved{update("calendar", 1)})
-	want(0)
-	hub.Publish([]store.Moved{update("notes", 1)})
-	hub.Publish([]store.Moved{update("notes", 2)})
-	want(1)
-	got, closed := s.Take()
-	if diff := cmp.Diff(map[store.Ref]store.State{ref("notes"): state(2)}, got); diff != "" || closed {
-		t.Errorf("closed %t, moved (-want +got):\n%s", closed, diff)
-	}
-	hub.Publish([]store.Moved{update("notes", 3)})
-	want(2)
-	s.Take()
-	hub.Close()
-	want(3)
-	late := hub.SubscribeFunc(func() { calls++ }, ref("todo"))
-	defer late.Stop()
-	want(4)
-	if _, closed := late.Take(); !closed {
-		t.Error("Take: closed = false, want true")
-	}
-}
-
 // A slow subscriber gets the latest state of each stream, once.
 func TestUpdatesCoalesce(t *testing.T) {
 	var hub store.Hub

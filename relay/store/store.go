@@ -80,11 +80,8 @@ type Store interface {
 
 	// SaveResult saves the result of a command that has no effect, such as a rejection. It
 	// returns the first result saved for the command.
+	// The newest million results are kept for 30 days.
 	SaveResult(ctx context.Context, c Command, result []byte) (first []byte, err error)
-
-	// SavedResult returns the saved result of a command. The newest million results are kept
-	// for 30 days.
-	SavedResult(ctx context.Context, c Command) (result []byte, found bool, err error)
 
 	// Find returns the event with the given ID, or a *NotFoundError. It also returns the
 	// errors of Page.

@@ -22,12 +22,6 @@ type Store interface {
 	Heads(ctx context.Context, space string, names []string) ([]store.State, error)
 }
 
-// Hub is the part of [store.Hub] that long polls need. The handler calls only Subscribe.
-type Hub interface {
-	Subscribe(refs ...store.Ref) *store.Subscription
-	SubscribeFunc(callback func(), refs ...store.Ref) *store.Subscription
-}
-
 // Shared is a memory budget with a share per client, such as [guard.Budget].
 type Shared interface {
 	Share(r *http.Request) guard.Room
@@ -36,7 +30,7 @@ type Shared interface {
 // Options configure a Handler. Store, Hub, Observer, Closing and the budgets are required.
 type Options struct {
 	Store    Store
-	Hub      Hub
+	Hub      *store.Hub
 	Observer Observer
 
 	// Memory budgets for request bodies, for pages being read from the store, and for

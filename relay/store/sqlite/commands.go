@@ -92,20 +92,6 @@ func (t *transaction) pruneCommands() error {
 	return bind(t.w.stmts.pruneCommands).int(int64(prunePerCommand * t.savedResults)).int(expired).int(maxCommands).exec()
 }
 
-// SavedResult implements [store.Store].
-func (r *Reader) SavedResult(ctx context.Context, c store.Command) (result []byte, found bool, err error) {
-	key := c.Key()
-	err = r.read(ctx, func(conn *connection) error {
-		if !conn.hasVersion(eventsVersion) {
-			return nil
-		}
-		stmt := conn.Prep("SELECT result FROM command WHERE key = ?")
-		found, err = bind(stmt).blob(key[:]).one(func(c *columns) { result = c.blob() })
-		return wrapIfError("reading a command result", err)
-	})
-	return result, found, err
-}
-
 // Commands implements [store.Store].
 func (r *Reader) Commands(ctx context.Context, after uint64, limit int) (list []store.SavedResult, err error) {
 	err = r.read(ctx, func(conn *connection) error {

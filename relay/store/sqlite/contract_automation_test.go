@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"hearth/relay/store"
+	"hearth/relay/store/sqlite"
 )
 
 // applyUpdate calls UpdateAutomation and fails the test on error.
@@ -45,7 +46,7 @@ type automationState struct {
 	Rules       []store.Rule
 	Revision    uint64
 	Standing    store.Standing
-	Deadlines   []store.Deadline
+	Deadlines   []sqlite.Deadline
 	Runs        []store.RuleRun
 	Due         []store.RuleRun
 	DeadLetters []store.DeadLetter
@@ -168,7 +169,7 @@ func testUpdateAutomation(t *testing.T, open opener) {
 		equal(t, "evaluation status", store.Standing{Cursor: 3, Head: 5, Rules: []store.RuleStanding{{
 			Rule: "alarm", Progress: moved, Scopes: 2, DeadLetters: 1, Waiting: 1, LastSeq: 2, LastRun: a.Runs[0].CreatedAt,
 		}}}, a.Standing)
-		equal(t, "deadlines", []store.Deadline{{Ref: ref, Rule: "alarm", At: baseTime}}, a.Deadlines)
+		equal(t, "deadlines", []sqlite.Deadline{{Ref: ref, Rule: "alarm", At: baseTime}}, a.Deadlines)
 		want := run
 		want.Ref, want.Number, want.Epoch, want.CreatedAt, want.UpdatedAt = ref, done.Runs[0].Number, 1, a.Runs[0].CreatedAt, a.Runs[0].UpdatedAt
 		equal(t, "stored runs", []store.RuleRun{want}, a.Runs)

@@ -11,6 +11,7 @@ import (
 
 	"hearth/relay/protocol"
 	"hearth/relay/store"
+	"hearth/relay/store/sqlite"
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
@@ -28,7 +29,7 @@ const noLimit = 1 << 30
 
 // testStore wraps the store under test.
 type testStore struct {
-	store.Store
+	*sqlite.Store
 	open   opener
 	folder string
 

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"hearth/relay/store"
+	"hearth/relay/store/sqlite"
 )
 
 // Rule versions are consecutive, also across archiving. Each raises the revision of its
@@ -188,7 +189,7 @@ func testStates(t *testing.T, open opener) {
 		}
 		equal(t, "state", state("y", "3", at(3)), got)
 		deadlines := s.automations(t, ref).Deadlines
-		equal(t, "deadlines", []store.Deadline{{Ref: ref, Rule: "a", At: at(3)}, {Ref: ref, Rule: "b", At: at(1)}}, deadlines)
+		equal(t, "deadlines", []sqlite.Deadline{{Ref: ref, Rule: "a", At: at(3)}, {Ref: ref, Rule: "b", At: at(1)}}, deadlines)
 		s.reopen(t)
 	}
 	put("a", false, state("y", "6", at(9)), state("z", "", time.Time{}), state("none", "", time.Time{}), state("w", "7", at(1)))

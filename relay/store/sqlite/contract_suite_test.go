@@ -4,12 +4,13 @@ import (
 	"testing"
 
 	"hearth/relay/store"
+	"hearth/relay/store/sqlite"
 )
 
 // opener opens the store in folder, creating it if the folder is empty, and fails the test
 // on error. The store must call publish with each new head after it is durable and before
 // the write returns.
-type opener func(t testing.TB, folder string, publish func([]store.Moved)) store.Store
+type opener func(t testing.TB, folder string, publish func([]store.Moved)) *sqlite.Store
 
 // runContract tests the contract of [store.Store], whatever its file format.
 // With -short, it skips the slow tests.

@@ -39,7 +39,7 @@ func TestContract(t *testing.T) {
 	closeStore(t, open(t, template, sqlite.Options{}))
 	empty := readFile(t, template)
 
-	runContract(t, func(t testing.TB, folder string, publish func([]store.Moved)) store.Store {
+	runContract(t, func(t testing.TB, folder string, publish func([]store.Moved)) *sqlite.Store {
 		t.Helper()
 		path := filepath.Join(folder, "hearth.db")
 		if _, err := os.Stat(path); errors.Is(err, os.ErrNotExist) {

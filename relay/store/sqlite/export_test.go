@@ -1,5 +1,12 @@
 package sqlite
 
+import (
+	"context"
+	"time"
+
+	"hearth/relay/store"
+)
+
 // RunQueries are the frequent scheduling queries.
 var RunQueries = map[string]string{
 	"due": dueRuns, "due later": dueLater, "rules with due runs": dueRule, "leases": leasedRuns,
@@ -10,4 +17,47 @@ var RunQueries = map[string]string{
 func (o Options) WithFlushThreshold(batches int) Options {
 	o.flushThreshold = batches
 	return o
+}
+
+// Deadline is a rule's next timeout in a stream.
+type Deadline struct {
+	store.Ref
+	Rule string
+	At   time.Time
+}
+
+// Deadlines lists the earliest deadline of each rule in each stream.
+func (r *Reader) Deadlines(ctx context.Context) (list []Deadline, err error) {
+	err = r.readAutomations(ctx, "reading deadlines", func(conn *connection) error {
+		var stream, rule int64
+		for {
+			var d Deadline
+			more, err := bind(conn.Prep(`SELECT c.stream, c.rule, p.name, s.name, r.name, c.deadline FROM scope c INDEXED BY scope_due
+				CROSS JOIN stream s ON s.key = c.stream CROSS JOIN space p ON p.key = s.space CROSS JOIN rule r ON r.key = c.rule
+				WHERE c.deadline > 0 AND (c.stream, c.rule) > (?, ?) ORDER BY c.stream, c.rule, c.deadline LIMIT 1`)).
+				int(stream).int(rule).one(func(c *columns) {
+				stream, rule = c.int(), c.int()
+				d = Deadline{Ref: store.Ref{Space: c.text(), Name: c.text()}, Rule: c.text(), At: c.time()}
+			})
+			if err != nil || !more {
+				return err
+			}
+			list = append(list, d)
+		}
+	})
+	return list, err
+}
+
+// SavedResult returns the saved result of a command.
+func (r *Reader) SavedResult(ctx context.Context, c store.Command) (result []byte, found bool, err error) {
+	key := c.Key()
+	err = r.read(ctx, func(conn *connection) error {
+		if !conn.hasVersion(eventsVersion) {
+			return nil
+		}
+		stmt := conn.Prep("SELECT result FROM command WHERE key = ?")
+		found, err = bind(stmt).blob(key[:]).one(func(c *columns) { result = c.blob() })
+		return wrapIfError("reading a command result", err)
+	})
+	return result, found, err
 }

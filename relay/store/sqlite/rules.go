@@ -218,26 +218,3 @@ func (r *Reader) DueStates(ctx context.Context, ref store.Ref, rule string, at t
 	})
 	return list, err
 }
-
-// Deadlines implements [store.Store]. It seeks once per rule, because a single query
-// would scan every deadline.
-func (r *Reader) Deadlines(ctx context.Context) (list []store.Deadline, err error) {
-	err = r.readAutomations(ctx, "reading deadlines", func(conn *connection) error {
-		var stream, rule int64
-		for {
-			var d store.Deadline
-			more, err := bind(conn.Prep(`SELECT c.stream, c.rule, p.name, s.name, r.name, c.deadline FROM scope c INDEXED BY scope_due
-				CROSS JOIN stream s ON s.key = c.stream CROSS JOIN space p ON p.key = s.space CROSS JOIN rule r ON r.key = c.rule
-				WHERE c.deadline > 0 AND (c.stream, c.rule) > (?, ?) ORDER BY c.stream, c.rule, c.deadline LIMIT 1`)).
-				int(stream).int(rule).one(func(c *columns) {
-				stream, rule = c.int(), c.int()
-				d = store.Deadline{Ref: store.Ref{Space: c.text(), Name: c.text()}, Rule: c.text(), At: c.time()}
-			})
-			if err != nil || !more {
-				return err
-			}
-			list = append(list, d)
-		}
-	})
-	return list, err
-}
