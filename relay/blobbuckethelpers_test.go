@@ -117,7 +117,7 @@ func (r blobRelay) wantBusy(data string) {
 	}
 	r.want(r.do("GET", r.url(data), nil), "503 busy")
 	r.put("refused", "503 busy")
-	if lost, err := r.owner.LostBlobs(r.t.Context(), admin.StreamRef(relaytest.Ref("photos"))); err != nil || len(lost) > 0 {
+	if lost, err := r.owner.LostBlobs(r.t.Context(), relaytest.Ref("photos")); err != nil || len(lost) > 0 {
 		r.t.Errorf("LostBlobs = %v, %v, want none", lost, err)
 	}
 }

@@ -335,7 +335,7 @@ func TestBlockedNameRefusesBlobs(t *testing.T) {
 		t.Errorf("%s was stored", file)
 	}
 
-	r.check(r.Owner().ReleaseStream(t.Context(), admin.StreamRef(relaytest.Ref("photos"))))
+	r.check(r.Owner().ReleaseStream(t.Context(), relaytest.Ref("photos")))
 	r.put("new", "200")
 }
 

@@ -148,7 +148,7 @@ func TestErasureNamesLinkedDatabase(t *testing.T) {
 	r.check(os.Symlink(target, filepath.Join(r.dir, "hearth.db")))
 
 	r.check(r.stopped(r.dir, func(s *relay.ReadOnlyRelay) error {
-		e, err := s.PreviewErasure(t.Context(), admin.StreamRef(relaytest.Ref("photos")))
+		e, err := s.PreviewErasure(t.Context(), relaytest.Ref("photos"))
 		if text := strings.Join(e.Consequences(humanize.Bytes), " "); !strings.Contains(text, "elsewhere.db, so every data folder") {
 			t.Errorf("got %q, want a sentence about the link", text)
 		}

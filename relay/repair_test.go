@@ -24,7 +24,7 @@ func (r blobRelay) repair(request admin.RepairRequest, want admin.RepairedStream
 	result, err := r.owner.RepairBlobs(r.t.Context(), request)
 	r.check(err)
 
-	want.StreamRef = admin.StreamRef(relaytest.Ref("photos"))
+	want.StreamRef = relaytest.Ref("photos")
 	if diff := cmp.Diff([]admin.RepairedStream{want}, result.Streams); diff != "" {
 		r.t.Errorf("sources %+v; streams (-want +got):\n%s", result.Sources, diff)
 	}

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"hearth/bench/internal/measure"
-	"hearth/internal/series" //nolint:depguard // no command draws a chart
+	"hearth/internal/series"
 	"hearth/relay/admin"
 	"hearth/relay/adminhttp"
 	"hearth/relay/browse"

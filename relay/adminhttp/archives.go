@@ -133,7 +133,7 @@ func (c *Client) Export(ctx context.Context, to io.Writer, streams []admin.Strea
 	q := streamQuery(admin.StreamRef{Space: streams[0].Space})
 	q.Del("name")
 	q.Set("names", strings.Join(names, ","))
-	response, err := c.sendJSON(ctx, http.MethodGet, "export?"+q.Encode(), nil)
+	response, err := c.send(ctx, http.MethodGet, "export?"+q.Encode(), nil, "")
 	if err != nil {
 		return err
 	}

@@ -43,7 +43,7 @@ func (c *Client) follow(ctx context.Context, notify func()) (connected bool) {
 	defer cancel()
 	watchdog := time.AfterFunc(idleTimeout, cancel)
 	defer watchdog.Stop()
-	response, err := c.sendJSON(ctx, http.MethodGet, "changes", nil)
+	response, err := c.send(ctx, http.MethodGet, "changes", nil, "")
 	if err != nil {
 		return false
 	}

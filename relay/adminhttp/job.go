@@ -124,7 +124,7 @@ func runJob[T any](ctx context.Context, c *Client, path string, progress func(do
 	defer cancel()
 	watchdog := time.AfterFunc(idleTimeout, cancel)
 	defer watchdog.Stop()
-	response, err := c.sendJSON(ctx, http.MethodPost, path, nil)
+	response, err := c.send(ctx, http.MethodPost, path, nil, "")
 	if err != nil {
 		return result, err
 	}

@@ -106,7 +106,7 @@ func (c *Client) readVersion(ctx context.Context) (relayVersion string, revision
 	ctx, cancel := context.WithTimeout(ctx, getTimeout)
 	defer cancel()
 
-	response, err := c.sendJSON(ctx, http.MethodGet, "overview", nil)
+	response, err := c.send(ctx, http.MethodGet, "overview", nil, "")
 	if err != nil {
 		return "", 0, err
 	}

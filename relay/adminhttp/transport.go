@@ -125,11 +125,6 @@ func readLimited(from io.Reader) ([]byte, error) {
 	return body, nil
 }
 
-// sendJSON calls send with a JSON or nil payload.
-func (c *Client) sendJSON(ctx context.Context, method, path string, payload io.Reader) (*http.Response, error) {
-	return c.send(ctx, method, path, payload, "application/json")
-}
-
 // send sends a request and returns refusals as errors. The caller must close the response
 // body.
 func (c *Client) send(ctx context.Context, method, path string, payload io.Reader, mediaType string) (*http.Response, error) {

@@ -357,7 +357,7 @@ func TestReduceChecksRowsAndPoints(t *testing.T) {
 			}
 
 			_, err = openReadOnly(t, dir).Reduce(t.Context(), admin.ReduceQuery{
-				Scan: admin.ScanQuery{Stream: admin.StreamRef(relaytest.Ref("notes"))}, GroupBy: "room",
+				Scan: admin.ScanQuery{Stream: relaytest.Ref("notes")}, GroupBy: "room",
 				Chart: "c", Lines: map[admin.GroupKey]series.Widths{browse.NoValue: {Time: 255, Position: 10}},
 			})
 			if (err != nil) != shown || shown && !strings.Contains(err.Error(), "hash chain") {
@@ -376,7 +376,7 @@ func TestReduceRefusesInvalidQueries(t *testing.T) {
 	}
 
 	for want, q := range map[string]admin.ReduceQuery{"at most 8 lines": {Lines: nine}, "between 0": {Rows: -1}, "and 1000": {Samples: 1001}} {
-		q.Scan.Stream = admin.StreamRef(relaytest.Ref("notes"))
+		q.Scan.Stream = relaytest.Ref("notes")
 		if _, err := srv.Owner().Reduce(t.Context(), q); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)
 		}

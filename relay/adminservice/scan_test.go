@@ -207,7 +207,7 @@ func TestScanLargeEntries(t *testing.T) {
 	large := []byte(`{"a":1,"b":"` + strings.Repeat("x", 13<<20) + ` end"}`) // in base64, it exceeds a response
 	srv.Append(t, "notes", 1, large, []byte("small"))
 
-	result, err := srv.Owner().Scan(t.Context(), admin.ScanQuery{Stream: admin.StreamRef(relaytest.Ref("notes"))})
+	result, err := srv.Owner().Scan(t.Context(), admin.ScanQuery{Stream: relaytest.Ref("notes")})
 	if err != nil || result.Last != 1 {
 		t.Errorf("one scan ran to %d, %v", result.Last, err)
 	}

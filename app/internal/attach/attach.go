@@ -15,21 +15,21 @@ import (
 // attachTimeout limits the request that checks whether a relay is running.
 const attachTimeout = 3 * time.Second
 
-// AttachOwner is like [AttachRunning], but also reaches the relay behind a link. Unless this
+// Owner is like [Running], but also reaches the relay behind a link. Unless this
 // computer is an administrator, that client's operations fail with an error that says so.
-func AttachOwner(ctx context.Context, folder string) (*adminhttp.Client, *RunFile, error) {
-	client, run, err := AttachRunning(ctx, folder)
+func Owner(ctx context.Context, folder string) (*adminhttp.Client, *RunFile, error) {
+	client, run, err := Running(ctx, folder)
 	if linked, ok := errors.AsType[*LinkedError](err); ok {
 		return linked.client(), linked.run, nil
 	}
 	return client, run, err
 }
 
-// AttachIfOwner is like [AttachOwner], but the client is nil unless the relay runs and this computer
+// IfOwner is like [Owner], but the client is nil unless the relay runs and this computer
 // has the owner's rights. It does not try rights that a link lacks, because the relay would list a
 // refusal. linked describes the link that runs on the folder, if any.
-func AttachIfOwner(ctx context.Context, folder string) (client *adminhttp.Client, linked *LinkedError) {
-	client, _, err := AttachRunning(ctx, folder)
+func IfOwner(ctx context.Context, folder string) (client *adminhttp.Client, linked *LinkedError) {
+	client, _, err := Running(ctx, folder)
 	if errors.As(err, &linked) && linked.State.Report.Admin {
 		client = linked.client()
 	}
@@ -41,9 +41,9 @@ func (e *LinkedError) client() *adminhttp.Client {
 	return adminhttp.NewClient(adminhttp.At(e.run.URL, e.run.Token))
 }
 
-// AttachRunning returns a client for the relay on a data folder, or nil if the relay is
+// Running returns a client for the relay on a data folder, or nil if the relay is
 // stopped or does not respond. It returns a [*LinkedError] if a link runs on the folder.
-func AttachRunning(ctx context.Context, folder string) (*adminhttp.Client, *RunFile, error) {
+func Running(ctx context.Context, folder string) (*adminhttp.Client, *RunFile, error) {
 	run, err := ReadRunFile(folder)
 	if err != nil || run == nil {
 		return nil, nil, err

@@ -62,7 +62,7 @@ func (f Flags) Connect(ctx context.Context) (*Client, error) {
 
 	probe, cancel := context.WithTimeoutCause(ctx, attachTimeout, errNoResponse)
 	defer cancel()
-	client, _, err := AttachRunning(probe, folder)
+	client, _, err := Running(probe, folder)
 	if linked, ok := errors.AsType[*LinkedError](err); ok {
 		if linked.State.Message != "" {
 			return nil, errors.New(linked.State.Message)

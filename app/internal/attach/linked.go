@@ -68,7 +68,7 @@ func checkLink(ctx context.Context, run *RunFile) error {
 // FindLink describes the link that runs on a data folder, or returns nil. It leaves other
 // errors to the command's next step.
 func FindLink(ctx context.Context, folder string) *LinkedError {
-	client, _, err := AttachRunning(ctx, folder)
+	client, _, err := Running(ctx, folder)
 	if client != nil {
 		_ = client.Close() // cannot fail
 	}

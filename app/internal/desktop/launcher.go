@@ -171,7 +171,7 @@ func (l Launcher) takeInstance(ctx context.Context, folder string) (*instance, e
 // findService returns the run file of a windowless relay that responds on the data
 // folder, or nil.
 func findService(ctx context.Context, folder string) (*attach.RunFile, error) {
-	client, run, err := attach.AttachRunning(ctx, folder)
+	client, run, err := attach.Running(ctx, folder)
 	if err != nil || client == nil {
 		return nil, err
 	}

@@ -39,7 +39,7 @@ func backupSettings(ctx context.Context, folder string) (values admin.Values, b 
 	ctx, cancel := context.WithTimeout(ctx, reportTimeout)
 	defer cancel()
 
-	client, _ := attach.AttachIfOwner(ctx, folder)
+	client, _ := attach.IfOwner(ctx, folder)
 	if client != nil {
 		defer client.Close()
 		if values, err := client.Settings(ctx); err == nil {

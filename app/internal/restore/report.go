@@ -77,7 +77,7 @@ func (s Source) report(ctx context.Context, folder string, blobs []protocol.Blob
 		damage.Place, _ = filepath.Abs(filepath.Dir(s.Location())) // it fails only without a working folder
 	}
 
-	client, run, _ := attach.AttachOwner(ctx, folder)
+	client, run, _ := attach.Owner(ctx, folder)
 	if client == nil {
 		_ = backup.ReportToStopped(folder, damage.Place, damage.Backup, blobs) // the caller advises --reread
 		return false

@@ -35,13 +35,13 @@ func (m Mode) allowsLeftover() bool { return m == Read || m == Rescue || m == Ma
 
 // WithOwner calls do with the relay of a data folder. A running relay supports every
 // operation. A stopped one supports those of mode and cannot start until do returns.
-// If a link runs on the folder, do gets its relay; see [attach.AttachOwner].
+// If a link runs on the folder, do gets its relay; see [attach.Owner].
 func WithOwner(ctx context.Context, f config.FolderFlag, mode Mode, do func(admin.Owner) error) error {
 	folder, err := f.Path()
 	if err != nil {
 		return err
 	}
-	client, run, err := attach.AttachOwner(ctx, folder)
+	client, run, err := attach.Owner(ctx, folder)
 	if err != nil {
 		return err
 	}

@@ -15,8 +15,8 @@ import (
 	"sync"
 	"testing"
 
-	"zombiezen.com/go/sqlite"         //nolint:depguard // it bypasses the store
-	"zombiezen.com/go/sqlite/sqlitex" //nolint:depguard // it bypasses the store
+	"zombiezen.com/go/sqlite"
+	"zombiezen.com/go/sqlite/sqlitex"
 
 	"hearth/internal/base/testhook"
 )

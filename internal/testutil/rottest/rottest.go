@@ -9,8 +9,8 @@ import (
 	"os"
 	"slices"
 
-	"zombiezen.com/go/sqlite"         //nolint:depguard // it bypasses the store
-	"zombiezen.com/go/sqlite/sqlitex" //nolint:depguard // it bypasses the store
+	"zombiezen.com/go/sqlite"
+	"zombiezen.com/go/sqlite/sqlitex"
 )
 
 // FlipSegment flips a bit in the segment that holds a position of a stream, or in its last segment

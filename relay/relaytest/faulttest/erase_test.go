@@ -215,7 +215,7 @@ func TestEraseBlobsOfRemovedStream(t *testing.T) {
 		data, err := relay.OpenReadOnly(t.Context(), dir)
 		noError(t, err)
 		defer data.Close()
-		e, err := data.PreviewErasure(t.Context(), admin.StreamRef(relaytest.Ref("diary")))
+		e, err := data.PreviewErasure(t.Context(), relaytest.Ref("diary"))
 		noError(t, err)
 		return e
 	}

@@ -76,7 +76,7 @@ func distinct(list []admin.Refusal) []admin.Refusal {
 
 // isIssue reports whether r is the lasting refusal of a key, which the issues already show.
 func (v *Screen) isIssue(r admin.Refusal) bool {
-	id := admin.FetchID{StreamRef: admin.StreamRef(refusedStream(r)), KeyID: r.Key}
+	id := admin.FetchID{StreamRef: refusedStream(r), KeyID: r.Key}
 	return r.Key != "" && slices.ContainsFunc(v.health.Fetches, func(f admin.Fetch) bool {
 		return f.ID() == id && f.Refusal != nil && f.Refusal.Code == r.Code
 	})

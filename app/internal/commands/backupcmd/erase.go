@@ -97,7 +97,7 @@ func (c Erase) release(ctx context.Context, out io.Writer, name admin.StreamRef)
 
 // preview prints what would be lost. It returns false if the stream is already erased.
 func (c Erase) preview(ctx context.Context, out io.Writer, folder string, name admin.StreamRef) (pending bool, err error) {
-	client, _, err := attach.AttachRunning(ctx, folder)
+	client, _, err := attach.Running(ctx, folder)
 	if err != nil {
 		return false, err
 	}

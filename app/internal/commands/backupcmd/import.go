@@ -78,7 +78,7 @@ func (c Import) Run(ctx context.Context, out io.Writer) (err error) {
 // openImporter connects to the running relay, or else opens one without listeners. The
 // caller must call stop.
 func (c Import) openImporter(ctx context.Context, folder string) (into admin.Archives, stop func() error, err error) {
-	client, _, err := attach.AttachOwner(ctx, folder)
+	client, _, err := attach.Owner(ctx, folder)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -20,7 +20,7 @@ func RefuseIfLinked(ctx context.Context, folder string, command func(restore.Ser
 	if linked == nil {
 		return nil
 	}
-	client, _, err := attach.AttachOwner(ctx, folder)
+	client, _, err := attach.Owner(ctx, folder)
 	if client == nil {
 		return err
 	}

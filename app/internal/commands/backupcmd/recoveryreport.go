@@ -97,7 +97,7 @@ func linkIsStopped(ctx context.Context, data string) bool {
 		return false
 	}
 
-	client, _, _ := attach.AttachOwner(ctx, data) // the caller's next step reports an error
+	client, _, _ := attach.Owner(ctx, data) // the caller's next step reports an error
 	if client != nil {
 		_ = client.Close() // cannot fail
 	}

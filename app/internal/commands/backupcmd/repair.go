@@ -187,7 +187,7 @@ func (c Verify) readFrom(path string, read func() error) error {
 
 // repairRequest returns what the arguments select.
 func (c Verify) repairRequest(saved admin.Offsite) (r admin.RepairRequest, err error) {
-	r.Stream = admin.StreamRef(c.only())
+	r.Stream = c.only()
 	if bucket.IsURL(c.From) {
 		r.Bucket, err = c.resolve(c.From, saved.Bucket)
 		return r, err
@@ -206,7 +206,7 @@ func (c Verify) repairRequest(saved admin.Offsite) (r admin.RepairRequest, err e
 // checkRunning reports whether a relay or a link runs on the folder, and then refuses the flags
 // that need a stopped relay.
 func (c Verify) checkRunning(ctx context.Context, folder string) (bool, error) {
-	client, _, err := attach.AttachOwner(ctx, folder)
+	client, _, err := attach.Owner(ctx, folder)
 	if client == nil {
 		return false, err
 	}

@@ -22,7 +22,7 @@ func (c Verify) giveUp(ctx context.Context, out io.Writer, o admin.Owner, repair
 		return err
 	}
 
-	name := admin.StreamRef(c.only())
+	name := c.only()
 	shown, err := o.LostBlobs(ctx, name)
 	if err != nil {
 		return err

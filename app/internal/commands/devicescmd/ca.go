@@ -61,7 +61,7 @@ func (c CA) Run(ctx context.Context, out io.Writer) error {
 }
 
 func (c CA) readCA(ctx context.Context, folder string) (string, error) {
-	client, _, err := attach.AttachOwner(ctx, folder)
+	client, _, err := attach.Owner(ctx, folder)
 	if err != nil {
 		return "", err
 	}

@@ -51,7 +51,7 @@ func (c Pair) Run(ctx context.Context, out io.Writer) (err error) {
 	if err != nil {
 		return err
 	}
-	client, _, err := attach.AttachOwner(ctx, folder)
+	client, _, err := attach.Owner(ctx, folder)
 	if err != nil {
 		return err
 	}

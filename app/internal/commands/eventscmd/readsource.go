@@ -36,7 +36,7 @@ const (
 // a missing stream wraps [admin.ErrNotFound].
 func openReader(ctx context.Context, relay *attach.Client, stream string) (r *browse.Reader, head uint64, err error) {
 	ref := admin.StreamRef{Space: relay.Space, Name: stream}
-	if client, _ := attach.AttachIfOwner(ctx, relay.Folder); client != nil {
+	if client, _ := attach.IfOwner(ctx, relay.Folder); client != nil {
 		_ = client.Close() // cannot fail
 		source := newOwnerSource(relay)
 		if err := source.open(ctx, ref); err == nil {
@@ -178,7 +178,7 @@ func shortenPage(query string) string {
 // notFound returns the error for a missing stream, with a hint that works on this computer.
 func (s *eventSource) notFound(ctx context.Context) error {
 	err := fmt.Errorf("stream %s %w in space %s", escape.Quote(s.stream.Name), admin.ErrNotFound, escape.Quote(s.stream.Space))
-	owner, _ := attach.AttachIfOwner(ctx, s.relay.Folder)
+	owner, _ := attach.IfOwner(ctx, s.relay.Folder)
 	if owner == nil {
 		return terminal.WithHint(err, `to list the streams, run "hearth streams" on the relay's computer`)
 	}

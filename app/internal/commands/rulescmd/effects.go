@@ -108,7 +108,7 @@ func editAdvice(old, next rules.Rule, changed []string) string {
 // backlogOf counts the events that wait for the new version of a rule. The count is zero if
 // this computer may not change rules.
 func (r *client) backlogOf(ctx context.Context, step *planStep) (automation.Backlog, error) {
-	attached, _ := attach.AttachIfOwner(ctx, r.Folder)
+	attached, _ := attach.IfOwner(ctx, r.Folder)
 	if attached == nil {
 		return automation.Backlog{}, nil
 	}

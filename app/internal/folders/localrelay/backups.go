@@ -49,7 +49,7 @@ func openBackups(ctx context.Context, o foldersync.Options, relayData, stream st
 		return b
 	}
 
-	relay, linked := attach.AttachIfOwner(ctx, relayData)
+	relay, linked := attach.IfOwner(ctx, relayData)
 	if linked != nil && !linked.State.Report.BackedUp.IsZero() {
 		b.report.Made = linked.State.Report.BackedUp.UnixMilli()
 	}

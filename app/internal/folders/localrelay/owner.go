@@ -18,7 +18,7 @@ import (
 // WithCleanup calls do with a clean-up that has the owner's rights of the relay or link that
 // runs on the data folder relayData.
 func WithCleanup(ctx context.Context, o foldersync.Options, relayData string, do func(*foldersync.Cleanup) error) error {
-	owner, run, err := attach.AttachOwner(ctx, relayData)
+	owner, run, err := attach.Owner(ctx, relayData)
 	if err != nil {
 		return err
 	}
