@@ -23,7 +23,7 @@ func TestImportRulesFitLayout(t *testing.T) {
 	}
 
 	for _, match := range lintedPath.FindAllStringSubmatch(string(config), -1) {
-		if names, _ := fs.Glob(repository, match[1]); len(names) == 0 {
+		if names, _ := fs.Glob(repository, strings.TrimSuffix(match[1], "/")); len(names) == 0 {
 			t.Errorf("%s matches no file", match[0])
 		}
 	}
