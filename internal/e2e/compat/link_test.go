@@ -28,7 +28,7 @@ func (p *program) upstream(t *testing.T) string {
 func TestReleasedLink(t *testing.T) {
 	t.Parallel()
 	relay, current := programsAfterFirstRelease(t)
-	stopRelay := relay.serve(t, "--share")
+	stopRelay := relay.serve(t, "--share", "--name", "study")
 	laptop := relay.on(t.TempDir())
 	stopLink := laptop.link(t, relay)
 	laptop.await(t, `"connected"`, 1, "status", "--json")
@@ -39,7 +39,7 @@ func TestReleasedLink(t *testing.T) {
 	stopRelay()
 
 	relay = current.on(relay.data)
-	relay.serve(t, "--share")
+	relay.serve(t, "--share", "--name", "study")
 	if relay.run(t, "ca") != ca {
 		t.Error("the CA certificate differs from the release")
 	}
