@@ -78,7 +78,8 @@ write_samples() {
 # cause_refusals adds two devices, one with a mistyped URL and one with an outdated app.
 cause_refusals() {
 	key=$(add_device "Kitchen display") request --data '{}' "$url/reflex/v1/streams/sensors/event"
-	key=$(add_device Laptop) write notes 1 400
+	laptop=$(add_device Laptop)
+	key=$laptop write notes 1 400
 }
 
 # publish JSON [STREAM] appends events to a stream, by default "sensors".
@@ -177,7 +178,7 @@ for theme in light dark; do
 	# The coordinates assume the default window size.
 	xdotool mousemove --window "$window" 300 245 click 1
 	sleep 1
-	xdotool mousemove --window "$window" 900 300 click 1 mousemove --window "$window" 400 700
+	xdotool mousemove --window "$window" 900 307 click 1 mousemove --window "$window" 400 700
 	shot "streams$suffix"
 	xdotool mousemove --window "$window" 300 341 click 1
 	sleep 1
@@ -226,6 +227,7 @@ for theme in light dark; do
 	write_samples
 	publish_samples
 	cause_refusals
+	key=$laptop write notes 2 400 # the updated app ends the laptop's refused state
 	xdotool key ctrl+3
 	sleep 2
 	xdotool mousemove --window "$window" 1090 107 click 1 mousemove --window "$window" 90 380 # Mark all as seen
