@@ -157,7 +157,7 @@ func TestGettingStartedGuide(t *testing.T) {
 
 	transcripts := laptop.blocks("owner")
 	laptop.typeCommands(laptopNet, transcripts[0])
-	home.screen.run(t, "wmctrl", "-r", "Hearth", "-e", "0,40,40,1000,600") // the log's toolbar then has two lines
+	home.screen.run(t, "wmctrl", "-r", "Hearth", "-e", "0,40,40,1000,600")
 	home.choose("Streams")
 	home.click("shopping")
 	home.picture("streams.png", "apples")
