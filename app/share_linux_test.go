@@ -38,7 +38,9 @@ func TestShareAcrossNetwork(t *testing.T) {
 	}
 	curl := []string{"curl", "-sS", "--noproxy", "*", "-w", "status %{http_code}"}
 	admin := func(path string, args ...string) string {
-		return output(home, slices.Concat(curl, args, []string{"--oauth2-bearer", run.Token, fmt.Sprintf("%s/admin/%s?revision=%d", run.URL, path, adminhttp.Revision)})...)
+		path, query, _ := strings.Cut(path, "?")
+		url := fmt.Sprintf("%s/admin/%s?revision=%d&%s", run.URL, path, adminhttp.Revision, query)
+		return output(home, slices.Concat(curl, args, []string{"--oauth2-bearer", run.Token, url})...)
 	}
 
 	want(admin("change", "--json", `{"share":true}`), "Devices with a key")
