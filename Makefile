@@ -123,7 +123,7 @@ RACE := -race '-gcflags=modernc.org/...=-race=false -dwarf=false' '-gcflags=mode
 	'-gcflags=zombiezen.com/...=-d=checkptr=0 -dwarf=false'
 
 # The packages whose goroutines share the most state. make test-race checks them, and make test-race-all the others too.
-CONCURRENT := ./app/internal/folders/{foldersync,foldermanager,folderwatch,flow} ./app/internal/link ./relay/{.,backup,client,guard,notify,streamhttp} \
+CONCURRENT := ./app/internal/folders/{foldersync,foldermanager,folderwatch,flowcontrol} ./app/internal/link ./relay/{.,backup,client,guard,store,streamhttp} \
 	./relay/store/sqlite ./relay/automation/{.,engine,runs,eventhttp} ./discovery
 
 # These packages have no quick tests, because they drive built programs.

@@ -1,7 +1,8 @@
 package main
 
 import (
-	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"slices"
@@ -38,9 +39,9 @@ func TestShareAcrossNetwork(t *testing.T) {
 	}
 	curl := []string{"curl", "-sS", "--noproxy", "*", "-w", "status %{http_code}"}
 	admin := func(path string, args ...string) string {
-		path, query, _ := strings.Cut(path, "?")
-		url := fmt.Sprintf("%s/admin/%s?revision=%d&%s", run.URL, path, adminhttp.Revision, query)
-		return output(home, slices.Concat(curl, args, []string{"--oauth2-bearer", run.Token, url})...)
+		request := httptest.NewRequest(http.MethodGet, run.URL+adminhttp.Prefix+path, http.NoBody)
+		adminhttp.SetRevision(request)
+		return output(home, slices.Concat(curl, args, []string{"--oauth2-bearer", run.Token, request.URL.String()})...)
 	}
 
 	want(admin("change", "--json", `{"share":true}`), "Devices with a key")
