@@ -10,7 +10,7 @@ list=scripts/api.txt
 names=$(sed -E '/^(#|break |$)/d' "$list")
 packages=$(cut -d . -f 1 <<<"$names" | sort -u)
 
-scripts/go-tool.sh golang.org/x/exp/cmd/apidiff v0.0.0-20261121134650-e1094eeca1b5
+scripts/go-tool.sh golang.org/x/exp/cmd/apidiff v0.0.0-20261211212107-2c960c75c82f
 apidiff=$PWD/.cache/bin/apidiff
 
 work=$(mktemp -d)

@@ -3,7 +3,7 @@
 # Fails with a message unless npm and a recent Node are installed.
 set -euo pipefail
 
-needed=20.19
+needed=26
 found=$(node --version 2>/dev/null) || found=
 
 if ! printf '%s\n' "$needed" "${found#v}" | sort -V -C; then

@@ -15,12 +15,12 @@ if [[ -n $unformatted ]]; then
 	exit 1
 fi
 
-scripts/go-tool.sh github.com/golangci/golangci-lint/v2/cmd/golangci-lint v2.15.0
+scripts/go-tool.sh github.com/golangci/golangci-lint/v2/cmd/golangci-lint v2.16.0
 .cache/bin/golangci-lint run
 
 # The packages whose files depend on the headless tag.
 grep -rl --include='*.go' '^//go:build.*headless' ./app | sed 's|/[^/]*$||' | sort -u |
 	xargs .cache/bin/golangci-lint run --build-tags headless
 
-scripts/go-tool.sh golang.org/x/vuln/cmd/govulncheck v1.9.0
+scripts/go-tool.sh golang.org/x/vuln/cmd/govulncheck v1.11.0
 scripts/vulncheck.sh .cache/bin/govulncheck -tags "$tags" ./...

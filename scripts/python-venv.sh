@@ -7,17 +7,13 @@ set -euo pipefail
 link=$1
 shift
 
-# apt installs the venv module for the system Python only.
-python=/usr/bin/python3
-[[ -x $python ]] || python=python3
-
-contents="$("$python" --version) $*"
+contents="$(python3 --version) $*"
 directory=${XDG_CACHE_HOME:-$HOME/.cache}/hearth-build/python-$(cksum <<<"$contents" | cut -d ' ' -f 1)
 stamp=$directory/contents
 
 if [[ ! -f $stamp || $(<"$stamp") != "$contents" ]]; then
 	echo "Creating a Python environment with: $*"
-	"$python" -m venv --clear "$directory"
+	python3 -m venv --clear "$directory"
 	"$directory/bin/python" -m pip install --quiet --disable-pip-version-check "$@"
 	echo "$contents" >"$stamp"
 fi

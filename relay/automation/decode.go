@@ -2,14 +2,13 @@ package automation
 
 import (
 	"bytes"
+	"encoding/json/jsontext"
 	"errors"
 	"fmt"
 	"io"
 	"strconv"
 	"strings"
 	"sync"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"hearth/internal/base/escape"
 	"hearth/relay/automation/jsonscan"

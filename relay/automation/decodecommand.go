@@ -2,9 +2,8 @@ package automation
 
 import (
 	"bytes"
+	"encoding/json/jsontext"
 	"strings"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"hearth/relay/automation/jsonscan"
 	"hearth/relay/automation/rules"

@@ -3,11 +3,10 @@ package browse
 import (
 	"bytes"
 	"encoding/json"
+	"encoding/json/jsontext"
 	"errors"
 	"io"
 	"unicode/utf8"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"hearth/internal/base/cbordiag"
 )

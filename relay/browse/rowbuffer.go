@@ -54,7 +54,7 @@ func (b *rowBuffer) add(row csvRow) bool {
 func (b *rowBuffer) isFull() bool { return b.full }
 
 func (b *rowBuffer) compress() {
-	b.scratch = s2.Encode(b.scratch[:cap(b.scratch)], b.open)
+	b.scratch = s2.Encode(b.scratch[:cap(b.scratch)], b.open) //nolint:staticcheck // Its successor would be one more module.
 	b.blocks = append(b.blocks, bytes.Clone(b.scratch))
 	b.size += len(b.scratch)
 	b.open = b.open[:0]

@@ -1,6 +1,7 @@
 package browse
 
 import (
+	"encoding/json/jsontext"
 	"fmt"
 	"math"
 	"math/big"
@@ -9,7 +10,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/go-json-experiment/json/jsontext"
 	"pgregory.net/rapid"
 
 	"hearth/internal/base/escape"

@@ -2,9 +2,8 @@ package browse
 
 import (
 	"bytes"
+	"encoding/json/jsontext"
 	"strconv"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // field is a value in a document. It is valid only during its visit.

@@ -2,10 +2,9 @@ package browse
 
 import (
 	"bytes"
+	"encoding/json/jsontext"
 	"slices"
 	"strings"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"hearth/internal/base/lazyregexp"
 )

@@ -2,14 +2,13 @@ package maintenance
 
 import (
 	"encoding/json"
+	"encoding/json/jsontext"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
 	"path/filepath"
 	"strings"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"hearth/internal/base/durable"
 	"hearth/internal/base/input"

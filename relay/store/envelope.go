@@ -2,11 +2,10 @@ package store
 
 import (
 	"bytes"
+	"encoding/json/jsontext"
 	"fmt"
 	"strconv"
 	"time"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // Envelope is an event as it is stored and served (docs/protocol/events.md, "The envelope"). Its

@@ -52,7 +52,7 @@ func (n Ntfy) Start(t *testing.T) {
 	if err := os.WriteFile(config, fmt.Appendf(nil, "listen-http: %q\nvisitor-request-limit-burst: 1000000\n", address), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	server := exec.CommandContext(t.Context(), program, "serve", "--config", config) //nolint:gosec // The developer names the program.
+	server := exec.CommandContext(t.Context(), program, "serve", "--config", config)
 	server.Env, server.Stderr = []string{}, t.Output()                               // NTFY_* variables could forward messages
 	if err := server.Start(); err != nil {
 		t.Fatal(err)

@@ -3,14 +3,12 @@ package terminal
 
 import (
 	"encoding/json"
+	"encoding/json/jsontext"
+	jsonv2 "encoding/json/v2"
 	"fmt"
 	"io"
 	"text/tabwriter"
 	"time"
-
-	jsonv2 "github.com/go-json-experiment/json"
-	"github.com/go-json-experiment/json/jsontext"
-	jsonv1 "github.com/go-json-experiment/json/v1"
 
 	"hearth/internal/base/escape"
 )
@@ -57,10 +55,9 @@ func FormatTime(t time.Time) string {
 
 // jsonOptions encode like package json, but indent, and write a nil slice as [].
 var jsonOptions = jsonv2.JoinOptions(
-	jsonv1.DefaultOptionsV1(),
+	json.DefaultOptionsV1(),
 	jsontext.WithIndent("  "),
 	jsonv2.FormatNilSliceAsNull(false),
-	jsonv2.WithMarshalers(jsonv2.MarshalFunc(func(n json.Number) ([]byte, error) { return json.Marshal(n) })),
 )
 
 // PrintJSON prints value as indented JSON.

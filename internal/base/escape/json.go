@@ -1,9 +1,8 @@
 package escape
 
 import (
+	"encoding/json/jsontext"
 	"unicode/utf16"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // JSONString encodes s for use between the quotes of a JSON string.

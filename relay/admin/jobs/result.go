@@ -1,11 +1,10 @@
 package jobs
 
 import (
+	"encoding/json/jsontext"
+	"encoding/json/v2"
 	"slices"
 	"strings"
-
-	"github.com/go-json-experiment/json"
-	"github.com/go-json-experiment/json/jsontext"
 
 	"hearth/internal/base/lazyregexp"
 	"hearth/relay/admin"

@@ -2,12 +2,11 @@ package actions
 
 import (
 	"encoding/json"
+	"encoding/json/jsontext"
 	"errors"
 	"io"
 	"strings"
 	"unicode"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"hearth/internal/base/escape"
 	"hearth/internal/base/lazyregexp"

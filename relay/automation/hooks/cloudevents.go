@@ -1,12 +1,11 @@
 package hooks
 
 import (
+	"encoding/json/jsontext"
 	"net/http"
 	"net/url"
 	"slices"
 	"strings"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // maxBatch limits the events in a CloudEvents batch, which counts as one request for the

@@ -2,13 +2,12 @@ package hooks
 
 import (
 	"bytes"
+	"encoding/json/jsontext"
 	"io"
 	"mime/multipart"
 	"net/url"
 	"slices"
 	"strings"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // maxFields limits the fields of a form or query. Each costs far more memory than its bytes.

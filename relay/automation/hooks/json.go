@@ -2,11 +2,10 @@ package hooks
 
 import (
 	"bytes"
+	"encoding/json/jsontext"
 	"iter"
 	"strconv"
 	"strings"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"hearth/internal/base/input"
 )

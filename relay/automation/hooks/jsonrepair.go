@@ -2,10 +2,9 @@ package hooks
 
 import (
 	"bytes"
+	"encoding/json/jsontext"
 	"fmt"
 	"slices"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"hearth/internal/base/escape"
 	"hearth/internal/base/lazyregexp"

@@ -3,14 +3,13 @@ package hooks
 import (
 	"cmp"
 	"crypto/sha256"
+	"encoding/json/jsontext"
 	"fmt"
 	"mime"
 	"net/http"
 	"slices"
 	"strings"
 	"unicode"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"hearth/internal/base/escape"
 	"hearth/relay/admin"

@@ -3,13 +3,12 @@ package hooks
 import (
 	"bytes"
 	"crypto/sha256"
+	"encoding/json/jsontext"
 	"errors"
 	"fmt"
 	"net/http"
 	"strings"
 	"testing"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"hearth/relay/admin"
 	"hearth/relay/automation"

@@ -3,12 +3,12 @@ package hooks
 import (
 	"bytes"
 	"encoding/base64"
+	"encoding/json/jsontext"
 	"mime"
 	"strings"
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/go-json-experiment/json/jsontext"
 	"golang.org/x/text/encoding/htmlindex"
 
 	"hearth/internal/base/input"

@@ -2,10 +2,9 @@ package jsonscan
 
 import (
 	"bytes"
+	"encoding/json/jsontext"
 	"strings"
 	"testing"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // BenchmarkCompact compares the scanner with jsontext on a list of 100 events. Both check the

@@ -2,9 +2,8 @@ package jsonscan
 
 import (
 	"bytes"
+	"encoding/json/jsontext"
 	"slices"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // MaxDepth limits the nesting of an event, which bounds the stack that its readers need.

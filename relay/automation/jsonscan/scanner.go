@@ -6,8 +6,7 @@ package jsonscan
 
 import (
 	"bytes"
-
-	"github.com/go-json-experiment/json/jsontext"
+	"encoding/json/jsontext"
 )
 
 // Scanner is a forward cursor over valid JSON. It does not recurse, and allocates only to

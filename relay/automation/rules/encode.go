@@ -2,11 +2,10 @@ package rules
 
 import (
 	"cmp"
+	"encoding/json/jsontext"
 	"maps"
 	"slices"
 	"strconv"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"hearth/internal/base/escape"
 )

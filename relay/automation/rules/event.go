@@ -2,10 +2,9 @@ package rules
 
 import (
 	"bytes"
+	"encoding/json/jsontext"
 	"fmt"
 	"strings"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // Event is a published JSON object. Members are decoded on first use, because events can

@@ -6,8 +6,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/go-json-experiment/json/jsontext"
-
 	"hearth/internal/base/cause"
 	"hearth/relay/automation"
 	"hearth/relay/automation/actions"
@@ -84,7 +82,7 @@ func (p *Pool) applyCompletion(run *store.RuleRun, c automation.Completion) (sto
 	if err := checkLease(run, c.Epoch); err != nil {
 		return store.ReservedEvent{}, err
 	}
-	if len(c.Output) > store.MaxOutput || len(c.Output) > 0 && !jsontext.Value(c.Output).IsValid() {
+	if len(c.Output) > store.MaxOutput || len(c.Output) > 0 && !c.Output.IsValid() {
 		return store.ReservedEvent{}, &automation.Rejection{Type: automation.ValidationFailed, Message: fmt.Sprintf(
 			"output must be valid JSON of at most %d bytes without duplicate member names (got %d bytes)", store.MaxOutput, len(c.Output))}
 	}

@@ -2,14 +2,13 @@ package runs
 
 import (
 	"context"
+	"encoding/json/jsontext"
 	"errors"
 	"fmt"
 	"math"
 	"slices"
 	"strings"
 	"time"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"hearth/internal/base/escape"
 	"hearth/relay/automation"

@@ -2,12 +2,11 @@ package archive
 
 import (
 	"encoding/json"
+	"encoding/json/jsontext"
 	"time"
 
 	"hearth/relay/protocol"
 	"hearth/relay/store"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // readAutomation decodes an automation record. Per-stream records follow their stream's

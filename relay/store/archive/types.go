@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/binary"
 	"encoding/json"
+	"encoding/json/jsontext"
 	"fmt"
 	"strings"
 	"time"
@@ -12,8 +13,6 @@ import (
 
 	"hearth/relay/protocol"
 	"hearth/relay/store"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // typeRecord is the JSON form of an event type.

@@ -9,7 +9,7 @@ import (
 func TestErrorOnOneSystem(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for name, text := range map[string]string{
-		"go.mod":       "module sample\n\ngo 1.26\n",
+		"go.mod":       "module sample\n\ngo 1.27\n",
 		"a.go":         "package sample\n\nvar N int = size()\n",
 		"a_linux.go":   "package sample\n\nfunc size() int { return 1 }\n",
 		"a_windows.go": "package sample\n\nimport \"math/bits\"\n\nfunc size() int { return bits.Reverse8(1) }\n",
@@ -35,7 +35,7 @@ func TestCgo(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	write("go.mod", "module sample\n\ngo 1.26\n")
+	write("go.mod", "module sample\n\ngo 1.27\n")
 
 	for code, want := range map[string]string{
 		"var M = map[int]int{A: 1, B: 2}":    "",

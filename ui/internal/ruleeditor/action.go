@@ -2,12 +2,11 @@ package ruleeditor
 
 import (
 	"cmp"
+	"encoding/json/jsontext"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // JSON names of the actions that the form supports.

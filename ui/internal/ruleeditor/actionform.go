@@ -3,12 +3,12 @@ package ruleeditor
 import (
 	"cmp"
 	"context"
+	"encoding/json/jsontext"
 	"slices"
 	"strconv"
 	"strings"
 
 	"fyne.io/fyne/v2"
-	"github.com/go-json-experiment/json/jsontext"
 
 	"hearth/relay/admin"
 	"hearth/relay/automation/rules"

@@ -1,10 +1,9 @@
 package ruleeditor
 
 import (
+	"encoding/json/jsontext"
 	"slices"
 	"strings"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"hearth/internal/base/lazyregexp"
 	"hearth/relay/automation/rules"

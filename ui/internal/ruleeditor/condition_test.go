@@ -1,9 +1,8 @@
 package ruleeditor
 
 import (
+	"encoding/json/jsontext"
 	"testing"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // "ne" would not match a job's report without a status.

@@ -1,13 +1,13 @@
 package ruleeditor
 
 import (
+	"encoding/json/jsontext"
 	"fmt"
 	"slices"
 	"strings"
 	"testing"
 
 	"fyne.io/fyne/v2"
-	"github.com/go-json-experiment/json/jsontext"
 
 	"hearth/ui/internal/uitest"
 )

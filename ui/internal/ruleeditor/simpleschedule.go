@@ -2,13 +2,12 @@ package ruleeditor
 
 import (
 	"cmp"
+	"encoding/json/jsontext"
 	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"hearth/internal/base/lazyregexp"
 	"hearth/relay/admin"

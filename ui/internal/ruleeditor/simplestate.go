@@ -2,11 +2,10 @@ package ruleeditor
 
 import (
 	"cmp"
+	"encoding/json/jsontext"
 	"slices"
 	"strconv"
 	"strings"
-
-	"github.com/go-json-experiment/json/jsontext"
 
 	"hearth/relay/automation/rules"
 )

@@ -3,12 +3,11 @@ package ruleeditor
 import (
 	"cmp"
 	"context"
+	"encoding/json/jsontext"
+	"encoding/json/v2"
 	"maps"
 	"slices"
 	"strings"
-
-	"github.com/go-json-experiment/json"
-	"github.com/go-json-experiment/json/jsontext"
 
 	"hearth/internal/base/lazyregexp"
 	"hearth/relay/admin"

@@ -2,10 +2,9 @@ package ruleeditor
 
 import (
 	"context"
+	"encoding/json/v2"
 	"slices"
 	"time"
-
-	"github.com/go-json-experiment/json"
 
 	"hearth/relay/admin"
 	"hearth/relay/automation/rules"

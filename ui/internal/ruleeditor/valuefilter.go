@@ -1,11 +1,10 @@
 package ruleeditor
 
 import (
+	"encoding/json/jsontext"
 	"regexp"
 	"slices"
 	"strings"
-
-	"github.com/go-json-experiment/json/jsontext"
 )
 
 // A report that fails the awaited test of a state cancels the wait, even if the report only says

@@ -1,13 +1,12 @@
 package ruleeditor
 
 import (
+	"encoding/json/jsontext"
+	"encoding/json/v2"
 	"slices"
 	"strings"
 	"time"
 	"unicode"
-
-	"github.com/go-json-experiment/json"
-	"github.com/go-json-experiment/json/jsontext"
 
 	"hearth/internal/base/input"
 	"hearth/relay/admin"

@@ -41,7 +41,7 @@ export function otherKeyEntries(keyEntry: Uint8Array, entries: Entry[]): Uint8Ar
 /** Is like `otherKeyEntries` for the relay's whole stream, of which it holds one page at a time. */
 export async function readOtherKeyEntries(remote: Remote, keyEntry: Uint8Array, signal: AbortSignal): Promise<Uint8Array[]> {
   let found: Uint8Array[] = []
-  for (let after: Cursor | undefined; ; ) {
+  for (let after: Cursor | undefined; ;) {
     const page = await remote.read(after, signal)
     found = found.concat(otherKeyEntries(keyEntry, page.entries)).slice(-MAX_LATER_KEYS)
     if (page.end.position === page.head) {

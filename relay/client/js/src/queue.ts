@@ -128,7 +128,7 @@ function takeWhile<T>(list: T[], test: (element: T) => boolean): T[] {
 /** Merges neighboring items of the app's own epoch. The handler could not write another format, and a resent item would lose its ID. */
 function merge({ handler, epoch }: Replica, items: Item[]): Item[] {
   const merged: Item[] = []
-  for (let start = 0; start < items.length; ) {
+  for (let start = 0; start < items.length;) {
     const next = takeWhile(items.slice(start, start + MAX_MERGE), (item) => item.epoch === epoch && !item.id)
     const parts = next.map(({ data }) => data)
     const count = Math.max(fit(parts, BATCH_BYTES), 1)

@@ -26,7 +26,7 @@ export async function followSocket(
   try {
     socket = new WebSocket(`${remote.base.replace('http', 'ws')}/reflex/v1/streams/${remote.stream}/live`, PROTOCOL)
   } catch {
-    return false // Node 20 has no WebSocket, and a page's policy may forbid it
+    return false // a page's policy may forbid it
   }
 
   const changed = new Notifier()
@@ -64,7 +64,7 @@ export async function followSocket(
   try {
     await changed.until(() => accepted || ended, signal, MAX_HANDSHAKE)
 
-    for (let cursor = after; accepted; ) {
+    for (let cursor = after; accepted;) {
       await changed.until(() => entries.length > 0 || ended, signal, MAX_SILENCE)
       if (entries.length === 0) {
         break

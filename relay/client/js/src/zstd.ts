@@ -54,7 +54,7 @@ function inspect(frame: Uint8Array): number {
     throw new Error('the content size is missing or exceeds 16 MiB')
   }
 
-  for (let last = false; !last; ) {
+  for (let last = false; !last;) {
     const header = read(3)
     const isRun = ((header >> 1) & 3) === 1
     offset += isRun ? 1 : header >> 3

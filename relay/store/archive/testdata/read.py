@@ -10,9 +10,8 @@ import re
 import struct
 import sys
 from collections.abc import Iterator
+from compression import zstd
 from typing import Any
-
-import zstandard
 
 
 class FormatError(Exception):
@@ -168,8 +167,8 @@ def record(b: Reader) -> tuple[str, bytes]:
 def expand(block: bytes) -> Reader:
     size = Reader(block).number(4)
     require(0 < size <= min(5 + MAX_BODY, 100 * len(block)), "block expands too much")
-    frames = zstandard.ZstdDecompressor().stream_reader(block[4:], read_across_frames=True)
-    content = io.BufferedReader(frames).read(size + 1)
+    frames = zstd.ZstdFile(io.BytesIO(block[4:]))
+    content = frames.read(size + 1)
     require(len(content) == size, "wrong block size")
     return Reader(content)
 
@@ -243,5 +242,5 @@ for path in sys.argv[1:]:
     try:
         with open(path, "rb") as f:
             print(json.dumps({"streams": read(f.read())}))
-    except (FormatError, ValueError, KeyError, IndexError, zstandard.ZstdError) as reason:
+    except (FormatError, ValueError, KeyError, IndexError, EOFError, zstd.ZstdError) as reason:
         print(json.dumps({"bad": str(reason)}))
