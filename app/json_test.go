@@ -154,8 +154,8 @@ func shapeChanges(shapes map[string]shape, name string, got shape) (changes []st
 
 	for path, kinds := range got {
 		parent, key := path, ""
-		if dot := strings.LastIndexByte(path, '.'); dot >= 0 {
-			parent, key = path[:dot], path[dot+1:]
+		if before, after, ok := strings.CutLast(path, "."); ok {
+			parent, key = before, after
 		}
 
 		switch {

@@ -58,7 +58,7 @@ func mountPool(t *testing.T, dir string) string {
 	root := &fs.LoopbackRoot{Path: dir}
 	root.RootNode = &poolNode{&fs.LoopbackNode{RootData: root}}
 	pool := t.TempDir()
-	server, err := fs.Mount(pool, root.RootNode, &fs.Options{MountOptions: fuse.MountOptions{DirectMountStrict: true}})
+	server, err := fs.Mount(pool, root.RootNode, &fs.Options{DirectMountStrict: true})
 	if err != nil {
 		t.Fatal(err)
 	}

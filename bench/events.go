@@ -97,10 +97,10 @@ const eventStart = `{"seq":`
 
 // lastEvent returns the position of a page's last event.
 func lastEvent(page []byte) (int, error) {
-	at := bytes.LastIndex(page, []byte(eventStart))
-	if at < 0 {
+	_, after, ok := bytes.CutLast(page, []byte(eventStart))
+	if !ok {
 		return 0, errors.New("empty page")
 	}
-	number, _, _ := bytes.Cut(page[at+len(eventStart):], []byte(","))
+	number, _, _ := bytes.Cut(after, []byte(","))
 	return strconv.Atoi(string(number))
 }

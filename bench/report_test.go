@@ -43,7 +43,7 @@ func TestP99(t *testing.T) {
 func samples(values ...float64) []sample {
 	var all []sample
 	for _, v := range values {
-		all = append(all, sample{outcome: outcome{value: v}})
+		all = append(all, sample{value: v})
 	}
 	return all
 }

@@ -51,9 +51,9 @@ func Edit(ctx context.Context, dir string, edit func(admin.StoppedEditor) error)
 	}
 
 	editErr := edit(stoppedEditor{
-		Editor: adminservice.Editor{Keyring: keys, Registry: registry, Store: s},
-		Inbox:  systemevents.NewInbox(s, filepath.Join(dir, datafolder.AlertsFile), func() {}),
-		dir:    dir,
+		Keyring: keys, Registry: registry, Store: s,
+		Inbox: systemevents.NewInbox(s, filepath.Join(dir, datafolder.AlertsFile), func() {}),
+		dir:   dir,
 	})
 	if !withdrawn {
 		return editErr

@@ -52,7 +52,7 @@ type computer struct {
 }
 
 func (c *clockTest) pair(name, previous string) computer {
-	key, err := c.keys.Pair(c.t.Context(), keyring.Device{KeyRequest: admin.KeyRequest{Name: name}, Link: true, Previous: previous})
+	key, err := c.keys.Pair(c.t.Context(), keyring.Device{Name: name, Link: true, Previous: previous})
 	c.must(err)
 	return computer{c, key, admin.SyncUserAgent}
 }

@@ -35,7 +35,7 @@ func BenchmarkSystemEvents(b *testing.B) {
 							name = fmt.Sprint("stream-", names.Add(1))
 						}
 						_, err := r.store.Append(b.Context(), store.Append{
-							Ref:   store.Ref{Space: "default", Name: name},
+							Space: "default", Name: name,
 							Batch: protocol.Batch{Entries: protocol.NewEntries(make([]byte, 256))},
 						})
 						if err != nil {

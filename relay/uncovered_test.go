@@ -90,7 +90,7 @@ func TestUncoveredFolders(t *testing.T) {
 	shown := want("Bücher")
 
 	r.addFolder(t, "taxes")
-	unknown := admin.UncoveredFolder{StreamRef: admin.StreamRef{Space: "default", Name: "unknown"}}
+	unknown := admin.UncoveredFolder{Space: "default", Name: "unknown"}
 	r.wantError(r.owner.DeclineRecovery(t.Context(), append(shown, unknown)), `"unknown"`)
 	want("Taxes", "Bücher")
 

@@ -11,7 +11,7 @@ import (
 // An alert repeats only after its problem has cleared.
 func TestAlerts(t *testing.T) {
 	full := admin.Overview{DiskFree: 1000}
-	corrupt := admin.Overview{DiskFree: 900, Damaged: []admin.Damage{{StreamRef: admin.StreamRef{Name: "notes"}}}}
+	corrupt := admin.Overview{DiskFree: 900, Damaged: []admin.Damage{{Name: "notes"}}}
 	noBackup := admin.Overview{BackupFailed: "the share is not mounted"}
 	var a alertFilter
 	for i, step := range []struct {

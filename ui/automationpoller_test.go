@@ -141,7 +141,7 @@ func TestHeldRunsAreResumed(t *testing.T) {
 	h := screentest.New(t)
 	held := &fakeHeldRuns{Owner: h.Env.Owner}
 	for _, id := range []string{"a", "b", "c"} {
-		held.runs = append(held.runs, admin.Run{RunRef: admin.RunRef{ID: id}, Status: admin.RunPending, Held: true, Number: uint64(9 - len(held.runs))})
+		held.runs = append(held.runs, admin.Run{ID: id, Status: admin.RunPending, Held: true, Number: uint64(9 - len(held.runs))})
 	}
 	h.Env.Owner = held
 	s := openWindow(t, h, Options{})

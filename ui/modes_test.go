@@ -114,7 +114,7 @@ func TestAdministratorKeepsScreenAndTheme(t *testing.T) {
 	m.main.showTitle(devicesTitle)
 	reload()
 	uitest.WantText(t, h.Frame.Content(), "Phone", "Add device…")
-	m.main.env.OnSettingsChanged(admin.Values{Desktop: admin.Desktop{Theme: admin.Value[admin.Theme]{Value: admin.ThemeDark}}})
+	m.main.env.OnSettingsChanged(admin.Values{Theme: admin.Value[admin.Theme]{Value: admin.ThemeDark}})
 	if got := m.desktop.values.Desktop; got != screentest.DefaultSettings.Desktop {
 		t.Errorf("the relay's desktop settings apply: %+v", got)
 	}

@@ -152,7 +152,7 @@ func TestLinkedComputerAgreesWithTheRelay(t *testing.T) {
 	uitest.WantText(t, s.window.statusBar.content, "1 issue needs attention")
 
 	l.Report.Refused = &admin.Fetch{
-		StreamRef: admin.StreamRef{Space: "default", Name: "notes"}, KeyID: "self", Device: "Laptop",
+		Space: "default", Name: "notes", KeyID: "self", Device: "Laptop",
 		Refusal: &admin.Refusal{Code: "cursor_ahead", Position: 12},
 	}
 	s.Reload()

@@ -30,7 +30,7 @@ func TestPhonesNeedNoRelay(t *testing.T) {
 	} {
 		h := screentest.New(t)
 		fake := h.ServePhones("/Photos")
-		fake.Added = []admin.Phone{{PhoneRequest: admin.PhoneRequest{Name: "Anna"}}}
+		fake.Added = []admin.Phone{{Name: "Anna"}}
 		prepare(h)
 
 		s := openWindow(t, h, Options{})

@@ -9,7 +9,6 @@ import (
 	"fyne.io/fyne/v2/test"
 
 	"hearth/relay/admin"
-	"hearth/relay/admin/problem"
 	"hearth/ui/internal/overview"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
@@ -19,7 +18,7 @@ import (
 func TestStatusBar(t *testing.T) {
 	s := newFixture(t)
 	h := s.window.statusBar
-	show := func(o admin.Overview) { h.show(o, overview.Health{Facts: problem.Facts{Overview: o}}.Issues()) }
+	show := func(o admin.Overview) { h.show(o, overview.Health{Overview: o}.Issues()) }
 	show(admin.Overview{URLs: []string{"http://127.0.0.1:2451"}})
 	uitest.WantText(t, h.content, "Running normally", "127.0.0.1:2451", "Not shared")
 	uitest.WantNoText(t, h.content, "View issues")

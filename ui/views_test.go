@@ -75,7 +75,7 @@ func TestWindowReturnsToItsStream(t *testing.T) {
 	s.window.shortcuts()[1].run()
 	s.Canvas.OnTypedKey()(&fyne.KeyEvent{Name: fyne.KeyDown})
 	divider := uitest.FindAll[*widgets.Divider](s.window.slot)[0]
-	divider.Dragged(&fyne.DragEvent{PointEvent: fyne.PointEvent{Position: fyne.NewPos(100, 0)}})
+	divider.Dragged(&fyne.DragEvent{Position: fyne.NewPos(100, 0)})
 	divider.DragEnd()
 	s.Drain()
 

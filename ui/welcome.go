@@ -39,7 +39,7 @@ func (v *mainWindow) runRelay(share, login *bool) {
 
 	applyLogin := func() {
 		if login != nil {
-			change := admin.Change{DesktopChange: admin.DesktopChange{Login: login}}
+			change := admin.Change{Login: login}
 			v.applyTick(change, "Cannot set up start at login", settingsTitle, func() {})
 		}
 	}

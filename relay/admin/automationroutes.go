@@ -181,7 +181,7 @@ var trySchedule = declare(
 
 // TrySchedule implements [Owner].
 func (c Client) TrySchedule(ctx context.Context, space, text string) ([]time.Time, error) {
-	return trySchedule.call(ctx, c, sourceText{StreamRef: StreamRef{Space: space}, Text: text})
+	return trySchedule.call(ctx, c, sourceText{Space: space, Text: text})
 }
 
 var dropSchedule = declareCommand(

@@ -121,8 +121,8 @@ func (c Client) Events(ctx context.Context, ref StreamRef, q EventQuery) (EventL
 		q.Scan = MaxScan
 	}
 	return listEvents.call(ctx, c, eventsRequest{
-		streamPage: streamPage{StreamRef: ref, Before: q.Before, Limit: min(q.Limit, MaxPage)},
-		Scan:       min(q.Scan, MaxScan), Types: strings.Join(q.Types, typeSeparator), Actor: q.Actor, Text: q.Text,
+		StreamRef: ref, Before: q.Before, Limit: min(q.Limit, MaxPage),
+		Scan: min(q.Scan, MaxScan), Types: strings.Join(q.Types, typeSeparator), Actor: q.Actor, Text: q.Text,
 	})
 }
 

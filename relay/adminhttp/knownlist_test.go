@@ -70,7 +70,7 @@ func TestKnownListFollowsAnyChange(t *testing.T) {
 func TestKnownElementsAreNotSentAgain(t *testing.T) {
 	r := new(listRelay)
 	for i := range 1000 {
-		r.streams = append(r.streams, admin.Stream{StreamRef: admin.StreamRef{Name: fmt.Sprint("s", i)}, Link: fmt.Sprintf("%064d", i)})
+		r.streams = append(r.streams, admin.Stream{Name: fmt.Sprint("s", i), Link: fmt.Sprintf("%064d", i)})
 		r.refusals = append(r.refusals, admin.Refusal{Stream: fmt.Sprintf("<%064d>", i)})
 	}
 	c, moved := serveLists(t, r)

@@ -208,7 +208,7 @@ func judge(s backup.State, awake time.Duration) verdict {
 	case s.Unlisted != nil:
 		return unprotected(admin.ProtectionUnavailable, "the backups in "+s.Folder+" are not available", sentence(s.Unlisted))
 	case !s.Listed:
-		return verdict{Protection: admin.Protection{State: admin.ProtectionPending, Summary: "Checking the backups in " + s.Folder + "."}}
+		return verdict{State: admin.ProtectionPending, Summary: "Checking the backups in " + s.Folder + "."}
 	case s.Loss != "" && len(s.Damaged)+len(s.Unrecorded) > 0: // the last backup may not be in Kept
 		return judgeLoss(s)
 	case len(s.Kept) == 0 && progressing(s):
@@ -239,12 +239,12 @@ func judge(s backup.State, awake time.Duration) verdict {
 		summary += " (the check of its files has not finished)"
 	}
 	if s.SameDisk {
-		return verdict{Protection: admin.Protection{
+		return verdict{
 			Protected: true, State: admin.ProtectionSameDisk, Summary: summary + ", but on the same disk as the data.",
 			Advice: "If that disk fails, you lose the data and the backups. Back up to another disk or to a bucket.",
-		}}
+		}
 	}
-	return verdict{Protection: admin.Protection{Protected: true, State: admin.ProtectionOK, Summary: summary + "."}}
+	return verdict{Protected: true, State: admin.ProtectionOK, Summary: summary + "."}
 }
 
 // judgeLoss returns the verdict on a destination whose last backup has lost something.

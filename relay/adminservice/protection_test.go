@@ -58,10 +58,10 @@ func TestJudgeDestination(t *testing.T) {
 			upload(s, 7*time.Hour)
 		}, 8 * time.Hour, admin.ProtectionOverdue, "no progress"},
 	} {
-		s := backup.State{Plan: backup.Plan{Folder: "s3://b", Every: day}, Listing: backup.Listing{Listed: true}, Kept: aged(3 * time.Hour)}
+		s := backup.State{Folder: "s3://b", Every: day, Listed: true, Kept: aged(3 * time.Hour)}
 		c.change(&s)
 
-		unused := backup.State{Plan: backup.Plan{Folder: "/data/backups"}}
+		unused := backup.State{Folder: "/data/backups"}
 		p := bestProtection([]backup.State{unused, s}, c.awake)
 		if p.State != c.state || p.Protected != (c.state == admin.ProtectionOK) || !strings.Contains(p.Summary+" "+p.Advice, c.text) {
 			t.Errorf("%s: got %+v, want %s and %q", c.name, p, c.state, c.text)
@@ -71,7 +71,7 @@ func TestJudgeDestination(t *testing.T) {
 
 func TestGapNamesBucket(t *testing.T) {
 	kept := []backup.Kept{{Made: time.Now()}}
-	folder := backup.State{Plan: backup.Plan{Folder: "/nas", Every: day}, Listing: backup.Listing{Listed: true}, Kept: kept}
+	folder := backup.State{Folder: "/nas", Every: day, Listed: true, Kept: kept}
 	gone := errors.New("no such bucket")
 	unlist := func(s *backup.State) { s.Unlisted, s.Kept = gone, kept }
 	for name, c := range map[string]struct {
@@ -88,7 +88,7 @@ func TestGapNamesBucket(t *testing.T) {
 		"due":           {func(s *backup.State) { s.Next = time.Now().Add(-time.Minute) }, day, ""},
 		"unscheduled":   {func(s *backup.State) { s.Every = 0 }, day, ""},
 	} {
-		s := backup.State{Plan: backup.Plan{Folder: "s3://b", Every: day}, Listing: folder.Listing, Next: time.Now().Add(day)}
+		s := backup.State{Folder: "s3://b", Every: day, Listing: folder.Listing, Next: time.Now().Add(day)}
 		s.Bucket.URL = s.Folder
 		c.change(&s)
 
@@ -101,10 +101,10 @@ func TestGapNamesBucket(t *testing.T) {
 
 func TestLossIsReportedBesideFailure(t *testing.T) {
 	lost := backup.State{
-		Plan: backup.Plan{Folder: "s3://b", Every: day}, Listing: backup.Listing{Listed: true},
+		Folder: "s3://b", Every: day, Listed: true,
 		Kept: []backup.Kept{{Made: time.Now()}}, Loss: "a blob",
 	}
-	folder := backup.State{Plan: backup.Plan{Folder: "/nas", Every: day}, Listing: lost.Listing, Failed: errors.New("full")}
+	folder := backup.State{Folder: "/nas", Every: day, Listing: lost.Listing, Failed: errors.New("full")}
 	if p := bestProtection([]backup.State{folder, lost}, day); !p.Loss || p.Gap != "" {
 		t.Errorf("beside a failed folder: got %+v", p)
 	}
@@ -123,7 +123,7 @@ func TestKeyGapWithoutPositions(t *testing.T) {
 	}
 
 	key := file.PublicKey("")
-	s := backup.State{Plan: backup.Plan{Folder: "/nas", Recipient: key}, Kept: []backup.Kept{{Encrypted: true, Recipient: key}}}
+	s := backup.State{Folder: "/nas", Recipient: key, Kept: []backup.Kept{{Encrypted: true, Recipient: key}}}
 	if got := describeKeyGap(s, []coveredFolder{{seq: 1}}); !strings.Contains(got, "no longer records") {
 		t.Errorf("got %q, which must not claim that a folder stays locked", got)
 	}

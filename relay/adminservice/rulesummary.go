@@ -69,7 +69,7 @@ func (c *summaryCache) put(previous map[admin.RuleRef]*ruleSummary, r store.Rule
 }
 
 func summarize(ref admin.RuleRef, version uint64, at time.Time, spec []byte) *ruleSummary {
-	summary := &ruleSummary{Rule: admin.Rule{RuleRef: ref, Version: version, ChangedAt: at}}
+	summary := &ruleSummary{RuleRef: ref, Version: version, ChangedAt: at}
 	rule, err := rules.Parse(spec)
 	if err != nil { // stored by a version with a different rule syntax
 		summary.parseError = err.Error()

@@ -116,7 +116,7 @@ func (svc *Service) RuleRun(ctx context.Context, ref admin.RunRef) (admin.Run, e
 
 func toRun(r store.RuleRun) admin.Run {
 	run := admin.Run{
-		RunRef: admin.RunRef{StreamRef: admin.StreamRef(r.Ref), ID: r.ID}, Number: r.Number, Rule: r.Rule, Scope: render.Line(rules.FormatScope(r.ScopeKey), maxScopeLen),
+		StreamRef: admin.StreamRef(r.Ref), ID: r.ID, Number: r.Number, Rule: r.Rule, Scope: render.Line(rules.FormatScope(r.ScopeKey), maxScopeLen),
 		Status: admin.RunStatus(r.Status.String()), Held: r.Held, Tried: r.Tried,
 		CreatedAt: r.CreatedAt, UpdatedAt: r.UpdatedAt, Error: r.Error, Step: r.Step, FiredAt: r.FiredSeq, Matched: r.Matched,
 		Active: r.Active,

@@ -37,7 +37,7 @@ func TestConsoleShowsWrites(t *testing.T) {
 	}
 	s := streams[0]
 	want := admin.Stream{
-		StreamRef: admin.StreamRef{Space: "default", Name: "notes"}, Kind: admin.KindEntries,
+		Space: "default", Name: "notes", Kind: admin.KindEntries,
 		Identity: s.Identity, Head: 3, Epoch: 7, Link: hex.EncodeToString(list[2].Hash), Bytes: 8,
 		CreatedAt: s.CreatedAt, WrittenAt: s.WrittenAt, Hour: s.Hour,
 	}

@@ -23,7 +23,7 @@ func TestDoubtfulBackupHasNoKnownHead(t *testing.T) {
 		"earlier key": func(s *backup.State) { s.Kept[0] = backup.Kept{Encrypted: true, Recipient: "earlier"} },
 		"no position": func(s *backup.State) { s.Kept[0].Made = time.Unix(3, 0) },
 	} {
-		s := backup.State{Listing: backup.Listing{Listed: true}, Kept: []backup.Kept{{Made: time.Unix(1, 0)}}}
+		s := backup.State{Listed: true, Kept: []backup.Kept{{Made: time.Unix(1, 0)}}}
 		spoil(&s)
 		if head, known := backedUpHead(s, stream); head != 0 || known != (name == "sound") {
 			t.Errorf("%s: got %d, %t", name, head, known)

@@ -174,7 +174,7 @@ func (sv StoreView) hasMoved(ctx context.Context, f blobstore.Stream, space fold
 
 // recoveryEntries returns the plain parts of a space's entries. It stops at damage.
 func (sv StoreView) recoveryEntries(ctx context.Context, space string) (entries []storedEntry, err error) {
-	read := store.Read{Ref: store.Ref{Space: space, Name: admin.RecoveryStream}, Bytes: recoveryPageBytes}
+	read := store.Read{Space: space, Name: admin.RecoveryStream, Bytes: recoveryPageBytes}
 	for size := 0; read.Behind < recovery.MaxStreamEntries && size < recovery.MaxStreamBytes; {
 		read.Entries = recovery.MaxStreamEntries - int(read.Behind)
 		page, err := sv.store.Page(ctx, read)

@@ -84,7 +84,7 @@ func newDecoder(body []byte) (*decoder, error) {
 	_, err := dec.ReadValue()
 	if err == nil {
 		if _, err = dec.ReadToken(); errors.Is(err, io.EOF) {
-			return &decoder{Scanner: jsonscan.Scanner{Text: body}}, nil
+			return &decoder{Text: body}, nil
 		}
 		if err == nil {
 			return nil, invalid("", fieldError("unexpected data after the end of the message", badJSON))

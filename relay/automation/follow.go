@@ -68,8 +68,8 @@ func (s *Service) Follow(ctx context.Context, f Follower) (_ *Subscription, _ We
 		return nil, Welcome{}, err
 	}
 	sub := &Subscription{
-		reader: reader{store: s.store, ref: ref, withoutData: f.WithoutData},
-		feed:   feed, pages: s.feeds.pages, budget: f.Room, header: f.Lead,
+		store: s.store, ref: ref, withoutData: f.WithoutData,
+		feed: feed, pages: s.feeds.pages, budget: f.Room, header: f.Lead,
 		upTo: stream.Head, complete: complete, filter: newFilter(types), unwatch: unwatch,
 		fetched: s.fetchReporter(ctx, f, stream),
 	}

@@ -105,7 +105,7 @@ func (p *testService) append(t testing.TB, stream string, entries ...string) {
 		data[i] = []byte(e)
 	}
 	batch := protocol.Batch{Epoch: 1, Entries: protocol.NewEntries(data...)}
-	if _, err := p.store.Append(t.Context(), store.Append{Ref: store.Ref{Space: "default", Name: stream}, Batch: batch}); err != nil {
+	if _, err := p.store.Append(t.Context(), store.Append{Space: "default", Name: stream, Batch: batch}); err != nil {
 		t.Fatal(err)
 	}
 }

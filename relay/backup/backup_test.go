@@ -289,7 +289,7 @@ func TestCorruptStream(t *testing.T) {
 	plan := backup.Plan{Folder: folder, Keep: 1}
 	write(t, s, "intact", 5, 10)
 	for _, text := range []string{"a mark that is easy to find", "the end"} {
-		a := store.Append{Ref: store.Ref{Space: "default", Name: "corrupt"}, Batch: protocol.Batch{Entries: protocol.NewEntries([]byte(text))}}
+		a := store.Append{Space: "default", Name: "corrupt", Batch: protocol.Batch{Entries: protocol.NewEntries([]byte(text))}}
 		if _, err := s.Append(t.Context(), a); err != nil {
 			t.Fatal(err)
 		}

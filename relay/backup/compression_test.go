@@ -13,7 +13,7 @@ import (
 func (l *library) writeZeros(size int) {
 	l.Helper()
 	batch := protocol.Batch{Epoch: 3, Entries: protocol.NewEntries(make([]byte, size))}
-	_, err := l.db.Append(l.Context(), store.Append{Ref: store.Ref{Space: "default", Name: "notes"}, Batch: batch})
+	_, err := l.db.Append(l.Context(), store.Append{Space: "default", Name: "notes", Batch: batch})
 	l.must(err)
 }
 

@@ -44,7 +44,7 @@ func write(t testing.TB, s *sqlite.Store, name string, entries, size int) {
 		data := make([]byte, size)
 		rand.Read(data)
 		batch := protocol.Batch{Epoch: 3, Entries: protocol.NewEntries(data)}
-		if _, err := s.Append(t.Context(), store.Append{Ref: store.Ref{Space: "default", Name: name}, Batch: batch, Writer: "me"}); err != nil {
+		if _, err := s.Append(t.Context(), store.Append{Space: "default", Name: name, Batch: batch, Writer: "me"}); err != nil {
 			t.Fatal(err)
 		}
 	}

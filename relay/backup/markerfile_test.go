@@ -65,7 +65,7 @@ func TestTurnsCoverAllFilesAtBoundedCost(t *testing.T) {
 	for _, size := range []int64{1, scrubBytes / 3, 5 * scrubBytes} {
 		var entries []entry
 		for i := range 50 {
-			entries = append(entries, entry{Kept: Kept{Name: fmt.Sprint(i), Bytes: size}})
+			entries = append(entries, entry{Name: fmt.Sprint(i), Bytes: size})
 		}
 
 		for metered, limit := range map[bool]int64{false: max(size, scrubBytes), true: scrubBytes} {

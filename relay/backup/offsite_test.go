@@ -73,7 +73,7 @@ func TestOffsiteListRefused(t *testing.T) {
 type damagedSource struct{ *sqlite.Store }
 
 func (damagedSource) Damaged() []*store.CorruptError {
-	return []*store.CorruptError{{Ref: store.Ref{Space: "default", Name: "notes"}}}
+	return []*store.CorruptError{{Space: "default", Name: "notes"}}
 }
 
 // The bucket shows no setting, key or name, not even of a corrupt stream, whose older backups stay.

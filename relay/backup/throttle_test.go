@@ -45,7 +45,7 @@ func TestThrottlePausesOnlyForClients(t *testing.T) {
 func TestRereadingCopyCausesNoPause(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		id := protocol.BlobID(sha256.Sum256(nil))
-		j := &job{Maker: Maker{Rest: 4}}
+		j := &job{Rest: 4}
 		j.throttle = j.newThrottle()
 		j.blobs.runs = binary.BigEndian.Uint64(id[:]) // so that the copy is due
 		j.blobs.copies = blobstore.NewListing(slowCopies{})

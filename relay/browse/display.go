@@ -45,7 +45,7 @@ func NewDisplay(view render.View, content []byte, search string) Display {
 		shown.syntax = syntaxJSON
 	}
 
-	b := displayBuilder{Display: Display{whole: document{shown.syntax, content}}}
+	b := displayBuilder{whole: document{shown.syntax, content}}
 	if shown.syntax == syntaxCBOR {
 		b.whole = parse(content)
 	}

@@ -26,7 +26,7 @@ func OptionalTLS(l net.Listener, config *tls.Config, timeout time.Duration) net.
 	}
 
 	startTLS := func(conn net.Conn) net.Conn {
-		return tls.Server(&tlsTransport{coalescingConn: coalescingConn{Conn: conn}}, config)
+		return tls.Server(&tlsTransport{Conn: conn}, config)
 	}
 	return netkit.OptionalTLS(l, startTLS, timeout)
 }

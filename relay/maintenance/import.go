@@ -313,7 +313,7 @@ func trimThrough(w store.VerifiedSegment, after uint64) store.VerifiedSegment {
 		return w
 	}
 
-	rest := store.VerifiedSegment{Segment: store.Segment{First: after + 1, WrittenAt: w.WrittenAt, Writer: w.Writer}}
+	rest := store.VerifiedSegment{First: after + 1, WrittenAt: w.WrittenAt, Writer: w.Writer}
 	for e, err := range (store.Page{Wire: [][]byte{w.Wire}}).All() {
 		if err == nil && e.Seq > after {
 			rest.Count++

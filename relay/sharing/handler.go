@@ -127,8 +127,8 @@ func (s *Service) redeem(ctx context.Context, from netip.Addr, request pairing.R
 			return keyring.Paired{}, errNeedsLink
 		}
 		key, err := s.options.AddKey(context.WithoutCancel(ctx), keyring.Device{
-			KeyRequest: admin.KeyRequest{Name: request.Name, Space: o.Space, Access: o.Access},
-			Link:       request.Link, Admin: o.Admin, Previous: request.Previous,
+			Name: request.Name, Space: o.Space, Access: o.Access,
+			Link: request.Link, Admin: o.Admin, Previous: request.Previous,
 		})
 		if err != nil {
 			return keyring.Paired{}, err

@@ -20,7 +20,7 @@ func TestRefusedWritesAndWaits(t *testing.T) {
 	id := w.Stream
 	other := bytes.Repeat([]byte{7}, 16)
 	if _, err := r.store.Publish(t.Context(), store.Publish{
-		Ref:    store.Ref{Space: "default", Name: "events"},
+		Space: "default", Name: "events",
 		Origin: []byte(`"stream_id":"events","actor":{"kind":"user","id":"local"},"causation":null`),
 		Events: []store.Event{{JSON: []byte(`{"type":"a"}`)}},
 	}); err != nil {

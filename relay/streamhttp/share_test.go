@@ -36,7 +36,7 @@ func TestSlowReaders(t *testing.T) {
 	inBubble(t, func(b *bubble) {
 		b.open.Store(true)
 		if _, err := b.store.Append(b.t.Context(), store.Append{
-			Ref: store.Ref{Space: "default", Name: "films"}, Batch: protocol.Batch{Entries: protocol.NewEntries(data(15 << 20))},
+			Space: "default", Name: "films", Batch: protocol.Batch{Entries: protocol.NewEntries(data(15 << 20))},
 		}); err != nil {
 			b.t.Fatal(err)
 		}

@@ -184,7 +184,7 @@ func (b *Inbox) update(ctx context.Context) error {
 // read adds the alerts that follow a space's cursor.
 func (b *Inbox) read(ctx context.Context, space string) error {
 	for count := 0; count < maxInboxScan; {
-		request := store.Read{Ref: store.Ref{Space: space, Name: automation.RelayStream}, Entries: 1000, Bytes: 1 << 20}
+		request := store.Read{Space: space, Name: automation.RelayStream, Entries: 1000, Bytes: 1 << 20}
 		if cursor, err := protocol.ParseCursor(b.state.Cursors[space]); err == nil {
 			request.After = &cursor
 		}
@@ -272,7 +272,7 @@ func alertsIn(space string, page store.Page) (list []inboxAlert, err error) {
 		var n automation.Noticed
 		if e, err := store.ReadEnvelope(entry.Data); err == nil && string(e.Type) == `"noticed"` && json.Unmarshal(e.Event, &n) == nil {
 			alert := admin.Alert{
-				AlertRef: admin.AlertRef{Space: space, Position: entry.Seq}, At: e.TS, Title: n.Title, Text: n.Text, Rule: n.Rule,
+				Space: space, Position: entry.Seq, At: e.TS, Title: n.Title, Text: n.Text, Rule: n.Rule,
 			}
 			list = append(list, inboxAlert{Alert: alert, Stream: n.Stream, RunID: n.RunID})
 		}

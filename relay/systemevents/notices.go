@@ -44,7 +44,7 @@ func (n *Notices) Notify(ctx context.Context, notice actions.Notice) error {
 		return err
 	}
 	_, err = n.store.Publish(ctx, store.Publish{
-		Ref: store.Ref{Space: notice.Space, Name: automation.RelayStream}, Origin: origin, Events: []store.Event{{ID: notice.ID, JSON: event}},
+		Space: notice.Space, Name: automation.RelayStream, Origin: origin, Events: []store.Event{{ID: notice.ID, JSON: event}},
 	})
 	if err != nil {
 		return fmt.Errorf("publish notice: %w", err)

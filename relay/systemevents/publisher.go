@@ -367,7 +367,7 @@ func (p *Publisher) publishBatch(space string, list []automation.SystemEvent, by
 	if by != (automation.Causation{}) {
 		cause = &by
 	}
-	batch := store.Publish{Ref: store.Ref{Space: space, Name: automation.RelayStream}, Events: make([]store.Event, len(list))}
+	batch := store.Publish{Space: space, Name: automation.RelayStream, Events: make([]store.Event, len(list))}
 	if batch.Origin, err = automation.Origin(automation.RelayStream, systemActor, cause); err != nil {
 		return err
 	}

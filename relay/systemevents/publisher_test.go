@@ -74,7 +74,7 @@ func (f *fixture) Publish(ctx context.Context, p store.Publish) (store.Publicati
 func (f *fixture) append(t *testing.T, space, stream string) {
 	t.Helper()
 	_, err := f.Append(context.Background(), store.Append{
-		Ref: store.Ref{Space: space, Name: stream}, Batch: protocol.Batch{Entries: protocol.NewEntries([]byte("an entry"))},
+		Space: space, Name: stream, Batch: protocol.Batch{Entries: protocol.NewEntries([]byte("an entry"))},
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -97,7 +97,7 @@ func (f *fixture) publish(t *testing.T, ref store.Ref) {
 func readEnvelopes(t *testing.T, s *sqlite.Store, space string) (list []store.Envelope) {
 	t.Helper()
 	page, err := s.Page(context.Background(), store.Read{
-		Ref: store.Ref{Space: space, Name: automation.RelayStream}, Entries: 100_000, Bytes: 100 << 20,
+		Space: space, Name: automation.RelayStream, Entries: 100_000, Bytes: 100 << 20,
 	})
 	if cause.Has[*store.NotFoundError](err) {
 		return nil

@@ -15,7 +15,7 @@ import (
 var startTime = time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 
 func headChange(name string, before, head uint64) store.Moved {
-	return store.Moved{Ref: store.Ref{Space: "default", Name: name}, State: store.State{Head: head}, Before: before}
+	return store.Moved{Space: "default", Name: name, Head: head, Before: before}
 }
 
 // Events are emitted once, as early as the limits allow. A creation absorbs simultaneous

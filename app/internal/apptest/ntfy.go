@@ -53,7 +53,7 @@ func (n Ntfy) Start(t *testing.T) {
 		t.Fatal(err)
 	}
 	server := exec.CommandContext(t.Context(), program, "serve", "--config", config)
-	server.Env, server.Stderr = []string{}, t.Output()                               // NTFY_* variables could forward messages
+	server.Env, server.Stderr = []string{}, t.Output() // NTFY_* variables could forward messages
 	if err := server.Start(); err != nil {
 		t.Fatal(err)
 	}

@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"hearth/app/internal/apptest"
-	"hearth/app/internal/config"
 	"hearth/internal/testutil/needtest"
 )
 
@@ -28,7 +27,7 @@ func TestConnectReportsSilentProcess(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		_, err := Flags{FolderFlag: config.FolderFlag{Data: folder}}.Connect(t.Context())
+		_, err := Flags{Data: folder}.Connect(t.Context())
 		if err == nil || !strings.Contains(err.Error(), "does not respond") {
 			t.Errorf("link %t: got %v, want an error about the missing response", link, err)
 		}

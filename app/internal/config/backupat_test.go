@@ -48,7 +48,7 @@ func TestTimeOfDay(t *testing.T) {
 					s, err = s.WithOffsite(admin.OffsiteChange{Every: test.every, At: test.at})
 					return s.OffsitePlan(), err
 				}
-				s, err = s.With(admin.Change{BackupChange: admin.BackupChange{BackupEvery: test.every, BackupAt: test.at}})
+				s, err = s.With(admin.Change{BackupEvery: test.every, BackupAt: test.at})
 				return s.BackupPlan(), err
 			}
 

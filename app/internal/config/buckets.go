@@ -133,7 +133,7 @@ func (s Settings) WithOffsite(change admin.OffsiteChange) (Settings, error) {
 		}
 	}
 
-	s, err = s.With(admin.Change{BackupChange: admin.BackupChange{BackupRecipient: change.Recipient}})
+	s, err = s.With(admin.Change{BackupRecipient: change.Recipient})
 	if err != nil {
 		return s, err
 	}

@@ -25,7 +25,7 @@ func TestSavePreservesLaterEdits(t *testing.T) {
 		`"backup_every":"1d","backup_folder":"~/b","later":1.0,"open":true,"trusted_proxies":["::1"]}`
 	os.WriteFile(path, []byte(edited), 0o600)
 
-	change := admin.Change{Open: new(false), RunChange: admin.RunChange{RunsKeep: new(7)}}
+	change := admin.Change{Open: new(false), RunsKeep: new(7)}
 	previous, err := s.Save(change)
 	if err != nil {
 		t.Fatal(err)

@@ -62,9 +62,11 @@ func TestEveryValueIsResolved(t *testing.T) {
 }
 
 func TestChangedParts(t *testing.T) {
-	change := admin.Change{Name: new("a"), Port: new(1)}
-	change.Tray = new(true)
-	change.BackupKeep = new(1)
+	change := admin.Change{
+		Name: new("a"), Port: new(1),
+		Tray:       new(true),
+		BackupKeep: new(1),
+	}
 
 	want := []Part{PartBackups, PartNetwork, PartDesktop}
 	if got := ChangedParts(change); !slices.Equal(got, want) {

@@ -32,7 +32,7 @@ func TestLinkedComputerBecomesRelay(t *testing.T) {
 	dir := folders.List()[0].Dir
 
 	recoveryFile, recipient := newRecoveryFile(t)
-	_, err = home.owner().Change(ctx, admin.Change{BackupChange: admin.BackupChange{BackupRecipient: &recipient}})
+	_, err = home.owner().Change(ctx, admin.Change{BackupRecipient: &recipient})
 	check(t, err)
 	b, err := home.owner().BackUp(ctx, "", nil)
 	check(t, err)

@@ -78,7 +78,7 @@ func TestRemoteOwnerChange(t *testing.T) {
 
 	theme, port := admin.ThemeDark, porttest.Reserve(t)
 	for _, c := range []admin.Change{
-		{Name: new("Küche")}, {DesktopChange: admin.DesktopChange{Theme: &theme}}, {Port: &port}, {Open: new(true)}, {Open: new(false)},
+		{Name: new("Küche")}, {Theme: &theme}, {Port: &port}, {Open: new(true)}, {Open: new(false)},
 	} {
 		if summary, err := a.Change(t.Context(), c); err != nil || summary == "" {
 			t.Fatalf("%+v: %q, %v", c, summary, err)
@@ -95,14 +95,14 @@ func TestRemoteOwnerChange(t *testing.T) {
 		t.Errorf("local error %v, remote error %v, want equal errors", localErr, remoteErr)
 	}
 
-	summary, err := a.Change(t.Context(), admin.Change{DesktopChange: admin.DesktopChange{Login: new(true)}})
+	summary, err := a.Change(t.Context(), admin.Change{Login: new(true)})
 	if err != nil || !strings.Contains(summary, "when you log in") || login.Command == nil {
 		t.Errorf("enabling start at login: got %q, %v, entry %q", summary, err, login.Command)
 	}
 	if v, err := a.Settings(t.Context()); err != nil || !v.Login.Value {
 		t.Errorf("got %+v, %v, want Login set", v, err)
 	}
-	if summary, err := a.Change(t.Context(), admin.Change{DesktopChange: admin.DesktopChange{Tray: new(false)}}); err != nil || !strings.Contains(summary, "the relay keeps running") {
+	if summary, err := a.Change(t.Context(), admin.Change{Tray: new(false)}); err != nil || !strings.Contains(summary, "the relay keeps running") {
 		t.Errorf("disabling the tray: got %q, %v", summary, err)
 	}
 }

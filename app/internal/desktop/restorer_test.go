@@ -132,7 +132,7 @@ func TestRestoreOnAnotherComputer(t *testing.T) {
 
 	right, recipient := newRecoveryFile(t)
 	wrong, _ := newRecoveryFile(t)
-	_, err = old.owner().Change(t.Context(), admin.Change{BackupChange: admin.BackupChange{BackupRecipient: &recipient}})
+	_, err = old.owner().Change(t.Context(), admin.Change{BackupRecipient: &recipient})
 	check(t, err)
 	b, err := old.owner().BackUp(t.Context(), "", nil)
 	check(t, err)
@@ -164,7 +164,7 @@ func TestDamagedBackupNamesOtherPlace(t *testing.T) {
 	r := startRestorer(t)
 	wantAppendAt(t, r.backend, 1)
 	path, recipient := newRecoveryFile(t)
-	_, err := r.owner().Change(t.Context(), admin.Change{BackupChange: admin.BackupChange{BackupRecipient: &recipient}})
+	_, err := r.owner().Change(t.Context(), admin.Change{BackupRecipient: &recipient})
 	check(t, err)
 
 	s3 := buckettest.Start(t)

@@ -49,7 +49,7 @@ type startup struct {
 
 func newStartup(l Launcher, command *kong.Context, quit func()) *startup {
 	folder, _ := l.Flags.Path() // start reports the error
-	return &startup{restorer: restorer{Reader: restore.NewReader(folder), folder: folder}, launcher: l, command: command, quit: quit}
+	return &startup{Reader: restore.NewReader(folder), folder: folder, launcher: l, command: command, quit: quit}
 }
 
 // start opens the session and reports whether it succeeded.

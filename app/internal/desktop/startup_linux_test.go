@@ -28,7 +28,7 @@ func failStart(t *testing.T, folder string, port uint16, want admin.StartupCause
 	t.Cleanup(xdg.Reload)
 	t.Setenv("XDG_CONFIG_HOME", t.TempDir()) // a start repairs the login entry
 	xdg.Reload()
-	flags := config.RelayFlags{FolderFlag: config.FolderFlag{Data: folder}, Port: &port}
+	flags := config.RelayFlags{Data: folder, Port: &port}
 	s := newStartup(Launcher{Flags: flags}, &kong.Context{Kong: &kong.Kong{Stderr: io.Discard}}, func() {})
 	t.Cleanup(func() {
 		if sess := s.session.Load(); sess != nil {

@@ -145,10 +145,8 @@ func (l *Link) Start(c Credentials) error {
 	l.run = &run
 	l.saved.Store(&c)
 	l.status.Store(&status{
-		LinkState: admin.LinkState{
-			Status: admin.LinkConnecting, Relay: c.RelayName, Address: c.Address, URL: url,
-			Device: c.Name, Space: c.Space, Access: admin.Access(c.Access),
-		},
+		Status: admin.LinkConnecting, Relay: c.RelayName, Address: c.Address, URL: url,
+		Device: c.Name, Space: c.Space, Access: admin.Access(c.Access),
 		report: admin.DeviceStatus{Device: c.Name, Admin: c.Admin, Relay: c.RelayName, Addresses: c.Reported},
 	})
 	ctx, cancel := context.WithCancel(context.Background())

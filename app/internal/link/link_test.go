@@ -187,7 +187,7 @@ func TestStaleRunFile(t *testing.T) {
 	t.Parallel()
 	folder := t.TempDir()
 	check(t, attach.RunFile{Link: true, URL: startRelay(t, t.TempDir(), 0).State().URL, Token: "stale"}.Write(folder))
-	_, err := attach.Flags{FolderFlag: config.FolderFlag{Data: folder}}.Connect(t.Context())
+	_, err := attach.Flags{Data: folder}.Connect(t.Context())
 	if err == nil || !strings.Contains(err.Error(), "no relay is running") {
 		t.Errorf("got %v, want no running relay", err)
 	}

@@ -18,7 +18,6 @@ import (
 	"hearth/app/internal/server"
 	"hearth/discovery/locate"
 	"hearth/internal/connect/certs"
-	"hearth/internal/connect/pairing"
 	"hearth/internal/testutil/fasttest"
 	"hearth/relay/admin"
 )
@@ -69,7 +68,7 @@ func startServer(t *testing.T, h http.HandlerFunc) Credentials {
 	srv.StartTLS()
 	t.Cleanup(srv.Close)
 	return Credentials{
-		Grant:   pairing.Grant{Key: "device-key", RelayID: fmt.Sprintf("%x", sha256.Sum256(public))},
+		Key: "device-key", RelayID: fmt.Sprintf("%x", sha256.Sum256(public)),
 		Address: srv.Listener.Addr().String(),
 	}
 }

@@ -31,13 +31,11 @@ func Describe(r relay.Restored) admin.RestorePreview {
 		lacking = append(lacking, ref.Name)
 	}
 	return admin.RestorePreview{
-		RestoreSummary: admin.RestoreSummary{
-			Made: r.Made, Aside: r.Aside, Affected: len(affected), PairAgain: r.PairAgain,
-			LostKeys: keyNames(r.LostKeys), ActivatedKeys: keyNames(r.ActivatedKeys), Lacking: r.Lacking,
-			LostHooks: hookNames(r.LostHooks), ActivatedHooks: hookNames(r.ActivatedHooks), LackingBlobs: lacking,
-			OmittedSettings: r.OmittedSettings, DemotedKeys: keyNames(r.DemotedKeys),
-			StateRules: r.StateRules, HeldRules: r.HeldRules,
-		},
+		Made: r.Made, Aside: r.Aside, Affected: len(affected), PairAgain: r.PairAgain,
+		LostKeys: keyNames(r.LostKeys), ActivatedKeys: keyNames(r.ActivatedKeys), Lacking: r.Lacking,
+		LostHooks: hookNames(r.LostHooks), ActivatedHooks: hookNames(r.ActivatedHooks), LackingBlobs: lacking,
+		OmittedSettings: r.OmittedSettings, DemotedKeys: keyNames(r.DemotedKeys),
+		StateRules: r.StateRules, HeldRules: r.HeldRules,
 		URL:        r.URL,
 		Streams:    append(affected, others...),
 		Unreadable: r.Unreadable,

@@ -61,9 +61,7 @@ func (b *Backup) findFolders(ctx context.Context, identities []byte) error {
 		}
 
 		b.folders = append(b.folders, &folder{
-			BackupFolder: admin.BackupFolder{
-				Stream: s.StreamRef, Name: s.Name, Created: s.Created, Stored: int64(s.Bytes), Unlisted: !s.HasBlobs, LostBlobs: int(s.LostBlobs),
-			},
+			Stream: s.StreamRef, Name: s.Name, Created: s.Created, Stored: int64(s.Bytes), Unlisted: !s.HasBlobs, LostBlobs: int(s.LostBlobs),
 			foreign: !encrypted,
 		})
 	}

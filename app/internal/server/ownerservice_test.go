@@ -128,7 +128,7 @@ func TestChangeRunRetention(t *testing.T) {
 		}
 	}
 	wantOrigin(t, srv, func(v admin.Values) admin.Origin { return v.RunsKeepDays.Origin }, admin.OriginFile)
-	_, err := srv.Change(t.Context(), admin.Change{RunChange: admin.RunChange{RunsKeepDays: new(36_501)}})
+	_, err := srv.Change(t.Context(), admin.Change{RunsKeepDays: new(36_501)})
 	if err == nil || !strings.Contains(err.Error(), "between 1 and 36500") {
 		t.Errorf("got %v, want a range error", err)
 	}
@@ -192,7 +192,7 @@ func TestBackupSettings(t *testing.T) {
 func TestFailedDesktopChange(t *testing.T) {
 	t.Parallel()
 	srv := startServer(t, config.File{Port: new(0)}) // cannot start at login
-	change := admin.Change{DesktopChange: admin.DesktopChange{Login: new(true), Tray: new(true)}}
+	change := admin.Change{Login: new(true), Tray: new(true)}
 	if _, err := srv.Change(t.Context(), change); err == nil {
 		t.Fatal("start at login accepted without a window")
 	}

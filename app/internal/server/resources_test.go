@@ -115,7 +115,7 @@ func TestChannelSecretsAndBackups(t *testing.T) {
 		t.Errorf("got %v, %v", r, err)
 	}
 	backups, restored := t.TempDir(), t.TempDir()
-	if _, err := c.Change(t.Context(), admin.Change{BackupChange: admin.BackupChange{BackupFolder: &backups}}); err != nil {
+	if _, err := c.Change(t.Context(), admin.Change{BackupFolder: &backups}); err != nil {
 		t.Fatal(err)
 	}
 	made, err := c.BackUp(t.Context(), "", func(_, _ uint64) {})

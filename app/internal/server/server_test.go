@@ -260,10 +260,10 @@ func TestChangeDesktop(t *testing.T) {
 	before, written := srv.State(), len(logs.recent())
 	theme, level := admin.ThemeDark, slog.LevelWarn
 	summary := []string{
-		mustChange(t, srv, admin.Change{DesktopChange: admin.DesktopChange{Login: new(true)}}),
-		mustChange(t, srv, admin.Change{DesktopChange: admin.DesktopChange{Tray: new(true)}}),
-		mustChange(t, srv, admin.Change{DesktopChange: admin.DesktopChange{Theme: &theme}}),
-		mustChange(t, srv, admin.Change{DesktopChange: admin.DesktopChange{LogLevel: &level}}),
+		mustChange(t, srv, admin.Change{Login: new(true)}),
+		mustChange(t, srv, admin.Change{Tray: new(true)}),
+		mustChange(t, srv, admin.Change{Theme: &theme}),
+		mustChange(t, srv, admin.Change{LogLevel: &level}),
 	}
 	want := []string{"starts in the background", "keeps running in the background", "Theme changed", "level set to WARN"}
 	for i := range want {
@@ -293,11 +293,11 @@ func TestChangeDesktop(t *testing.T) {
 	}
 
 	login.Err = errors.New("entry is read-only")
-	if _, err := srv.Change(t.Context(), admin.Change{DesktopChange: admin.DesktopChange{Login: new(false)}}); !errors.Is(err, login.Err) {
+	if _, err := srv.Change(t.Context(), admin.Change{Login: new(false)}); !errors.Is(err, login.Err) {
 		t.Errorf("got %v, want the entry's error", err)
 	}
 	odd := admin.Theme("pink")
-	if _, err := srv.Change(t.Context(), admin.Change{DesktopChange: admin.DesktopChange{Theme: &odd}}); err == nil {
+	if _, err := srv.Change(t.Context(), admin.Change{Theme: &odd}); err == nil {
 		t.Error("invalid theme accepted")
 	}
 }

@@ -221,7 +221,7 @@ func (k *Keyring) add(ctx context.Context, d Device, makeUnique bool) (Paired, e
 	}
 	k.insert(key)
 	k.changed(Added, Describe(key))
-	return Paired{NewKey: admin.NewKey{Key: Describe(key), Secret: secret}, AdminSecret: adminSecret}, nil
+	return Paired{Key: Describe(key), Secret: secret, AdminSecret: adminSecret}, nil
 }
 
 // findReplaced returns the active device that a pairing with secret replaces, or nil. A link

@@ -75,7 +75,7 @@ func TestNames(t *testing.T) {
 	k, s, first := setUp(t)
 	long := strings.Repeat("ä", 62)
 	for _, tt := range [][2]string{{"laptop", "laptop 2"}, {"laptop", "laptop 3"}, {long + "ab", long + "ab"}, {long + "ab", long + " 2"}} {
-		if key, err := k.Pair(t.Context(), Device{KeyRequest: admin.KeyRequest{Name: tt[0]}}); err != nil || key.Name != tt[1] {
+		if key, err := k.Pair(t.Context(), Device{Name: tt[0]}); err != nil || key.Name != tt[1] {
 			t.Errorf("Pair(%q) = %q, %v; want %q", tt[0], key.Name, err, tt[1])
 		}
 	}

@@ -12,7 +12,7 @@ import (
 func TestTrialEnd(t *testing.T) {
 	now := time.Now()
 	demo := admin.Stream{Head: 1, Bytes: 1, CreatedAt: now.Add(-time.Hour)}
-	system := admin.Stream{StreamRef: admin.StreamRef{Name: admin.RelayStream}, Head: 1000}
+	system := admin.Stream{Name: admin.RelayStream, Head: 1000}
 	full := admin.Stream{Head: maxTrialEntries - 1, Bytes: maxTrialBytes - 1, CreatedAt: now}
 	if left := trialEndOf([]admin.Stream{system, full, demo}, now).Sub(now); left != 23*time.Hour {
 		t.Errorf("the trial ends in %v, want 23 hours", left)

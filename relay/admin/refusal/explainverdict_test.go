@@ -9,7 +9,7 @@ import (
 )
 
 func TestEveryVerdictIsExplained(t *testing.T) {
-	s := admin.Stream{StreamRef: admin.StreamRef{Name: "notes"}}
+	s := admin.Stream{Name: "notes"}
 	unknown := refusal.ExplainVerdict(admin.Verdict{Answer: "from_tomorrow"}, s)
 	for _, test := range []struct {
 		verdict admin.Verdict

@@ -11,7 +11,7 @@ import (
 // a rule gains a stream.
 func TestKey(t *testing.T) {
 	run := func(space, stream string) *store.RuleRun {
-		return &store.RuleRun{Ref: store.Ref{Space: space, Name: stream}, ID: "fir_1"}
+		return &store.RuleRun{Space: space, Name: stream, ID: "fir_1"}
 	}
 	one, both := &rules.Rule{Streams: []string{"a"}}, &rules.Rule{Streams: []string{"a", "b"}}
 	for _, test := range []struct {

@@ -68,11 +68,11 @@ func (e *Engine) planApply(ctx context.Context, c automation.Caller, d automatio
 	}
 
 	plan := &applyPlan{
-		request: request{Engine: e, Ref: store.Ref{Space: c.Space}, actor: c.Actor},
-		stored:  make(map[string]store.Rule, len(stored)),
-		specs:   specs,
-		seen:    make(map[[2]string]bool),
-		result:  automation.Applied{Rules: []automation.RuleVersionOutcome{}, Schedules: []automation.ScheduleOutcome{}},
+		Engine: e, Space: c.Space, actor: c.Actor,
+		stored: make(map[string]store.Rule, len(stored)),
+		specs:  specs,
+		seen:   make(map[[2]string]bool),
+		result: automation.Applied{Rules: []automation.RuleVersionOutcome{}, Schedules: []automation.ScheduleOutcome{}},
 	}
 	for _, r := range stored {
 		plan.stored[r.Name] = r
@@ -133,7 +133,7 @@ func (plan *applyPlan) addSchedule(ctx context.Context, text []byte) error {
 	}
 
 	plan.updates = append(plan.updates, store.AutomationUpdate{
-		Ref: store.Ref{Space: plan.Space, Name: s.Streams[0]}, Schedule: &store.ScheduleChange{Name: s.Name, Spec: spec},
+		Space: plan.Space, Name: s.Streams[0], Schedule: &store.ScheduleChange{Name: s.Name, Spec: spec},
 	})
 	plan.result.Schedules = append(plan.result.Schedules, automation.ScheduleOutcome{Type: "schedule", Schedule: s.Name, Warning: firstWarning(s.Warnings)})
 	return plan.checkUnique("schedule", s.Name)

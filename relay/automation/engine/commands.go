@@ -23,7 +23,7 @@ type request struct {
 // caller must have authorized the command.
 func (e *Engine) Operate(ctx context.Context, c automation.Caller, command store.Command, cmd any) (outcome, earlier []byte, err error) {
 	e.Resume(ctx)
-	o := &request{Engine: e, Ref: store.Ref{Space: command.Space, Name: command.Stream}, actor: c.Actor, command: &command}
+	o := &request{Engine: e, Space: command.Space, Name: command.Stream, actor: c.Actor, command: &command}
 	switch cmd := cmd.(type) {
 	case automation.InstallRule:
 		return o.install(ctx, cmd)

@@ -156,7 +156,7 @@ func (o singleAction) Check(a rules.Action) error {
 func TestInvalidCommands(t *testing.T) {
 	p := newTestEngine(t, 0)
 	batch := protocol.Batch{Epoch: 1, Entries: protocol.NewEntries([]byte("x"))}
-	if _, err := p.store.Append(t.Context(), store.Append{Ref: store.Ref{Space: home.Space, Name: "opaque"}, Batch: batch}); err != nil {
+	if _, err := p.store.Append(t.Context(), store.Append{Space: home.Space, Name: "opaque", Batch: batch}); err != nil {
 		t.Fatal(err)
 	}
 	s := p.service()

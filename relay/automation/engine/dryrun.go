@@ -70,11 +70,11 @@ func (a *Inspector) DryRun(ctx context.Context, c automation.Caller, stream stri
 // simulate evaluates the events in (from, head]. With errBudgetExceeded, the result covers the first events.
 func (a *Inspector) simulate(ctx context.Context, ref store.Ref, rule *version, from, head uint64) (*dryRun, error) {
 	run := &dryRun{
-		DryRunResult: automation.DryRunResult{FromSeq: from, UpToSeq: from, Firings: []automation.Firing{}},
-		sim:          simulation{version: rule, progress: rule.spec.Begin(from), maxDepth: a.maxDepth},
-		log:          warningLog{fields: rule.spec.NewFieldCheck()},
-		tally:        rule.spec.NewTally(),
-		silent:       make(map[string]uint64),
+		FromSeq: from, UpToSeq: from, Firings: []automation.Firing{},
+		sim:    simulation{version: rule, progress: rule.spec.Begin(from), maxDepth: a.maxDepth},
+		log:    warningLog{fields: rule.spec.NewFieldCheck()},
+		tally:  rule.spec.NewTally(),
+		silent: make(map[string]uint64),
 	}
 
 	sc := scanner{store: a.store, ref: ref, extraTime: maxEvalTime} // the tally repeats each test

@@ -8,7 +8,6 @@ import (
 	"fmt"
 
 	"hearth/relay/automation"
-	"hearth/relay/automation/rules"
 	"hearth/relay/store"
 )
 
@@ -34,7 +33,7 @@ func (a *Inspector) Explain(ctx context.Context, c automation.Caller, stream, ru
 	case seq == 0 || seq > info.Head:
 		return automation.Explanation{}, &store.NotFoundError{Ref: ref, Seq: max(seq, 1)}
 	}
-	x := explainer{Inspector: a, stream: info, Explanation: automation.Explanation{Rule: rule, Seq: seq, Firings: []automation.Firing{}, FromSeq: seq - 1}}
+	x := explainer{Inspector: a, stream: info, Rule: rule, Seq: seq, Firings: []automation.Firing{}, FromSeq: seq - 1}
 	reason, err := x.resolve(ctx)
 	if err != nil {
 		return automation.Explanation{}, err
@@ -114,7 +113,7 @@ func (x *explainer) findGeneration(ctx context.Context, list []versionInfo, curr
 			return *found, true, nil
 		}
 		if truncated { // assume the current generation
-			return generation{Progress: rules.Progress{Generation: int(current)}}, true, nil
+			return generation{Generation: int(current)}, true, nil
 		}
 	}
 	gen, ok, err = x.firstGeneration(ctx, x.stream, list)

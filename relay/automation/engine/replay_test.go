@@ -33,7 +33,7 @@ func TestReplayErrors(t *testing.T) {
 		if _, ok := errors.AsType[*ReplayRangeError](replay(Replay{Ref: home, Rule: "pong", From: 3})); !ok {
 			t.Error("position beyond the head: want ReplayRangeError")
 		}
-		if _, ok := errors.AsType[*RuleStreamError](replay(Replay{Ref: store.Ref{Space: home.Space, Name: "away"}, Rule: "pong"})); !ok {
+		if _, ok := errors.AsType[*RuleStreamError](replay(Replay{Space: home.Space, Name: "away", Rule: "pong"})); !ok {
 			t.Error("unlisted stream: want RuleStreamError")
 		}
 		equal(t, "evaluators", 1, len(p.evaluators))

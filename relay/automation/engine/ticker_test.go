@@ -128,7 +128,7 @@ func TestMissedTicks(t *testing.T) {
 		s := p.service()
 		do(t, s, "1", `{"type":"put_schedule","schedule":{"name":"s","every":1,"catch_up":"all","max_catch_up":1200,"streams":["opaque","home"]}}`)
 		batch := protocol.Batch{Epoch: 1, Entries: protocol.NewEntries([]byte("x"))}
-		if _, err := p.store.Append(t.Context(), store.Append{Ref: store.Ref{Space: home.Space, Name: "opaque"}, Batch: batch}); err != nil {
+		if _, err := p.store.Append(t.Context(), store.Append{Space: home.Space, Name: "opaque", Batch: batch}); err != nil {
 			t.Fatal(err)
 		}
 		stop := p.start()

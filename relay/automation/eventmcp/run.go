@@ -79,7 +79,7 @@ func (h *Handler) readRun(ctx context.Context, req *mcp.ReadResourceRequest) (*m
 		return nil, err
 	}
 	return &mcp.ReadResourceResult{
-		Contents:  []*mcp.ResourceContents{{URI: req.Params.URI, Text: string(text)}},
-		Cacheable: mcp.Cacheable{CacheScope: "private"}, // other clients may be in another space
+		Contents:   []*mcp.ResourceContents{{URI: req.Params.URI, Text: string(text)}},
+		CacheScope: "private", // other clients may be in another space
 	}, nil
 }

@@ -18,7 +18,7 @@ func TestListStreams(t *testing.T) {
 		r.call(owner, "publish_event", `{"stream_id":"`+name+`","event":{"type":"a"}}`, nil)
 	}
 	r.call(r.connect(credentials{token: ownerToken, space: "guests"}, nil), "publish_event", `{"stream_id":"hut","event":{"type":"a"}}`, nil)
-	entries := store.Append{Ref: store.Ref{Space: "default", Name: "diary"}, Batch: protocol.Batch{Entries: protocol.NewEntries([]byte("x"))}}
+	entries := store.Append{Space: "default", Name: "diary", Batch: protocol.Batch{Entries: protocol.NewEntries([]byte("x"))}}
 	if _, err := r.store.Append(t.Context(), entries); err != nil {
 		t.Fatal(err)
 	}

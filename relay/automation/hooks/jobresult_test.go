@@ -31,7 +31,7 @@ func (s *busyStream) Stream(context.Context, store.Ref) (store.Stream, error) {
 
 func (s *busyStream) Back(_ context.Context, _ store.Ref, before uint64, limit int) (list []store.Record, _ error) {
 	for seq := before - 1; seq > 0 && len(list) < limit; seq-- {
-		list = append(list, store.Record{Entry: protocol.Entry{Seq: seq, Link: linkAt(seq), Data: s.event}})
+		list = append(list, store.Record{Seq: seq, Link: linkAt(seq), Data: s.event})
 	}
 	s.read += len(list)
 	return list, nil
@@ -58,7 +58,7 @@ func TestResultSearchIsLimited(t *testing.T) {
 		s := &busyStream{head: year, event: store.AppendEnvelope(nil, 1, id, store.AppendTime(nil, time.Now()), []byte(origin), id, []byte(event))}
 
 		r := &Registry{store: s}
-		hook := admin.Hook{HookSpec: admin.HookSpec{Name: "borg", Stream: "job-reports", Type: "borg"}}
+		hook := admin.Hook{Name: "borg", Stream: "job-reports", Type: "borg"}
 		r.insert(newHook(digestOf(""), savedState{Hook: hook, Job: jobResult{Result: "ok", Link: linkAt(c.searched).String(), Words: !c.released}}))
 
 		for range 2 { // the second call must read nothing

@@ -123,7 +123,7 @@ func (s *Sample) field(path string) *sampledField {
 		return nil
 	}
 
-	f := &sampledField{Field: Field{Path: path}, hashes: make(map[uint64]bool)}
+	f := &sampledField{Path: path, hashes: make(map[uint64]bool)}
 	s.fields = append(s.fields, f)
 	return f
 }

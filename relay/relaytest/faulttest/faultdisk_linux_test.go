@@ -71,13 +71,13 @@ func mountFaultDisk(t *testing.T) *faultDisk {
 	root := &fs.LoopbackRoot{Path: folder}
 	//nolint:staticcheck // The replacement, NodeWrapChilder, does not receive the name.
 	root.NewNode = func(_ *fs.LoopbackRoot, _ *fs.Inode, name string, _ *syscall.Stat_t) fs.InodeEmbedder {
-		return &diskNode{LoopbackNode: fs.LoopbackNode{RootData: root}, disk: d, name: name}
+		return &diskNode{RootData: root, disk: d, name: name}
 	}
-	root.RootNode = &diskNode{LoopbackNode: fs.LoopbackNode{RootData: root}, disk: d}
+	root.RootNode = &diskNode{RootData: root, disk: d}
 	// Mount briefly opens a file on the disk without O_CLOEXEC. A process that a parallel test
 	// starts at that moment would inherit it and keep the disk busy.
 	syscall.ForkLock.RLock()
-	server, err := fs.Mount(d.dir, root.RootNode, &fs.Options{MountOptions: fuse.MountOptions{DirectMountStrict: true}})
+	server, err := fs.Mount(d.dir, root.RootNode, &fs.Options{DirectMountStrict: true})
 	syscall.ForkLock.RUnlock()
 	if err != nil {
 		t.Fatalf("mount FUSE at %s: %v", d.dir, err)

@@ -40,8 +40,10 @@ type sharedRelay struct {
 
 func startSharedRelay(t *testing.T, o relay.Options) sharedRelay {
 	t.Helper()
-	r := sharedRelay{share: mountFaultDisk(t), blob: sha256.Sum256([]byte("photo"))}
-	r.Server = relaytest.StartWith(t, t.TempDir(), o)
+	r := sharedRelay{
+		share: mountFaultDisk(t), blob: sha256.Sum256([]byte("photo")),
+		Server: relaytest.StartWith(t, t.TempDir(), o),
+	}
 	r.owner = r.Owner()
 	t.Cleanup(func() {
 		r.share.fail()

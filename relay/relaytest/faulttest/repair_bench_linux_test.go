@@ -62,7 +62,7 @@ func publishEvents(b *testing.B, dir string, n int) {
 	for i := 0; i < n; i += 100 {
 		event := store.Event{JSON: fmt.Appendf(nil, `{"type":"reading","room":"kitchen","value":%d}`, i)}
 		_, err := db.Publish(b.Context(), store.Publish{
-			Ref:    store.Ref{Space: "default", Name: "sensors"},
+			Space: "default", Name: "sensors",
 			Origin: []byte(`"stream_id":"sensors","actor":{"kind":"system","name":"bench"},"causation":null`),
 			Events: slices.Repeat([]store.Event{event}, 100),
 		})

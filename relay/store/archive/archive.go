@@ -127,7 +127,7 @@ func recordOf(s store.Stream) streamRecord {
 // stream validates the record and converts it.
 func (r streamRecord) stream() (store.Stream, error) {
 	s := store.Stream{
-		Ref: store.Ref{Space: r.Space, Name: r.Name}, Epoch: r.Epoch, Head: r.Head, Bytes: r.Bytes,
+		Space: r.Space, Name: r.Name, Epoch: r.Epoch, Head: r.Head, Bytes: r.Bytes,
 		CreatedAt: r.CreatedAt, WrittenAt: r.WrittenAt,
 	}
 	if _, err := protocol.ParseName(r.Space); err != nil {

@@ -66,7 +66,7 @@ func drawContents(t *rapid.T) contents {
 
 func drawStream(t *rapid.T, name string) (s store.Stream, segments []store.Segment, keyed []uint64) {
 	s = store.Stream{
-		Ref: store.Ref{Space: "default", Name: name}, Kind: store.Kind(rapid.IntRange(0, 1).Draw(t, "kind")),
+		Space: "default", Name: name, Kind: store.Kind(rapid.IntRange(0, 1).Draw(t, "kind")),
 		Identity:  protocol.Identity(rapid.SliceOfN(rapid.Byte(), 16, 16).Draw(t, "identity")),
 		CreatedAt: time.UnixMilli(5).UTC(), WrittenAt: time.UnixMilli(6).UTC(),
 	}

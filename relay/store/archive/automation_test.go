@@ -23,7 +23,7 @@ func drawAutomation(t *rapid.T, s store.Stream) (list []store.AutomationRecord) 
 	state := store.ScopeState{Scope: "[]", State: rapid.SliceOfN(rapid.Byte(), 1, 9).Draw(t, "state"), Deadline: at}
 	for _, c := range []store.AutomationRecord{
 		{Evaluated: &store.Evaluated{Cursor: s.Head}},
-		{Progress: &store.ProgressRecord{Rule: "a", Progress: store.Progress{InStep: true, Cursor: 1, Generation: 2, Definition: "d", SilentThrough: 3}}},
+		{Progress: &store.ProgressRecord{Rule: "a", InStep: true, Cursor: 1, Generation: 2, Definition: "d", SilentThrough: 3}},
 		{State: &store.StateRecord{Rule: "a", ScopeState: state}},
 		{Run: &store.RuleRun{
 			Active: new(false), CausedAt: at, Requeued: true,
@@ -96,8 +96,8 @@ func TestInvalidAutomationRecords(t *testing.T) {
 		"nothing":                    {},
 		"two fields set":             {Rule: &rule, Schedule: &store.Schedule{Space: "default", Name: "a", Spec: []byte("{}"), ChangedAt: at}},
 		"stream cursor past head":    {Evaluated: &store.Evaluated{Cursor: 2}},
-		"rule cursor past head":      {Progress: &store.ProgressRecord{Rule: "a", Progress: store.Progress{Cursor: 2}}},
-		"empty state":                {State: &store.StateRecord{Rule: "a", ScopeState: store.ScopeState{Scope: "[]"}}},
+		"rule cursor past head":      {Progress: &store.ProgressRecord{Rule: "a", Cursor: 2}},
+		"empty state":                {State: &store.StateRecord{Rule: "a", Scope: "[]"}},
 		"run without ID":             withRun(func(n *store.RuleRun) { n.ID = "" }),
 		"finished run":               withRun(func(n *store.RuleRun) { n.Status = store.Succeeded }),
 		"unknown run status":         withRun(func(n *store.RuleRun) { n.Status = 200 }),

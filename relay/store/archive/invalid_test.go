@@ -14,7 +14,7 @@ import (
 
 // oneEntryStream returns a valid stream and its only segment.
 func oneEntryStream() (store.Stream, store.Segment) {
-	s := store.Stream{Ref: store.Ref{Space: "default", Name: "notes"}, Head: 1, Bytes: 3, CreatedAt: time.UnixMilli(5), WrittenAt: time.UnixMilli(6)}
+	s := store.Stream{Space: "default", Name: "notes", Head: 1, Bytes: 3, CreatedAt: time.UnixMilli(5), WrittenAt: time.UnixMilli(6)}
 	s.Link = protocol.NewChain(0, protocol.Genesis(s.Identity)).Next(0, []byte("one"))
 	e := protocol.Entry{Seq: 1, Link: s.Link, Data: []byte("one"), EndsBatch: true}
 	return s, store.Segment{First: 1, Count: 1, Bytes: 3, WrittenAt: time.UnixMilli(6), Wire: e.Append(nil)}
@@ -75,7 +75,7 @@ func TestInvalidStreams(t *testing.T) {
 func TestInvalidEvents(t *testing.T) {
 	forge := func(data string, epoch uint32) error {
 		s := store.Stream{
-			Ref: store.Ref{Space: "default", Name: "orders"}, Kind: store.Events, Head: 1, Epoch: epoch, Bytes: uint64(len(data)),
+			Space: "default", Name: "orders", Kind: store.Events, Head: 1, Epoch: epoch, Bytes: uint64(len(data)),
 			CreatedAt: time.UnixMilli(5), WrittenAt: time.UnixMilli(6),
 		}
 		s.Link = protocol.NewChain(0, protocol.Genesis(s.Identity)).Next(epoch, []byte(data))

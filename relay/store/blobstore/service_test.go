@@ -68,7 +68,7 @@ func (f *fixture) verify() blobstore.Result {
 
 // The name is part of the stored format.
 func TestDirName(t *testing.T) {
-	s := blobstore.Stream{Ref: store.Ref{Space: "default", Name: "photos"}, Identity: protocol.Identity{1}}
+	s := blobstore.Stream{Space: "default", Name: "photos", Identity: protocol.Identity{1}}
 	if got, want := s.Dir(), "b4826fd921b4f7267637debeffd2ca3c"; got != want {
 		t.Errorf("Dir = %s, want %s", got, want)
 	}

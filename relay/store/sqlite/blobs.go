@@ -18,7 +18,7 @@ func (r *Reader) BlobStreams(ctx context.Context) (list []blobstore.Usage, err e
 			FROM blob_stream b CROSS JOIN stream s ON s.key = b.stream CROSS JOIN space p ON p.key = s.space
 			ORDER BY p.name, s.name`)
 		return bind(stmt).each(func(c *columns) bool {
-			s := blobstore.Stream{Ref: store.Ref{Space: c.text(), Name: c.text()}}
+			s := blobstore.Stream{Space: c.text(), Name: c.text()}
 			copy(s.Identity[:], c.blob())
 			list = append(list, blobstore.Usage{Stream: s, Count: c.uint(), Bytes: c.uint(), Lost: c.uint()})
 			return true

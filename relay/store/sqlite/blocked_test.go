@@ -2,13 +2,11 @@ package sqlite
 
 import (
 	"testing"
-
-	"hearth/relay/store"
 )
 
 func TestWaitingBatchBlocksAllItsStreams(t *testing.T) {
 	on := func(name string) *automationOp {
-		return &automationOp{AutomationUpdate: store.AutomationUpdate{Ref: store.Ref{Name: name}}}
+		return &automationOp{Name: name}
 	}
 	batch := &automationBatchOp{ops: []*automationOp{on("a"), on("b")}}
 	blocked := make(blockedStreams)

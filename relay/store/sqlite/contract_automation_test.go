@@ -154,7 +154,7 @@ func testUpdateAutomation(t *testing.T, open opener) {
 		Events: []store.Published{{Seq: 4, ID: done.Events[0].ID}, {Seq: 5, ID: "tick-1"}, {Seq: 5, ID: "tick-1", Duplicate: true}, {Seq: 1, ID: "first", Duplicate: true}},
 	}, done)
 	equal(t, "published heads", []store.Moved{{
-		Ref: ref, State: store.State{Stream: stream.Identity, Head: 5}, Kind: store.Events, Before: 3,
+		Ref: ref, Stream: stream.Identity, Head: 5, Kind: store.Events, Before: 3,
 	}}, s.publishedHeads()[len(before):])
 	check := func() {
 		t.Helper()
@@ -230,13 +230,13 @@ func testUpdateAutomationStale(t *testing.T, open opener) {
 			refusedWith(s, &store.UnknownRuleError{Space: ref.Space, Name: "none"}),
 		},
 		{"stale run epoch", func(r *store.AutomationUpdate) {
-			r.Runs = []store.RunChange{{RuleRun: store.RuleRun{ID: "fir_1", Status: store.Cancelled}, Was: 2}}
+			r.Runs = []store.RunChange{{ID: "fir_1", Status: store.Cancelled, Was: 2}}
 		}, stale("run", "fir_1")},
 		{"start run out of order", func(r *store.AutomationUpdate) { r.Runs = []store.RunChange{{RuleRun: running, Was: 1}} }, stale("run", "fir_2")},
 		{"renew pending run", func(r *store.AutomationUpdate) { r.Runs = []store.RunChange{{RuleRun: running, Was: 1, Renew: true}} }, stale("run", "fir_2")},
 		{
 			"unknown run", func(r *store.AutomationUpdate) {
-				r.Runs = []store.RunChange{{RuleRun: store.RuleRun{ID: "fir_9"}, Was: 1}}
+				r.Runs = []store.RunChange{{ID: "fir_9", Was: 1}}
 			},
 			refusedWith(s, &store.UnknownRunError{Ref: ref, ID: "fir_9"}),
 		},
@@ -267,7 +267,7 @@ func testUpdateAutomationStale(t *testing.T, open opener) {
 		t.Run(c.name, func(t *testing.T) { c.want(t, r) })
 	}
 	// A run's dead letter cannot be deleted directly.
-	s.applyUpdate(t, store.AutomationUpdate{Ref: ref, Runs: []store.RunChange{{RuleRun: store.RuleRun{ID: "fir_1", Status: store.DeadLettered, Error: "e"}, Was: 1}}})
+	s.applyUpdate(t, store.AutomationUpdate{Ref: ref, Runs: []store.RunChange{{ID: "fir_1", Status: store.DeadLettered, Error: "e", Was: 1}}})
 	deadLetters, err := s.DeadLetters(t.Context(), ref, store.DeadLetterFilter{}, 1)
 	if err != nil || deadLetters[0].RunID != "fir_1" {
 		t.Fatalf("got %+v, %v, want the dead letter of fir_1", deadLetters, err)

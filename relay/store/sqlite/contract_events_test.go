@@ -108,8 +108,8 @@ func testEvents(t *testing.T, open opener) {
 	stream := s.stream(t, ref)
 	equal(t, "kind", store.Events, stream.Kind)
 	equal(t, "published heads", []store.Moved{
-		{Ref: ref, State: store.State{Stream: stream.Identity, Head: 1}, Kind: store.Events},
-		{Ref: ref, State: store.State{Stream: stream.Identity, Head: 4}, Kind: store.Events, Before: 1},
+		{Ref: ref, Stream: stream.Identity, Head: 1, Kind: store.Events},
+		{Ref: ref, Stream: stream.Identity, Head: 4, Kind: store.Events, Before: 1},
 	}, s.publishedHeads())
 	s.reopen(t)
 	check()

@@ -149,7 +149,7 @@ func (d *modelDriver) append(rt *rapid.T) {
 		rt.Fatalf("Append = %+v, want %+v", got, want)
 	}
 	if refusal == nil && !want.Repeated {
-		d.moves = append(d.moves, store.Moved{Ref: a.Ref, State: store.State{Stream: want.Stream, Head: want.Last}, Before: want.First - 1})
+		d.moves = append(d.moves, store.Moved{Ref: a.Ref, Stream: want.Stream, Head: want.Last, Before: want.First - 1})
 	}
 	if diff := diffValues(d.moves, d.publishedHeads()[d.headsBefore:]); diff != "" {
 		rt.Fatalf("published heads (-want +got):\n%s", diff)

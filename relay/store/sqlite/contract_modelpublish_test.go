@@ -73,7 +73,7 @@ func (d *modelDriver) adopt(rt *rapid.T, p store.Publish, id protocol.Identity, 
 	}
 	before := want.First - 1
 	d.moves = append(d.moves, store.Moved{
-		Ref: p.Ref, State: store.State{Stream: id, Head: want.Last}, Kind: store.Events, Before: before,
+		Ref: p.Ref, Stream: id, Head: want.Last, Kind: store.Events, Before: before,
 	})
 	s := d.model.events(p.Ref, id)
 	page, err := d.Page(d.ctx, store.Read{Ref: p.Ref, Behind: before, Entries: noLimit, Bytes: noLimit})

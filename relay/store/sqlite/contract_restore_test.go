@@ -94,7 +94,7 @@ func testRestore(t *testing.T, open opener) {
 		}
 	}
 	check()
-	equal(t, "published heads", []store.Moved{{Ref: want.Ref, State: store.State{Stream: want.Identity, Head: want.Head}}}, to.publishedHeads())
+	equal(t, "published heads", []store.Moved{{Ref: want.Ref, Stream: want.Identity, Head: want.Head}}, to.publishedHeads())
 	totals, err := to.Totals(t.Context())
 	if err != nil || totals.Streams != 1 || totals.Entries != want.Head || totals.Bytes != want.Bytes {
 		t.Errorf("unexpected totals: %+v, %v", totals, err)

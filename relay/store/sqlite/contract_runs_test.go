@@ -89,7 +89,7 @@ func testRunLifecycle(t *testing.T, open opener) {
 		r.Step, r.Checkpoints, r.Checkpoint, r.CheckpointSize = "one", 1, []byte(`{"at":1}`), 8
 	})
 	// Renewing a lease keeps the epoch.
-	s.applyUpdate(t, store.AutomationUpdate{Ref: ref, Runs: []store.RunChange{{RuleRun: store.RuleRun{ID: "fir_1", Status: store.Running, Lease: farFuture}, Was: 3, Renew: true}}})
+	s.applyUpdate(t, store.AutomationUpdate{Ref: ref, Runs: []store.RunChange{{ID: "fir_1", Status: store.Running, Lease: farFuture, Was: 3, Renew: true}}})
 	want.Lease = farFuture
 	check()
 	change(func(r *store.RuleRun) {
@@ -102,10 +102,11 @@ func testRunLifecycle(t *testing.T, open opener) {
 		r.Attempts = append(r.Attempts, store.Attempt{Number: 2, Started: baseTime})
 	})
 	// An unchanged checkpoint may be omitted, and changes to ended attempts are ignored.
-	s.applyUpdate(t, store.AutomationUpdate{Ref: ref, Runs: []store.RunChange{{Was: want.Epoch, RuleRun: store.RuleRun{
-		ID: "fir_1", Status: store.Succeeded, Tried: 2, Checkpoints: 1, Ordered: true, Step: "two", Output: []byte(`{"ok":true}`), Lease: baseTime,
+	s.applyUpdate(t, store.AutomationUpdate{Ref: ref, Runs: []store.RunChange{{
+		Was: want.Epoch,
+		ID:  "fir_1", Status: store.Succeeded, Tried: 2, Checkpoints: 1, Ordered: true, Step: "two", Output: []byte(`{"ok":true}`), Lease: baseTime,
 		Attempts: []store.Attempt{{Number: 1, Started: farFuture, Error: "other"}, {Number: 2, Started: baseTime, Ended: farFuture}},
-	}}}})
+	}}})
 	want.Status, want.Step, want.Output, want.Error, want.Reason = store.Succeeded, "two", []byte(`{"ok":true}`), "", ""
 	want.NextAttemptAt, want.Lease, want.Attempts[1].Ended = time.Time{}, time.Time{}, farFuture
 	want.Epoch++
@@ -117,7 +118,7 @@ func testRunLifecycle(t *testing.T, open opener) {
 		"no start time":  {{Number: 3}},
 	} {
 		_, err := s.UpdateAutomation(t.Context(), store.AutomationUpdate{Ref: ref, Runs: []store.RunChange{{
-			Was: want.Epoch, RuleRun: store.RuleRun{ID: "fir_1", Status: store.Pending, Attempts: attempts},
+			Was: want.Epoch, ID: "fir_1", Status: store.Pending, Attempts: attempts,
 		}}})
 		if err == nil {
 			t.Errorf("%s: the attempt was accepted", name)
@@ -219,7 +220,7 @@ func testRacingRuns(t *testing.T, open opener) {
 		concurrently(func(int) {
 			_, err := s.UpdateAutomation(t.Context(), store.AutomationUpdate{
 				Ref: ref, Events: []store.ReservedEvent{automationEvent(ref, "begun "+id)},
-				Runs: []store.RunChange{{RuleRun: store.RuleRun{ID: id, Status: store.Running, Ordered: true, Lease: baseTime}, Was: 1}},
+				Runs: []store.RunChange{{ID: id, Status: store.Running, Ordered: true, Lease: baseTime, Was: 1}},
 			})
 			mu.Lock()
 			defer mu.Unlock()

@@ -14,7 +14,7 @@ func (s *Store) PutType(ctx context.Context, t store.Type) error {
 
 // DropType implements [store.Store].
 func (s *Store) DropType(ctx context.Context, space, name string) error {
-	return s.writer.do(ctx, &typeOp{Type: store.Type{Space: space, Name: name}, drop: true})
+	return s.writer.do(ctx, &typeOp{Space: space, Name: name, drop: true})
 }
 
 // typeOp creates, replaces or deletes an event type.

@@ -37,7 +37,7 @@ func (r *Reader) Deadlines(ctx context.Context) (list []Deadline, err error) {
 				WHERE c.deadline > 0 AND (c.stream, c.rule) > (?, ?) ORDER BY c.stream, c.rule, c.deadline LIMIT 1`)).
 				int(stream).int(rule).one(func(c *columns) {
 				stream, rule = c.int(), c.int()
-				d = Deadline{Ref: store.Ref{Space: c.text(), Name: c.text()}, Rule: c.text(), At: c.time()}
+				d = Deadline{Space: c.text(), Name: c.text(), Rule: c.text(), At: c.time()}
 			})
 			if err != nil || !more {
 				return err

@@ -64,7 +64,7 @@ func runQuery(conn *connection, query string) string {
 
 func scanRun(c *columns) store.RuleRun {
 	return store.RuleRun{
-		Ref: store.Ref{Space: c.text(), Name: c.text()}, Number: c.uint(), ID: c.text(), Rule: c.text(), ScopeKey: c.text(), Scope: c.blob(),
+		Space: c.text(), Name: c.text(), Number: c.uint(), ID: c.text(), Rule: c.text(), ScopeKey: c.text(), Scope: c.blob(),
 		FiredSeq: c.uint(), Matched: decodePositions(c.blob()), Chain: c.text(), Depth: int(c.int()), CreatedAt: c.time(),
 		Ordered: c.bool(), Blocks: c.bool(), Held: c.bool(), Status: store.RunStatus(c.int()), Epoch: c.uint(), Tried: int(c.int()),
 		NextAttemptAt: c.time(), Lease: c.time(), UpdatedAt: c.time(), Error: c.text(), Reason: c.text(), Step: c.text(),
@@ -271,7 +271,7 @@ func (r *Reader) Leases(ctx context.Context, before time.Time, limit int) (list 
 func (r *Reader) UnfinishedRuns(ctx context.Context) (list []store.Unfinished, err error) {
 	err = r.readAutomations(ctx, "counting runs", func(conn *connection) error {
 		return bind(conn.Prep(unfinishedRuns)).each(func(c *columns) bool {
-			list = append(list, store.Unfinished{Ref: store.Ref{Space: c.text(), Name: c.text()}, Rule: c.text(), Runs: c.uint()})
+			list = append(list, store.Unfinished{Space: c.text(), Name: c.text(), Rule: c.text(), Runs: c.uint()})
 			return true
 		})
 	})

@@ -24,16 +24,14 @@ const findStream = `SELECT ` + streamColumns + `
 
 func (r *Reader) scanStream(stmt *sqlite.Stmt) streamRow {
 	f := streamRow{
-		Stream: store.Stream{
-			Ref:       store.Ref{Space: stmt.ColumnText(0), Name: stmt.ColumnText(1)},
-			Kind:      store.Kind(stmt.ColumnInt(3)),
-			Epoch:     uint32(stmt.ColumnInt64(5)),
-			Head:      uint64(stmt.ColumnInt64(6)),
-			Bytes:     uint64(stmt.ColumnInt64(8)),
-			CreatedAt: time.UnixMilli(stmt.ColumnInt64(9)).UTC(),
-			WrittenAt: time.UnixMilli(stmt.ColumnInt64(10)).UTC(),
-		},
-		key: stmt.ColumnInt64(2),
+		Space: stmt.ColumnText(0), Name: stmt.ColumnText(1),
+		Kind:      store.Kind(stmt.ColumnInt(3)),
+		Epoch:     uint32(stmt.ColumnInt64(5)),
+		Head:      uint64(stmt.ColumnInt64(6)),
+		Bytes:     uint64(stmt.ColumnInt64(8)),
+		CreatedAt: time.UnixMilli(stmt.ColumnInt64(9)).UTC(),
+		WrittenAt: time.UnixMilli(stmt.ColumnInt64(10)).UTC(),
+		key:       stmt.ColumnInt64(2),
 	}
 	stmt.ColumnBytes(4, f.Identity[:])
 	stmt.ColumnBytes(7, f.Link[:])

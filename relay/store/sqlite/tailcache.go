@@ -125,9 +125,10 @@ func (t *tailCache) advance(ref store.Ref, to streamState) {
 	if s == nil || to.head < s.floor {
 		return
 	}
-	t.setHead(s, streamRow{key: to.key, Stream: store.Stream{
+	t.setHead(s, streamRow{
+		key: to.key,
 		Ref: ref, Kind: to.kind, Identity: to.id, Epoch: to.epoch, Head: to.head, Link: to.link,
-	}})
+	})
 }
 
 // observeHead records a head that a reader has seen in the database.

@@ -241,9 +241,10 @@ func (t *transaction) insertStream(m store.Stream) (*txStream, error) {
 		return nil, err
 	}
 	link := protocol.Genesis(m.Identity)
-	s := &txStream{Ref: m.Ref, pending: newSegmentBuilder(), streamState: streamState{
+	s := &txStream{
+		Ref: m.Ref, pending: newSegmentBuilder(),
 		key: t.w.conn.LastInsertRowID(), kind: m.Kind, id: m.Identity, epoch: m.Epoch, link: link, tailLink: link,
-	}}
+	}
 	t.streams[m.Ref] = s
 	return s, nil
 }

@@ -278,7 +278,7 @@ func (w *writer) commit(group []*request) error {
 			w.usage.add(ref, s.bytes-s.before.bytes)
 			w.tails.advance(ref, s.streamState)
 			moves = append(moves, store.Moved{
-				Ref: ref, State: store.State{Stream: s.id, Head: s.head}, Kind: s.kind, Before: s.before.head,
+				Ref: ref, Stream: s.id, Head: s.head, Kind: s.kind, Before: s.before.head,
 			})
 		}
 	}

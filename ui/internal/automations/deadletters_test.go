@@ -86,7 +86,7 @@ func (l *fakeDeadLetters) DeadLetters(_ context.Context, before uint64, limit in
 func (l *fakeDeadLetters) RuleRuns(ctx context.Context, q admin.RunQuery) (page admin.RunList, _ error) {
 	list, err := l.DeadLetters(ctx, q.Before, q.Limit)
 	for _, letter := range list {
-		page.Runs = append(page.Runs, admin.Run{RunRef: admin.RunRef{ID: letter.Run}})
+		page.Runs = append(page.Runs, admin.Run{ID: letter.Run})
 		page.Next = letter.Number
 	}
 	return page, err

@@ -273,7 +273,7 @@ func TestJobIsNeverHalfCreated(t *testing.T) {
 
 func TestFailedJobIsNotGreen(t *testing.T) {
 	rule := admin.Rule{
-		RuleRef: admin.RuleRef{Name: "backup failed"}, On: true,
+		Name: "backup failed", On: true,
 		Streams: []admin.RuleInStream{{Stream: "job-reports", Active: "active"}},
 	}
 	if label, color := ruleState(rule, time.Now()); label != "active" || color != theme.ColorNameWarning {

@@ -22,7 +22,7 @@ func OpenCopyDialog(env *shell.Env, w fyne.Window, only admin.RecoveryCopy) {
 
 func (d *keyDialog) askForCopy(only admin.RecoveryCopy) {
 	save := widgets.PrimaryButton("Save a copy…", func() {
-		r := keyResult{keyChoice: keyChoice{publicKey: only.PublicKey, path: only.Path}, keyState: d.state}
+		r := keyResult{publicKey: only.PublicKey, path: only.Path, keyState: d.state}
 		d.saveCopy(r, d.showCopied, func() { d.askForCopy(only) })
 	})
 	confirm := widgets.NewButton("I have a copy elsewhere", func() { d.confirmCopy(only.PublicKey) })

@@ -264,7 +264,7 @@ func (d *keyDialog) apply(c keyChoice, onError func(error)) {
 			return func() { d.adopt(c) }, saveBucket(ctx, d.env.Owner, change)
 		}, d.back)
 	case d.env.Owner != nil && c.publicKey != d.state.recipient:
-		change := admin.Change{BackupChange: admin.BackupChange{BackupRecipient: &c.publicKey}}
+		change := admin.Change{BackupRecipient: &c.publicKey}
 		d.env.ChangeSettings(change, func(admin.Values, string) { d.adopt(c) }, onError)
 	default:
 		d.adopt(c)

@@ -35,7 +35,7 @@ func newLoginCheck(offered bool) *widget.Check {
 // takeOver takes over the storage. With login, it first turns on start at login.
 func takeOver(ctx context.Context, c admin.Owner, login bool) error {
 	if login {
-		change := admin.Change{DesktopChange: admin.DesktopChange{Login: &login}}
+		change := admin.Change{Login: &login}
 		if _, err := c.Change(ctx, change); err != nil {
 			return err
 		}

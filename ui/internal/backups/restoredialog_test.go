@@ -52,11 +52,9 @@ func (r fakeRestorer) RestoreCommand(request admin.RestoreRequest) (string, erro
 func TestPreviewText(t *testing.T) {
 	uitest.UseApp()
 	p := admin.RestorePreview{
-		RestoreSummary: admin.RestoreSummary{
-			Affected: 1, LostKeys: []string{"a", "b", "c", "d", "e", "f"}, ActivatedKeys: []string{"Phone"}, Lacking: []string{"log"},
-			OmittedSettings: []string{"offsite_bucket", "share"},
-		},
-		Streams: []admin.StreamChange{{StreamRef: admin.StreamRef{Space: "work", Name: "notes"}, Before: 1200, After: 3, Result: "ends earlier", Affected: true}},
+		Affected: 1, LostKeys: []string{"a", "b", "c", "d", "e", "f"}, ActivatedKeys: []string{"Phone"}, Lacking: []string{"log"},
+		OmittedSettings: []string{"offsite_bucket", "share"},
+		Streams:         []admin.StreamChange{{Space: "work", Name: "notes", Before: 1200, After: 3, Result: "ends earlier", Affected: true}},
 	}
 	w := uitest.NewWindow(t)
 	w.SetContent(preview{RestorePreview: p}.content(nil))
@@ -165,7 +163,7 @@ func TestLinkedRelayShowsCommand(t *testing.T) {
 
 func TestVerdictSaysWhatWasRead(t *testing.T) {
 	for _, unread := range []bool{false, true} {
-		got := preview{RestorePreview: admin.RestorePreview{UnreadBlobs: unread}}.verdict()
+		got := preview{UnreadBlobs: unread}.verdict()
 		if strings.Contains(got, "intact") == unread || strings.Contains(got, "the restore verifies it") != unread {
 			t.Errorf("with unread blobs = %t: %q", unread, got)
 		}

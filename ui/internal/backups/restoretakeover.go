@@ -108,7 +108,7 @@ func (s *takeoverStep) ask(places []string, problem error) {
 		login := s.login.Checked
 		s.start("Taking over…", func(ctx context.Context) (func(), error) {
 			if s.move.to != "" {
-				change := admin.Change{BackupChange: admin.BackupChange{BackupFolder: &s.move.to}}
+				change := admin.Change{BackupFolder: &s.move.to}
 				if _, err := s.env.Owner.Change(ctx, change); err != nil {
 					return nil, err
 				}

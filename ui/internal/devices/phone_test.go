@@ -36,7 +36,7 @@ func openPhones(t *testing.T, phones ...admin.Phone) phoneFixture {
 }
 
 func annasPhone() admin.Phone {
-	return admin.Phone{PhoneRequest: admin.PhoneRequest{Name: "Anna", Dirs: []string{"/Photos"}, HTTP: true}}
+	return admin.Phone{Name: "Anna", Dirs: []string{"/Photos"}, HTTP: true}
 }
 
 // choose taps controls of the open dialog or menu.

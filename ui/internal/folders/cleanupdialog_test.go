@@ -23,8 +23,10 @@ func (m *fakeManager) SetWeeklyPeriod(_ string, keep *time.Duration) error {
 
 func (m *fakeManager) PlanCleanup(_ context.Context, _ string, p admin.CleanupPolicy) (admin.CleanupPlan, error) {
 	now := time.Date(2026, 6, 30, 12, 0, 0, 0, time.Local)
-	plan := admin.CleanupPlan{Deleted: m.deleted, BackupExpiry: "Backups keep the data for up to 12 months."}
-	plan.CleanupEffect = admin.CleanupEffect{History: 11e9, Purged: len(p.Purge), Emptied: slices.Clone(p.Purge), Lost: m.lost, Marked: m.marked}
+	plan := admin.CleanupPlan{
+		Deleted: m.deleted, BackupExpiry: "Backups keep the data for up to 12 months.",
+		History: 11e9, Purged: len(p.Purge), Emptied: slices.Clone(p.Purge), Lost: m.lost, Marked: m.marked,
+	}
 	if p.Keep != nil {
 		plan.Before = now.Add(-*p.Keep)
 		plan.Expired = 412
@@ -44,7 +46,7 @@ func (m *fakeManager) PlanCleanup(_ context.Context, _ string, p admin.CleanupPo
 		plan.GivenUp = []admin.LostFile{{Path: "a.jpg", Current: true}, {Path: "b.jpg", Current: true}, {Path: "c.jpg", Current: true}, {Path: "todo.md", Earlier: 2}}
 	}
 	if m.mass {
-		plan.MassChanges = []admin.MassChangeLoss{{MassChange: admin.MassChange{Time: now, Deleted: len(m.deleted)}, Removed: len(plan.Emptied)}}
+		plan.MassChanges = []admin.MassChangeLoss{{Time: now, Deleted: len(m.deleted), Removed: len(plan.Emptied)}}
 	}
 
 	plan.Frees = plan.FreesAge + 2e9*int64(len(p.Purge))

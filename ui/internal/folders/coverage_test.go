@@ -109,8 +109,8 @@ func TestDeclineLasts(t *testing.T) {
 
 func TestAdministratorDeclinesOnRelay(t *testing.T) {
 	s, _ := openWrapping(t, admin.CoverageUnchosen)
-	other := admin.UncoveredFolder{StreamRef: admin.StreamRef{Name: "music"}}
-	relay := &decliningRelay{uncovered: []admin.UncoveredFolder{other, {StreamRef: admin.StreamRef{Name: "photos"}}}}
+	other := admin.UncoveredFolder{Name: "music"}
+	relay := &decliningRelay{uncovered: []admin.UncoveredFolder{other, {Name: "photos"}}}
 	s.Env.Owner = relay
 	s.poll()
 	s.tap("No, thanks…")

@@ -55,7 +55,7 @@ func TestHistoryRestoresFileAndFolder(t *testing.T) {
 	uitest.WantNoText(t, page, "also undoes")
 
 	// A new change appears and does not move the selection.
-	m.Timeline = append(m.Timeline, admin.FolderChange{Number: 3, Restore: true, Edits: admin.Edits{Added: 2}})
+	m.Timeline = append(m.Timeline, admin.FolderChange{Number: 3, Restore: true, Added: 2})
 	m.Folders[0].Revision++
 	s.Reload()
 	uitest.WantText(t, page, "Restore: 2 added", "also undoes 1 later change.")
@@ -64,7 +64,7 @@ func TestHistoryRestoresFileAndFolder(t *testing.T) {
 	s.tapLink("Restore", 0)
 	s.TapDialog("Done")
 
-	m.Plan = admin.RewindPlan{Edits: admin.Edits{Added: 1200, Files: trip.Files}, Expired: []string{"gone.mov"}, Later: []string{"todo.md"}}
+	m.Plan = admin.RewindPlan{Added: 1200, Files: trip.Files, Expired: []string{"gone.mov"}, Later: []string{"todo.md"}}
 	for _, answer := range []string{"Cancel", "Restore files"} {
 		s.tap("Restore folder to before this change")
 		uitest.WantText(t, s.Dialog(), "1,200 added", "This deletes “Trip/a.jpg”.", "1 file cannot be restored", "“gone.mov”",

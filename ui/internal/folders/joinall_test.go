@@ -58,7 +58,7 @@ func openRestored(t *testing.T, wrapped ...string) (s *screentest.Fixture[*Scree
 
 	r = &restoredFolders{FakeFolders: screentest.NewFakeFolders(admin.Folder{Dir: "/here", Stream: "here"})}
 	for _, name := range wrapped {
-		r.wrapped = append(r.wrapped, admin.WrappedFolder{RelayFolder: admin.RelayFolder{Name: name, Stream: name, Size: 3e6}, Creator: "desktop"})
+		r.wrapped = append(r.wrapped, admin.WrappedFolder{Name: name, Stream: name, Size: 3e6, Creator: "desktop"})
 	}
 	h := screentest.New(t)
 	h.Env.Folders = r

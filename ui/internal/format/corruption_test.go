@@ -8,7 +8,7 @@ import (
 
 func TestPlain(t *testing.T) {
 	const malformed = "sqlite: step: database disk image is malformed"
-	stream := &store.CorruptError{Ref: store.Ref{Name: "notes"}, Seq: 7, Reason: malformed}
+	stream := &store.CorruptError{Name: "notes", Seq: 7, Reason: malformed}
 	for _, test := range []struct{ text, want string }{
 		{"cannot read: " + stream.Error(), `cannot read: stream "notes" is corrupt at position 7`},
 		{"Cause: listing streams: " + malformed + ". Check the disk.", "Cause: listing streams: the database is corrupt. Check the disk."},

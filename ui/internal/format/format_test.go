@@ -52,7 +52,7 @@ func TestLogTimeCanBeTyped(t *testing.T) {
 
 func TestFetches(t *testing.T) {
 	now := time.Date(2026, 3, 20, 12, 0, 0, 0, time.Local)
-	behind := admin.Fetch{StreamRef: admin.StreamRef{Name: "notes"}, KeyID: "1", Device: "desktop", Position: 4, Head: 44, Time: now.Add(-3 * Day)}
+	behind := admin.Fetch{Name: "notes", KeyID: "1", Device: "desktop", Position: 4, Head: 44, Time: now.Add(-3 * Day)}
 	current := admin.Fetch{Position: 44, Head: 44, Time: now}
 	const inNotes = "40 behind in notes, "
 

@@ -9,7 +9,6 @@ import (
 
 	"hearth/internal/bucket/buckettest"
 	"hearth/relay/admin"
-	"hearth/relay/admin/problem"
 	"hearth/relay/backup"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/uitest"
@@ -46,7 +45,7 @@ func TestOffsiteRow(t *testing.T) {
 	}
 	s.Reload()
 	uitest.WantText(t, card, "At home Never Off-site Just now")
-	if list := (Health{Facts: problem.Facts{Overview: s.View.health.Overview, HasData: true}}).Issues(); len(list) > 0 && list[len(list)-1].Link.To == shell.ToBackups {
+	if list := (Health{Overview: s.View.health.Overview, HasData: true}).Issues(); len(list) > 0 && list[len(list)-1].Link.To == shell.ToBackups {
 		t.Errorf("issues = %+v, want none about backups", list)
 	}
 
@@ -63,7 +62,7 @@ func TestOffsiteRow(t *testing.T) {
 func TestBucketWarningsLeadToBackups(t *testing.T) {
 	// A bucket that is out of reach may have backups, so its warning stands alone.
 	for code, hasData := range map[string]bool{admin.WarningOffsiteFailed: true, admin.WarningTakeover: false} {
-		list := Health{Facts: problem.Facts{Overview: admin.Overview{Warnings: []admin.Warning{{Code: code}}}, HasData: hasData}}.Issues()
+		list := Health{Overview: admin.Overview{Warnings: []admin.Warning{{Code: code}}}, HasData: hasData}.Issues()
 		if len(list) != 1 || list[0].Link.To != shell.ToBackups {
 			t.Errorf("%s: issues = %+v, want one that leads to Backups", code, list)
 		}

@@ -25,8 +25,8 @@ func TestIssues(t *testing.T) {
 	broken := func(n int) (o admin.Overview) {
 		for i := range n {
 			o.Damaged = append(o.Damaged, admin.Damage{
-				StreamRef: admin.StreamRef{Space: format.DefaultSpace, Name: fmt.Sprintf("stream-%d", i)},
-				Position:  7, Reason: "a link does not fit",
+				Space: format.DefaultSpace, Name: fmt.Sprintf("stream-%d", i),
+				Position: 7, Reason: "a link does not fit",
 			})
 		}
 		return o
@@ -36,31 +36,31 @@ func TestIssues(t *testing.T) {
 		health Health
 		want   []summary
 	}{
-		{"healthy", Health{Facts: problem.Facts{Overview: admin.Overview{DiskFree: 1e12}}}, nil},
-		{"a problem", Health{Facts: problem.Facts{Overview: admin.Overview{Warnings: []admin.Warning{{Code: "other", Title: "It is broken."}}}}}, []summary{{"It is broken.", shell.Warning, shell.ToLog}}},
+		{"healthy", Health{Overview: admin.Overview{DiskFree: 1e12}}, nil},
+		{"a problem", Health{Overview: admin.Overview{Warnings: []admin.Warning{{Code: "other", Title: "It is broken."}}}}, []summary{{"It is broken.", shell.Warning, shell.ToLog}}},
 		{
 			"full disk is reported once",
-			Health{Facts: problem.Facts{Overview: admin.Overview{Problem: "The disk is full.", DiskFree: 1000}}},
+			Health{Overview: admin.Overview{Problem: "The disk is full.", DiskFree: 1000}},
 			[]summary{{"Only 1.0 kB of disk space left.", shell.Critical, shell.ToFolder}},
 		},
 		{
 			"low disk space",
-			Health{Facts: problem.Facts{Overview: admin.Overview{DiskFree: 1_400_000_000}}},
+			Health{Overview: admin.Overview{DiskFree: 1_400_000_000}},
 			[]summary{{"Only 1.4 GB of disk space left.", shell.Warning, shell.ToFolder}},
 		},
 		{
 			"the data folder of another computer is not opened",
-			Health{Facts: problem.Facts{Overview: admin.Overview{DiskFree: 1_400_000_000}}, Linked: true},
+			Health{Overview: admin.Overview{DiskFree: 1_400_000_000}, Linked: true},
 			[]summary{{"Only 1.4 GB of disk space left.", shell.Warning, shell.ToSyncedFolders}},
 		},
 		{
 			"corrupt stream",
-			Health{Facts: problem.Facts{Overview: broken(1)}},
+			Health{Overview: broken(1)},
 			[]summary{{"The data of “stream-0” is corrupt.", shell.Critical, shell.RepairDatabase}},
 		},
 		{
 			"many corrupt streams",
-			Health{Facts: problem.Facts{Overview: broken(5)}},
+			Health{Overview: broken(5)},
 			[]summary{
 				{"The data of “stream-0” is corrupt.", shell.Critical, shell.RepairDatabase},
 				{"The data of “stream-1” is corrupt.", shell.Critical, shell.RepairDatabase},
@@ -71,7 +71,7 @@ func TestIssues(t *testing.T) {
 		{
 			"an alert stands between critical problems and advice",
 			Health{
-				Facts: problem.Facts{Overview: admin.Overview{DiskFree: 1000, Entries: 1}, Protection: &admin.Protection{State: admin.ProtectionNoBackup}},
+				Overview: admin.Overview{DiskFree: 1000, Entries: 1}, Protection: &admin.Protection{State: admin.ProtectionNoBackup},
 				Inbox: Inbox{Alerts: []admin.Alert{{Title: "Water leak"}}},
 			},
 			[]summary{
@@ -83,8 +83,8 @@ func TestIssues(t *testing.T) {
 		{
 			"warnings and reminders",
 			Health{
-				Facts:   problem.Facts{Overview: admin.Overview{Open: true}},
-				Network: admin.Neighbourhood{Trouble: "multicast is blocked"},
+				Overview: admin.Overview{Open: true},
+				Network:  admin.Neighbourhood{Trouble: "multicast is blocked"},
 			},
 			[]summary{
 				{"Anyone on this network can read and write.", shell.Reminder, shell.ToSettings},
@@ -119,7 +119,7 @@ func TestNoBackupIssue(t *testing.T) {
 		{admin.Overview{Entries: 1, BackupFailed: "no space"}, admin.Protection{State: admin.ProtectionUnavailable}, []string{"The last backup failed."}},
 	} {
 		var got []string
-		for _, issue := range (Health{Facts: problem.Facts{Overview: c.overview, Protection: &c.protection}}).Issues() {
+		for _, issue := range (Health{Overview: c.overview, Protection: &c.protection}).Issues() {
 			got = append(got, issue.Title)
 		}
 		if !cmp.Equal(got, c.want) {
@@ -129,7 +129,7 @@ func TestNoBackupIssue(t *testing.T) {
 }
 
 func TestBackupFailureIssue(t *testing.T) {
-	list := Health{Facts: problem.Facts{Overview: admin.Overview{BackupFailed: "Backup failed: the share is not mounted."}}}.Issues()
+	list := Health{Overview: admin.Overview{BackupFailed: "Backup failed: the share is not mounted."}}.Issues()
 	want := []shell.Issue{{Severity: shell.Warning, Title: "The last backup failed.", Advice: "The share is not mounted.", Button: "Open Backups", Link: shell.Link{To: shell.ToBackups}}}
 	if diff := cmp.Diff(want, list); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
@@ -149,7 +149,7 @@ func TestWarningIssues(t *testing.T) {
 		want.Severity = shell.Warning
 		want.Title = "Title."
 		want.Advice = "Advice."
-		h := Health{Facts: problem.Facts{Overview: admin.Overview{Warnings: []admin.Warning{{Code: code, Title: want.Title, Advice: want.Advice}}}}}
+		h := Health{Overview: admin.Overview{Warnings: []admin.Warning{{Code: code, Title: want.Title, Advice: want.Advice}}}}
 		if diff := cmp.Diff([]shell.Issue{want}, h.Issues()); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", code, diff)
 		}
@@ -205,9 +205,9 @@ func TestFailedJobIsOneIssue(t *testing.T) {
 		"nightly failed":                {"nightly failed"},
 		"nightly did not report":        {"nightly did not report", "nightly failed", "nightly works again"},
 	} {
-		h := Health{Facts: problem.Facts{Jobs: watched}, Inbox: Inbox{Jobs: watched}}
+		h := Health{Jobs: watched, Inbox: Inbox{Jobs: watched}}
 		for _, rule := range rules {
-			h.Inbox.Alerts = append(h.Inbox.Alerts, admin.Alert{AlertRef: admin.AlertRef{Space: "default"}, Rule: rule})
+			h.Inbox.Alerts = append(h.Inbox.Alerts, admin.Alert{Space: "default", Rule: rule})
 		}
 		if got := h.Issues(); len(got) != 1 || got[0].Title != want {
 			t.Errorf("got %+v, want only %q", got, want)

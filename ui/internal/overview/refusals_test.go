@@ -98,7 +98,7 @@ func TestRefusedDeviceComesFirst(t *testing.T) {
 		s.Env.Keys = append(s.Env.Keys, admin.Key{ID: name, Name: name})
 	}
 	refused := admin.Fetch{
-		StreamRef: admin.StreamRef{Space: "default", Name: "notes"}, KeyID: "Tablet",
+		Space: "default", Name: "notes", KeyID: "Tablet",
 		Refusal: &admin.Refusal{Code: "cursor_ahead"},
 	}
 	s.View.SetStatus(Health{Fetches: []admin.Fetch{refused}}, nil)

@@ -251,6 +251,6 @@ func TestReloadsOnceAMinute(t *testing.T) {
 
 func TestPhoneIsADevice(t *testing.T) {
 	h := screentest.New(t)
-	h.ServePhones().Added = []admin.Phone{{PhoneRequest: admin.PhoneRequest{Name: "Tablet"}}}
+	h.ServePhones().Added = []admin.Phone{{Name: "Tablet"}}
 	uitest.WantText(t, openOverview(t, h).View.Content(), "Tablet", "Never connected")
 }

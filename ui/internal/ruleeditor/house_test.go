@@ -86,7 +86,7 @@ func TestFrostOnOneRadioSensor(t *testing.T) {
 func TestFormComparesGustsAsNumbers(t *testing.T) {
 	s, v := newHouseFixture(t)
 	for limit, preview := range map[string]string{`25`: "; 4 passed the filter, in 1 group; 4 firings", `"25"`: "remove the quotes"} {
-		v.Edit(admin.Rule{RuleRef: admin.RuleRef{Space: house.Space, Name: "gust"}, Text: `{"name":"gust","streams":["weather"],
+		v.Edit(admin.Rule{Space: house.Space, Name: "gust", Text: `{"name":"gust","streams":["weather"],
 			"when":{"filter":{"kind":"all","of":[{"kind":"on","types":["weather"]},{"kind":"where","field":"data.windgustmph","op":"gt","value":` + limit + `}]}},
 			"then":{"action":"notify","params":{"text":"a gust"}}}`})
 		s.wantPreview(preview)

@@ -104,7 +104,7 @@ func TestStoredStateKeepsItsFilter(t *testing.T) {
 		fmt.Sprintf(source, fmt.Sprintf(onlyIf, `"open", "closed", "tilted"`), until),
 		fmt.Sprintf(source, on, until),
 	} {
-		v.Edit(admin.Rule{RuleRef: admin.RuleRef{Space: house.Space, Name: "r"}, Text: text})
+		v.Edit(admin.Rule{Space: house.Space, Name: "r", Text: text})
 		s.mustSave()
 		if rule := s.reopen(v); stored(t, rule.Text) != stored(t, text) {
 			t.Errorf("saving changed\n%s\nto\n%s", text, rule.Text)

@@ -34,10 +34,10 @@ func TestDesktopSettings(t *testing.T) {
 	s.Drain()
 	on, dark, level := true, admin.ThemeDark, slog.LevelError
 	if diff := cmp.Diff([]admin.Change{
-		{DesktopChange: admin.DesktopChange{Login: &on}},
-		{DesktopChange: admin.DesktopChange{Tray: &on}},
-		{DesktopChange: admin.DesktopChange{Theme: &dark}},
-		{DesktopChange: admin.DesktopChange{LogLevel: &level}},
+		{Login: &on},
+		{Tray: &on},
+		{Theme: &dark},
+		{LogLevel: &level},
 	}, s.Applied); diff != "" {
 		t.Errorf("changes (-want +got):\n%s", diff)
 	}

@@ -91,7 +91,7 @@ func TestRunRetention(t *testing.T) {
 	submit(v.runDays, "0")
 	submit(v.maxRuns, "500")
 	s.Drain()
-	want := []admin.Change{{RunChange: admin.RunChange{RunsKeepDays: new(0)}}, {RunChange: admin.RunChange{RunsKeep: new(500)}}}
+	want := []admin.Change{{RunsKeepDays: new(0)}, {RunsKeep: new(500)}}
 	if diff := cmp.Diff(want, s.Applied); diff != "" {
 		t.Errorf("changes (-want +got):\n%s", diff)
 	}

@@ -20,7 +20,7 @@ func TestChartKeepsItsDivider(t *testing.T) {
 	h.Drain()
 
 	drag := func(by float32) float32 {
-		s.chartDivider.Dragged(&fyne.DragEvent{PointEvent: fyne.PointEvent{Position: fyne.NewPos(0, dividerHeight/2+by)}})
+		s.chartDivider.Dragged(&fyne.DragEvent{Position: fyne.NewPos(0, dividerHeight/2+by)})
 		s.chartDivider.DragEnd()
 		h.Drain()
 		return s.chart.content.Size().Height
@@ -52,7 +52,7 @@ func TestChartKeepsItsDivider(t *testing.T) {
 	if s.chartDivider.Visible() {
 		t.Error("the divider shows, although the entry limits the chart")
 	}
-	s.divider.Dragged(&fyne.DragEvent{PointEvent: fyne.PointEvent{Position: fyne.NewPos(0, -5000)}})
+	s.divider.Dragged(&fyne.DragEvent{Position: fyne.NewPos(0, -5000)})
 	if got := h.Env.State.Views.EntryShare; got != 1 {
 		t.Errorf("the entry's share is %v", got)
 	}

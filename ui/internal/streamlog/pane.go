@@ -113,7 +113,7 @@ func (p *pane) open(reader *browse.Reader, s admin.Stream, position uint64, sear
 			}
 		}, nil
 	}, func(err error) {
-		p.show(entry{Record: browse.Record{Position: position}}, format.Error(fmt.Errorf("cannot load the entry: %w", err)))
+		p.show(entry{Position: position}, format.Error(fmt.Errorf("cannot load the entry: %w", err)))
 		onShown()
 	})
 }

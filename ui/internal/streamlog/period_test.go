@@ -79,7 +79,7 @@ func (s fixture) choose(menu, option string) {
 // dragChart drags between two shares of the chart's width.
 func (s fixture) dragChart(from, to float32) {
 	width := s.chart.line.Size().Width
-	s.chart.line.Dragged(&fyne.DragEvent{PointEvent: fyne.PointEvent{Position: fyne.NewPos(to*width, 9)}, Dragged: fyne.NewDelta((to-from)*width, 0)})
+	s.chart.line.Dragged(&fyne.DragEvent{Position: fyne.NewPos(to*width, 9), Dragged: fyne.NewDelta((to-from)*width, 0)})
 	s.chart.line.DragEnd()
 	s.Drain()
 }

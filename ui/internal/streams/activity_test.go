@@ -62,7 +62,7 @@ func TestChartHover(t *testing.T) {
 	c.show([]time.Time{start, start.Add(time.Minute)}, []int{7, 1}, "in the last hour")
 	uitest.WantText(t, c.content, "8 in the last hour, peak 7", "1 write this minute")
 	for x, want := range map[float32]string{0: "7 writes at 14:00", 399: "1 write at 14:01", 400: "1 write at 14:01"} {
-		c.bars.MouseMoved(&desktop.MouseEvent{PointEvent: fyne.PointEvent{Position: fyne.NewPos(x, 10)}})
+		c.bars.MouseMoved(&desktop.MouseEvent{Position: fyne.NewPos(x, 10)})
 		uitest.WantText(t, c.content, want)
 	}
 	c.bars.MouseOut()

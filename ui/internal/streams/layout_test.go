@@ -22,7 +22,7 @@ func TestDividersMove(t *testing.T) {
 	dragAll := func(by float32) {
 		for _, d := range uitest.FindAll[*widgets.Divider](s.View.content) {
 			to := fyne.NewPos(d.Size().Width/2+by, d.Size().Height/2+by)
-			d.Dragged(&fyne.DragEvent{PointEvent: fyne.PointEvent{Position: to}})
+			d.Dragged(&fyne.DragEvent{Position: to})
 			d.DragEnd()
 		}
 		s.Reload()

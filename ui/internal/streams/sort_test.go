@@ -28,7 +28,7 @@ func TestFilterAndSort(t *testing.T) {
 	now := time.Now()
 	stream := func(name string, head uint64, epoch uint32, bytes uint64, age time.Duration, hour uint16) admin.Stream {
 		return admin.Stream{
-			StreamRef: admin.StreamRef{Space: format.DefaultSpace, Name: name}, Head: head, Epoch: epoch, Bytes: bytes,
+			Space: format.DefaultSpace, Name: name, Head: head, Epoch: epoch, Bytes: bytes,
 			WrittenAt: now.Add(-age), Hour: admin.Hour{59: hour},
 		}
 	}
@@ -98,7 +98,7 @@ func TestSortByTitle(t *testing.T) {
 func BenchmarkFilterAndSort(b *testing.B) {
 	all := make([]admin.Stream, 10_000)
 	for i := range all {
-		all[i] = admin.Stream{StreamRef: admin.StreamRef{Name: fmt.Sprintf("stream-%05d", i)}, Head: uint64(i * 7919 % 10_007)}
+		all[i] = admin.Stream{Name: fmt.Sprintf("stream-%05d", i), Head: uint64(i * 7919 % 10_007)}
 		all[i].Hour[i%60] = uint16(i % 13)
 	}
 	for _, column := range []int{byName, byHead, byHour} {

@@ -38,7 +38,7 @@ func TestTooltipFollowsIcon(t *testing.T) {
 func TestTooltipWithUntrustedName(t *testing.T) {
 	const summary = "Folders: large files wait for the home network"
 	for _, part := range []string{"a", "🔥", "\x00", "a\n", "\u202e", "\xff", "<b>"} {
-		s := trayState{name: strings.Repeat(part, 200), status: statusShared, trayNotes: trayNotes{folders: Folders{Summary: summary}}}
+		s := trayState{name: strings.Repeat(part, 200), status: statusShared, folders: Folders{Summary: summary}}
 		got := s.tooltip()
 		if n := len(utf16.Encode([]rune(got))); n > maxTooltipLen || !strings.HasSuffix(got, "…: shared on this network\n"+summary) {
 			t.Errorf("%q: got %d units: %q", part, n, got)

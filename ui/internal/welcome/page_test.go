@@ -45,7 +45,7 @@ func TestTicks(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			var got []string
-			values := admin.Values{Share: c.share, Open: c.open, Desktop: admin.Desktop{Login: c.login}}
+			values := admin.Values{Share: c.share, Open: c.open, Login: c.login}
 			p := open(t, values, Actions{Run: func(share, login *bool) {
 				for _, change := range []*bool{share, login} {
 					text := "nil"

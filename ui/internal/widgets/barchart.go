@@ -108,7 +108,7 @@ func (b *HoverBarChart) MouseOut() { b.onHover(-1) }
 
 // NewHoverBarChart returns an empty chart that calls onHover with a bar's index.
 func NewHoverBarChart(minSize fyne.Size, color fyne.ThemeColorName, onHover func(int)) *HoverBarChart {
-	b := &HoverBarChart{BarChart: BarChart{color: color, minSize: minSize}, onHover: GuardArg(onHover)}
+	b := &HoverBarChart{color: color, minSize: minSize, onHover: GuardArg(onHover)}
 	b.ExtendBaseWidget(b)
 	return b
 }

@@ -49,7 +49,7 @@ func TestLineChartDrag(t *testing.T) {
 	for want, hours := range map[string][2]float32{"20 to 30": {20, 30}, "40 to 70": {70, 40}, "90 to 100": {90, 400}, "0 to 5": {5, -50}, "click": {50, 50.4}, "": {10, 60}} {
 		got = ""
 		from, to := x(hours[0]), x(hours[1])
-		c.Dragged(&fyne.DragEvent{PointEvent: fyne.PointEvent{Position: fyne.NewPos(to, 9)}, Dragged: fyne.NewDelta(to-from, 0)})
+		c.Dragged(&fyne.DragEvent{Position: fyne.NewPos(to, 9), Dragged: fyne.NewDelta(to-from, 0)})
 		if want == "" {
 			c.TypedKey(&fyne.KeyEvent{Name: fyne.KeyEscape})
 		}

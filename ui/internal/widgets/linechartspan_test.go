@@ -108,7 +108,7 @@ func TestInputBeyondThePoints(t *testing.T) {
 
 	var since, until time.Time
 	c.OnPeriod = func(from, to time.Time) { since, until = from.Round(time.Minute), to.Round(time.Minute) }
-	c.Dragged(&fyne.DragEvent{PointEvent: fyne.PointEvent{Position: at(8)}, Dragged: fyne.NewDelta(at(8).X-at(-5).X, 0)})
+	c.Dragged(&fyne.DragEvent{Position: at(8), Dragged: fyne.NewDelta(at(8).X-at(-5).X, 0)})
 	c.DragEnd()
 	if !since.Equal(chartHour(-5)) || !until.Equal(chartHour(8)) {
 		t.Errorf("a drag from hour -5 to hour 8 chose %v to %v", since, until)

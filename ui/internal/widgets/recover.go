@@ -82,7 +82,7 @@ func NewButton(label string, onTap func()) *Button { return NewIconButton(label,
 
 // NewIconButton returns a button with an icon and a guarded callback.
 func NewIconButton(label string, icon fyne.Resource, onTap func()) *Button {
-	b := &Button{Button: widget.Button{Text: label, Icon: icon, OnTapped: Guard(onTap)}}
+	b := &Button{Text: label, Icon: icon, OnTapped: Guard(onTap)}
 	b.ExtendBaseWidget(b)
 	return b
 }

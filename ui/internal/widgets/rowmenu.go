@@ -16,7 +16,7 @@ type menuRow struct {
 }
 
 func newMenuRow(l *RowList, c *Columns) *menuRow {
-	r := &menuRow{Row: Row{columns: c, height: l.Height, focusedColumn: noColumn}, list: l}
+	r := &menuRow{columns: c, height: l.Height, focusedColumn: noColumn, list: l}
 	r.ExtendBaseWidget(r)
 	return r
 }

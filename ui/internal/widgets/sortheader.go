@@ -35,7 +35,7 @@ type SortHeader struct {
 // NewSortHeader returns a header that starts in ascending order of the first column.
 func NewSortHeader(c *Columns, sort func(SortOrder)) *SortHeader {
 	h := &SortHeader{
-		Row:    Row{columns: c, height: headerHeight, header: true, focusedColumn: noColumn},
+		columns: c, height: headerHeight, header: true, focusedColumn: noColumn,
 		onSort: GuardArg(sort),
 	}
 	h.ExtendBaseWidget(h)

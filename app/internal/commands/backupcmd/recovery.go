@@ -94,7 +94,7 @@ func (f recoveryFlags) confirm(ctx context.Context, warning, question string) er
 
 func (f recoveryFlags) setRecipient(ctx context.Context, publicKey string) error {
 	return server.WithOwner(ctx, f.FolderFlag, server.Configure, func(o admin.Owner) error {
-		_, err := o.Change(ctx, admin.Change{BackupChange: admin.BackupChange{BackupRecipient: &publicKey}})
+		_, err := o.Change(ctx, admin.Change{BackupRecipient: &publicKey})
 		return err
 	})
 }

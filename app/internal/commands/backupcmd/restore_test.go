@@ -21,9 +21,11 @@ func TestInterruptedRestoreSaysSo(t *testing.T) {
 	}))
 	defer server.Close()
 
-	c := Restore{File: new("s3://home/r")}
-	c.Data = t.TempDir()
-	c.Endpoint = server.URL
+	c := Restore{
+		File:     new("s3://home/r"),
+		Data:     t.TempDir(),
+		Endpoint: server.URL,
+	}
 	if err := c.Run(ctx, io.Discard); !errors.Is(err, errInterrupted) {
 		t.Errorf("got %v, want %v", err, errInterrupted)
 	}

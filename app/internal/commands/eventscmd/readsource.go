@@ -250,7 +250,7 @@ func (s *eventSource) envelopeAt(ctx context.Context, position uint64) (store.En
 // toRecord returns the stored entry that an envelope stands for.
 func (s *eventSource) toRecord(envelope []byte) (store.Record, error) {
 	e, err := store.ReadEnvelope(envelope)
-	record := store.Record{Entry: protocol.Entry{Seq: e.Seq, Data: envelope}, WrittenAt: e.TS}
+	record := store.Record{Seq: e.Seq, Data: envelope, WrittenAt: e.TS}
 	if err != nil || s.stream.Kind == admin.KindEvents {
 		return record, err
 	}

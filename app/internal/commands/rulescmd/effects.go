@@ -114,6 +114,6 @@ func (r *client) backlogOf(ctx context.Context, step *planStep) (automation.Back
 	}
 	defer attached.Close()
 
-	backlog, err := attached.RuleBacklog(ctx, admin.BacklogQuery{RuleRef: admin.RuleRef{Space: r.Space}, Text: string(step.text)})
+	backlog, err := attached.RuleBacklog(ctx, admin.BacklogQuery{Space: r.Space, Text: string(step.text)})
 	return automation.Backlog{Events: backlog.Events, Partial: backlog.Partial}, err
 }

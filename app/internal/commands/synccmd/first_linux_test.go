@@ -24,7 +24,7 @@ func TestFirstSyncAsksInTerminal(t *testing.T) {
 	data := startRelay(t, "{}")
 	keyboard := useTerminal(t)
 	for _, action := range []string{"Creating the stream", "Joining the stream"} {
-		c := Sync{Dir: t.TempDir(), Stream: "notes", Once: true, Flags: Flags{PassphraseFile: passphraseFile(t)}}
+		c := Sync{Dir: t.TempDir(), Stream: "notes", Once: true, PassphraseFile: passphraseFile(t)}
 		for _, answer := range []string{"", "n", "y"} { // a declined stream is still missing for the next answer
 			fmt.Fprintln(keyboard, answer)
 			var out strings.Builder

@@ -52,7 +52,7 @@ type session struct {
 }
 
 func (f Flags) load(data, dir string) (s *session, err error) {
-	s = &session{Options: foldersync.Options{Dir: dir, Data: data}, state: foldersync.StateDir(data, dir)}
+	s = &session{Dir: dir, Data: data, state: foldersync.StateDir(data, dir)}
 	if _, err := appstate.ReadRequired(s.state, localrelay.RelayFile, &s.chosen); err != nil {
 		return nil, err
 	}

@@ -55,7 +55,7 @@ func TestMoveAsksWhetherRecoveryFileWasLost(t *testing.T) {
 		passphrase := filepath.Join(t.TempDir(), "passphrase")
 		check(t, os.WriteFile(passphrase, []byte("another long passphrase"), 0o600))
 		fmt.Fprintln(keyboard, answer)
-		c := Sync{Dir: dir, MoveTo: new("moved"), Once: true, Flags: Flags{PassphraseFile: passphrase}}
+		c := Sync{Dir: dir, MoveTo: new("moved"), Once: true, PassphraseFile: passphrase}
 		check(t, c.sync(t.Context(), data, newPrinter(io.Discard, os.Stderr)))
 
 		if _, err := localrelay.ChooseRecoveryKey(t.Context(), data, publicKey); (err != nil) != wantLost {

@@ -66,7 +66,7 @@ Examples:
 
 // Validate checks the combination of arguments.
 func (c *Sync) Validate(k *kong.Context) error {
-	general := Sync{Flags: Flags{FolderFlag: c.FolderFlag}, Traffic: c.Traffic, Once: c.Once, All: true, Yes: c.Yes}
+	general := Sync{FolderFlag: c.FolderFlag, Traffic: c.Traffic, Once: c.Once, All: true, Yes: c.Yes}
 	switch hasDir := strings.HasSuffix(k.Command(), "<dir>"); {
 	case c.All && (hasDir || !reflect.DeepEqual(*c, general)):
 		return errors.New("--all takes no folder, and no flags except --data, --once, --limit and --hold-large-files")

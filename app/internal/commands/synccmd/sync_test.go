@@ -36,7 +36,7 @@ func TestFailedFirstPassRemembersRelay(t *testing.T) {
 		r.ServeHTTP(w, req)
 	}))
 	defer server.Close()
-	c := Sync{Dir: dir, Once: true, Flags: Flags{Relay: server.URL, PassphraseFile: filepath.Join(data, "passphrase")}}
+	c := Sync{Dir: dir, Once: true, Relay: server.URL, PassphraseFile: filepath.Join(data, "passphrase")}
 	if err := os.WriteFile(c.PassphraseFile, []byte("secret"), 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -82,7 +82,7 @@ func passphraseFile(t *testing.T) string {
 
 // addFolder syncs a new folder once.
 func addFolder(t *testing.T, data string) string {
-	c := Sync{Dir: foldersync.Resolve(t.TempDir()), Once: true, Yes: true, Flags: Flags{PassphraseFile: passphraseFile(t)}}
+	c := Sync{Dir: foldersync.Resolve(t.TempDir()), Once: true, Yes: true, PassphraseFile: passphraseFile(t)}
 	check(t, c.sync(t.Context(), data, newPrinter(io.Discard, os.Stderr)))
 	return c.Dir
 }

@@ -44,7 +44,7 @@ func newLinkedFixture(t *testing.T, isAdmin bool) *fixture {
 func (f *fixture) schedule() string {
 	folder := filepath.Join(f.t.TempDir(), "backups")
 	check(f.t, os.Mkdir(folder, 0o700))
-	_, err := f.server.Change(f.t.Context(), admin.Change{BackupChange: admin.BackupChange{BackupFolder: &folder, BackupEvery: new(24 * time.Hour)}})
+	_, err := f.server.Change(f.t.Context(), admin.Change{BackupFolder: &folder, BackupEvery: new(24 * time.Hour)})
 	check(f.t, err)
 	f.backUp()
 	return folder
@@ -227,7 +227,7 @@ func TestMoveWrapsTheKeyBeforeItsBackup(t *testing.T) {
 	identity, err := age.GenerateX25519Identity()
 	check(t, err)
 	key := identity.Recipient().String()
-	_, err = f.server.Change(t.Context(), admin.Change{BackupChange: admin.BackupChange{BackupRecipient: &key}})
+	_, err = f.server.Change(t.Context(), admin.Change{BackupRecipient: &key})
 	check(t, err)
 	_, err = f.UseRecoveryKey(t.Context(), key)
 	check(t, err)

@@ -20,7 +20,7 @@ func (f *fixture) protect() string {
 	path := filepath.Join(f.t.TempDir(), "recovery.txt")
 	check(f.t, file.Create(path))
 
-	_, err = f.server.Change(f.t.Context(), admin.Change{BackupChange: admin.BackupChange{BackupRecipient: &file.PublicKeys[0]}})
+	_, err = f.server.Change(f.t.Context(), admin.Change{BackupRecipient: &file.PublicKeys[0]})
 	check(f.t, err)
 
 	c, err := f.UseRecoveryKey(f.t.Context(), file.PublicKeys[0])

@@ -19,7 +19,7 @@ func (l local) syncedAs(base record) fileState {
 
 // removed returns the state of the path after its file is gone.
 func (l local) removed() local {
-	return local{record: record{Path: l.Path}, location: location{disk: l.disk}}
+	return local{Path: l.Path, disk: l.disk}
 }
 
 func isExecutable(info fs.FileInfo) bool {

@@ -92,7 +92,7 @@ func (r *rewind) copyBatch(ctx context.Context, t *tree, steps []*step, advance 
 		}
 
 		// The next attempt finds the temporary files that a crash has left.
-		staged = append(staged, t.stagePart(s.record, local{record: record{Path: s.Path}, location: location{disk: at.disk}}))
+		staged = append(staged, t.stagePart(s.record, local{Path: s.Path, disk: at.disk}))
 	}
 
 	if err := r.fill(ctx, t, staged, advance); err != nil {

@@ -55,7 +55,7 @@ func (t *tree) readContext(ctx context.Context, name string) (local, error) {
 // stat is like read, but leaves out the chunks.
 func (t *tree) stat(name string) (local, error) {
 	at, err := t.lookup(name)
-	l := local{record: record{Path: name}, location: at}
+	l := local{Path: name, location: at}
 	if err == nil && (at.info != nil || t.listsJournal(name)) { // a download checks again before its rename
 		err = t.checkDatabase(l)
 	}

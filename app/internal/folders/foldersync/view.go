@@ -260,7 +260,7 @@ func (v *view) describe(l local, info fs.FileInfo) Info {
 
 // newLocal returns the state of a path without its chunks. Checks of it compare only the metadata.
 func newLocal(name string, at location) local {
-	l := local{record: record{Path: name}, location: at}
+	l := local{Path: name, location: at}
 	if at.info == nil {
 		return l
 	}

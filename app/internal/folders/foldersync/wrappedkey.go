@@ -227,8 +227,7 @@ func (k WrappedKey) continues(s WrappedFolder) bool {
 // describe reads the log of k's stream. It prefers the relay's record of the creator to the log's,
 // which the creator has written.
 func (k WrappedKey) describe(ctx context.Context, relay client.Relay) (s WrappedFolder, err error) {
-	s = WrappedFolder{key: k}
-	s.RelayFolder = admin.RelayFolder{Name: k.Name, Stream: k.Stream}
+	s = WrappedFolder{key: k, Name: k.Name, Stream: k.Stream}
 	if err := s.readLog(ctx, relay); err != nil {
 		return s, fmt.Errorf("cannot read the stream %q: %w", k.Stream, err)
 	}

@@ -72,7 +72,7 @@ func FuzzMultistatus(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, name string) {
 		var body strings.Builder
-		writeMultistatus(bufio.NewWriter(&body), "/", resource{Info: foldersync.Info{IsDir: true}}, []resource{{foldersync.Info{Name: name}, name}})
+		writeMultistatus(bufio.NewWriter(&body), "/", resource{IsDir: true}, []resource{{foldersync.Info{Name: name}, name}})
 
 		resources := parseMultistatus(t, body.String())
 		if path, err := url.PathUnescape(resources[1].Href); err != nil || path != "/"+name || len(resources) != 2 {

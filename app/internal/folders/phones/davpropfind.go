@@ -65,7 +65,7 @@ func propfind(w http.ResponseWriter, r *request) error {
 
 func statTarget(r *request) (resource, error) {
 	if r.files == nil {
-		return resource{Info: foldersync.Info{IsDir: true, Modified: time.Now()}}, nil
+		return resource{IsDir: true, Modified: time.Now()}, nil
 	}
 
 	info, err := r.files.Stat(r.path)

@@ -75,8 +75,10 @@ func TestLocalURL(t *testing.T) {
 		{network: "192.168.1.0/24", cert: new(certs.Files)},
 		{network: "192.168.1.0/24", cert: new(certs.Files), plain: true, want: true},
 	} {
-		e := endpoint{cert: c.cert, addrs: []netip.Addr{netip.MustParseAddr("192.168.1.20")}}
-		e.Listen = config.ListenAddr{Addr: netip.IPv4Unspecified(), Port: 1234}
+		e := endpoint{
+			cert: c.cert, addrs: []netip.Addr{netip.MustParseAddr("192.168.1.20")},
+			Listen: config.ListenAddr{Addr: netip.IPv4Unspecified(), Port: 1234},
+		}
 		p := &phone{HTTP: c.plain, Networks: []netip.Prefix{netip.MustParsePrefix(c.network)}}
 		if got := e.localURL(p, status{}); strings.HasSuffix(got, ".local:1234/") != c.want {
 			t.Errorf("%+v: got %q", c, got)

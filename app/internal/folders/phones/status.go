@@ -57,8 +57,10 @@ func (s *Store) Phones() (list []admin.Phone, err error) {
 	st := s.status()
 	e, settingsErr := readEndpoint(s.data)
 	for _, p := range reg.Phones {
-		row := admin.Phone{LastRequest: st.LastRequests[p.ID], CodeUnused: p.Code != ""}
-		row.PhoneRequest = admin.PhoneRequest{Name: p.Name, ReadOnly: p.ReadOnly, HTTP: p.HTTP}
+		row := admin.Phone{
+			LastRequest: st.LastRequests[p.ID], CodeUnused: p.Code != "",
+			Name: p.Name, ReadOnly: p.ReadOnly, HTTP: p.HTTP,
+		}
 		for _, network := range p.Networks {
 			row.Networks = append(row.Networks, network.Masked().String())
 		}

@@ -64,12 +64,10 @@ var DefaultSettings = admin.Values{
 	Interfaces: admin.Value[[]string]{Origin: admin.OriginDefault},
 	Advertise:  admin.Value[[]string]{Origin: admin.OriginDefault},
 
-	Desktop: admin.Desktop{
-		Login:    admin.Value[bool]{Origin: admin.OriginDefault},
-		Tray:     admin.Value[bool]{Origin: admin.OriginDefault},
-		Theme:    admin.Value[admin.Theme]{Value: admin.ThemeSystem, Origin: admin.OriginDefault},
-		LogLevel: admin.Value[slog.Level]{Origin: admin.OriginDefault},
-	},
+	Login:    admin.Value[bool]{Origin: admin.OriginDefault},
+	Tray:     admin.Value[bool]{Origin: admin.OriginDefault},
+	Theme:    admin.Value[admin.Theme]{Value: admin.ThemeSystem, Origin: admin.OriginDefault},
+	LogLevel: admin.Value[slog.Level]{Origin: admin.OriginDefault},
 }
 
 // FakeVerify overrides the Verify method of an [admin.Owner].
