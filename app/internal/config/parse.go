@@ -206,8 +206,7 @@ func unmarshal(value []byte, into any) error {
 	if _, isList := into.(*[]string); isList && mismatch.Type.Kind() == reflect.String {
 		return errors.New(`each entry must be text in double quotes, such as ["a", "1"]`)
 	}
-	field := strings.TrimPrefix(mismatch.Field, "Settings.") // embedded in automationValues
-	return errors.New(strings.TrimSpace(field + " must be " + want))
+	return errors.New(strings.TrimSpace(mismatch.Field + " must be " + want))
 }
 
 // parseLogLevel parses the level names of package slog, and "warning".

@@ -2,9 +2,10 @@ package input
 
 import (
 	"bytes"
-	"encoding/json"
+	"encoding/json/jsontext"
 	"errors"
 	"fmt"
+	"io"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -13,19 +14,22 @@ import (
 // CheckJSON checks that text is one JSON value. The error gives the line and the cause. It
 // never quotes text, which may contain secrets.
 func CheckJSON(text []byte) error {
-	if json.Valid(text) {
-		return nil
-	}
 	if len(bytes.TrimSpace(text)) == 0 {
 		return errors.New("it is empty: write {} for an empty object")
 	}
-	d := json.NewDecoder(bytes.NewReader(text))
-	err := d.Decode(new(json.RawMessage))
+
+	d := jsontext.NewDecoder(bytes.NewBuffer(text), jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true))
+	_, err := d.ReadValue()
+	if err == nil {
+		if len(bytes.Trim(text[d.InputOffset():], " \t\r\n")) > 0 {
+			return fmt.Errorf("line %d: the JSON value ends here, but more text follows", Line(text, d.InputOffset()))
+		}
+		return nil
+	}
+
 	offset := int64(len(text))
-	if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
-		offset = syntax.Offset - 1
-	} else if err == nil {
-		return fmt.Errorf("line %d: the JSON value ends here, but more text follows", Line(text, d.InputOffset()))
+	if syntax, ok := errors.AsType[*jsontext.SyntacticError](err); ok && !errors.Is(err, io.ErrUnexpectedEOF) {
+		offset = syntax.ByteOffset
 	}
 	return fmt.Errorf("line %d: %w", Line(text, offset), JSONSyntaxError(text, offset))
 }
@@ -49,7 +53,7 @@ func JSONSyntaxError(text []byte, offset int64) error {
 		cause = "a byte order mark is allowed only at the start: pass files one at a time"
 	case comma && (next == '}' || next == ']'):
 		cause = fmt.Sprintf("remove the comma before %c", next)
-	case r == '\\' || bytes.HasSuffix(before, []byte(`\`)) || bytes.HasSuffix(before, []byte(`\u`)):
+	case r == '\\':
 		cause = `invalid escape: double each backslash, as in "C:\\Users"`
 	case r == '`':
 		cause = "remove the Markdown code fence"
