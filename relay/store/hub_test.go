@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 	"go.uber.org/goleak"
@@ -90,6 +91,62 @@ func TestUpdatesCoalesce(t *testing.T) {
 	if again, _ := s.Take(); len(again) > 0 {
 		t.Errorf("second Take = %v, want none", again)
 	}
+}
+
+// Subscribers share an update, so a second stream's update must not reach the first stream's subscribers.
+func TestSharedUpdatesStayApart(t *testing.T) {
+	var hub store.Hub
+	both := hub.Subscribe(ref("notes"), ref("calendar"))
+	defer both.Stop()
+	notes := hub.Subscribe(ref("notes"))
+	defer notes.Stop()
+
+	hub.Publish([]store.Moved{update("notes", 1), update("calendar", 2)})
+	got, _ := notes.Take()
+	if diff := cmp.Diff(map[store.Ref]store.State{ref("notes"): state(1)}, got); diff != "" {
+		t.Errorf("moved (-want +got):\n%s", diff)
+	}
+}
+
+// An update allocates nothing for each of its subscribers.
+func TestPublishAllocations(t *testing.T) {
+	var hub store.Hub
+	subscriptions := make([]*store.Subscription, 1000)
+	for i := range subscriptions {
+		subscriptions[i] = hub.Subscribe(ref("notes"))
+	}
+
+	allocations := testing.AllocsPerRun(10, func() {
+		hub.Publish([]store.Moved{update("notes", 1)})
+		for _, s := range subscriptions {
+			s.Take()
+		}
+	})
+	if allocations > 50 {
+		t.Errorf("got %.0f allocations for 1,000 subscribers, want at most 50", allocations)
+	}
+}
+
+// Yield waits for no subscriber that is busy, before or after its Wait, or whose Wait has ended
+// otherwise. A fault shows up as a synctest deadlock.
+func TestYieldWaitsForNoBusySubscriber(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var hub store.Hub
+		hub.Subscribe(ref("notes")) // never waits
+		hub.Subscribe(ref("notes")).Wait(t.Context(), time.After(time.Second))
+		stalled := hub.Subscribe(ref("notes"))
+		go stalled.Wait(t.Context(), nil)
+
+		s := hub.Subscribe(ref("notes"))
+		for head := range uint64(2) {
+			time.AfterFunc(time.Second, func() { hub.Publish([]store.Moved{update("notes", head+1)}) })
+			moved, done := s.Wait(t.Context(), nil)
+			if done || moved[ref("notes")] != state(head+1) {
+				t.Errorf("Wait = %v, %t; want head %d and false", moved, done, head+1)
+			}
+			s.Yield()
+		}
+	})
 }
 
 // Subscribing, reading and then waiting never misses a concurrent commit. A lost wakeup

@@ -3,7 +3,6 @@ package streamhttp
 import (
 	"context"
 	"net/http"
-	"runtime"
 	"slices"
 	"time"
 
@@ -22,32 +21,29 @@ type waiter struct {
 }
 
 // wait responds as soon as a watched stream differs from the client's cursor ("Long poll").
+//
+// One append can wake thousands of polls. So a poll responds first, and lets the others respond,
+// before it cleans up and net/http prepares the connection for its next request.
 func (x *request) wait() error {
-	if err := x.poll(); err != nil {
-		return err
-	}
-
-	// One append can wake thousands of polls. Let them all respond before net/http prepares this
-	// connection for its next request.
-	_ = http.NewResponseController(x.w).Flush()
-	runtime.Gosched()
-	return nil
-}
-
-// poll waits for a change and writes the response, without flushing it.
-func (x *request) poll() error {
 	w, err := parseWait(x.client.Space, x.r.URL.RawQuery)
 	if err != nil {
 		return err
 	}
+	options := &x.handler.options
+	start := time.Now()
 
 	// The authenticator cancels the request when the grant ends. Watching only counts the
 	// poll in the key's usage.
 	unwatch := x.client.Grant.Watch(func() {})
 	defer unwatch()
 
-	start := time.Now()
-	heads, err := x.blockingWait(x.r.Context(), w)
+	// Subscribe before loading, so that no change is missed.
+	sub := options.Hub.Subscribe(w.refs...)
+	defer sub.Stop()
+	timer := time.NewTimer(w.timeout)
+	defer timer.Stop()
+
+	heads, err := x.awaitHeads(w, sub, timer.C)
 	if err != nil {
 		return err
 	}
@@ -57,15 +53,21 @@ func (x *request) poll() error {
 		return err
 	}
 
+	x.sendHeads(heads)
+	sub.Yield()
+	options.Observer.Waited(x.r.Context(), x.client, len(w.watches), len(heads), time.Since(start))
+	return nil
+}
+
+// sendHeads writes and flushes a poll's response. A client that misses it polls again.
+func (x *request) sendHeads(heads []protocol.Head) {
 	// Keep the client from sending its next poll on a connection that is about to close.
 	if x.handler.options.Closing() {
 		x.w.Header().Set("Connection", "close")
 	}
 
-	x.handler.options.Observer.Waited(x.r.Context(), x.client, len(w.watches), len(heads), time.Since(start))
-	// A client that misses the response polls again.
 	_ = x.send(http.StatusOK, protocol.Encode(protocol.Heads{Heads: heads}))
-	return nil
+	_ = http.NewResponseController(x.w).Flush()
 }
 
 func parseWait(space, rawQuery string) (*waiter, error) {
@@ -98,17 +100,15 @@ func parseWait(space, rawQuery string) (*waiter, error) {
 	return w, nil
 }
 
-// blockingWait returns when a stream changes, the timeout expires or the hub closes. The
-// error comes from the store or from ctx.
-func (x *request) blockingWait(ctx context.Context, w *waiter) ([]protocol.Head, error) {
-	h := x.handler
-	h.options.Observer.Waiting(1)
-	defer h.options.Observer.Waiting(-1)
+// awaitHeads returns when a stream changes, the timeout expires or the hub closes. The
+// error comes from the store or from the request's context.
+func (x *request) awaitHeads(w *waiter, sub *store.Subscription, timeout <-chan time.Time) ([]protocol.Head, error) {
+	options := &x.handler.options
+	options.Observer.Waiting(1)
+	defer options.Observer.Waiting(-1)
 
-	// Subscribe before loading, so that no change is missed.
-	sub := h.options.Hub.Subscribe(w.refs...)
-	defer sub.Stop()
-	if err := w.load(ctx, h.options.Store); err != nil {
+	ctx := x.r.Context()
+	if err := w.load(ctx, options.Store); err != nil {
 		if _, closed := sub.Take(); closed {
 			return []protocol.Head{}, nil
 		}
@@ -117,26 +117,15 @@ func (x *request) blockingWait(ctx context.Context, w *waiter) ([]protocol.Head,
 	x.noteCurrent(w)
 
 	heads := w.changed()
-	if len(heads) > 0 || w.timeout == 0 {
-		return heads, nil
-	}
-
-	timer := time.NewTimer(w.timeout)
-	defer timer.Stop()
-	for {
-		select {
-		case <-sub.Woken():
-			updates, closed := sub.Take()
-			w.apply(updates)
-			if heads := w.changed(); len(heads) > 0 || closed {
-				return heads, nil
-			}
-		case <-timer.C:
-			return heads, nil
-		case <-ctx.Done():
-			return nil, ctx.Err()
+	for len(heads) == 0 {
+		updates, done := sub.Wait(ctx, timeout)
+		w.apply(updates)
+		heads = w.changed()
+		if done {
+			return heads, ctx.Err()
 		}
 	}
+	return heads, nil
 }
 
 // noteCurrent reports the cursors that are at their stream's head. Any other cursor leads to a

@@ -6,6 +6,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"sync"
 	"testing"
 	"time"
 
@@ -87,6 +88,45 @@ func TestWaitRequestForms(t *testing.T) {
 		if a := c.receive(t, tt.method); a.status != http.StatusOK {
 			t.Errorf("%+v: got status %d, want 200", tt, a.status)
 		}
+	}
+}
+
+// stalledWriter is the connection of a client that never reads, once its buffers are full.
+type stalledWriter struct {
+	*httptest.ResponseRecorder
+
+	release <-chan struct{}
+}
+
+func (w stalledWriter) Write([]byte) (int, error) {
+	<-w.release
+	return 0, net.ErrClosed
+}
+
+// A poll whose client never reads delays no writer, no other poll, and no poll's next request.
+func TestStalledWaitDelaysNobody(t *testing.T) {
+	r := start(t)
+	var stalled sync.WaitGroup
+	t.Cleanup(stalled.Wait)
+	stalled.Go(func() {
+		ctx := access.NewContext(t.Context(), access.Client{Space: access.DefaultSpace})
+		request := httptest.NewRequestWithContext(ctx, http.MethodGet, "/v1/wait?timeout=60&watch=a", http.NoBody)
+		r.streams.ServeHTTP(stalledWriter{httptest.NewRecorder(), t.Context().Done()}, request)
+	})
+	r.waitForPolls(t, 1)
+
+	c := r.startWait(t, "watch=a")
+	r.waitForPolls(t, 2)
+	for want := range uint64(3) {
+		w := r.writeEntries(t, "a", "1")
+		if diff := cmp.Diff([]head{{"a", w.Stream, want + 1}}, decode[heads](t, c.receive(t, http.MethodGet).body).Heads); diff != "" {
+			t.Fatal(diff)
+		}
+
+		// The stalled poll stays subscribed, but no longer counts as pending.
+		r.waitForPolls(t, 0)
+		c.send(t, "GET /v1/wait?timeout=60&watch=a:"+cursor(w.Last, w.Stream, make([]byte, 32))+" HTTP/1.1\r\nHost: localhost\r\n\r\n")
+		r.waitForPolls(t, 1)
 	}
 }
 

@@ -50,9 +50,9 @@ func TestWaitZeroTimeout(t *testing.T) {
 			}
 		})
 	}
-	if r.hub.Topics() != 0 || r.records.waiting.Load() != 0 {
-		t.Error("polls or subscriptions leaked")
-	}
+	waittest.Eventually(t, time.Millisecond, "all polls to finish", func() bool {
+		return r.records.waiting.Load() == 0 && r.hub.Topics() == 0
+	})
 }
 
 // A poll returns immediately if a stream differs, and returns no heads on timeout or
