@@ -27,6 +27,7 @@ type burst struct {
 	first, last    *step
 	oldest, newest int64            // sync times
 	lost           map[string]*loss // by path, while the content has not returned
+	end            uint64           // the position of its last step, or of the last return of its content
 }
 
 // loss is what a burst has done to a file.
@@ -65,7 +66,7 @@ func (b *burst) massChange(x *index) (m admin.MassChange, mass bool, err error) 
 
 		older := false
 		err := x.versions(head.Path, func(_ record, seq uint64) error {
-			older = older || seq < b.first.change.steps[0].seq
+			older = older || seq < b.first.change.start.seq
 			return nil
 		})
 		if err != nil {

@@ -16,7 +16,7 @@ func (c *Cleanup) findMassChanges(d *decision) error {
 		return err
 	}
 
-	suspects, err := recent.massChanges(x, announced)
+	suspects, err := massChanges(x, recent.bursts(announced))
 	if err != nil || len(suspects) == 0 {
 		return err
 	}

@@ -5,23 +5,20 @@ import (
 	"io/fs"
 	"maps"
 	"path/filepath"
-	"slices"
 	"time"
 
 	"hearth/internal/data/appstate"
-	"hearth/relay/admin"
 )
 
 // massWatch remembers the last search for mass changes.
 type massWatch struct {
 	announced, end uint64
-	suspects       []admin.MassChange
+	search         massSearch
 	delayed        time.Time // when a burst last grew although it seemed over, as on a slow connection
 	due            time.Time // the earliest next search during a backlog
 }
 
-// findMassChanges updates [Status.MassChanges]. It looks at the files with recent versions
-// first. Only the whole log tells renames and the numbers of changes.
+// findMassChanges updates [Status.MassChanges].
 func (f *Folder) findMassChanges() error {
 	start := time.Now()
 	if start.Before(f.mass.due) && f.hasBacklog() {
@@ -37,33 +34,15 @@ func (f *Folder) findMassChanges() error {
 		return err
 	}
 
-	recent, err := f.db.readTimeline(recentlyReplaced, announced)
+	bursts, found, err := f.mass.search.run(f.db, announced)
 	if err != nil {
 		return err
 	}
-
-	suspects, err := recent.massChanges(f.db, announced)
-	if err != nil {
-		return err
-	}
-
-	if len(suspects) == 0 {
-		f.status.MassChanges = nil
-	} else if !slices.Equal(suspects, f.mass.suspects) {
-		all, err := f.db.timeline()
-		if err != nil {
-			return err
-		}
-		found, err := all.massChanges(f.db, announced)
-		if err != nil {
-			return err
-		}
-		f.status.MassChanges = found
-	}
+	f.status.MassChanges = found
 
 	next := end
 	delayed := f.mass.delayed
-	for _, b := range recent.bursts(announced) {
+	for _, b := range bursts {
 		seemsOver := time.Since(time.Unix(b.newest, 0)) >= burstPatience
 		if seemsOver && f.mass.end > 0 && b.last.seq > f.mass.end {
 			delayed = time.Now()
@@ -73,7 +52,10 @@ func (f *Folder) findMassChanges() error {
 		}
 	}
 
-	f.mass = massWatch{announced: next, end: end, suspects: suspects, delayed: delayed}
+	f.mass.search.advance(next)
+	f.mass.announced = next
+	f.mass.end = end
+	f.mass.delayed = delayed
 	f.mass.due = start.Add(scanShare * time.Since(start))
 	return f.db.setAnnounced(next)
 }

@@ -39,6 +39,7 @@ func (f *Folder) forgetStream() error {
 
 	f.dropped.add(f.state, absent)
 	f.replayed = replaySchedule{}
+	f.mass.search = massSearch{}
 	f.deletions.forget()
 	return f.db.forgetStream()
 }

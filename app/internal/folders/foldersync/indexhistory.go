@@ -102,9 +102,24 @@ func (x *index) hasChildren(name string) (found bool, err error) {
 
 // readTimeline reads the versions that satisfy an SQL condition.
 func (x *index) readTimeline(condition string, arg any) (*timeline, error) {
+	t, err := x.readSteps(condition, arg)
+	if err != nil {
+		return nil, err
+	}
+
+	t.changes = newGrouper().add(t.steps)
+	for _, c := range t.changes {
+		pairRenames(c.steps)
+	}
+	return t, nil
+}
+
+// readSteps is like readTimeline, but forms no changes.
+func (x *index) readSteps(condition string, arg any) (*timeline, error) {
 	t := &timeline{paths: make(map[string][]*step), heads: make(map[string]*step)}
-	err := x.queryVersions(condition, arg, func(r record, seq uint64) error {
-		s := &step{record: r, seq: seq, index: -1, previous: cmp.Or(t.heads[r.Path], noStep)}
+	sql := "SELECT record, seq, n FROM versions WHERE " + condition + " ORDER BY seq, n"
+	err := x.queryRecords(sql, func(r record, row *sqlite.Stmt) error {
+		s := &step{record: r, seq: uint64(row.ColumnInt64(1)), n: row.ColumnInt(2), index: -1, previous: cmp.Or(t.heads[r.Path], noStep)}
 		t.paths[r.Path] = append(t.paths[r.Path], s)
 		if r.Vector.after(s.previous.Vector) {
 			s.index = len(t.steps)
@@ -112,9 +127,7 @@ func (x *index) readTimeline(condition string, arg any) (*timeline, error) {
 			t.heads[r.Path] = s
 		}
 		return nil
-	})
-
-	t.group()
+	}, arg)
 	return t, err
 }
 

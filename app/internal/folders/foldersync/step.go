@@ -11,6 +11,7 @@ import (
 type step struct {
 	record
 	seq      uint64
+	n        int   // its place in the entry
 	index    int   // in timeline.steps, or -1 if it lost a race
 	previous *step // the head that it replaced; never nil
 	from     *step // the version that it continues under a new name
@@ -32,6 +33,11 @@ func (s *step) device() (device uint64) {
 		}
 	}
 	return device
+}
+
+// precedes reports whether s comes before other in the log. They may be from different timelines.
+func (s *step) precedes(other *step) bool {
+	return s.seq < other.seq || s.seq == other.seq && s.n < other.n
 }
 
 func (s *step) editsFile() bool { return s.Kind == kindFile || s.previous.Kind == kindFile }

@@ -28,6 +28,7 @@ type timeline struct {
 // change is a series of steps by one author, with at most one for each file.
 type change struct {
 	number   int
+	start    *step // its first step
 	steps    []*step
 	replaced int // the steps that replace or delete a file's content
 
@@ -40,19 +41,28 @@ type author struct {
 	run      uint16
 }
 
-// group forms the changes. Those of different authors can overlap, and so can those of one author
+// grouper forms the changes. Those of different authors can overlap, and so can those of one author
 // on a slow connection, where later edits pass an import.
-func (t *timeline) group() {
-	made := make(map[author][]*change)
-	for rest := t.steps; len(rest) > 0; {
+type grouper struct {
+	made     map[author][]*change
+	numbered int   // the changes that edit files
+	round    *step // the first step of the last round
+}
+
+func newGrouper() *grouper { return &grouper{made: make(map[author][]*change)} }
+
+// add groups the next steps of the log, and returns the changes that get a number.
+func (g *grouper) add(steps []*step) (numbered []*change) {
+	for rest := steps; len(rest) > 0; {
 		round := rest[:roundLength(rest)]
 		rest = rest[len(round):]
+		g.round = round[0]
 
 		author, synced := round[0].author(), round[0].Synced
-		c := findChange(made[author], synced)
+		c := findChange(g.made[author], synced)
 		if c == nil || c.repeats(round) {
-			c = &change{first: synced, last: synced}
-			made[author] = append(made[author], c)
+			c = &change{start: round[0], first: synced, last: synced}
+			g.made[author] = append(g.made[author], c)
 		}
 		c.first = min(c.first, synced)
 		c.last = max(c.last, synced)
@@ -64,15 +74,21 @@ func (t *timeline) group() {
 				c.replaced++
 			}
 			if c.number == 0 && s.editsFile() {
-				t.changes = append(t.changes, c)
-				c.number = len(t.changes)
+				g.numbered++
+				c.number = g.numbered
+				numbered = append(numbered, c)
 			}
 		}
 	}
+	return numbered
+}
 
-	for _, c := range t.changes {
-		pairRenames(c.steps)
+// startsRound reports whether the next step of the log surely starts a round. s must start an entry.
+func (g *grouper) startsRound(s *step) bool {
+	if g.round == nil || s.author() != g.round.author() || s.Synced != g.round.Synced {
+		return true
 	}
+	return s.editsFile() && !s.previous.precedes(g.round)
 }
 
 // roundLength returns the number of leading steps that one round of a sync has sent. Two
@@ -115,7 +131,7 @@ func findChange(changes []*change, synced int64) *change {
 // repeats reports whether round edits a file that its author has edited since c began.
 func (c *change) repeats(round []*step) bool {
 	return slices.ContainsFunc(round, func(s *step) bool {
-		return s.editsFile() && s.previous.index >= c.steps[0].index && s.previous.author() == s.author()
+		return s.editsFile() && !s.previous.precedes(c.start) && s.previous.author() == s.author()
 	})
 }
 

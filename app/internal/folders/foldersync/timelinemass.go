@@ -2,56 +2,100 @@ package foldersync
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"hearth/relay/admin"
 )
 
 // bursts returns the bursts after a position.
-func (t *timeline) bursts(after uint64) (bursts []*burst) {
-	open := make(map[uint64]*burst)     // by device, because computers can share a name
-	begun := make(map[*change]*burst)   // on a slow connection, a change goes on after later ones
-	losers := make(map[string][]*burst) // by path
+func (t *timeline) bursts(after uint64) []*burst {
+	f := newBurstFinder(after)
+	f.add(t.steps)
+	return f.bursts
+}
+
+// burstFinder forms the bursts after a position.
+type burstFinder struct {
+	after  uint64
+	bursts []*burst
+	open   map[uint64]*burst   // by device, because computers can share a name
+	begun  map[*change]*burst  // on a slow connection, a change goes on after later ones
+	losers map[string][]*burst // by path
+}
+
+func newBurstFinder(after uint64) *burstFinder {
+	return &burstFinder{after: after, open: make(map[uint64]*burst), begun: make(map[*change]*burst), losers: make(map[string][]*burst)}
+}
+
+// add takes the next steps of the log.
+func (f *burstFinder) add(steps []*step) {
 	moved := make(map[*change]map[*step]bool)
-	for _, s := range t.steps {
+	for _, s := range steps {
 		returns := false
-		for _, b := range losers[s.Path] {
+		for _, b := range f.losers[s.Path] {
 			if l := b.lost[s.Path]; l != nil && (s.Restored || s.sameContent(l.content)) {
 				delete(b.lost, s.Path)
+				b.end = s.seq
 				returns = true
 			}
 		}
 
 		restores := s.Restored || returns
 		replacesContent := len(s.previous.Chunks) > 0 && !s.sameContent(s.previous.record)
-		if s.seq <= after || restores || !replacesContent {
+		if s.seq <= f.after || restores || !replacesContent {
 			continue
 		}
 
-		b := cmp.Or(begun[s.change], open[s.device()])
-		if b == nil || begun[s.change] == nil && b.endsBefore(s) {
+		b := cmp.Or(f.begun[s.change], f.open[s.device()])
+		if b == nil || f.begun[s.change] == nil && b.endsBefore(s) {
 			b = &burst{first: s, oldest: s.Synced, newest: s.Synced, lost: make(map[string]*loss)}
-			open[s.device()] = b
-			bursts = append(bursts, b)
+			f.open[s.device()] = b
+			f.bursts = append(f.bursts, b)
 		}
 
-		if begun[s.change] == nil {
+		if moved[s.change] == nil {
 			moved[s.change] = movedContent(s.change)
 		}
 
-		begun[s.change] = b
+		f.begun[s.change] = b
 		b.last = s
+		b.end = s.seq
 		b.oldest = min(b.oldest, s.Synced)
 		b.newest = max(b.newest, s.Synced)
 		if b.lost[s.Path] == nil && !s.renamed && !moved[s.change][s] {
 			b.lost[s.Path] = &loss{content: s.previous.record}
-			losers[s.Path] = append(losers[s.Path], b)
+			f.losers[s.Path] = append(f.losers[s.Path], b)
 		}
 		if l := b.lost[s.Path]; l != nil {
 			l.deleted = s.Kind != kindFile
 		}
 	}
-	return bursts
+}
+
+// advance forgets the bursts up to a position. It reports false if that leaves other bursts than a
+// new finder would form.
+func (f *burstFinder) advance(after uint64) bool {
+	if after <= f.after {
+		return after == f.after
+	}
+
+	isOver := func(b *burst) bool { return b.first.seq <= after }
+	if slices.ContainsFunc(f.bursts, func(b *burst) bool { return isOver(b) && b.end > after }) {
+		return false
+	}
+
+	for _, b := range f.bursts {
+		if isOver(b) {
+			clear(b.lost) // so that no content returns to it
+		}
+	}
+
+	f.after = after
+	f.bursts = slices.DeleteFunc(f.bursts, isOver)
+	maps.DeleteFunc(f.open, func(_ uint64, b *burst) bool { return isOver(b) })
+	maps.DeleteFunc(f.begun, func(_ *change, b *burst) bool { return isOver(b) })
+	return true
 }
 
 // movedContent returns the steps whose former content c puts at another path, although they are no
@@ -131,9 +175,9 @@ func laterWork(changes []*change) (work []*change) {
 	return work
 }
 
-// massChanges returns the mass changes after a position.
-func (t *timeline) massChanges(x *index, after uint64) (found []admin.MassChange, err error) {
-	for _, b := range t.bursts(after) {
+// massChanges returns the mass changes among bursts.
+func massChanges(x *index, bursts []*burst) (found []admin.MassChange, err error) {
+	for _, b := range bursts {
 		m, mass, err := b.massChange(x)
 		if err != nil {
 			return nil, err

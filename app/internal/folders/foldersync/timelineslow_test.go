@@ -65,7 +65,7 @@ func TestEditsThatPassAChangeStayApart(t *testing.T) {
 			t.Errorf("%s: %d changes, with %d photos in the first", name, len(all.changes), len(photos.steps))
 		}
 
-		mass, err := all.massChanges(x, 0)
+		mass, err := massChanges(x, all.bursts(0))
 		check(t, err)
 		if len(mass) != 1 || mass[0].Number != photos.number || mass[0].Changed < 100 {
 			t.Errorf("%s: mass changes %+v", name, mass)
