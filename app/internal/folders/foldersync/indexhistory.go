@@ -24,15 +24,16 @@ func (x *index) fileTimeline(name string) (*timeline, error) {
 		return nil, err
 	}
 
-	entries := make(map[uint64]bool)
+	rounds := t.rounds()
+	assumed := make(map[entryRange]bool)
 	for _, s := range t.history(name) {
-		if s.addsContent() && !t.decidesRename(s, entries) {
+		if s.addsContent() && !t.decidesRename(s, rounds, assumed) {
 			return x.timeline()
 		}
 	}
 
-	for seq := range entries {
-		indivisible, err := x.isIndivisible(seq)
+	for entries := range assumed {
+		indivisible, err := x.isIndivisible(entries)
 		if err != nil {
 			return nil, err
 		}
@@ -75,19 +76,31 @@ func (x *index) readRelated(name string) (*timeline, error) {
 	}
 }
 
-// isIndivisible reports whether no change can end within an entry. That holds if it has one
-// author, one time, and no path twice.
-func (x *index) isIndivisible(seq uint64) (bool, error) {
+// isIndivisible reports whether no change can end within some entries. That holds if they have one
+// author, one time, and no path twice, and if no earlier version of their round can cut it.
+func (x *index) isIndivisible(entries entryRange) (bool, error) {
 	var last record
 	indivisible := true
 	seen := make(map[string]bool)
-	err := x.queryVersions("seq = ?", seq, func(r record, _ uint64) error {
+	err := x.queryRecords("SELECT record FROM versions WHERE seq BETWEEN ? AND ?", func(r record, _ *sqlite.Stmt) error {
 		continues := len(seen) == 0 || r.author() == last.author() && r.Synced == last.Synced
 		indivisible = indivisible && continues && !seen[r.Path]
 		seen[r.Path] = true
 		last = r
 		return nil
-	})
+	}, entries.first, entries.last)
+	if err != nil || !indivisible {
+		return false, err
+	}
+
+	// A round ends before the entry that edits one of its files again. The plus makes SQLite search by path.
+	const earlier = `SELECT record FROM versions WHERE +seq < ?1
+		AND path IN (SELECT path FROM versions INDEXED BY log WHERE seq > ?1 AND seq <= ?2)`
+	err = x.queryRecords(earlier, func(r record, _ *sqlite.Stmt) error {
+		sameRound := r.author() == last.author() && r.Synced == last.Synced
+		indivisible = indivisible && !sameRound
+		return nil
+	}, entries.first, entries.last)
 	return indivisible, err
 }
 

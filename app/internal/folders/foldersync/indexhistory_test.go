@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"hearth/internal/testutil/alloctest"
 	"hearth/internal/testutil/needtest"
 	"hearth/relay/admin"
 )
@@ -28,7 +29,7 @@ func writeRandomLog(x *index, random *rand.Rand) error {
 		}
 		if random.IntN(4) > 0 {
 			seq++
-			by.Synced += random.Int64N(8)
+			by.Synced += max(random.Int64N(12)-4, 0)
 		}
 
 		from, to := logPaths[random.IntN(len(logPaths))], logPaths[random.IntN(len(logPaths))]
@@ -40,6 +41,9 @@ func writeRandomLog(x *index, random *rand.Rand) error {
 
 		for _, v := range [][]record{{edit}, {edit}, {copied}, {deletion}, {copied, deletion}, {deletion, copied}}[random.IntN(6)] {
 			n++
+			if random.IntN(4) == 0 { // a sync sends the halves of a rename in two entries
+				seq++
+			}
 			v.Run = by.Run
 			v.Synced = by.Synced
 			v.Vector = vector{1: uint64(n)}
@@ -125,6 +129,50 @@ func TestHistoryReadsOnlyOneFile(t *testing.T) {
 	_, err = Restore(t.Context(), a.o, "third", 1)
 	check(t, err)
 	wantFiles(files{"third": "one", "other": "unrelated"}, a)
+}
+
+// renamedFileLog returns a log with photos, of which one run of a sync has renamed one twice.
+func renamedFileLog(tb testing.TB, photos int) *growingLog {
+	var imported []record
+	for i := range photos {
+		imported = append(imported, fileVersion(fmt.Sprint(i), fmt.Sprint("photo ", i)))
+	}
+
+	l := newGrowingLog(tb)
+	l.appendAll(imported)
+	for _, names := range [][2]string{{"0", "second"}, {"second", "third"}} {
+		l.by.Synced += 5
+		l.append(fileVersion(names[1], "photo 0"))
+		l.append(record{Path: names[0]})
+	}
+	return l
+}
+
+func (l *growingLog) wantHistory(name string, versions int) {
+	part, err := l.x.fileTimeline(name)
+	l.check(err)
+	if got := describeHistory(part, name); len(got) != versions {
+		l.tb.Fatalf("got %q, want %d versions", got, versions)
+	}
+}
+
+func TestHistoryOfRenamedFileCostsLittle(t *testing.T) {
+	cost := func(photos int) uint64 {
+		l := renamedFileLog(t, photos)
+		return alloctest.Bytes(func() { l.wantHistory("third", 3) })
+	}
+
+	if few, many := cost(100), cost(1000); many > 2*few {
+		t.Errorf("the history allocates %d bytes among 100 files, and %d among 1,000", few, many)
+	}
+}
+
+func BenchmarkHistoryOfRenamedFile(b *testing.B) {
+	l := renamedFileLog(b, 20_000)
+	b.ReportAllocs()
+	for b.Loop() {
+		l.wantHistory("third", 3)
+	}
 }
 
 func TestIndexIsCopiedOnlyIfBehind(t *testing.T) {

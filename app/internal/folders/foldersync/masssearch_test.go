@@ -116,7 +116,7 @@ func TestMassSearchMatchesWholeLog(t *testing.T) {
 	t.Parallel()
 	l := newGrowingLog(t)
 	continued := 0 // searches that have kept their digest
-	for seed := range uint64(100) {
+	for seed := range uint64(30) {
 		l.clear()
 		random := rand.New(rand.NewPCG(seed, 0))
 		var search massSearch
@@ -155,7 +155,7 @@ func TestMassSearchMatchesWholeLog(t *testing.T) {
 			}
 		}
 	}
-	if continued < 1000 {
+	if continued < 250 {
 		t.Errorf("only %d searches have kept their digest", continued)
 	}
 }

@@ -166,9 +166,25 @@ func pairRenames(steps []*step) {
 	}
 }
 
+// entryRange is a range of entries, with both ends.
+type entryRange struct{ first, last uint64 }
+
+// rounds returns the entries of each step's round.
+func (t *timeline) rounds() map[*step]entryRange {
+	rounds := make(map[*step]entryRange, len(t.steps))
+	for rest := t.steps; len(rest) > 0; {
+		round := rest[:roundLength(rest)]
+		rest = rest[len(round):]
+		for _, s := range round {
+			rounds[s] = entryRange{first: round[0].seq, last: round[len(round)-1].seq}
+		}
+	}
+	return rounds
+}
+
 // decidesRename reports whether the paths that t lacks cannot change added.from. t must hold all
-// paths with that content. The result is valid if no change ends within an entry that it adds to entries.
-func (t *timeline) decidesRename(added *step, entries map[uint64]bool) bool {
+// paths with that content. The result is valid if no change ends within a range that it adds to assumed.
+func (t *timeline) decidesRename(added *step, rounds map[*step]entryRange, assumed map[entryRange]bool) bool {
 	var rivals, repeats []*step
 	for _, s := range t.steps {
 		if s.author() != added.author() {
@@ -190,11 +206,13 @@ func (t *timeline) decidesRename(added *step, entries map[uint64]bool) bool {
 	// A change edits a file once, so the change of a repeat begins after its predecessor.
 	mayPair, mayVary := false, false
 	for _, s := range rivals {
-		entries[s.seq] = true
-		first, last := min(s.seq, added.seq), max(s.seq, added.seq)
-		if !slices.ContainsFunc(repeats, func(r *step) bool { return r.previous.seq >= first && r.seq == last }) {
+		assumed[rounds[s]] = true
+		first := min(rounds[s].first, rounds[added].first)
+		last := max(rounds[s].first, rounds[added].first)
+		separates := func(r *step) bool { return r.previous.seq >= first && rounds[r].first == last }
+		if !slices.ContainsFunc(repeats, separates) {
 			mayPair = mayPair || s.Kind != kindFile
-			mayVary = mayVary || s.seq != added.seq
+			mayVary = mayVary || first != last
 		}
 	}
 	return !mayPair || !mayVary
