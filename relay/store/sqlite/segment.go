@@ -25,6 +25,9 @@ const (
 	// It bounds the bytes read to find one position.
 	maxSegment = 256 << 10
 
+	// maxEntryOverhead is more than the bytes that a segment's body adds to an entry's data.
+	maxEntryOverhead = 64
+
 	// maxPooled is the largest buffer that is reused. It fits a 1 MiB entry plus append's
 	// growth.
 	maxPooled = 2 << 20
@@ -111,7 +114,9 @@ func (r *Reader) Segments(ctx context.Context, ref store.Ref, after, head uint64
 		if err != nil || after >= head {
 			return err
 		}
-		list, _, err = readSegments(conn, s.key, after+1, head, readChunkSize, nil)
+
+		size := min(s.Bytes+s.Head*maxEntryOverhead, readChunkSize) // most streams are far smaller than a chunk
+		list, _, err = readSegments(conn, s.key, after+1, head, readChunkSize, make([]byte, 0, size))
 		switch {
 		case err != nil:
 			return r.corruption.readError(ref, after+1, err)
