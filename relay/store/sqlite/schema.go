@@ -2,7 +2,9 @@ package sqlite
 
 import (
 	"cmp"
+	"crypto/sha256"
 	"embed"
+	"encoding/hex"
 	"fmt"
 	"io/fs"
 	"slices"
@@ -124,6 +126,21 @@ func readSchema(conn *sqlite.Conn) ([]schemaObject, error) {
 	return list, err
 }
 
+// currentSchemaHash is the hash of the schema that all migrations build. It spares a start from
+// replaying them. After a new migration, TestCurrentSchemaHash prints the new value.
+const currentSchemaHash = "62cddfe4cd4853f02fd04259a69dbc7a5bb7174c87a2e21b7347e511e85e7bfe"
+
+// hashSchema returns the SHA-256 of a version and its objects, in hexadecimal.
+func hashSchema(version int, objects []schemaObject) string {
+	h := sha256.New()
+	fmt.Fprintln(h, version)
+	for _, o := range objects {
+		fmt.Fprintln(h, len(o.kind), len(o.name), len(o.sql))
+		fmt.Fprint(h, o.kind, o.name, o.sql)
+	}
+	return hex.EncodeToString(h.Sum(nil))
+}
+
 // expectedSchema returns the objects of each schema version. Each is computed once, by
 // migrating an in-memory database.
 var expectedSchema = func() []func() ([]schemaObject, error) {
@@ -152,12 +169,15 @@ var expectedSchema = func() []func() ([]schemaObject, error) {
 // checkSchema returns a *SchemaError if the schema differs from the expected one. An
 // altered schema may not enforce the store's invariants.
 func checkSchema(conn *sqlite.Conn, path string, version int) error {
-	want, err := expectedSchema[version]()
+	have, err := readSchema(conn)
 	if err != nil {
 		return err
 	}
+	if hashSchema(version, have) == currentSchemaHash {
+		return nil
+	}
 
-	have, err := readSchema(conn)
+	want, err := expectedSchema[version]()
 	if err != nil {
 		return err
 	}

@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
+	"path/filepath"
 	"testing"
 )
 
@@ -29,6 +30,55 @@ func TestReleasedSchemaIsUnchanged(t *testing.T) {
 		}
 		if got := hex.EncodeToString(h.Sum(nil)); got != want {
 			t.Errorf("schema version %d: got hash %s, want %s", version, got, want)
+		}
+	}
+}
+
+func TestCurrentSchemaHash(t *testing.T) {
+	t.Parallel()
+	objects, err := expectedSchema[len(migrations)]()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if want := hashSchema(len(migrations), objects); currentSchemaHash != want {
+		t.Errorf("the migrations have changed; set currentSchemaHash in schema.go to %q", want)
+	}
+}
+
+// The test replaces expectedSchema, so it must not be parallel.
+func TestOpenReplaysNoMigration(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "hearth.db")
+	if err := create(path); err != nil {
+		t.Fatal(err)
+	}
+
+	replay := expectedSchema[len(migrations)]
+	defer func() { expectedSchema[len(migrations)] = replay }()
+	replays := 0
+	expectedSchema[len(migrations)] = func() ([]schemaObject, error) {
+		replays++
+		return replay()
+	}
+
+	if _, err := inspect(path); err != nil || replays > 0 {
+		t.Errorf("got %d replays and %v, want none", replays, err)
+	}
+}
+
+func BenchmarkOpen(b *testing.B) {
+	path := filepath.Join(b.TempDir(), "hearth.db")
+	if err := create(path); err != nil {
+		b.Fatal(err)
+	}
+
+	b.ReportAllocs()
+	for b.Loop() {
+		s, err := Open(b.Context(), path, Options{})
+		if err != nil {
+			b.Fatal(err)
+		}
+		if err := s.Close(); err != nil {
+			b.Fatal(err)
 		}
 	}
 }
