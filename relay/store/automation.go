@@ -146,7 +146,7 @@ type Progress struct {
 	SilentThrough uint64 `json:"silent_through"` // the rule does not fire up to this position
 }
 
-// ScopeState is a rule's state in one scope.
+// ScopeState is a rule's state in one scope, or a page of that state; see [PageKey].
 type ScopeState struct {
 	Scope    string    `json:"scope"`
 	Deadline time.Time `json:"deadline,omitzero"` // next timeout, to the microsecond; zero if none

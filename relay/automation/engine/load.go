@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
@@ -130,7 +129,7 @@ func (l *loader) activate(ctx context.Context, rule *version, row store.Progress
 		if err != nil {
 			return err
 		}
-		change.States, err = encodeStates(rule.Name, maps.Keys(states), states)
+		change.States, err = encodeStates(rule.Name, states)
 		if err != nil {
 			return err
 		}

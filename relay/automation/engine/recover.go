@@ -21,8 +21,7 @@ func (r *reset) keepsStates() bool {
 // recover continues a rule with the states that a repair has left. They may name lost events.
 func (r *reset) recover(ctx context.Context) error {
 	r.progress = r.rule.spec.Rebuild(r.previous(), r.was.Cursor, r.was.SilentThrough)
-	stored := make(map[string]*rules.State)
-	err := r.eachState(ctx, func(key string, s *rules.State) { stored[key] = s })
+	stored, err := r.remainingStates(ctx)
 	if err != nil {
 		return err
 	}
@@ -31,6 +30,30 @@ func (r *reset) recover(ctx context.Context) error {
 		return r.recoverHeld(ctx, stored)
 	}
 	return r.recoverAbsence(ctx, stored)
+}
+
+// remainingStates returns the stored states, with the items of the pages that a repair has left.
+func (r *reset) remainingStates(ctx context.Context) (map[string]*rules.State, error) {
+	rows := make(map[string]*stateRow)
+	if err := r.eachRow(ctx, func(key string, row *stateRow) { rows[key] = row }); err != nil {
+		return nil, err
+	}
+
+	var storeErr error
+	read := func(key string) ([]byte, error) {
+		page, err := r.engine.store.ScopeState(ctx, r.stream.Ref, r.rule.Name, key)
+		if err != nil {
+			storeErr = err
+		}
+		return page.State, err
+	}
+
+	states := make(map[string]*rules.State, len(rows))
+	for key, row := range rows {
+		_ = row.join(key, read) // a missing page costs only its own items
+		states[key] = &row.State
+	}
+	return states, storeErr
 }
 
 // isLost reports whether the last event of a state is past the cut.

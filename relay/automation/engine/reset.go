@@ -137,12 +137,12 @@ func (r *reset) carry(ctx context.Context, through uint64) error {
 	return nil
 }
 
-// eachState visits the rule's stored states. It omits corrupt states, because a reset is their repair.
-func (r *reset) eachState(ctx context.Context, visit func(key string, s *rules.State)) error {
+// eachRow visits the rows of the rule's stored states. It omits corrupt rows, because a reset is their repair.
+func (r *reset) eachRow(ctx context.Context, visit func(key string, row *stateRow)) error {
 	return r.engine.store.EachState(ctx, r.stream.Ref, r.rule.Name, func(stored store.ScopeState) bool {
-		s := new(rules.State)
-		if json.Unmarshal(stored.State, s) == nil {
-			visit(stored.Scope, s)
+		row := new(stateRow)
+		if json.Unmarshal(stored.State, row) == nil {
+			visit(stored.Scope, row)
 		}
 		return true
 	})
@@ -150,7 +150,12 @@ func (r *reset) eachState(ctx context.Context, visit func(key string, s *rules.S
 
 // readStates keeps the stored states with which a state rule can continue.
 func (r *reset) readStates(ctx context.Context) error {
-	return r.eachState(ctx, func(_ string, s *rules.State) {
+	return r.eachRow(ctx, func(_ string, row *stateRow) {
+		if !row.Pages.IsZero() { // it belongs to another pattern
+			return
+		}
+
+		s := &row.State
 		if len(s.Members) > 0 && s.Members[0].Seq > r.stream.Head {
 			return
 		}
@@ -214,5 +219,5 @@ func (r *reset) record(update *store.AutomationUpdate, actor automation.Actor, r
 		text := fmt.Sprintf("the rule has too many scopes, and lost the state of %d when it was %s; replay it to rebuild them", r.dropped, reason)
 		update.DeadLetters = append(update.DeadLetters, store.DeadLetter{Rule: r.rule.Name, Seq: r.stream.Head, Error: text})
 	}
-	return encodeStates(r.rule.Name, maps.Keys(r.states), r.states)
+	return encodeStates(r.rule.Name, r.states)
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"iter"
 	"maps"
 	"math"
 	"slices"
@@ -29,6 +28,11 @@ const (
 
 	// owedSize estimates the bytes of a rules.OwedEnd without its chain.
 	owedSize = 120
+
+	// memberSize, sightingSize and firingSize estimate the bytes of an item in the lists of a state.
+	memberSize   = 60
+	sightingSize = 150
+	firingSize   = 20
 )
 
 // never is later than any deadline.
@@ -44,8 +48,10 @@ type stateCache struct {
 	storeErr error // distinguishes read failures from corrupt state
 
 	states     map[string]*rules.State // a nil value means that the scope has no state
-	dirty      map[string]int          // estimated bytes by uncommitted scope
-	size       int                     // estimated bytes added to states
+	paged      map[string]*pagedRow    // the stored rows that have pages
+	sizes      map[string]int          // estimated bytes by cached scope
+	dirty      map[string]int          // estimated bytes to write, by uncommitted scope
+	size       int                     // sum of sizes
 	dirtyBytes int                     // sum of dirty
 
 	waits bool // the rule has deadlines and uses the fields below
@@ -55,6 +61,12 @@ type stateCache struct {
 	dueLoaded bool               // due was read for the current envelope
 	dueCount  int                // scopes due at the current envelope
 	dueSize   int                // their estimated bytes
+}
+
+// pagedRow describes the stored row of a scope that has pages.
+type pagedRow struct {
+	pages statePages
+	size  int // estimated bytes to write the row again and to delete all pages
 }
 
 func newStateCache(v *evaluator, r *rules.Rule) *stateCache {
@@ -68,6 +80,8 @@ func newStateCache(v *evaluator, r *rules.Rule) *stateCache {
 // reset drops all cached and uncommitted state.
 func (m *stateCache) reset() {
 	m.states, m.dirty = make(map[string]*rules.State), make(map[string]int)
+	m.paged = make(map[string]*pagedRow)
+	m.sizes = make(map[string]int)
 	m.size, m.dirtyBytes = 0, 0
 	if m.earliest = never; m.waits {
 		m.earliest = 0 // unknown
@@ -82,21 +96,62 @@ func (m *stateCache) Load(scope string) (*rules.State, error) {
 	if s, ok := m.states[scope]; ok || m.stateless {
 		return s, nil
 	}
-	stored, err := m.evaluator.engine.store.ScopeState(m.evaluator.ctx, m.evaluator.ref, m.rule, scope)
+	text, err := m.read(scope)
 	if err != nil {
-		m.storeErr = err
 		return nil, err
 	}
-	var s *rules.State
-	if len(stored.State) > 0 {
-		s = new(rules.State)
-		if err := json.Unmarshal(stored.State, s); err != nil {
-			return nil, fmt.Errorf("decoding state of rule %.100q in scope %.100s: %w", m.rule, scope, err)
-		}
+	if len(text) == 0 {
+		m.put(scope, nil)
+		return nil, nil
 	}
-	m.states[scope] = s
-	m.size += sizeOf(scope, s)
+
+	s, err := m.decode(scope, text)
+	if err != nil {
+		return nil, fmt.Errorf("decoding state of rule %.100q in scope %.100s: %w", m.rule, scope, err)
+	}
+	m.put(scope, s)
 	return s, nil
+}
+
+// read returns the stored JSON of a scope or a page, or nothing.
+func (m *stateCache) read(key string) ([]byte, error) {
+	stored, err := m.evaluator.engine.store.ScopeState(m.evaluator.ctx, m.evaluator.ref, m.rule, key)
+	if err != nil {
+		m.storeErr = err
+	}
+	return stored.State, err
+}
+
+// decode returns the whole state of a stored row.
+func (m *stateCache) decode(scope string, text []byte) (*rules.State, error) {
+	var row stateRow
+	if err := json.Unmarshal(text, &row); err != nil {
+		return nil, err
+	}
+
+	size := sizeOf(scope, &row.State)
+	if err := row.join(scope, m.read); err != nil {
+		return nil, err
+	}
+	m.setPages(scope, row.Pages, size)
+	return new(row.State), nil
+}
+
+// setPages records the stored pages of a scope, and the estimated bytes of its own row.
+func (m *stateCache) setPages(scope string, pages statePages, size int) {
+	if pages.IsZero() {
+		delete(m.paged, scope)
+		return
+	}
+	m.paged[scope] = &pagedRow{pages: pages, size: size + pageKeySize*pages.count()}
+}
+
+// put caches a state.
+func (m *stateCache) put(scope string, s *rules.State) {
+	size := sizeOf(scope, s)
+	m.states[scope] = s
+	m.size += size - m.sizes[scope]
+	m.sizes[scope] = size
 }
 
 // Save implements [rules.Memory].
@@ -105,9 +160,15 @@ func (m *stateCache) Save(scope string, s *rules.State) error {
 	if s == nil && (m.stateless || known && before == nil) {
 		return nil
 	}
-	m.states[scope] = s
-	size := sizeOf(scope, s)
-	m.size += size // the old size still counts, which errs toward early eviction
+	m.put(scope, s)
+
+	size := m.sizes[scope]
+	if row := m.paged[scope]; row != nil { // an envelope adds at most one item to each list
+		size = max(row.size, m.dirty[scope]) + memberSize + sightingSize + firingSize
+		if s != nil {
+			size += len(s.Chain)
+		}
+	}
 	m.dirtyBytes += size - m.dirty[scope]
 	m.dirty[scope] = size
 	if s != nil && s.Deadline != 0 {
@@ -213,31 +274,68 @@ func (m *stateCache) refreshEarliest() error {
 	return nil
 }
 
-// changes encodes the dirty states.
+// changes encodes the dirty states. If they are not committed, the cache must be dropped.
 func (m *stateCache) changes() ([]store.ScopeState, error) {
-	if len(m.dirty) == 0 {
-		return nil, nil
+	var list []store.ScopeState
+	for scope := range m.dirty {
+		s := m.states[scope]
+		var row stateRow
+		if s != nil {
+			row.State = *s
+		}
+		if stored := m.paged[scope]; stored != nil {
+			row.Pages = stored.pages
+		}
+
+		pages, err := row.split(scope)
+		if err != nil {
+			return nil, fmt.Errorf("encoding pages of rule %.100q in scope %.100s: %w", m.rule, scope, err)
+		}
+		m.setPages(scope, row.Pages, sizeOf(scope, &row.State))
+
+		own := store.ScopeState{Scope: scope}
+		if s != nil {
+			own, err = encodeRow(m.rule, scope, &row)
+		}
+		if err != nil {
+			return nil, err
+		}
+		list = append(list, own)
+		list = append(list, pages...)
 	}
-	return encodeStates(m.rule, maps.Keys(m.dirty), m.states)
+	return list, nil
 }
 
-// encodeStates converts the states of the given scopes to their stored form.
-func encodeStates(rule string, scopes iter.Seq[string], states map[string]*rules.State) ([]store.ScopeState, error) {
+// encodeStates converts the initial states of a generation to their stored form. They get their
+// pages when they first change.
+func encodeStates(rule string, states map[string]*rules.State) ([]store.ScopeState, error) {
 	var list []store.ScopeState
-	for scope := range scopes {
-		stored := store.ScopeState{Scope: scope}
-		if s := states[scope]; s != nil {
-			var err error
-			if stored.State, err = json.Marshal(s); err != nil {
-				return nil, fmt.Errorf("encoding state of rule %.100q in scope %.100s: %w", rule, scope, err)
-			}
-			if s.Deadline != 0 {
-				stored.Deadline = time.UnixMicro(s.Deadline)
-			}
+	for scope, s := range states {
+		if s == nil {
+			continue
+		}
+
+		stored, err := encodeRow(rule, scope, &stateRow{State: *s})
+		if err != nil {
+			return nil, err
 		}
 		list = append(list, stored)
 	}
 	return list, nil
+}
+
+// encodeRow converts the row of a scope to its stored form.
+func encodeRow(rule, scope string, row *stateRow) (store.ScopeState, error) {
+	text, err := json.Marshal(row)
+	if err != nil {
+		return store.ScopeState{}, fmt.Errorf("encoding state of rule %.100q in scope %.100s: %w", rule, scope, err)
+	}
+
+	stored := store.ScopeState{Scope: scope, State: text}
+	if row.Deadline != 0 {
+		stored.Deadline = time.UnixMicro(row.Deadline)
+	}
+	return stored, nil
 }
 
 // markClean records that the dirty states are committed.
@@ -248,10 +346,10 @@ func (m *stateCache) markClean() {
 
 // sizeOf returns a high estimate of the stored size of a state in bytes.
 func sizeOf(scope string, s *rules.State) int {
-	const base, member, sighting, firing = 100, 60, 150, 20
+	const base = 100
 	size := base + len(scope)
 	if s != nil {
-		size += 2*len(scope) + len(s.Chain) + member*len(s.Members) + sighting*len(s.Seen) + firing*len(s.Fired)
+		size += 2*len(scope) + len(s.Chain) + memberSize*len(s.Members) + sightingSize*len(s.Seen) + firingSize*len(s.Fired)
 	}
 	if s != nil && s.Owed != nil {
 		size += owedSize + len(s.Owed.Chain)

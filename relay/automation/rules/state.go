@@ -133,8 +133,8 @@ func countExpired[T any](list []T, at func(T) int64, now int64, window Duration)
 }
 
 const (
-	// maxSeen limits the dedupe keys per scope, because every envelope rewrites the
-	// state. The oldest keys are evicted first.
+	// maxSeen limits the dedupe keys per scope, because the whole state is held in
+	// memory. The oldest keys are evicted first.
 	maxSeen = 10_000
 
 	// maxKey is the length in bytes above which a dedupe key is stored as a digest.

@@ -115,7 +115,8 @@ func (r *Reader) Standing(ctx context.Context, ref store.Ref) (status store.Stan
 		}
 		status.Cursor = max(status.Cursor, unsaved)
 		at := make(map[int64]int) // index in Rules by rule key
-		err = bind(conn.Prep(`SELECT p.rule, r.name, p.in_step, p.cursor, p.generation, p.definition, p.silent_through, p.scopes
+		err = bind(conn.Prep(`SELECT p.rule, r.name, p.in_step, p.cursor, p.generation, p.definition, p.silent_through,
+			p.scopes - (SELECT count(*) FROM scope WHERE stream = p.stream AND rule = p.rule AND ` + isPage + `)
 			FROM progress p JOIN rule r ON r.key = p.rule WHERE p.stream = ? ORDER BY r.name`)).int(stream).each(func(c *columns) bool {
 			at[c.int()] = len(status.Rules)
 			s := store.RuleStanding{Rule: c.text(), Progress: scanProgress(c), Scopes: int(c.int())}
