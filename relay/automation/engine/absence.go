@@ -171,7 +171,7 @@ func (e *Engine) absenceStates(ctx context.Context, stream store.Stream, rule *v
 			armed = append(armed, s.Members[0].Seq)
 		}
 	}
-	return historyReader{e.store}.initialStates(ctx, stream, rule, changedAt, armed)
+	return historyReader{store: e.store}.initialStates(ctx, stream, rule, changedAt, armed)
 }
 
 // arm returns the initial states of a new or changed absence rule that fit into the commit.

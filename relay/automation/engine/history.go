@@ -26,7 +26,13 @@ type versionInfo struct {
 }
 
 // historyReader reconstructs the past of rules from the store and the log.
-type historyReader struct{ store historyStore }
+type historyReader struct {
+	store historyStore
+
+	// installs, if not nil, shares the searches in one stream among the rule versions that were
+	// stored together. Its keys are their times in Unix microseconds.
+	installs map[int64]*installSearch
+}
 
 // search calls visit for the events in (after, upTo] until it returns errStopScan or the
 // scan reaches a limit. Neither is an error.
@@ -135,36 +141,6 @@ func (h historyReader) firstGeneration(ctx context.Context, stream store.Stream,
 		return gen, true, err
 	}
 	return gen, false, nil
-}
-
-// installPosition returns the position after which a rule starts in an existing stream.
-// That is its rule_installed event or, if it was installed through another stream, the
-// last event published by then. The rule thus sees all later events despite restarts and
-// clock changes.
-func (h historyReader) installPosition(ctx context.Context, stream store.Stream, e versionInfo) (after uint64, err error) {
-	before, err := h.writtenBy(ctx, stream, e.at.Truncate(time.Millisecond).Add(-time.Microsecond)) // write times are truncated too
-	if err != nil {
-		return 0, err
-	}
-	const searchRange = 1000 // events; rule_installed is the first unless the clock was slow
-	err = h.search(ctx, stream.Ref, before, min(stream.Head, before+searchRange), func(event *envelope) error {
-		if event.Type != ruleInstalled {
-			return nil
-		}
-		var rule automation.RuleInstalled
-		if err := json.Unmarshal(event.text, &rule); err != nil {
-			return fmt.Errorf("decoding event %d: %w", event.Seq, err)
-		}
-		if rule.Rule == e.rule && rule.Version == e.number {
-			after = event.Seq
-			return errStopScan
-		}
-		return nil
-	})
-	if err != nil || after > 0 {
-		return after, err
-	}
-	return h.writtenBy(ctx, stream, e.at)
 }
 
 // position returns the position of the last event whose timestamp is not after at.

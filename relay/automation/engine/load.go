@@ -28,7 +28,7 @@ func (v *evaluator) load(ctx context.Context) error {
 		return nil
 	}
 	if v.clock.Last.IsZero() && stream.Head > 0 {
-		at, err := historyReader{v.engine.store}.eventTime(ctx, v.ref, stream.Head)
+		at, err := historyReader{store: v.engine.store}.eventTime(ctx, v.ref, stream.Head)
 		if err != nil {
 			return err
 		}
@@ -39,6 +39,7 @@ func (v *evaluator) load(ctx context.Context) error {
 		return fmt.Errorf("reading rule progress: %w", err)
 	}
 	l := loader{evaluator: v, set: set, stream: stream, status: status}
+	l.history = historyReader{store: v.engine.store, installs: make(map[int64]*installSearch)}
 	if err := l.reconcile(ctx); err != nil {
 		return err
 	}
@@ -55,6 +56,8 @@ type loader struct {
 	stream store.Stream
 	status store.Standing
 	cursor uint64 // the new shared cursor
+
+	history historyReader
 
 	members    []*activeRule
 	anySynced  bool // at least one member stays synced
@@ -183,7 +186,7 @@ func (l *loader) start(ctx context.Context, rule *version) (begin rules.Progress
 	if l.missing {
 		return begin, nil
 	}
-	return historyReader{l.engine.store}.start(ctx, l.stream, rule)
+	return l.history.start(ctx, l.stream, rule)
 }
 
 // start returns the progress with which a rule has begun in an existing stream.

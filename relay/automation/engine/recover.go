@@ -63,7 +63,7 @@ func (r *reset) isLost(s *rules.State) bool {
 
 // recoverHeld keeps each active state, so that the next report can end it. A wait ends with its report.
 func (r *reset) recoverHeld(ctx context.Context, stored map[string]*rules.State) error {
-	now, err := historyReader{r.engine.store}.eventTime(ctx, r.stream.Ref, r.stream.Head)
+	now, err := historyReader{store: r.engine.store}.eventTime(ctx, r.stream.Ref, r.stream.Head)
 	if err != nil {
 		return err
 	}
@@ -93,7 +93,7 @@ func (r *reset) recoverHeld(ctx context.Context, stored map[string]*rules.State)
 func (r *reset) addStarted(ctx context.Context, stored map[string]*rules.State) error {
 	started := make(map[string]*rules.State)
 	head := r.stream.Head
-	err := historyReader{r.engine.store}.search(ctx, r.stream.Ref, head-min(head, scanLimit(r.stream)), head, func(e *envelope) error {
+	err := historyReader{store: r.engine.store}.search(ctx, r.stream.Ref, head-min(head, scanLimit(r.stream)), head, func(e *envelope) error {
 		if e.Type != ruleFired {
 			return nil
 		}
@@ -123,7 +123,7 @@ func (r *reset) addStarted(ctx context.Context, stored map[string]*rules.State) 
 // recoverAbsence keeps the stored deadlines. If the last match of a scope is lost, its latest
 // remaining match stands in. A scope without a state has fired, unless that match is recent.
 func (r *reset) recoverAbsence(ctx context.Context, stored map[string]*rules.State) error {
-	history := historyReader{r.engine.store}
+	history := historyReader{store: r.engine.store}
 	states, err := history.rearm(ctx, r.stream, r.rule, r.was.SilentThrough, nil)
 	if err != nil {
 		return err

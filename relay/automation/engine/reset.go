@@ -51,7 +51,7 @@ func (r *reset) change(ctx context.Context) error {
 
 // replay evaluates the events after from again.
 func (r *reset) replay(ctx context.Context, from uint64, refire bool) error {
-	created, _, err := historyReader{r.engine.store}.jobStart(ctx, r.stream, r.rule)
+	created, _, err := historyReader{store: r.engine.store}.jobStart(ctx, r.stream, r.rule)
 	if err != nil {
 		return err
 	}
@@ -63,7 +63,7 @@ func (r *reset) replay(ctx context.Context, from uint64, refire bool) error {
 		r.progress = r.rule.spec.Rebuild(r.previous(), from, r.stream.Head)
 	}
 	if !r.rule.isState() {
-		r.states, err = historyReader{r.engine.store}.initialStates(ctx, store.Stream{Ref: r.stream.Ref}, r.rule, 0, nil)
+		r.states, err = historyReader{store: r.engine.store}.initialStates(ctx, store.Stream{Ref: r.stream.Ref}, r.rule, 0, nil)
 		return err
 	}
 
@@ -97,7 +97,7 @@ func (r *reset) skipAbsence(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	now, err := historyReader{r.engine.store}.streamTime(ctx, r.stream, r.engine.now())
+	now, err := historyReader{store: r.engine.store}.streamTime(ctx, r.stream, r.engine.now())
 	if err != nil {
 		return err
 	}
@@ -117,7 +117,7 @@ func (r *reset) carry(ctx context.Context, through uint64) error {
 	if err := r.readStates(ctx); err != nil {
 		return err
 	}
-	now, err := historyReader{r.engine.store}.eventTime(ctx, r.stream.Ref, r.stream.Head)
+	now, err := historyReader{store: r.engine.store}.eventTime(ctx, r.stream.Ref, r.stream.Head)
 	if err != nil {
 		return err
 	}

@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"context"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -12,34 +11,6 @@ import (
 	"hearth/relay/automation/rules"
 	"hearth/relay/store"
 )
-
-// countingStore counts what the engine reads and writes.
-type countingStore struct {
-	Store
-	stateBytes int // written
-	stateReads int
-}
-
-// count makes the engine use a countingStore.
-func (p *testEngine) count() *countingStore {
-	s := &countingStore{Store: p.store}
-	p.Engine.store = s
-	return s
-}
-
-func (s *countingStore) UpdateAutomation(ctx context.Context, r store.AutomationUpdate) (store.AutomationResult, error) {
-	for _, p := range r.Rules {
-		for _, state := range p.States {
-			s.stateBytes += len(state.Scope) + len(state.State)
-		}
-	}
-	return s.Store.UpdateAutomation(ctx, r)
-}
-
-func (s *countingStore) ScopeState(ctx context.Context, ref store.Ref, rule, scope string) (store.ScopeState, error) {
-	s.stateReads++
-	return s.Store.ScopeState(ctx, ref, rule, scope)
-}
 
 // Conditions whose state holds a list.
 const (

@@ -133,7 +133,7 @@ func (e *Engine) warning(ctx context.Context, ref store.Ref, v *version, lastFir
 	}
 
 	if _, refutable := log.latest(); refutable {
-		saved, err := historyReader{e.store}.savedAt(ctx, ref, v)
+		saved, err := historyReader{store: e.store}.savedAt(ctx, ref, v)
 		if err != nil {
 			return "", err
 		}
@@ -164,7 +164,7 @@ func (e *Engine) recallWarnings(ctx context.Context, ref store.Ref, v *version) 
 		return
 	}
 
-	start, err := historyReader{e.store}.start(ctx, stream, v)
+	start, err := historyReader{store: e.store}.start(ctx, stream, v)
 	if err != nil {
 		return
 	}
@@ -191,7 +191,7 @@ func (e *Engine) recallWarnings(ctx context.Context, ref store.Ref, v *version) 
 
 // unarmedStatus returns the status of an absence rule without a deadline.
 func (e *Engine) unarmedStatus(ctx context.Context, ref store.Ref, v *version, lastFired time.Time) (string, error) {
-	saved, err := historyReader{e.store}.savedAt(ctx, ref, v)
+	saved, err := historyReader{store: e.store}.savedAt(ctx, ref, v)
 	if err != nil || !lastFired.Before(saved) {
 		return automation.AbsenceOverdue, err
 	}
