@@ -30,6 +30,9 @@ type Automation interface {
 	// the rules changes.
 	Rules(ctx context.Context, space string) (list []Rule, revision uint64, err error)
 
+	// RulesSince is like Rules for one space, but omits the rules that have not changed after a revision.
+	RulesSince(ctx context.Context, space string, since uint64) (list []Rule, revision uint64, err error)
+
 	// RuleHistory lists at most limit versions of a rule below before, newest first. If
 	// before is 0, it starts at the latest. It returns *UnknownRuleError if the rule does
 	// not exist.
@@ -38,6 +41,10 @@ type Automation interface {
 	// Standing returns the evaluation status of a stream. Like the other queries, it
 	// treats a missing stream as one without states, runs or dead letters.
 	Standing(ctx context.Context, ref Ref) (Standing, error)
+
+	// Progress returns a rule's progress in a stream, if it has evaluated the stream. If the rule is
+	// in step, Cursor is outdated, and the shared cursor applies.
+	Progress(ctx context.Context, ref Ref, rule string) (p Progress, found bool, err error)
 
 	// Watched lists the streams that rules have evaluated, in no particular order. Only
 	// these streams have automation state.

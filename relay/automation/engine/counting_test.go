@@ -49,3 +49,20 @@ func (s *countingStore) Standing(ctx context.Context, ref store.Ref) (store.Stan
 	s.ruleRows += len(status.Rules)
 	return status, err
 }
+
+func (s *countingStore) Progress(ctx context.Context, ref store.Ref, rule string) (store.Progress, bool, error) {
+	s.ruleRows++
+	return s.Store.Progress(ctx, ref, rule)
+}
+
+func (s *countingStore) Rules(ctx context.Context, space string) ([]store.Rule, uint64, error) {
+	list, revision, err := s.Store.Rules(ctx, space)
+	s.ruleRows += len(list)
+	return list, revision, err
+}
+
+func (s *countingStore) RulesSince(ctx context.Context, space string, since uint64) ([]store.Rule, uint64, error) {
+	list, revision, err := s.Store.RulesSince(ctx, space, since)
+	s.ruleRows += len(list)
+	return list, revision, err
+}

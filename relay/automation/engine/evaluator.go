@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"runtime"
 	"runtime/debug"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -148,19 +149,26 @@ func (v *evaluator) repeat(ctx context.Context, step func(context.Context) (bool
 			v.yieldToReplay()
 			continue
 		}
-		v.unload()
+
+		conflict, isStale := errors.AsType[*store.StaleError](err)
+		rulesChanged := isStale && conflict.What == "rules"
+		if rulesChanged && v.loaded {
+			v.rollBack()
+		} else {
+			v.unload()
+		}
+
 		if corrupt, ok := errors.AsType[*corruptStateError](err); ok {
 			v.engine.markCorrupt(v.ref, corrupt)
 			v.engine.logger.Error("rule state is corrupt; replay or update the rule", slog.String("space", v.ref.Space),
 				slog.String("stream", v.ref.Name), slog.String("rule", corrupt.rule.Name), slog.Any("error", corrupt.err))
 			continue
 		}
-		conflict, ok := errors.AsType[*store.StaleError](err)
 		stale++
-		if !ok || stale > maxStale {
+		if !isStale || stale > maxStale {
 			return err
 		}
-		if conflict.What == "rules" {
+		if rulesChanged {
 			if err := v.engine.reload(ctx, v.ref.Space); err != nil {
 				return err
 			}
@@ -178,6 +186,16 @@ func (v *evaluator) yieldToReplay() {
 	}
 }
 
+// rollBack returns the loaded rules to their last commit.
+func (v *evaluator) rollBack() {
+	for _, m := range slices.Concat(v.synced.members, v.unsynced) {
+		m.progress.Cursor = m.stored.Cursor
+		if len(m.state.states) > 0 { // an empty cache keeps its earliest deadline
+			m.state.reset()
+		}
+	}
+}
+
 // unload drops the loaded rules and their cached state.
 func (v *evaluator) unload() {
 	v.loaded, v.set, v.synced, v.unsynced = false, nil, nil, nil
@@ -187,10 +205,7 @@ func (v *evaluator) unload() {
 // lagging rules share a cursor that is less than a batch behind, they thus join the synced rules
 // first, and all new runs follow the order of the log.
 func (v *evaluator) step(ctx context.Context) (worked bool, err error) {
-	if v.loaded && v.set != v.engine.rules(v.ref.Space) {
-		v.unload()
-	}
-	if !v.loaded {
+	if !v.loaded || v.set != v.engine.rules(v.ref.Space) {
 		if err := v.load(ctx); err != nil || !v.loaded {
 			return false, err
 		}
@@ -263,7 +278,7 @@ func (v *evaluator) commit(ctx context.Context, b *batch, allSynced bool) error 
 		Ref: v.ref, Revision: v.set.revision, Stream: &store.StreamProgress{Was: v.cursor, Now: at},
 		Events: b.events, NewRuns: b.runs, DeadLetters: b.deadLetters, LazyCursor: true,
 	}
-	advanced := make(map[*activeRule]bool)
+	advanced := make(map[*activeRule]bool) // the unsynced rules of the batch
 	for _, m := range b.group.members {
 		states, err := m.state.changes()
 		if err != nil {
@@ -273,7 +288,9 @@ func (v *evaluator) commit(ctx context.Context, b *batch, allSynced bool) error 
 		if now := m.storedProgress(at); now.InStep != m.stored.InStep || !now.InStep || len(states) > 0 {
 			r.Rules = append(r.Rules, store.RuleProgress{Rule: m.Name, Was: m.stored, Now: now, States: states})
 		}
-		advanced[m] = true
+		if !m.stored.InStep {
+			advanced[m] = true
+		}
 	}
 	for _, m := range v.unsynced {
 		if !advanced[m] && m.progress.Cursor == at {

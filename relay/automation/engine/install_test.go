@@ -17,8 +17,13 @@ func (p *testEngine) applyRules(n int, streams string) {
 	for i := range n {
 		d.Rules = append(d.Rules, []byte(onType(fmt.Sprint("r", i), "x", `,"streams":`+streams)))
 	}
-	if _, err := p.Apply(p.t.Context(), owner, d); err != nil {
+
+	applied, err := p.Apply(p.t.Context(), owner, d)
+	if err != nil {
 		p.t.Fatal(err)
+	}
+	for _, r := range applied.Rules {
+		p.versions[r.Rule] = r.Version
 	}
 }
 

@@ -13,7 +13,8 @@ import (
 )
 
 // load reads the stored progress and reconciles it with new, changed, disabled and
-// retired rules. It loads nothing if the stream is missing or opaque.
+// retired rules. It loads nothing if the stream is missing or opaque. If the evaluator is loaded,
+// the unchanged rules keep their progress and their cached states.
 func (v *evaluator) load(ctx context.Context) error {
 	set := v.engine.rules(v.ref.Space)
 	stream, err := v.engine.store.Stream(ctx, v.ref)
@@ -34,12 +35,18 @@ func (v *evaluator) load(ctx context.Context) error {
 		}
 		v.clock = clock.Stream{Last: at, Wall: at, Mono: time.Now()} // any lead must be recorded again
 	}
-	status, err := v.engine.store.Standing(ctx, v.ref)
+
+	l := loader{evaluator: v, set: set, stream: stream}
+	l.history = historyReader{store: v.engine.store, installs: make(map[int64]*installSearch)}
+	if v.loaded {
+		err = l.readChanges(ctx)
+	} else {
+		err = l.readAll(ctx)
+	}
 	if err != nil {
 		return fmt.Errorf("reading rule progress: %w", err)
 	}
-	l := loader{evaluator: v, set: set, stream: stream, status: status}
-	l.history = historyReader{store: v.engine.store, installs: make(map[int64]*installSearch)}
+
 	if err := l.reconcile(ctx); err != nil {
 		return err
 	}
@@ -54,8 +61,10 @@ type loader struct {
 	*evaluator
 	set    *ruleset
 	stream store.Stream
-	status store.Standing
-	cursor uint64 // the new shared cursor
+	status store.Standing // its rules include all pending rules that have progress
+	cursor uint64         // the new shared cursor
+
+	pending []*version // the rules of the stream that need reconciling
 
 	history historyReader
 
@@ -66,13 +75,60 @@ type loader struct {
 	stateBytes int // estimated size of the initial states in updates
 }
 
+// readAll makes all rules of the stream pending.
+func (l *loader) readAll(ctx context.Context) (err error) {
+	l.pending = l.set.streams[l.ref.Name]
+	l.status, err = l.engine.store.Standing(ctx, l.ref)
+	return err
+}
+
+// readChanges keeps the evaluator's unchanged rules, and makes the changed rules pending.
+func (l *loader) readChanges(ctx context.Context) error {
+	v := l.evaluator
+	for _, m := range slices.Concat(v.synced.members, v.unsynced) {
+		if l.set.rules[m.Name] == m.version {
+			l.members = append(l.members, m)
+			l.progress = append(l.progress, store.RuleProgress{Rule: m.Name, Was: m.stored})
+			l.anySynced = l.anySynced || m.stored.InStep
+		}
+	}
+
+	changed := make(map[string]bool)
+	for _, rule := range l.set.streams[l.ref.Name] {
+		if v.set.rules[rule.Name] != rule {
+			l.pending = append(l.pending, rule)
+			changed[rule.Name] = true
+		}
+	}
+	for _, old := range slices.Concat(v.set.streams[l.ref.Name], v.set.invalid) { // they may have left the stream
+		if l.set.rules[old.Name] != old {
+			changed[old.Name] = true
+		}
+	}
+
+	l.status = store.Standing{Cursor: v.cursor, Head: l.stream.Head}
+	for name := range changed {
+		row, found, err := l.engine.store.Progress(ctx, l.ref, name)
+		if err != nil {
+			return err
+		}
+		if row.InStep {
+			row.Cursor = v.cursor
+		}
+		if found {
+			l.status.Rules = append(l.status.Rules, store.RuleStanding{Rule: name, Progress: row})
+		}
+	}
+	return nil
+}
+
 func (l *loader) reconcile(ctx context.Context) error {
 	l.update = store.AutomationUpdate{Ref: l.ref, Revision: l.set.revision}
 	rows := make(map[string]store.Progress, len(l.status.Rules))
 	for _, row := range l.status.Rules {
 		rows[row.Rule] = row.Progress
 	}
-	for _, rule := range l.set.streams[l.ref.Name] {
+	for _, rule := range l.pending {
 		row, seen := rows[rule.Name]
 		if rule.Archived {
 			continue

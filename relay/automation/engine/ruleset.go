@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"maps"
 	"slices"
 	"sync"
 
@@ -17,6 +18,7 @@ type ruleset struct {
 	revision uint64
 	rules    map[string]*version
 	streams  map[string][]*version // by stream name, in evaluation order
+	invalid  []*version            // unparsable, so their streams are unknown
 }
 
 // version is a stored rule version and its parsed form.
@@ -30,29 +32,60 @@ type version struct {
 	statuses sync.Map // *streamStatus by stream name
 }
 
-// readRules loads the rules of a space. It reuses the unchanged versions in before.
+// readRules loads the rules of a space. It reads only the changes since before, which may be nil.
 func (e *Engine) readRules(ctx context.Context, space string, before *ruleset) (*ruleset, error) {
-	list, revision, err := e.store.Rules(ctx, space)
+	if before == nil {
+		before = &ruleset{rules: make(map[string]*version), streams: make(map[string][]*version)}
+	}
+	list, revision, err := e.store.RulesSince(ctx, space, before.revision)
 	if err != nil {
 		return nil, fmt.Errorf("reading rules of space %q: %w", space, err)
 	}
-	set := &ruleset{revision: revision, rules: make(map[string]*version, len(list)), streams: make(map[string][]*version)}
-	for _, r := range list {
-		v := before.find(r.Name, r.Version)
-		if v == nil {
-			if v = newVersion(r); v.err != nil {
-				e.logger.Warn("stored rule is invalid", slog.String("space", space), slog.String("rule", r.Name), slog.Any("error", v.err))
+	if revision == before.revision {
+		return before, nil
+	}
+
+	changed := make([]*version, len(list))
+	for i, r := range list {
+		changed[i] = newVersion(r)
+		if err := changed[i].err; err != nil {
+			e.logger.Warn("stored rule is invalid", slog.String("space", space), slog.String("rule", r.Name), slog.Any("error", err))
+		}
+	}
+	return before.with(changed, revision), nil
+}
+
+// with returns a copy of s in which the changed versions replace their predecessors.
+func (s *ruleset) with(changed []*version, revision uint64) *ruleset {
+	next := &ruleset{revision: revision, rules: maps.Clone(s.rules), streams: maps.Clone(s.streams)}
+	added := make(map[string][]*version) // by stream
+	affected := make(map[string]bool)
+	for _, v := range changed {
+		next.rules[v.Name] = v
+		for _, name := range v.spec.Streams {
+			added[name] = append(added[name], v)
+			affected[name] = true
+		}
+
+		if old := s.rules[v.Name]; old != nil {
+			for _, name := range old.spec.Streams {
+				affected[name] = true
 			}
 		}
-		set.rules[r.Name] = v
-		for _, name := range v.spec.Streams {
-			set.streams[name] = append(set.streams[name], v)
+	}
+
+	isReplaced := func(v *version) bool { return next.rules[v.Name] != v }
+	for name := range affected {
+		list := slices.DeleteFunc(slices.Concat(s.streams[name], added[name]), isReplaced)
+		slices.SortFunc(list, compareRules)
+		next.streams[name] = list
+		if len(list) == 0 {
+			delete(next.streams, name)
 		}
 	}
-	for _, versions := range set.streams {
-		slices.SortFunc(versions, compareRules)
-	}
-	return set, nil
+
+	next.invalid = slices.DeleteFunc(slices.Concat(s.invalid, changed), func(v *version) bool { return v.err == nil || isReplaced(v) })
+	return next
 }
 
 // Rule returns the newest version of a rule and whether it is archived, reloading the
@@ -101,14 +134,6 @@ func newVersion(r store.Rule) *version {
 		v.types, v.anyType = v.spec.EventTypes()
 	}
 	return v
-}
-
-// find returns the given rule version, or nil. s may be nil.
-func (s *ruleset) find(name string, number uint64) *version {
-	if s == nil || s.rules[name] == nil || s.rules[name].Version != number {
-		return nil
-	}
-	return s.rules[name]
 }
 
 // active reports whether the rule should be evaluated.

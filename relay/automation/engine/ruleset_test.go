@@ -8,15 +8,15 @@ import (
 	"hearth/relay/store"
 )
 
-// blockingStore blocks the first call to Rules after it has read them.
+// blockingStore blocks the first call to RulesSince after it has read them.
 type blockingStore struct {
 	Store
 	blocked         atomic.Bool
 	entered, resume chan struct{}
 }
 
-func (s *blockingStore) Rules(ctx context.Context, space string) (list []store.Rule, revision uint64, err error) {
-	list, revision, err = s.Store.Rules(ctx, space)
+func (s *blockingStore) RulesSince(ctx context.Context, space string, since uint64) (list []store.Rule, revision uint64, err error) {
+	list, revision, err = s.Store.RulesSince(ctx, space, since)
 	if s.blocked.CompareAndSwap(false, true) {
 		close(s.entered)
 		<-s.resume

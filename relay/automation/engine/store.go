@@ -16,8 +16,10 @@ type Store interface {
 	UpdateAutomation(ctx context.Context, r store.AutomationUpdate) (store.AutomationResult, error)
 	UpdateAutomations(ctx context.Context, updates []store.AutomationUpdate) ([]store.AutomationResult, error)
 	Rules(ctx context.Context, space string) (list []store.Rule, revision uint64, err error)
+	RulesSince(ctx context.Context, space string, since uint64) (list []store.Rule, revision uint64, err error)
 	RuleHistory(ctx context.Context, space, rule string, before uint64, limit int) ([]store.Rule, error)
 	Standing(ctx context.Context, ref store.Ref) (store.Standing, error)
+	Progress(ctx context.Context, ref store.Ref, rule string) (p store.Progress, found bool, err error)
 	UnfinishedRuns(ctx context.Context) ([]store.Unfinished, error)
 	ScopeState(ctx context.Context, ref store.Ref, rule, scope string) (store.ScopeState, error)
 	EachState(ctx context.Context, ref store.Ref, rule string, visit func(store.ScopeState) bool) error

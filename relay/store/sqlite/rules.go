@@ -39,6 +39,26 @@ func (r *Reader) Rules(ctx context.Context, space string) (list []store.Rule, re
 	return list, revision, err
 }
 
+// RulesSince implements [store.Store].
+func (r *Reader) RulesSince(ctx context.Context, space string, since uint64) (list []store.Rule, revision uint64, err error) {
+	err = r.readAutomations(ctx, "listing changed rules", func(conn *connection) error {
+		err := bind(conn.Prep(`SELECT ` + ruleColumns + ` FROM space p
+			CROSS JOIN version v INDEXED BY version_of_space ON v.space = p.key CROSS JOIN rule r ON r.key = v.rule
+			WHERE p.name = ? AND v.id > ? AND v.version = (SELECT max(version) FROM version WHERE rule = r.key)
+			ORDER BY r.name`)).text(space).uint(since).each(func(c *columns) bool {
+			list = append(list, scanRule(c))
+			return true
+		})
+		if err != nil {
+			return err
+		}
+
+		_, err = bind(conn.Prep(findRevision)).text(space).one(func(c *columns) { revision = c.uint() })
+		return err
+	})
+	return list, revision, err
+}
+
 // RuleHistory implements [store.Store].
 func (r *Reader) RuleHistory(ctx context.Context, space, rule string, before uint64, limit int) (list []store.Rule, err error) {
 	err = r.readAutomations(ctx, "reading rule history", func(conn *connection) error {
@@ -132,6 +152,16 @@ func (r *Reader) Standing(ctx context.Context, ref store.Ref) (status store.Stan
 		return fillRuleStats(conn, stream, at, status.Rules)
 	})
 	return status, err
+}
+
+// Progress implements [store.Store].
+func (r *Reader) Progress(ctx context.Context, ref store.Ref, rule string) (p store.Progress, found bool, err error) {
+	err = r.readStreamAutomations(ctx, "reading rule progress", ref, rule, func(conn *connection, stream, key int64) (err error) {
+		found, err = bind(conn.Prep("SELECT in_step, cursor, generation, definition, silent_through FROM progress WHERE stream = ? AND rule = ?")).
+			int(stream).int(key).one(func(c *columns) { p = scanProgress(c) })
+		return err
+	})
+	return p, found, err
 }
 
 // fillRuleStats sets each rule's dead letter count, run counts and last firing.
