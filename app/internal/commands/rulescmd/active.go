@@ -56,9 +56,9 @@ func describeActive(statuses []streamRuleStatus) string {
 
 // stopNote returns lines about the devices that a rule may leave on when it stops, or "". stops
 // says what happens to waiting runs, and advice is appended if the rule fires ends.
-func (r *client) stopNote(ctx context.Context, text []byte, stops, advice string) (note string) {
+func (r *client) stopNote(ctx context.Context, text []byte, cache statusCache, stops, advice string) (note string) {
 	rule, _ := rules.Parse(text) // an invalid rule does not run
-	statuses, err := r.statuses(ctx, rule, statusCache{})
+	statuses, err := r.statuses(ctx, rule, cache)
 	if err != nil { // which must not keep the owner from stopping the rule
 		return "  cannot tell what it has switched on: " + terminal.Printable(err.Error()) + "\n"
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"net/http"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
@@ -24,12 +25,21 @@ const (
 // startRelay runs a relay until stop is called, and returns an apply command for it.
 func startRelay(tb testing.TB) (c applyFlags, stop func()) {
 	tb.Helper()
+	return startObservedRelay(tb, func(*http.Request) {})
+}
+
+// startObservedRelay is like startRelay, and calls observe for each request.
+func startObservedRelay(tb testing.TB, observe func(*http.Request)) (c applyFlags, stop func()) {
+	tb.Helper()
 	c.Data, c.Space, c.Stream = tb.TempDir(), new("default"), "house"
 	r, err := relay.Open(tb.Context(), c.Data, relay.Options{})
 	if err != nil {
 		tb.Fatal(err)
 	}
-	server := httptest.NewServer(r)
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, request *http.Request) {
+		observe(request)
+		r.ServeHTTP(w, request)
+	}))
 	if err := (attach.RunFile{URL: server.URL, Token: r.OwnerToken()}).Write(c.Data); err != nil {
 		tb.Fatal(err)
 	}

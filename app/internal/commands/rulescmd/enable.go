@@ -116,21 +116,36 @@ func isNotFound(err error, entity string) bool {
 
 type rulesDisableCommand struct{ ruleNames }
 
-// Run disables the rules.
+// Run disables the rules, up to the first that fails. It reports them afterwards, because the relay
+// returns the statuses of all rules of a stream at once.
 func (c rulesDisableCommand) Run(ctx context.Context, out io.Writer) error {
-	return c.each(ctx, func(r *client, name string) error {
+	return c.withClient(ctx, func(r *client) error {
+		disabled, failure := r.disable(ctx, c.Names)
+
+		cache := statusCache{}
+		for i, latest := range disabled {
+			note := r.stopNote(ctx, latest.Rule, cache, "pauses", staysOn)
+			if _, err := fmt.Fprintf(out, "%s is off\n%s", terminal.Printable(c.Names[i]), note); err != nil {
+				return errors.Join(failure, err)
+			}
+		}
+		return failure
+	})
+}
+
+// disable disables rules in order. It returns the earlier versions of the rules that are off, also with an error.
+func (r *client) disable(ctx context.Context, names []string) (disabled []ruleVersion, err error) {
+	for _, name := range names {
 		latest, err := r.activeRule(ctx, name)
 		if err != nil {
-			return err
+			return disabled, err
 		}
 		if err := r.setEnabled(ctx, latest, false); err != nil {
-			return err
+			return disabled, err
 		}
-
-		note := r.stopNote(ctx, latest.Rule, "pauses", staysOn)
-		_, err = fmt.Fprintf(out, "%s is off\n%s", terminal.Printable(name), note)
-		return err
-	})
+		disabled = append(disabled, latest)
+	}
+	return disabled, nil
 }
 
 // setEnabled enables or disables a rule, unless it has changed since the given version.

@@ -56,6 +56,7 @@ type rulesArchiveCommand struct {
 
 // Run archives rules.
 func (c rulesArchiveCommand) Run(ctx context.Context, out io.Writer) error {
+	cache := statusCache{} // only for the notes; the check needs the current status
 	return c.each(ctx, func(r *client, name string) error {
 		result, err := r.activeRule(ctx, name)
 		if err != nil {
@@ -68,7 +69,7 @@ func (c rulesArchiveCommand) Run(ctx context.Context, out io.Writer) error {
 			}
 		}
 
-		active := r.stopNote(ctx, result.Rule, "cancels", "")
+		active := r.stopNote(ctx, result.Rule, cache, "cancels", "")
 		archive := automation.ArchiveRule{Type: "archive_rule", Rule: name, ExpectedVersion: result.Version, Reason: c.Reason}
 		if err := r.asOwner().sendCommand(ctx, result.head.Streams[0], archive, new(automation.RuleVersionOutcome)); err != nil {
 			return err
