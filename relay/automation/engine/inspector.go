@@ -54,7 +54,7 @@ func NewInspector(o Options) *Inspector {
 		o.MaxDepth = automation.MaxDepth
 	}
 	return &Inspector{
-		historyReader: historyReader{store: o.Store}, now: o.Now, maxDepth: o.MaxDepth, fillAlert: o.PreviewAlert,
+		store: o.Store, now: o.Now, maxDepth: o.MaxDepth, fillAlert: o.PreviewAlert,
 		ownerSlot: make(chan struct{}, 1), sharedSlot: make(chan struct{}, 1),
 	}
 }

@@ -48,7 +48,8 @@ func seedAutomations(t testing.TB, s store.Store) {
 	applyUpdate(t, s, store.AutomationUpdate{
 		Ref: ref, Stream: &store.StreamProgress{Now: 1},
 		Rules: []store.RuleProgress{{Rule: "alarm", Now: initialProgress, States: []store.ScopeState{
-			{Scope: "[]", State: []byte("{}"), Deadline: time.UnixMilli(1)}, {Scope: "[1]", State: []byte("{}")},
+			{Scope: "[]", State: []byte("{}"), Deadline: time.UnixMilli(1)},
+			{Scope: "[1]", State: []byte("{}")},
 			{Scope: store.PageKey("[1]", "seen", 0), State: []byte("[]")},
 		}}},
 		NewRuns:     []store.RuleRun{newRun("first", true), newRun("second", true)},
