@@ -106,10 +106,32 @@ func TestPhoneNetworks(t *testing.T) {
 	awaitStatus(t, laptop, "phone_unserved", false)
 	laptop.Run(0, "https://192.168.7.1:2452/", "phones", "add", "anna", dir)
 
-	laptop.Run(0, "Revoked", "phones", "revoke", "anna")
-	if _, err := dial(t.Context(), "tcp", "192.168.7.1:2452"); err == nil {
-		t.Error("the port is open after the last revocation")
+	wantRefusal := func() {
+		t.Helper()
+		response, err := phone.Get("https://" + login.User + ":" + login.Password + "@192.168.7.1:2452/")
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer response.Body.Close()
+
+		if response.StatusCode != http.StatusUnauthorized {
+			t.Errorf("a revoked phone's network gets %s", response.Status)
+		}
 	}
+	laptop.Run(0, "Revoked", "phones", "revoke", "anna")
+	wantRefusal()
+
+	// That network serves no phone that was added on another network.
+	join(apptest.LANInterface, "192.168.8.1", "192.168.8.2")
+	laptop.Run(0, "https://192.168.8.1:2452/", "phones", "add", "anna", dir)
+	text, err = laptop.Command("phones", "password", "anna", "--json").Output()
+	if err != nil || json.Unmarshal(text, &login) != nil {
+		t.Fatalf("%v: %s", err, text)
+	}
+	wantAnswer("192.168.8.1")
+	join(apptest.LANInterface, "192.168.7.1", "192.168.7.2")
+	wantRefusal()
+	laptop.Run(0, "Revoked", "phones", "revoke", "anna")
 
 	apptest.IP(t, "-n", home, "link", "del", "wg0")
 	join(apptest.LANInterface, "198.51.100.1", "198.51.100.2")

@@ -56,7 +56,7 @@ var accessRoutes = []struct {
 	{"MOVE", "/photos/new.txt", "/photos/new/moved.txt", writesFolder},
 	{"DELETE", "/photos/new", "", writesFolder},
 	{"PATCH", "/.hearth/upload/photos/sent.txt?id=1&size=0&offset=0&modified=0", "", writesFolder},
-	{"DELETE", "/.hearth/upload/photos/sent.txt?id=1", "", anyWriter},
+	{"DELETE", "/.hearth/upload/photos/sent.txt?id=2", "", anyWriter},
 }
 
 // sendAs sends a request over TLS with a phone's cookie or password, or with no secret if p is nil.

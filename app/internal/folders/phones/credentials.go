@@ -24,12 +24,13 @@ const (
 )
 
 var (
-	errUnknown     = &refusal{http.StatusUnauthorized, "This phone is not connected, or the password is wrong. On the computer, " + newCodeAdvice + "."}
-	errPlainHTTP   = &refusal{http.StatusForbidden, "This phone is not connected, or may not use plain HTTP. Use the address with https://, or allow HTTP for this phone on the computer."}
-	errBadCode     = &refusal{http.StatusForbidden, "This code has been used or has expired. On the computer, " + newCodeAdvice + "."}
-	errNeedsCookie = &refusal{http.StatusForbidden, "Only the phone's browser can create a password."}
-	errManySecrets = &refusal{http.StatusConflict, fmt.Sprintf("This phone already has %d passwords. Revoke it and add it again.", maxSecrets)}
-	errNotSaved    = &refusal{http.StatusServiceUnavailable, "The computer cannot save its list of phones. Its disk may be full."}
+	errNotConnected = &refusal{http.StatusUnauthorized, "This phone is not connected. On the computer, " + newCodeAdvice + ". Add a revoked phone again."}
+	errUnknown      = &refusal{http.StatusUnauthorized, "This phone is not connected, or the password is wrong. On the computer, " + newCodeAdvice + "."}
+	errPlainHTTP    = &refusal{http.StatusForbidden, "This phone is not connected, or may not use plain HTTP. Use the address with https://, or allow HTTP for this phone on the computer."}
+	errBadCode      = &refusal{http.StatusForbidden, "This code has been used or has expired. On the computer, " + newCodeAdvice + "."}
+	errNeedsCookie  = &refusal{http.StatusForbidden, "Only the phone's browser can create a password."}
+	errManySecrets  = &refusal{http.StatusConflict, fmt.Sprintf("This phone already has %d passwords. Revoke it and add it again.", maxSecrets)}
+	errNotSaved     = &refusal{http.StatusServiceUnavailable, "The computer cannot save its list of phones. Its disk may be full."}
 )
 
 // newSecret returns at least 128 random bits, in characters that a phone's keyboard starts with.
@@ -153,7 +154,7 @@ func (l *listener) newPassword(w http.ResponseWriter, r *request) error {
 
 	var password string
 	isCaller := func(p *phone) bool { return p.ID == r.phone.ID }
-	err := l.editPhone(isCaller, errUnknown, func(p *phone) (err error) {
+	err := l.editPhone(isCaller, errNotConnected, func(p *phone) (err error) {
 		password, err = p.addPassword()
 		return err
 	})

@@ -7,6 +7,8 @@ import (
 	"path"
 	"strings"
 	"time"
+
+	"hearth/internal/base/escape"
 )
 
 // writeTimeout is how long a response may make no progress. It equals guard's first deadline.
@@ -38,6 +40,15 @@ func mediaType(name string) (contentType string, inline bool) {
 	return contentType, true
 }
 
+// attachment returns the Content-Disposition of a download. In a plain filename, browsers decode
+// "%20" and the encoded words of mail headers, so such a name gets the form of RFC 8187.
+func attachment(name string) string {
+	if strings.Contains(name, "%") || strings.Contains(name, "=?") {
+		return "attachment; filename*=utf-8''" + escape.URLComponent(name)
+	}
+	return mime.FormatMediaType("attachment", map[string]string{"filename": name})
+}
+
 // serveFile answers GET and HEAD of a file.
 func serveFile(w http.ResponseWriter, r *request) {
 	file, info, err := r.files.Open(r.path)
@@ -55,7 +66,7 @@ func serveFile(w http.ResponseWriter, r *request) {
 	contentType, inline := mediaType(info.Name)
 	header.Set("Content-Type", contentType)
 	if !inline {
-		header.Set("Content-Disposition", mime.FormatMediaType("attachment", map[string]string{"filename": info.Name}))
+		header.Set("Content-Disposition", attachment(info.Name))
 		header.Set("Content-Security-Policy", "sandbox; default-src 'none'")
 	}
 

@@ -2,6 +2,7 @@ package phones
 
 import (
 	"errors"
+	"io/fs"
 	"net/http"
 
 	"hearth/app/internal/folders/foldersync"
@@ -13,7 +14,7 @@ var statuses = []struct {
 	err    error
 	status int
 }{
-	{foldersync.ErrUnavailable, http.StatusServiceUnavailable},
+	{foldersync.ErrIncomplete, http.StatusServiceUnavailable},
 	{foldersync.ErrNotFound, http.StatusNotFound},
 	{foldersync.ErrNoParent, http.StatusConflict},
 	{foldersync.ErrCollision, http.StatusConflict},
@@ -28,11 +29,21 @@ var statuses = []struct {
 
 // statusOf returns the status and the text for an error of the file layer or of
 // [guard.StreamBody]. Any other error is 503, since apps delete their copies after a 404.
+// The text names no path on the computer.
 func statusOf(err error) (status int, message string) {
+	if errors.Is(err, foldersync.ErrUnavailable) && !errors.Is(err, foldersync.ErrIncomplete) {
+		return http.StatusServiceUnavailable, "The folder or file is not available now. On the computer, check that the folder's " +
+			"disk is connected, that the folder syncs, and that no program has the file open."
+	}
+
 	for _, known := range statuses {
-		if errors.Is(err, known.err) {
-			return known.status, err.Error()
+		if !errors.Is(err, known.err) {
+			continue
 		}
+		if errors.As(err, new(*fs.PathError)) {
+			return known.status, known.err.Error()
+		}
+		return known.status, err.Error()
 	}
 
 	switch {

@@ -31,7 +31,7 @@ const (
 	serviceType = "_hearth-phones._tcp"
 )
 
-// listener serves one port, from the first phone until the last.
+// listener serves one port, from the first phone until the last revocation expires.
 type listener struct {
 	server    *Server
 	settings  config.Phones
@@ -45,7 +45,8 @@ type listener struct {
 	gate     *guard.Gate
 	closed   chan struct{}
 	serving  sync.WaitGroup
-	networks atomic.Pointer[[]netip.Prefix] // that are admitted
+	networks atomic.Pointer[[]netip.Prefix] // that may connect
+	served   atomic.Pointer[[]netip.Prefix] // of networks; the others get only a refusal
 
 	announcer *discovery.Announcer // nil on other networks
 	announced []netip.Addr
@@ -59,6 +60,7 @@ func (s *Server) listen(ctx context.Context, e endpoint, owner string) (*listene
 	l := &listener{server: s, settings: e.Phones, id: serviceID(owner), closed: make(chan struct{})}
 	l.localName = discovery.HostName(l.id)
 	l.networks.Store(new([]netip.Prefix))
+	l.served.Store(new([]netip.Prefix))
 
 	secure := &tls.Config{MinVersion: tls.VersionTLS12, GetConfigForClient: l.noteHello}
 	rules := guard.Rules{Hosts: append([]string{l.localName}, e.Hosts...), OnNetwork: func() bool { return true }}
@@ -103,11 +105,17 @@ func (s *Server) listen(ctx context.Context, e endpoint, owner string) (*listene
 	return l, nil
 }
 
-// update admits the phones' networks and the VPNs. It announces the local name only on the former.
-func (l *listener) update(e endpoint, reg *registry) {
+// update serves the phones' networks and the VPNs, and lets the networks of revoked phones connect.
+// It announces the local name on all but the VPNs, because a revoked phone's page may use that name.
+func (l *listener) update(e endpoint, reg *registry, revoked []revocation) {
 	var networks []netip.Prefix
 	for _, p := range reg.Phones {
 		networks = append(networks, p.Networks...)
+	}
+	l.served.Store(new(slices.Concat(networks, e.vpns)))
+
+	for _, r := range revoked {
+		networks = append(networks, r.networks...)
 	}
 	l.networks.Store(new(slices.Concat(networks, e.vpns)))
 
@@ -122,6 +130,12 @@ func (l *listener) update(e endpoint, reg *registry) {
 		service := discovery.Service{Type: serviceType, Name: "Hearth for phones", ID: l.id, Port: int(l.port), Addresses: addrs}
 		l.announcer = discovery.Announce(service, e.Discovery)
 	}
+}
+
+// serves reports whether r comes from a network that gets more than a refusal.
+func (l *listener) serves(r *http.Request) bool {
+	conn := r.Context().Value(connKey{}).(net.Conn)
+	return admits(*l.served.Load(), ipOf(conn.LocalAddr()), ipOf(conn.RemoteAddr()))
 }
 
 func (l *listener) stopAnnouncing() {

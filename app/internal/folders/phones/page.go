@@ -43,7 +43,7 @@ func newPage(data string) *page {
 	return &page{
 		data:       data,
 		thumbnails: newThumbnailCache(filepath.Join(data, thumbnailsDir)),
-		uploads:    uploads{byID: make(map[uploadKey]*upload)},
+		uploads:    uploads{byID: make(map[uploadKey]*upload), canceled: make(map[string]string)},
 	}
 }
 
@@ -80,14 +80,18 @@ func (p *page) servePage(w http.ResponseWriter, r *request) {
 	var err error
 	switch {
 	case route == "connect" && isRead(r.Request):
-		render(w, http.StatusOK, "connect", map[string]any{"For": r.URL.Query().Get("for"), "Folders": r.registry.appNames(r.folders), "Plain": !r.secure})
+		render(w, http.StatusOK, "connect", map[string]any{
+			"For":      r.URL.Query().Get("for"),
+			"Folders":  r.registry.appNames(r.folders),
+			"ReadOnly": r.phone.ReadOnly,
+			"Plain":    !r.secure,
+		})
 	case route == "thumbnail" && isRead(r.Request):
 		err = p.thumbnails.serve(w, r, "/"+rest)
 	case route == "upload" && r.Method == http.MethodPatch:
 		err = p.uploads.serve(w, r, "/"+rest)
 	case route == "upload" && r.Method == http.MethodDelete:
-		p.uploads.drop(uploadKeyOf(r))
-		w.WriteHeader(http.StatusNoContent)
+		p.uploads.cancel(uploadKeyOf(r)).send(w)
 	default:
 		err = &refusal{http.StatusNotFound, "There is no page at this address."}
 	}

@@ -1,7 +1,9 @@
 package phones
 
 import (
+	"fmt"
 	"net/http"
+	"net/url"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -9,6 +11,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"hearth/app/internal/folders/foldersync"
 )
 
 // wantPage requests a page as a browser does, and checks its status and parts of its text.
@@ -38,7 +42,7 @@ func TestDirectoryPage(t *testing.T) {
 	h.write("a/bar/notes.txt", "x")
 
 	body := wantPage(t, h.phone, "/photos/a/", http.StatusOK, `class="grid"`, "2 folders · 3 files",
-		`<source type="image/heic" srcset="./new.heic">`, `src="/.hearth/thumbnail/photos/a/old.jpg?v=`)
+		`<source type="image/heic" data-srcset="./new.heic">`, `src="/.hearth/thumbnail/photos/a/old.jpg?v=`)
 	var got []string
 	for _, match := range regexp.MustCompile(`<a href="\./([^"]*)|<h2>([^<]*)`).FindAllStringSubmatch(body, -1) {
 		got = append(got, match[1]+match[2])
@@ -49,11 +53,46 @@ func TestDirectoryPage(t *testing.T) {
 	}
 
 	wantPage(t, h.phone, "/photos/a/Zoo/", http.StatusOK, `class="list"`, "1 file")
-	for _, from := range []string{"-1", "x", "6", "99999999999999999999"} {
-		wantPage(t, h.phone, "/photos/a/?view=other&from="+from, http.StatusOK, `class="grid"`)
+	for _, date := range []string{"-1.0", "x", "6", "99999999999999999999.0"} {
+		wantPage(t, h.phone, "/photos/a/?view=other&after=z&modified="+date, http.StatusOK, `class="grid"`)
 	}
 	if got := h.phone.do(http.MethodGet, "/photos/a", ""); got.header.Get("Location") != "/photos/a/" {
 		t.Errorf("a directory without a slash: %+v", got)
+	}
+}
+
+func TestPagesListEachEntryOnce(t *testing.T) {
+	t.Parallel()
+	var infos []foldersync.Info
+	var want []string
+	for i := range 3 * entriesPerPage {
+		name := fmt.Sprintf("%03d &+%%", i)
+		modified := time.Unix(-1e9, int64(-i/7)) // seven files share a date
+		infos = append(infos, foldersync.Info{Name: name, IsDir: i < entriesPerPage+50, Modified: modified})
+		want = append(want, name)
+	}
+
+	var got []string
+	months := 0
+	for next := "?"; next != ""; {
+		query, err := url.ParseQuery(next[1:])
+		check(t, err)
+
+		var page directoryPage
+		page.fill("/photos/", infos, parseCursor(query))
+		for _, entry := range slices.Concat(page.Dirs, page.Files) {
+			got = append(got, entry.Name)
+			if entry.Month != "" {
+				months++
+			}
+		}
+
+		// The computer deletes the first entry, and the entry that the cursor names.
+		infos = slices.DeleteFunc(infos[1:], func(info foldersync.Info) bool { return info.Name == got[len(got)-1] })
+		next = page.Next
+	}
+	if !slices.Equal(got, want) || months != 1 {
+		t.Errorf("the pages have %d months and the entries %q", months, got)
 	}
 }
 
@@ -110,5 +149,8 @@ func TestErrorPages(t *testing.T) {
 	h.stops[h.dir]()
 	check(t, os.Rename(h.dir, h.dir+" unplugged"))
 	wantPage(t, h.phone, "/", http.StatusOK, "Not available")
-	wantPage(t, h.phone, "/photos/", http.StatusServiceUnavailable, "Not available right now")
+	body := wantPage(t, h.phone, "/photos/", http.StatusServiceUnavailable, "Not available right now")
+	if strings.Contains(body, filepath.Dir(h.dir)) {
+		t.Errorf("the page shows the computer's path:\n%s", body)
+	}
 }

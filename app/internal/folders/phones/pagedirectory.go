@@ -1,13 +1,15 @@
 package phones
 
 import (
+	"cmp"
 	"errors"
+	"fmt"
 	"net/http"
 	"net/url"
 	"path"
 	"slices"
-	"strconv"
 	"strings"
+	"time"
 
 	"github.com/dustin/go-humanize"
 	"github.com/dustin/go-humanize/english"
@@ -27,7 +29,8 @@ type directoryPage struct {
 	Name, Summary, Note string
 	View                string // "grid" or "list"
 	Dirs, Files         []pageEntry
-	Next                int // index of the first entry that is left out; 0 if none is
+	Next                string // the URL of the next page; empty on the last page
+	Empty               bool   // the whole directory
 	ReadOnly            bool
 }
 
@@ -35,7 +38,7 @@ type directoryPage struct {
 type pageEntry struct {
 	Name, URL, Detail, Date string
 	Month                   string // set on the first file of a month
-	Kind                    string // "image", "video", "audio" or "file"
+	Kind                    string // "image", "video", "audio", "text" or "file"
 	Thumbnail               string // a URL
 	Type                    string // of an image that only the browser may be able to decode
 }
@@ -64,14 +67,14 @@ func (p *page) serveDirectory(w http.ResponseWriter, r *request) {
 		return
 	}
 
-	slices.SortStableFunc(infos, compareEntries)
+	slices.SortFunc(infos, compareEntries)
 	view.Summary, view.View = summarize(infos)
 	if chosen := r.URL.Query().Get("view"); chosen == "grid" || chosen == "list" {
 		view.View = chosen
 	}
 
-	from, _ := strconv.Atoi(r.URL.Query().Get("from")) // 0 if absent
-	view.fill(r.URL.Path, infos, min(max(from, 0), len(infos)))
+	view.Empty = len(infos) == 0
+	view.fill(r.URL.Path, infos, parseCursor(r.URL.Query()))
 	render(w, http.StatusOK, "directory", view)
 }
 
@@ -110,17 +113,35 @@ func listVisible(dir target) ([]foldersync.Info, error) {
 	return slices.DeleteFunc(infos, isHidden), err
 }
 
-// compareEntries orders directories first, by name, and then files, newest first.
+// compareEntries orders directories first, by name, and then files, newest first. No two entries are equal.
 func compareEntries(a, b foldersync.Info) int {
 	switch {
 	case a.IsDir && b.IsDir:
-		return strings.Compare(strings.ToLower(a.Name), strings.ToLower(b.Name))
+		folded := strings.Compare(strings.ToLower(a.Name), strings.ToLower(b.Name))
+		return cmp.Or(folded, strings.Compare(a.Name, b.Name))
 	case a.IsDir:
 		return -1
 	case b.IsDir:
 		return 1
 	}
-	return b.Modified.Compare(a.Modified)
+	return cmp.Or(b.Modified.Compare(a.Modified), strings.Compare(a.Name, b.Name))
+}
+
+// formatCursor returns the query for the page after the entry last. An index would skip or repeat
+// entries when the directory changes.
+func formatCursor(last foldersync.Info) url.Values {
+	query := url.Values{"after": {last.Name}}
+	if !last.IsDir {
+		query.Set("modified", fmt.Sprintf("%d.%09d", last.Modified.Unix(), last.Modified.Nanosecond()))
+	}
+	return query
+}
+
+// parseCursor is the inverse of formatCursor. Without a cursor, its result precedes all entries.
+func parseCursor(query url.Values) foldersync.Info {
+	var seconds, nanoseconds int64
+	_, noDate := fmt.Sscanf(query.Get("modified"), "%d.%d", &seconds, &nanoseconds)
+	return foldersync.Info{Name: query.Get("after"), IsDir: noDate != nil, Modified: time.Unix(seconds, nanoseconds)}
 }
 
 // summarize counts a directory's entries, and chooses the grid if most files are photos and videos.
@@ -147,15 +168,23 @@ func summarize(infos []foldersync.Info) (summary, view string) {
 	return summary, "list"
 }
 
-// fill adds a page of the sorted infos, which are in the directory at the decoded URL path dir.
-func (d *directoryPage) fill(dir string, infos []foldersync.Info, from int) {
-	end := min(from+entriesPerPage, len(infos))
-	if end < len(infos) {
-		d.Next = end
+// fill adds the page of the sorted infos that follows the entry after, which may be gone. They are
+// in the directory at the decoded URL path dir.
+func (d *directoryPage) fill(dir string, infos []foldersync.Info, after foldersync.Info) {
+	start, found := slices.BinarySearchFunc(infos, after, compareEntries)
+	if found {
+		start++
 	}
 
-	for i := from; i < end; i++ {
-		info := infos[i]
+	end := min(start+entriesPerPage, len(infos))
+	if end < len(infos) {
+		query := formatCursor(infos[end-1])
+		query.Set("view", d.View)
+		d.Next = "?" + query.Encode()
+	}
+
+	previous := after
+	for _, info := range infos[start:end] {
 		if info.IsDir {
 			d.Dirs = append(d.Dirs, pageEntry{Name: info.Name, URL: "./" + escape.URLComponent(info.Name) + "/"})
 			continue
@@ -163,10 +192,11 @@ func (d *directoryPage) fill(dir string, infos []foldersync.Info, from int) {
 
 		entry := fileEntry(dir, info)
 		month := info.Modified.Format(monthLayout)
-		if i == 0 || infos[i-1].IsDir || infos[i-1].Modified.Format(monthLayout) != month {
+		if previous.IsDir || previous.Modified.Format(monthLayout) != month {
 			entry.Month = month
 		}
 		d.Files = append(d.Files, entry)
+		previous = info
 	}
 }
 
@@ -194,7 +224,7 @@ func fileEntry(dir string, info foldersync.Info) pageEntry {
 func kindOf(name string) (kind, contentType string) {
 	contentType, _ = mediaType(name)
 	kind, _, _ = strings.Cut(contentType, "/")
-	if kind != "image" && kind != "video" && kind != "audio" {
+	if kind == "application" {
 		kind = "file"
 	}
 	return kind, contentType

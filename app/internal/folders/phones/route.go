@@ -106,6 +106,7 @@ func (r *request) unknownFolder() error {
 func (l *listener) handler(checks *guard.Guard) http.Handler {
 	admit := func(w http.ResponseWriter, r *http.Request) {
 		if err := l.admit(w, r); err != nil {
+			discardSlice(r)
 			refuse(w, r, err)
 		}
 	}
@@ -129,10 +130,16 @@ func (l *listener) admit(w http.ResponseWriter, r *http.Request) error {
 	}
 	defer l.gate.Leave()
 
+	if serveAsset(w, r) { // the page of a refusal needs them too
+		return nil
+	}
+
 	reg, err := l.server.reload()
 	switch {
 	case err != nil:
 		return errStopping
+	case len(reg.Phones) == 0 || !l.serves(r):
+		return errNotConnected
 	case r.TLS == nil && reg.find(func(p *phone) bool { return p.HTTP }) == nil:
 		return errPlainHTTP
 	case r.Method == http.MethodPost && r.URL.Path == pairPath:
@@ -144,14 +151,14 @@ func (l *listener) admit(w http.ResponseWriter, r *http.Request) error {
 		l.servePairingPage(w, r, reg)
 		return nil
 	}
-	if serveAsset(w, r) {
-		return nil
-	}
 
 	p, cookie := reg.authenticate(r)
 	if p == nil {
 		challenge(w, r)
-		return errUnknown
+		if _, _, hasPassword := r.BasicAuth(); hasPassword {
+			return errUnknown
+		}
+		return errNotConnected
 	}
 	if r.TLS == nil && !p.HTTP {
 		return errPlainHTTP

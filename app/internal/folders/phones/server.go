@@ -33,7 +33,8 @@ const (
 	refreshInterval = 5 * time.Second
 )
 
-// Server listens while a phone exists and no other process serves the data folder.
+// Server listens while a phone exists and no other process serves the data folder. An open listener
+// outlasts the last phone by [revocationLifetime].
 type Server struct {
 	*Store
 	stop func()
@@ -55,6 +56,7 @@ type Server struct {
 	lastRequests map[string]time.Time // by phone ID
 	failures     map[string]failure   // by phone ID
 	refused      refusedAddress
+	revocations  []revocation
 }
 
 // grant lasts until its phone is revoked or loses a right.
@@ -147,12 +149,16 @@ func (s *Server) sleep(ctx context.Context, interval time.Duration) bool {
 // has read the settings and the networks.
 func (s *Server) step(ctx context.Context) (refreshed bool) {
 	reg, err := s.reload()
+	revoked := s.recentRevocations()
 	switch {
-	case err != nil || len(reg.Phones) == 0:
+	case err != nil || len(reg.Phones)+len(revoked) == 0:
 		s.stopListening()
 	case reg.version != s.current.Version || time.Since(s.refreshed) >= refreshInterval:
 		s.refreshed = time.Now()
-		err = s.refresh(ctx, reg)
+		err = s.refresh(ctx, reg, revoked)
+		if len(reg.Phones) == 0 {
+			err = nil // no phone is unserved
+		}
 		refreshed = true
 	default:
 		return false
@@ -170,7 +176,7 @@ func (s *Server) step(ctx context.Context) (refreshed bool) {
 }
 
 // refresh starts or updates the listener. Invalid settings leave a running one as it is.
-func (s *Server) refresh(ctx context.Context, reg *registry) error {
+func (s *Server) refresh(ctx context.Context, reg *registry, revoked []revocation) error {
 	e, err := readEndpoint(s.data)
 	if err != nil {
 		return err
@@ -180,13 +186,16 @@ func (s *Server) refresh(ctx context.Context, reg *registry) error {
 		s.stopListening()
 	}
 	if s.listener == nil {
+		if len(reg.Phones) == 0 {
+			return nil // a revocation opens no port
+		}
 		if s.listener, err = s.listen(ctx, e, reg.Phones[0].Owner); err != nil {
 			return err
 		}
 	}
 
 	s.endpoint = e
-	s.listener.update(e, reg)
+	s.listener.update(e, reg, revoked)
 	return nil
 }
 
@@ -240,6 +249,9 @@ func (s *Server) reload() (*registry, error) {
 	for id, g := range former {
 		g.end()
 		delete(s.failures, id)
+		if _, remains := s.grants[id]; !remains && err == nil {
+			s.revocations = append(s.revocations, newRevocation(g.phone))
+		}
 		if p := s.page.Load(); p != nil {
 			go p.dropUploads(id) // it may wait for the requests that have just ended
 		}

@@ -135,7 +135,7 @@ func TestRevocationEndsOpenRequests(t *testing.T) {
 	check(t, err)
 }
 
-func TestListensOnlyWhileAPhoneExists(t *testing.T) {
+func TestListensUntilLastRevocationExpires(t *testing.T) {
 	h := newHome(t)
 	var picture strings.Builder
 	check(t, png.Encode(&picture, image.NewGray(image.Rect(0, 0, 8, 8))))
@@ -144,15 +144,29 @@ func TestListensOnlyWhileAPhoneExists(t *testing.T) {
 	_, err := os.Stat(filepath.Join(h.data, thumbnailsDir))
 	check(t, err)
 
-	h.configure(fmt.Sprintf(`{"phone_listen": %q}`, strings.TrimPrefix(h.url, "http://")))
 	check(t, NewStore(h.data).RevokePhone("anna"))
 	if _, err := os.Stat(filepath.Join(h.data, thumbnailsDir)); err == nil {
 		t.Error("the thumbnails remain after the last revocation")
 	}
-	if listens(h.url) {
-		t.Error("the port is open after the last revocation")
+	for _, path := range []string{"/", "/photos/a.png", pairPath, pingPath} {
+		got := h.phone.do("GET", path, "")
+		if got.status != http.StatusUnauthorized || got.header.Get("WWW-Authenticate") != "" {
+			t.Errorf("after the last revocation, %s gets %+v", path, got)
+		}
 	}
 
+	h.server.mu.Lock()
+	if left := time.Until(h.server.revocations[0].expires); left.Round(time.Hour) != 24*time.Hour {
+		t.Errorf("the revocation expires in %v", left)
+	}
+	h.server.revocations[0].expires = time.Time{}
+	h.server.mu.Unlock()
+	waittest.Eventually(t, time.Millisecond, "the port to close", func() bool { return !listens(h.url) })
+
+	// A new server knows no revocation.
+	h.configure(fmt.Sprintf(`{"phone_listen": %q}`, strings.TrimPrefix(h.url, "http://")))
+	h.addPhone(h.phone.rights)
+	check(t, h.store.RevokePhone("anna"))
 	h.server.Close()
 	startServer(t, h.data)
 	if listens(h.url) {

@@ -7,6 +7,7 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"path"
 	"strconv"
 	"sync"
 	"time"
@@ -22,14 +23,21 @@ const (
 	uploadIdleTimeout = time.Hour
 )
 
+var (
+	errCanceled = &refusal{http.StatusGone, "The upload was canceled."}
+	errScratch  = &refusal{http.StatusForbidden, "Hearth does not sync this name by default, because it marks a cache or a temporary file. Rename the file."}
+)
+
 // uploads holds the page's resumable uploads.
 //
 // PATCH /.hearth/upload/FOLDER/PATH?id=&size=&modified=&offset= appends its body if the upload is at
 // that offset, and answers with the [uploadState], so an empty body asks for the offset. An unknown
-// ID starts at 0. The last byte saves the file. DELETE with the ID forgets the upload.
+// ID starts at 0. The last byte saves the file. DELETE with the ID ends the upload, and answers with
+// its final state.
 type uploads struct {
-	mu   sync.Mutex
-	byID map[uploadKey]*upload
+	mu       sync.Mutex
+	byID     map[uploadKey]*upload
+	canceled map[string]string // by phone ID, the ID of its last upload that DELETE has ended
 }
 
 type uploadKey struct{ phone, id string }
@@ -52,6 +60,11 @@ type uploadState struct {
 	Name   string `json:"name,omitempty"` // set once the file is saved
 
 	Duplicate bool `json:"duplicate,omitempty"` // the file Name already had this content
+}
+
+func (s uploadState) send(w http.ResponseWriter) {
+	w.Header().Set("Content-Type", "application/json")
+	_ = json.NewEncoder(w).Encode(s) // fails only if the phone is gone
 }
 
 // slice describes the body of a request.
@@ -109,9 +122,15 @@ func (us *uploads) serve(w http.ResponseWriter, r *request, urlPath string) erro
 		return err
 	}
 
-	w.Header().Set("Content-Type", "application/json")
-	_ = json.NewEncoder(w).Encode(state) // fails only if the phone is gone
+	state.send(w)
 	return nil
+}
+
+// discardSlice reads the body of a refused slice, so that the browser gets the refusal.
+func discardSlice(r *http.Request) {
+	if r.Method == http.MethodPatch && r.Header.Get("Expect") == "" {
+		_, _ = io.CopyN(io.Discard, r.Body, maxSlice) // the guard's read deadline limits the time
+	}
 }
 
 // open returns the upload for key, and starts it if it is new.
@@ -122,6 +141,13 @@ func (us *uploads) open(key uploadKey, t target, size int64) (*upload, error) {
 	if u, ok := us.byID[key]; ok {
 		u.idle.Reset(uploadIdleTimeout)
 		return u, nil
+	}
+
+	if us.canceled[key.phone] == key.id {
+		return nil, errCanceled
+	}
+	if (foldersync.Info{Name: path.Base(t.path)}).IsScratch() {
+		return nil, errScratch
 	}
 
 	count := 0
@@ -170,6 +196,32 @@ func (u *upload) receive(r *request, s slice, body io.Reader) (uploadState, erro
 	return u.state, nil
 }
 
+// cancel ends an upload, and returns its final state. A slice that is still on its way saves nothing.
+func (us *uploads) cancel(key uploadKey) uploadState {
+	us.mu.Lock()
+	u := us.byID[key]
+	delete(us.byID, key)
+	if len(key.id) <= maxUploadID {
+		us.canceled[key.phone] = key.id
+	}
+	us.mu.Unlock()
+
+	if u == nil {
+		return uploadState{}
+	}
+	return u.end()
+}
+
+// end waits for the upload's request, deletes the temporary file, and returns the final state.
+func (u *upload) end() uploadState {
+	u.idle.Stop()
+	u.mu.Lock()
+	defer u.mu.Unlock()
+
+	u.file.Abort()
+	return u.state
+}
+
 func (us *uploads) drop(key uploadKey) {
 	us.dropIf(func(other uploadKey) bool { return other == key })
 }
@@ -187,9 +239,6 @@ func (us *uploads) dropIf(match func(uploadKey) bool) {
 	us.mu.Unlock()
 
 	for _, u := range dropped {
-		u.idle.Stop()
-		u.mu.Lock()
-		u.file.Abort()
-		u.mu.Unlock()
+		u.end()
 	}
 }

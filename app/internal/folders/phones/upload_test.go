@@ -77,6 +77,31 @@ func TestUploadResumes(t *testing.T) {
 	}
 }
 
+func TestCanceledUploadHasFinalState(t *testing.T) {
+	t.Parallel()
+	h, dir := newUploadHome(t)
+	wantCancel := func(id string, want uploadState) {
+		t.Helper()
+		resp := h.phone.do(http.MethodDelete, slicePath(id, 0), "")
+
+		var got uploadState
+		if err := json.Unmarshal([]byte(resp.body), &got); err != nil || got != want {
+			t.Errorf("cancel %s: %+v, want %+v", id, resp, want)
+		}
+	}
+
+	wantCancel("overtaken", uploadState{})
+	if got := h.phone.do(http.MethodPatch, slicePath("overtaken", 0), "abcdef"); got.status != http.StatusGone {
+		t.Errorf("a slice after the cancellation: %+v", got)
+	}
+	wantFileCount(t, dir, 0)
+
+	saved := uploadState{Offset: 6, Name: "image.jpg"}
+	wantSlice(t, h.phone, "saved", 0, "abcdef", saved)
+	wantCancel("saved", saved)
+	wantFileCount(t, dir, 1)
+}
+
 func TestUploadStoresNoDuplicate(t *testing.T) {
 	t.Parallel()
 	h, dir := newUploadHome(t)
@@ -124,6 +149,7 @@ func TestUploadRefusals(t *testing.T) {
 		{"photos/up/a?id=a&size=1&modified=0&offset=0", "xx", http.StatusRequestEntityTooLarge},
 		{"photos/up/a?id=a&size=999999999999999&modified=0&offset=0", "x", http.StatusRequestEntityTooLarge},
 		{"photos/up/missing/a?id=a&size=9999999&modified=0&offset=0", strings.Repeat("x", maxSlice), http.StatusConflict},
+		{"photos/up/Thumbs.db?id=a&size=1&modified=0&offset=0", "x", http.StatusForbidden},
 		{"other/a?id=a&size=1&modified=0&offset=0", "x", http.StatusForbidden},
 	} {
 		if got := h.phone.do(http.MethodPatch, "/.hearth/upload/"+c.path, c.body); got.status != c.status {

@@ -6,6 +6,9 @@ const sliceSize = 8 << 20
 /** Milliseconds without progress after which a request is given up. The server gives up its side after 30 s. */
 const stallTimeout = 40_000
 
+/** Milliseconds that a canceled upload waits for its result. */
+const cancelTimeout = 10_000
+
 /** Milliseconds between attempts. */
 const retryDelay = 2000
 
@@ -17,6 +20,15 @@ const pingTimeout = 2500
 
 /** The CSS pixels that a finger must move sideways for a swipe. */
 const minSwipe = 50
+
+/** The thumbnails that load at once. A browser has six connections, and a tapped photo must find a free one. */
+const maxThumbnails = 3
+
+/** The bytes of a text file that the viewer shows. */
+const maxText = 1_000_000
+
+/** Milliseconds after scrolling until the place is saved. Safari allows 100 changes of the history in 30 s. */
+const saveDelay = 400
 
 const unreachable = 'The computer does not answer. Check that it is on, and that this phone is on its network.'
 
@@ -45,7 +57,7 @@ const messageOf = (error) => (error instanceof Error ? error.message : String(er
 async function request(url, options) {
   const response = await fetch(url, options).catch(() => undefined)
   if (!response?.ok) {
-    throw new Error(response ? await response.text() : unreachable)
+    throw new Error(response ? (await response.text()).trim() : unreachable)
   }
   return response
 }
@@ -118,6 +130,9 @@ async function createPassword() {
   byId('create').hidden = true
 }
 
+/** @type {(page?: ParentNode) => HTMLAnchorElement[]} Returns the links to directories and files. */
+const entries = (page = document) => [...page.querySelectorAll('a')].filter((link) => link.dataset.name !== undefined)
+
 /** @type {Promise<void> | undefined} */
 let loading
 
@@ -136,6 +151,12 @@ async function appendNextPage() {
   const response = await request(more.href)
   const next = new DOMParser().parseFromString(await response.text(), 'text/html')
 
+  // A file comes again if its date has changed.
+  const shown = new Set(entries().map((link) => link.dataset.name))
+  for (const link of entries(next).filter((link) => shown.has(link.dataset.name))) {
+    link.remove()
+  }
+
   for (const group of ['.dirs', '.files']) {
     find(group, HTMLElement).append(...find(group, HTMLElement, next).children)
   }
@@ -148,29 +169,141 @@ async function appendNextPage() {
   }
 }
 
-/** @type {(files: HTMLElement) => void} Lets a tile load the original if its thumbnail fails, and show its icon if that fails too. */
-function replaceFailedThumbnails(files) {
-  /** @param {Event} event */
-  const onError = ({ target: image }) => {
-    if (!(image instanceof HTMLImageElement)) {
+/** @typedef {{name?: string, index: number, top: number}} Place The first entry on the screen, and its distance from the top. */
+
+/** Saves the place in the history entry. The browser's own scroll position is lost with the pages that loadMore has added. */
+function savePlace() {
+  const links = entries()
+  const index = links.findIndex((link) => link.getBoundingClientRect().bottom > 0)
+  const link = links[index]
+  const place = link && scrollY > 0 ? { name: link.dataset.name, index, top: link.getBoundingClientRect().top } : undefined
+  history.replaceState({ ...history.state, place }, '')
+}
+
+/** @type {(place: Place) => Promise<void>} Scrolls to the place's entry, or to its index if the next page lacks the entry too. */
+async function restorePlace({ name, index, top }) {
+  const findEntry = () => entries().find((link) => link.dataset.name === name)
+  for (let count = 0; count < entries().length && count <= index && !findEntry(); ) {
+    count = entries().length
+    await loadMore()
+  }
+
+  const link = findEntry() ?? entries().at(Math.min(index, entries().length - 1))
+  const missing = () => (link?.getBoundingClientRect().top ?? top) - top
+  scrollBy(0, missing())
+  if (missing() >= 1) {
+    await loadMore() // the entry is in the last rows of its page
+    scrollBy(0, missing())
+  }
+}
+
+/** Returns to the saved place, and then saves each new place. */
+async function keepPlace() {
+  history.scrollRestoration = 'manual'
+  if (history.state?.place) {
+    await restorePlace(history.state.place)
+  }
+
+  let timer = 0
+  const saveSoon = () => {
+    clearTimeout(timer)
+    timer = setTimeout(savePlace, saveDelay)
+  }
+  window.addEventListener('scroll', saveSoon)
+  window.addEventListener('popstate', saveSoon)
+  document.addEventListener('click', savePlace, { capture: true })
+}
+
+/** @type {(image: HTMLImageElement, url: string) => Promise<boolean>} Sets the source of an image, and reports whether it loads. */
+function loadImage(image, url) {
+  return new Promise((resolve) => {
+    image.onload = () => resolve(true)
+    image.onerror = () => resolve(false)
+    image.src = url
+  })
+}
+
+/** @type {(image: HTMLImageElement) => Promise<void>} Loads a tile's thumbnail, or else the original, or else shows its icon. */
+async function loadTile(image) {
+  const source = image.previousElementSibling
+  if (source instanceof HTMLSourceElement) {
+    source.srcset = source.dataset.srcset ?? ''
+  }
+
+  const urls = image.closest('picture') ? [image.dataset.src] : [image.dataset.src, image.closest('a')?.href]
+  for (const url of urls) {
+    if (url && (await loadImage(image, url))) {
       return
     }
+  }
+  image.remove()
+}
 
-    const link = image.closest('a')
-    if (link && image.matches('[src^="/.hearth/thumbnail/"]')) {
-      image.src = link.href
-    } else {
-      image.remove()
+/** Loads the thumbnails near the screen, a few at a time. The computer makes them one by one, while each holds a connection. */
+class Thumbnails {
+  /** @type {Set<HTMLImageElement>} */
+  #waiting = new Set()
+  #observer = new IntersectionObserver((changes) => this.#update(changes), { rootMargin: '100%' })
+  #running = 0
+  #paused = false
+
+  constructor() {
+    const files = find('.files', HTMLElement)
+    const observe = () => {
+      for (const image of files.querySelectorAll('img:not([src])')) {
+        this.#observer.observe(image)
+      }
+    }
+    new MutationObserver(observe).observe(files, { childList: true })
+    observe()
+  }
+
+  pause() {
+    this.#paused = true
+  }
+
+  resume() {
+    this.#paused = false
+    this.#start()
+  }
+
+  /** @param {IntersectionObserverEntry[]} changes */
+  #update(changes) {
+    for (const { target, isIntersecting } of changes) {
+      const image = /** @type {HTMLImageElement} */ (target)
+      if (isIntersecting && !image.hasAttribute('src')) {
+        this.#waiting.add(image)
+      } else {
+        this.#waiting.delete(image)
+      }
+    }
+    this.#start()
+  }
+
+  /** Starts as many thumbnails as it may, first those on the screen. */
+  #start() {
+    while (!this.#paused && this.#running < maxThumbnails) {
+      const waiting = [...this.#waiting]
+      const image = waiting.find(isOnScreen) ?? waiting[0]
+      if (!image) {
+        return
+      }
+
+      this.#waiting.delete(image)
+      this.#observer.unobserve(image)
+      this.#running++
+      loadTile(image).then(() => {
+        this.#running--
+        this.#start()
+      })
     }
   }
-  files.addEventListener('error', onError, { capture: true })
+}
 
-  // These images may have failed before the script ran, or be lazy ones that have not started. A second attempt tells them apart.
-  for (const image of files.querySelectorAll('img')) {
-    if (image.complete && image.naturalWidth === 0) {
-      image.setAttribute('src', image.getAttribute('src') ?? '')
-    }
-  }
+/** @type {(element: Element) => boolean} */
+function isOnScreen(element) {
+  const { top, bottom } = element.getBoundingClientRect()
+  return bottom > 0 && top < innerHeight
 }
 
 /**
@@ -205,12 +338,46 @@ function onSwipe(area, step) {
   })
 }
 
-/** Shows photos, video and audio. Opening it adds a history entry, so that the phone's Back closes it. */
+/** @type {(url: string, signal: AbortSignal) => Promise<HTMLElement>} Returns the start of a text file as an element. */
+async function loadText(url, signal) {
+  const response = await request(url, { headers: { Range: `bytes=0-${maxText}` }, signal })
+  const bytes = await response.blob().catch(() => Promise.reject(new Error(unreachable)))
+
+  const reader = new FileReader() // unlike Blob.text, it reads UTF-16 with a byte order mark
+  await new Promise((resolve) => {
+    reader.addEventListener('loadend', resolve)
+    reader.readAsText(bytes.slice(0, maxText))
+  })
+
+  const text = document.createElement('pre')
+  text.textContent = String(reader.result)
+  if (bytes.size === 0 || bytes.size > maxText) {
+    const note = text.appendChild(document.createElement('small'))
+    note.textContent = bytes.size === 0 ? 'The file is empty.' : `This is the first ${formatSize(maxText)}. Download has the whole file.`
+  }
+  return text
+}
+
+/** @type {(url: string, signal: AbortSignal) => Promise<string>} Returns why a photo, video or audio file has failed. */
+async function diagnose(url, signal) {
+  try {
+    await request(url, { headers: { Range: 'bytes=0-0' }, cache: 'no-store', signal })
+    return 'This browser cannot show the file. Try Download.'
+  } catch (error) {
+    return messageOf(error)
+  }
+}
+
+/** Shows photos, video, audio and text. Opening it adds a history entry, so that the phone's Back closes it. */
 class Viewer {
   #dialog = find('#viewer', HTMLDialogElement)
   #index = 0
+  #showing = new AbortController()
+  #thumbnails
 
-  constructor() {
+  /** @param {Thumbnails} thumbnails */
+  constructor(thumbnails) {
+    this.#thumbnails = thumbnails
     find('.files', HTMLElement).addEventListener('click', (event) => this.#open(event))
     byId('previous').addEventListener('click', () => this.#show(this.#index - 1))
     byId('next').addEventListener('click', () => this.#show(this.#index + 1))
@@ -220,7 +387,9 @@ class Viewer {
 
     this.#dialog.addEventListener('close', () => {
       this.#clear()
-      if (history.state === 'viewer') {
+      this.#links()[this.#index]?.focus({ preventScroll: true })
+      thumbnails.resume()
+      if (history.state?.viewer) {
         history.back()
       }
     })
@@ -239,7 +408,8 @@ class Viewer {
     }
 
     event.preventDefault()
-    history.pushState('viewer', '')
+    this.#thumbnails.pause()
+    history.pushState({ ...history.state, viewer: true }, '')
     this.#dialog.showModal()
     this.#show(index)
   }
@@ -251,18 +421,20 @@ class Viewer {
       return
     }
 
-    const { kind, name = '' } = link.dataset
-    const media = kind === 'image' ? new Image() : document.createElement(kind === 'video' ? 'video' : 'audio')
-    const failure = document.createElement('p')
-    failure.textContent = 'This browser cannot show the file, or the computer does not answer. Try Download.'
-    media.addEventListener('error', () => media.replaceWith(failure))
-    Object.assign(media, { src: link.href, alt: name, controls: true, autoplay: true, playsInline: true })
+    if (!isOnScreen(link)) {
+      link.scrollIntoView({ block: 'center' }) // the list follows behind the viewer
+    }
 
     this.#index = index
     this.#clear()
-    byId('stage').append(media)
-    byId('caption').textContent = name
-    Object.assign(byId('download'), { href: link.href, download: name })
+    byId('loading').hidden = false
+    byId('caption').textContent = link.dataset.name ?? ''
+    Object.assign(byId('download'), { href: link.href, download: link.dataset.name })
+    if (link.dataset.kind === 'text') {
+      this.#showText(link, this.#showing.signal)
+    } else {
+      this.#showMedia(link, this.#showing.signal)
+    }
 
     if (index === this.#links().length - 1) {
       await loadMore()
@@ -271,12 +443,44 @@ class Viewer {
     byId('next').toggleAttribute('disabled', this.#index === this.#links().length - 1)
   }
 
-  /** Empties the stage. A removed video would otherwise keep one of the browser's six connections. */
+  /** @type {(link: HTMLAnchorElement, signal: AbortSignal) => Promise<void>} */
+  async #showText(link, signal) {
+    const content = await loadText(link.href, signal).catch(messageOf)
+    this.#finish(content, signal)
+  }
+
+  /** @type {(link: HTMLAnchorElement, signal: AbortSignal) => void} */
+  #showMedia(link, signal) {
+    const { kind, name } = link.dataset
+    const media = kind === 'image' ? new Image() : document.createElement(kind === 'video' ? 'video' : 'audio')
+    byId('loading').hidden = kind !== 'image' // a player has its own sign
+    media.addEventListener('load', () => this.#finish(media, signal))
+    media.addEventListener('error', async () => this.#finish(await diagnose(link.href, signal), signal), { signal })
+
+    Object.assign(media, { src: link.href, alt: name, controls: true, autoplay: true, playsInline: true })
+    byId('stage').append(media)
+  }
+
+  /** @type {(content: HTMLElement | string, signal: AbortSignal) => void} Shows a file or a message, unless the viewer has moved on. */
+  #finish(content, signal) {
+    if (signal.aborted) {
+      return
+    }
+
+    const element = typeof content === 'string' ? Object.assign(document.createElement('p'), { textContent: content }) : content
+    byId('stage').replaceChildren(element)
+    byId('loading').hidden = true
+  }
+
+  /** Empties the stage. A removed photo or video would otherwise keep one of the browser's six connections. */
   #clear() {
+    this.#showing.abort()
+    this.#showing = new AbortController()
+
     const media = byId('stage').firstElementChild
     media?.remove()
+    media?.removeAttribute('src')
     if (media instanceof HTMLMediaElement) {
-      media.removeAttribute('src')
       media.load()
     }
   }
@@ -318,6 +522,21 @@ function sendSlice(url, body, signal, onProgress) {
 
 /** @typedef {{offset: number, name?: string, duplicate?: boolean}} UploadState */
 
+/** The end of an upload whose last slice got no answer, so that the computer may have saved the file. */
+class UnknownResult extends Error {}
+
+/** @type {(url: string) => Promise<UploadState>} Ends an upload on the computer, and returns its final state. */
+async function endUpload(url) {
+  const waiting = new AbortController()
+  const timer = setTimeout(() => waiting.abort(), cancelTimeout)
+  try {
+    const response = await request(url, { method: 'DELETE', keepalive: true, signal: waiting.signal })
+    return await response.json()
+  } finally {
+    clearTimeout(timer)
+  }
+}
+
 /**
  * Uploads a file to this directory, and returns its final state. It tries until the server answers or signal aborts.
  * @type {(file: File, signal: AbortSignal, report: (sent: number, note?: string) => void) => Promise<UploadState>}
@@ -328,15 +547,19 @@ async function uploadFile(file, signal, report) {
   const url = `${path}?id=${id}&size=${file.size}&modified=${file.lastModified}`
   let offset = 0
   let length = sliceSize
+  let sent = 0
   let retries = 0
+  let mayBeSaved = false
 
   try {
     for (;;) {
       // Safari can hang on a request whose body is a slice of a file, so read it first.
       const body = await file.slice(offset, offset + length).arrayBuffer()
       signal.throwIfAborted()
-      const xhr = await sendSlice(`${url}&offset=${offset}`, body, signal, (bytes) => report(offset + bytes))
-      signal.throwIfAborted()
+      const xhr = await sendSlice(`${url}&offset=${offset}`, body, signal, (bytes) => {
+        sent = length > 0 ? offset + bytes : sent
+        report(sent)
+      })
 
       if (xhr.status === 200) {
         /** @type {UploadState} */
@@ -346,21 +569,36 @@ async function uploadFile(file, signal, report) {
         }
         offset = state.offset
         length = sliceSize
+        sent = offset
+        mayBeSaved = false
         continue
       }
 
+      mayBeSaved ||= xhr.status === 0 && offset + body.byteLength === file.size
+      signal.throwIfAborted()
       retries += xhr.status === 503 ? 1 : 0
       const isTemporary = xhr.status === 0 || (xhr.status === 503 && retries <= maxRetries)
       if (!isTemporary) {
-        throw new Error(xhr.responseText)
+        throw new Error(xhr.responseText.trim())
       }
 
-      report(offset, 'Waiting for the computer')
+      report(sent, 'Waiting for the computer')
       await new Promise((resolve) => setTimeout(resolve, retryDelay))
       length = 0 // asks for the offset
     }
+  } catch (error) {
+    if (!mayBeSaved) {
+      throw error
+    }
+
+    report(sent, 'Asking the computer whether it has the file')
+    const state = await endUpload(url).catch((cause) => Promise.reject(new UnknownResult(messageOf(cause))))
+    if (!state.name) {
+      throw error
+    }
+    return state
   } finally {
-    fetch(url, { method: 'DELETE', keepalive: true }).catch(() => {}) // or it expires
+    endUpload(url).catch(() => {}) // or it expires
   }
 }
 
@@ -393,11 +631,17 @@ function showTotal(sent, total) {
 
 /** @type {(file: File, state: UploadState) => string} */
 function describeSaved(file, { name, duplicate }) {
-  const size = formatSize(file.size)
-  if (name === file.name.normalize()) {
-    return duplicate ? `${size} · Already here` : size
+  const parts = [formatSize(file.size)]
+  if (name !== file.name.normalize()) {
+    parts.push(`${duplicate ? 'Already here' : 'Saved'} as ${name}`)
+  } else if (duplicate) {
+    parts.push('Already here')
   }
-  return `${size} · ${duplicate ? 'Already here' : 'Saved'} as ${name}`
+
+  if (name?.startsWith('.')) {
+    parts.push('This page hides names that start with a dot')
+  }
+  return parts.join(' · ')
 }
 
 /** Returns a lock that keeps the screen on. There is none over plain HTTP, on a hidden page, or with a low battery. */
@@ -420,17 +664,19 @@ function keepAwake(signal) {
 async function uploadAll(files) {
   const sheet = find('#sheet', HTMLDialogElement)
   const running = new AbortController()
-  const { signal } = running
-  byId('cancel').addEventListener('click', () => (signal.aborted ? sheet.close() : running.abort(new Error('Canceled'))))
-  sheet.addEventListener('close', () => (signal.aborted ? location.reload() : sheet.showModal()))
-  window.addEventListener('beforeunload', (event) => event.preventDefault(), { signal })
-  keepAwake(signal)
+  const canceling = new AbortController()
+  const { signal } = canceling
+  byId('cancel').addEventListener('click', () => (running.signal.aborted ? sheet.close() : canceling.abort(new Error('Canceled'))))
+  sheet.addEventListener('close', () => (running.signal.aborted ? location.reload() : sheet.showModal()))
+  window.addEventListener('beforeunload', (event) => event.preventDefault(), { signal: running.signal })
+  keepAwake(running.signal)
 
   const queue = files.map((file) => ({ file, show: addRow(file) }))
   const total = files.reduce((sum, file) => sum + file.size, 0)
   let savedBytes = 0
   let savedFiles = 0
   let duplicates = 0
+  let unknown = 0
   showTotal(0, total)
   sheet.showModal()
 
@@ -449,14 +695,20 @@ async function uploadAll(files) {
       savedFiles++
       duplicates += state.duplicate ? 1 : 0
     } catch (error) {
-      show('failed', `Not uploaded: ${messageOf(error)}`)
+      const isUnknown = error instanceof UnknownResult
+      show('failed', `${isUnknown ? 'May have been uploaded' : 'Not uploaded'}: ${messageOf(error)}`)
+      unknown += isUnknown ? 1 : 0
     }
     showTotal(savedBytes, total)
   }
 
   running.abort()
-  const uploaded = `Uploaded ${savedFiles - duplicates} of ${files.length}`
-  byId('status').textContent = duplicates > 0 ? `${uploaded}, ${duplicates} already here` : uploaded
+  const results = [
+    `Uploaded ${savedFiles - duplicates} of ${files.length}`,
+    duplicates > 0 && `${duplicates} already here`,
+    unknown > 0 && `${unknown} unconfirmed`,
+  ]
+  byId('status').textContent = results.filter(Boolean).join(', ')
   byId('status').classList.toggle('error', savedFiles < files.length)
   byId('advice').hidden = true
   byId('cancel').textContent = 'Done'
@@ -469,12 +721,12 @@ if (document.getElementById('pair')) {
 }
 
 if (document.getElementById('viewer')) {
-  new Viewer()
-  replaceFailedThumbnails(find('.files', HTMLElement))
+  new Viewer(new Thumbnails())
+  keepPlace()
 }
 
 if (document.getElementById('more')) {
-  const observer = new IntersectionObserver((entries) => entries.at(-1)?.isIntersecting && loadMore(), { rootMargin: '100%' })
+  const observer = new IntersectionObserver((changes) => changes.at(-1)?.isIntersecting && loadMore(), { rootMargin: '100%' })
   observer.observe(byId('more'))
 }
 

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { createCipheriv } from 'node:crypto'
-import { appendFile, mkdir, readdir, readFile, stat, utimes, writeFile } from 'node:fs/promises'
+import { appendFile, mkdir, readdir, readFile, rename, rm, stat, utimes, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { until } from '../relay.js'
@@ -73,7 +73,7 @@ async function drag(page, ...fingers) {
     await session.send('Input.dispatchTouchEvent', { type: part === 0 ? 'touchStart' : 'touchMove', touchPoints })
   }
   await session.send('Input.dispatchTouchEvent', { type: 'touchEnd', touchPoints: [] })
-  await page.evaluate(() => new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve))))
+  await nextFrames(page)
 }
 
 /** Taps a link, and waits for the next page's script. */
@@ -196,7 +196,7 @@ test('a phone uses the page', needsRoot, async (t) => {
     await page.getByRole('link', { name: '.heic' }).tap()
     await page.getByText('cannot show the file').waitFor()
     await page.getByRole('button', { name: 'Close' }).tap()
-    await until(() => page.evaluate(() => history.state === null))
+    await until(() => page.evaluate(() => !history.state?.viewer))
 
     await page.getByRole('link', { name: markup }).tap()
     assert.equal(await page.locator('#caption').textContent(), markup)
@@ -239,14 +239,13 @@ test('a phone uses the page', needsRoot, async (t) => {
     const waitForWidth = (name, want) => until(async () => (await image(name).evaluate((image) => image.naturalWidth)) === want)
     await tab.route(/thumbnail\/photos\/(1|205)\.gif|\/2\.gif/, (route) => route.fulfill({ status: 404, body: 'None.' }))
 
-    const failed = tab.waitForResponse(/\/1\.gif/)
-    await tab.route('**/page.js', (route) => failed.then(() => route.continue()))
     await tab.goto(`${origin}/photos/`)
     await waitForWidth('1.gif', 1)
     await image('2.gif').waitFor({ state: 'detached' })
     await waitForWidth('3.gif', 384)
 
     await tab.locator('#more').evaluate((link) => link.scrollIntoView())
+    await image('205.gif').evaluate((image) => image.scrollIntoView())
     await waitForWidth('205.gif', 1)
     await tab.close()
   })
@@ -411,7 +410,7 @@ test('a phone uses the page', needsRoot, async (t) => {
     await home.hearth('phones', 'revoke', 'Tablet')
   })
 
-  await t.test('revocation ends an upload, and then nothing answers', async () => {
+  await t.test('revocation ends an upload, and then only the refusal answers', async () => {
     await appendFile(video, 'new') // so that a finished upload would be stored
     await home.addPhone('Guest', '--http') // so that plain HTTP is still served
     await home.limitUpload('1mbit')
@@ -430,11 +429,266 @@ test('a phone uses the page', needsRoot, async (t) => {
     }
 
     await home.hearth('phones', 'revoke', 'Guest')
-    await until(async () => !(await home.isListening()))
-    await assert.rejects(page.goto(origin), /ERR_CONNECTION_REFUSED/)
+    assert.equal((await page.goto(origin)).status(), 401)
   })
 
   assert.deepEqual(problems, [])
+})
+
+/** Holds the requests that match, and returns their routes. */
+async function hold(page, url) {
+  const routes = []
+  await page.route(url, (route) => routes.push(route))
+  return routes
+}
+
+/** Lets the computer answer each slice of an upload, and keeps the answer from the page. It returns the answers. */
+async function holdAnswers(page) {
+  const session = await page.context().newCDPSession(page)
+  const answers = []
+  session.on('Fetch.requestPaused', (event) => answers.push(event))
+  await session.send('Fetch.enable', { patterns: [{ urlPattern: '*offset=*', requestStage: 'Response' }] })
+  return answers
+}
+
+const textFile = (name, buffer = Buffer.from(name)) => ({ name, mimeType: 'text/plain', buffer })
+const topOf = (link) => link.evaluate((link) => Math.round(link.getBoundingClientRect().top))
+const nextFrames = (page) => page.evaluate(() => new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve))))
+
+test('the page tells the truth', needsRoot, async (t) => {
+  const longNames = ['first', 'second'].map((end) => `Minutes of the yearly meeting of the owners of the house, ${end} draft.doc`)
+  const names = Array.from({ length: 300 }, (_, i) => `${i + 1}.gif`)
+  const home = await startHousehold(t, async (dir) => {
+    for (const [i, name] of names.entries()) {
+      const modified = new Date(date - Math.floor(i / 7) * 86_400_000) // a page ends among files of one date
+      await writeFile(join(dir, name), pixel)
+      await utimes(join(dir, name), modified, modified)
+    }
+
+    await mkdir(join(dir, 'Texts'))
+    const texts = {
+      'notes.txt': 'hasło <b>',
+      'wide.txt': Buffer.from('\ufeffhasło', 'utf16le'),
+      'empty.txt': '',
+      'large.log': 'a line\n'.repeat(150_000),
+    }
+    for (const name of [...longNames, ...Object.keys(texts), 'a%20b.dat', 'a%20b.gif']) {
+      await writeFile(join(dir, 'Texts', name), texts[name] ?? pixel)
+    }
+  })
+
+  const first = await home.openBrowser()
+  await pair(first, await home.addPhone('Anna', '--http'))
+  const { origin } = new URL(first.url())
+
+  /** Returns a new tab, which closes when the test ends. */
+  async function newTab(t) {
+    const page = await first.context().newPage()
+    const errors = []
+    page.on('pageerror', (error) => errors.push(error.message))
+    t.after(async () => {
+      await page.close()
+      assert.deepEqual(errors, [])
+    })
+    return page
+  }
+
+  async function openTab(t, path) {
+    const page = await newTab(t)
+    await page.goto(origin + path)
+    return page
+  }
+
+  await t.test('thumbnails leave connections for a tapped photo, which shows that it loads', async (t) => {
+    const page = await newTab(t)
+    const thumbnails = await hold(page, '**/.hearth/thumbnail/**')
+    const photo = await hold(page, `${origin}/photos/5.gif`)
+    await page.goto(`${origin}/photos/`, { waitUntil: 'domcontentloaded' })
+    await until(() => thumbnails.length >= 3)
+
+    await page.locator('[data-name="5.gif"]').tap()
+    await page.getByText('Loading…').waitFor()
+    await until(() => photo.length === 1)
+    await photo[0].continue()
+    await page.getByText('Loading…').waitFor({ state: 'hidden' })
+    assert.equal(await page.locator('#stage img').evaluate((image) => image.naturalWidth), 1)
+
+    await Promise.all(thumbnails.map((route) => route.continue()))
+    await until(() => page.locator('.files img[src]').evaluateAll((images) => images.every((image) => image.complete)))
+    await nextFrames(page)
+    assert.equal(await page.locator('.files img[src]').count(), 3)
+
+    await page.getByRole('button', { name: 'Close' }).tap()
+    await until(() => thumbnails.length === 6)
+  })
+
+  await t.test('Back returns to the same place in a page that the browser has dropped', async (t) => {
+    const page = await openTab(t, '/photos/?view=list')
+    const link = page.locator('[data-name="290.gif"]')
+    await page.locator('#more').evaluate((link) => link.scrollIntoView())
+    await link.evaluate((link) => link.scrollIntoView({ block: 'center' }))
+    const top = await topOf(link)
+    await until(() => page.evaluate(() => history.state?.place?.index > 200))
+
+    await page.evaluate(() => Object.assign(window, { isKept: true }) && undefined)
+    await page.goto(origin)
+    await writeFile(join(home.photos, 'newer.gif'), pixel)
+    t.after(() => rm(join(home.photos, 'newer.gif')))
+    await page.goBack()
+    await until(async () => Math.abs((await topOf(link)) - top) <= 1)
+    assert.equal(await page.evaluate(() => window.isKept), undefined)
+  })
+
+  await t.test('closing the viewer shows the last photo in the list', async (t) => {
+    const page = await openTab(t, '/photos/')
+    await page.locator('[data-name="1.gif"]').tap()
+    await until(() =>
+      page.evaluate(() => {
+        document.getElementById('next').click()
+        return document.getElementById('caption').textContent === '250.gif'
+      }),
+    )
+
+    await page.getByRole('button', { name: 'Close' }).tap()
+    await until(() => page.evaluate(() => !history.state?.viewer))
+    await nextFrames(page)
+    const top = await topOf(page.locator('[data-name="250.gif"]'))
+    assert(top > 0 && top < 844, `the photo is at ${top}`)
+  })
+
+  await t.test('lists each file once while the directory changes', async (t) => {
+    const add = (name) => writeFile(join(home.photos, `new ${name}`), pixel)
+    const backdate = (name) => utimes(join(home.photos, name), 1, 1)
+    const remove = (name) => rm(join(home.photos, name))
+
+    for (const change of [add, remove, backdate]) {
+      const page = await openTab(t, '/photos/')
+      const shown = await page.locator('.files .name').allTextContents()
+      const want = (await readdir(home.photos)).filter((name) => name.endsWith('.gif'))
+      await Promise.all([shown[10], shown[11], shown.at(-1)].map(change))
+
+      await page.locator('#more').evaluate((link) => link.scrollIntoView())
+      await page.locator('#more').waitFor({ state: 'detached' })
+      assert.deepEqual((await page.locator('.files .name').allTextContents()).toSorted(), want.toSorted(), change.name)
+    }
+  })
+
+  await t.test('shows long names whole, and text with Download', async (t) => {
+    const page = await newTab(t)
+    for (const view of ['grid', 'list']) {
+      await page.goto(`${origin}/photos/Texts/?view=${view}`)
+      for (const name of longNames) {
+        const fits = (text) => text.scrollWidth <= text.clientWidth && text.offsetHeight <= text.closest('a').clientHeight
+        assert(await page.getByText(name).evaluate(fits), `${name} in the ${view}`)
+      }
+    }
+
+    const texts = {
+      'notes.txt': 'hasło <b>',
+      'wide.txt': 'hasło',
+      'empty.txt': 'The file is empty',
+      'large.log': 'This is the first 1.0 MB',
+    }
+    for (const [name, want] of Object.entries(texts)) {
+      await page.getByRole('link', { name }).tap()
+      assert((await page.locator('#stage pre').textContent()).includes(want), name)
+      assert.equal(await page.locator('#stage pre').evaluate((text) => getComputedStyle(text).fontSize), '16px')
+      assert.equal(await page.locator('#download').getAttribute('download'), name)
+      await page.goBack()
+    }
+  })
+
+  await t.test('a download keeps its name', async (t) => {
+    const page = await openTab(t, '/photos/Texts/')
+    const download = (name) => Promise.all([page.waitForEvent('download'), page.getByRole('link', { name }).tap()])
+    const [file] = await download('a%20b.dat')
+    await page.getByRole('link', { name: 'a%20b.gif' }).tap()
+    const [photo] = await download('Download')
+    assert.deepEqual([file.suggestedFilename(), photo.suggestedFilename()], ['a%20b.dat', 'a%20b.gif'])
+  })
+
+  await t.test('says which files do not sync or show', async (t) => {
+    const page = await openTab(t, '/photos/Texts/')
+    await choose(page, [textFile('Thumbs.db'), textFile('~$doc.docx'), textFile('.hidden')])
+    await page.getByText('Uploaded 1 of 3').waitFor()
+    assert.equal(await page.getByText('Not uploaded: Hearth does not sync this name').count(), 2)
+    assert.equal(await page.getByText('This page hides names').count(), 1)
+  })
+
+  await t.test('Cancel tells the result of an upload whose answer is late', async (t) => {
+    for (const [name, want, isReachable] of [
+      ['late.txt', 'Uploaded 1 of 1', true],
+      ['lost.txt', 'Uploaded 0 of 1, 1 unconfirmed', false],
+    ]) {
+      const page = await openTab(t, '/photos/Texts/')
+      const answers = await holdAnswers(page)
+      await choose(page, textFile(name))
+      await until(() => answers.length === 1)
+      assert.equal(await readFile(join(home.photos, 'Texts', name), 'utf8'), name)
+
+      await page.route(/upload.*modified=\d+$/, (route) => (isReachable ? route.continue() : route.abort()))
+      await page.getByRole('button', { name: 'Cancel' }).tap()
+      await page.getByRole('button', { name: 'Done' }).waitFor()
+      assert.equal(await page.locator('#status').textContent(), want)
+      assert.equal(await page.getByText('Not uploaded').count(), 0)
+    }
+  })
+
+  await t.test('keeps the progress after a cut connection', async (t) => {
+    const page = await newTab(t)
+    await page.clock.install()
+    await page.goto(`${origin}/photos/Texts/`)
+    await home.limitUpload('1mbit')
+    await choose(page, textFile('cut.bin', Buffer.alloc(sliceSize - 1)))
+    await until(async () => !(await page.locator('#amount').textContent()).startsWith('0 B'))
+
+    await home.setWiFi(false)
+    await until(async () => {
+      await page.clock.fastForward('01:00')
+      return page.getByText('Waiting for the computer').isVisible()
+    })
+    assert.doesNotMatch(await page.locator('#amount').textContent(), /^0 B/)
+    await home.limitUpload('10gbit')
+    await home.setWiFi(true)
+  })
+
+  await t.test('a missing folder shows no path', async (t) => {
+    await rename(home.photos, `${home.photos} unplugged`)
+    t.after(() => rename(`${home.photos} unplugged`, home.photos))
+    const page = await openTab(t, '/photos/')
+    await page.getByText('disk is connected').waitFor()
+    assert(!(await page.content()).includes(home.root))
+  })
+
+  await t.test('a read-only phone is told, and gets no set-up for apps that save', async (t) => {
+    await home.addPhone('Anna', '--http', '--read-only')
+    t.after(() => home.addPhone('Anna', '--http'))
+    const page = await openTab(t, '/photos/')
+    await page.getByText('files · Read-only').waitFor()
+
+    for (const path of ['/', '/.hearth/connect', '/.hearth/connect?for=camera']) {
+      await page.goto(origin + path)
+      await page.getByText('This phone is read-only').waitFor()
+      assert.doesNotMatch(await page.locator('main').textContent(), /Joplin|PhotoSync/, path)
+    }
+  })
+
+  await t.test('a revoked phone is told, with and without another phone', async (t) => {
+    const viewer = await openTab(t, '/photos/Texts/')
+    const uploader = await openTab(t, '/photos/Texts/')
+    await home.addPhone('Tablet')
+    await home.hearth('phones', 'revoke', 'Anna')
+
+    await viewer.getByRole('link', { name: 'a%20b.gif' }).tap()
+    await viewer.locator('#stage').getByText('This phone is not connected').waitFor()
+    await viewer.reload()
+    await viewer.getByText('This phone is not connected').waitFor()
+    assert.equal(await viewer.locator('header').evaluate((header) => getComputedStyle(header).position), 'sticky')
+
+    await home.hearth('phones', 'revoke', 'Tablet')
+    await choose(uploader, textFile('photo.jpg', Buffer.alloc(5e6)))
+    await uploader.getByText('Not uploaded: This phone is not connected').waitFor()
+  })
 })
 
 test('a phone that reaches the .local name stays paired at a new IP address', needsRoot, async (t) => {
