@@ -33,7 +33,7 @@ bench-phones: bench-program ## Benchmark WebDAV for phones against rclone; needs
 	@scripts/confine.sh .cache/bench/bin/folders -only phone-list,phone-upload,phone-download,phone-memory,phone-thumbnails $(BENCH) \
 		.cache/bench/bin/hearth $(CURDIR)/.cache/bench
 
-bench-page: bench-program $(JS_MODULES) ## Time the first screen of 10,000 photos on the page for phones; needs root
+bench-page: bench-program $(JS_MODULES) ## Time a tapped photo, and the first screen of 10,000 photos, on the page for phones; needs root
 	@scripts/apt-install.sh chromium iproute2
 	@scripts/confine.sh env HEARTH_BIN='$(CURDIR)/.cache/bench/bin/hearth' node $(JS)/test/browser/phones.bench.js
 
