@@ -32,6 +32,7 @@ var (
 	ErrNoSpace      = errors.New("the computer's disk would have less than 1 GiB left")
 	ErrUnavailable  = errors.New("not available now")
 	ErrIncomplete   = fmt.Errorf("%w: this computer lacks files that are left off or not downloaded yet", ErrUnavailable)
+	ErrUnsavedCopy  = fmt.Errorf("%w: the history lacks this conflict copy", ErrUnavailable)
 )
 
 // Served gives phones the files of a synced folder. To the sync it is one more local program, so it

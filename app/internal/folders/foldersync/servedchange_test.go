@@ -133,8 +133,8 @@ func TestServedMakesNoCopyOfACopy(t *testing.T) {
 
 	kept, err := p.List("d")
 	check(t, err)
-	wantError(t, p.remove("d/"+kept[0].Name), ErrUnavailable)
-	wantError(t, p.put("d/"+kept[0].Name, "2", nil), ErrUnavailable)
+	wantError(t, p.remove("d/"+kept[0].Name), ErrUnsavedCopy)
+	wantError(t, p.put("d/"+kept[0].Name, "2", nil), ErrUnsavedCopy)
 
 	syncAll(a, b)
 	wantCopies(files{"d/f(kept)": "1"}, a, b)

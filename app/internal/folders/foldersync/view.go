@@ -117,7 +117,7 @@ func (v *view) find(name string, isDir bool) (local, error) {
 
 	err = cmp.Or(v.checkName(name, isDir), err)
 	if isAny(err, hiddenReasons...) {
-		err = fmt.Errorf("%w: %s", ErrForbidden, err.Error())
+		err = fmt.Errorf("%w, because it does not sync: %s", ErrForbidden, err.Error())
 	}
 	return newLocal(name, at), err
 }

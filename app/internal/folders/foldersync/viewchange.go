@@ -160,7 +160,7 @@ func (v *view) awaitHistory(ctx context.Context, files ...local) (map[string]loc
 
 	for name := range unsaved {
 		if len(files) == 1 && conflictOriginal(name) != name {
-			return nil, fmt.Errorf("%w: %s is a conflict copy that the history lacks; wait until it has synced, or delete it on the computer", ErrUnavailable, escape.Quote(name))
+			return nil, fmt.Errorf("%w; wait until %s has synced, or delete it on the computer", ErrUnsavedCopy, escape.Quote(name))
 		}
 	}
 	return unsaved, ctx.Err()

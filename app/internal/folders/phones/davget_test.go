@@ -113,3 +113,17 @@ func TestStatusOf(t *testing.T) {
 		}
 	}
 }
+
+func TestRefusalNamesCauseWithoutPath(t *testing.T) {
+	tooLong := &fs.PathError{Op: "open", Path: "/home/anna", Err: errors.New("file name too long")}
+	for err, want := range map[error]string{
+		foldersync.ErrIncomplete:                        "left off",
+		foldersync.ErrUnsavedCopy:                       "conflict copy",
+		errors.Join(foldersync.ErrName, tooLong):        "the name is not allowed: file name too long",
+		errors.Join(foldersync.ErrUnavailable, tooLong): "disk is connected",
+	} {
+		if _, got := statusOf(err); !strings.Contains(got, want) || strings.Contains(got, "/home") {
+			t.Errorf("statusOf(%v) = %q, want %q", err, got, want)
+		}
+	}
+}

@@ -14,7 +14,6 @@ var statuses = []struct {
 	err    error
 	status int
 }{
-	{foldersync.ErrIncomplete, http.StatusServiceUnavailable},
 	{foldersync.ErrNotFound, http.StatusNotFound},
 	{foldersync.ErrNoParent, http.StatusConflict},
 	{foldersync.ErrCollision, http.StatusConflict},
@@ -31,7 +30,10 @@ var statuses = []struct {
 // [guard.StreamBody]. Any other error is 503, since apps delete their copies after a 404.
 // The text names no path on the computer.
 func statusOf(err error) (status int, message string) {
-	if errors.Is(err, foldersync.ErrUnavailable) && !errors.Is(err, foldersync.ErrIncomplete) {
+	if errors.Is(err, foldersync.ErrIncomplete) || errors.Is(err, foldersync.ErrUnsavedCopy) {
+		return http.StatusServiceUnavailable, err.Error()
+	}
+	if errors.Is(err, foldersync.ErrUnavailable) {
 		return http.StatusServiceUnavailable, "The folder or file is not available now. On the computer, check that the folder's " +
 			"disk is connected, that the folder syncs, and that no program has the file open."
 	}
@@ -40,8 +42,8 @@ func statusOf(err error) (status int, message string) {
 		if !errors.Is(err, known.err) {
 			continue
 		}
-		if errors.As(err, new(*fs.PathError)) {
-			return known.status, known.err.Error()
+		if cause, ok := errors.AsType[*fs.PathError](err); ok {
+			return known.status, known.err.Error() + ": " + cause.Err.Error()
 		}
 		return known.status, err.Error()
 	}
