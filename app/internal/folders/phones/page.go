@@ -66,7 +66,11 @@ func serveAsset(w http.ResponseWriter, r *http.Request) bool {
 		respond(w, http.StatusOK, "image/svg+xml", "no-cache", assets.Icon)
 	case contentType != "":
 		content, _ := web.ReadFile("web/" + path.Base(r.URL.Path)) // it is embedded
-		respond(w, http.StatusOK, contentType, "no-cache", content)
+		cacheControl := "no-cache"
+		if contentType == "image/svg+xml" {
+			cacheControl = "max-age=3600" // an upload adds icons, also while the computer does not answer
+		}
+		respond(w, http.StatusOK, contentType, cacheControl, content)
 	default:
 		return false
 	}

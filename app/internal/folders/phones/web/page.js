@@ -546,7 +546,7 @@ async function uploadFile(file, signal, report) {
   const path = `/.hearth/upload${location.pathname}${encodeURIComponent(file.name)}`
   const url = `${path}?id=${id}&size=${file.size}&modified=${file.lastModified}`
   let offset = 0
-  let length = sliceSize
+  let length = 0 // so that a refusal or an absent computer shows before any byte is sent
   let sent = 0
   let retries = 0
   let mayBeSaved = false

@@ -442,11 +442,17 @@ async function hold(page, url) {
   return routes
 }
 
-/** Lets the computer answer each slice of an upload, and keeps the answer from the page. It returns the answers. */
+/** Lets the computer answer each slice of an upload that has bytes, and keeps the answer from the page. It returns the answers. */
 async function holdAnswers(page) {
   const session = await page.context().newCDPSession(page)
   const answers = []
-  session.on('Fetch.requestPaused', (event) => answers.push(event))
+  session.on('Fetch.requestPaused', (event) => {
+    if (event.request.postData) {
+      answers.push(event)
+    } else {
+      session.send('Fetch.continueRequest', { requestId: event.requestId })
+    }
+  })
   await session.send('Fetch.enable', { patterns: [{ urlPattern: '*offset=*', requestStage: 'Response' }] })
   return answers
 }
@@ -465,6 +471,7 @@ test('the page tells the truth', needsRoot, async (t) => {
       await utimes(join(dir, name), modified, modified)
     }
 
+    await writeFile(join(dir, '.hearthignore'), '*.bak\n')
     await mkdir(join(dir, 'Texts'))
     const texts = {
       'notes.txt': 'hasło <b>',
@@ -609,8 +616,9 @@ test('the page tells the truth', needsRoot, async (t) => {
 
   await t.test('says which files do not sync or show', async (t) => {
     const page = await openTab(t, '/photos/Texts/')
-    await choose(page, [textFile('Thumbs.db'), textFile('~$doc.docx'), textFile('.hidden')])
-    await page.getByText('Uploaded 1 of 3').waitFor()
+    await choose(page, [textFile('Thumbs.db'), textFile('~$doc.docx'), textFile('a.bak'), textFile('.hidden')])
+    await page.getByText('Uploaded 1 of 4').waitFor()
+    assert.equal(await page.getByText('because it does not sync: ignored').count(), 1)
     assert.equal(await page.getByText('Not uploaded: Hearth does not sync this name').count(), 2)
     assert.equal(await page.getByText('This page hides names').count(), 1)
   })
@@ -632,6 +640,20 @@ test('the page tells the truth', needsRoot, async (t) => {
       assert.equal(await page.locator('#status').textContent(), want)
       assert.equal(await page.getByText('Not uploaded').count(), 0)
     }
+  })
+
+  await t.test('Cancel says that nothing is uploaded if the computer has never answered', async (t) => {
+    const page = await openTab(t, '/photos/Texts/')
+    await page.waitForLoadState('networkidle')
+    await home.setWiFi(false)
+    t.after(() => home.setWiFi(true))
+    await choose(page, textFile('offline.txt'))
+    await page.getByText('Waiting for the computer').waitFor()
+
+    await page.getByRole('button', { name: 'Cancel' }).tap()
+    await page.getByRole('button', { name: 'Done' }).waitFor()
+    assert.equal(await page.locator('#queue small').textContent(), 'Not uploaded: Canceled')
+    assert(await page.locator('#queue .icon use').evaluate((icon) => icon.getBBox().width > 0), 'the icon is missing')
   })
 
   await t.test('keeps the progress after a cut connection', async (t) => {
@@ -670,6 +692,7 @@ test('the page tells the truth', needsRoot, async (t) => {
       await page.goto(origin + path)
       await page.getByText('This phone is read-only').waitFor()
       assert.doesNotMatch(await page.locator('main').textContent(), /Joplin|PhotoSync/, path)
+      assert.match(await page.locator('footer').textContent(), /then read these folders/, path)
     }
   })
 
