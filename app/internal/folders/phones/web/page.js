@@ -183,9 +183,12 @@ function savePlace() {
 /** @type {(place: Place) => Promise<void>} Scrolls to the place's entry, or to its index if the next page lacks the entry too. */
 async function restorePlace({ name, index, top }) {
   const findEntry = () => entries().find((link) => link.dataset.name === name)
-  for (let count = 0; count < entries().length && count <= index && !findEntry(); ) {
-    count = entries().length
+  while (!findEntry()) {
+    const count = entries().length
     await loadMore()
+    if (count > index || entries().length === count) {
+      break
+    }
   }
 
   const link = findEntry() ?? entries().at(Math.min(index, entries().length - 1))
