@@ -284,16 +284,29 @@ func TestOnlyOwnerWrites(t *testing.T) {
 func TestSelfTest(t *testing.T) {
 	const rule = "<LifecycleConfiguration><Rule><Status>Enabled</Status><Filter><Prefix>%s</Prefix></Filter>" +
 		"<NoncurrentVersionExpiration><NoncurrentDays>7</NoncurrentDays></NoncurrentVersionExpiration></Rule></LifecycleConfiguration>"
+	edit := func(from, to string) string { return strings.Replace(fmt.Sprintf(rule, ""), from, to, 1) }
+	filter := func(xml string) string { return edit("<Prefix></Prefix>", xml) }
+	const tag = "<Tag><Key>old</Key><Value>yes</Value></Tag>"
+	costs := []string{bucket.VersionsNote}
 	for name, test := range map[string]struct {
 		lifecycle, refusal string
 		undeletable        bool
 		want               []string
 	}{
-		"rule":                    {lifecycle: fmt.Sprintf(rule, "")},
-		"rule for another prefix": {lifecycle: fmt.Sprintf(rule, "logs/"), want: []string{bucket.VersionsNote}},
-		"no rule":                 {refusal: "NoSuchLifecycleConfiguration", want: []string{bucket.VersionsNote}},
-		"unreadable rules":        {refusal: "InternalError"},
-		"no right to delete":      {refusal: "AccessDenied", undeletable: true, want: []string{bucket.RetainedNote}},
+		"rule":                     {lifecycle: fmt.Sprintf(rule, "")},
+		"rule for another prefix":  {lifecycle: fmt.Sprintf(rule, "logs/"), want: []string{bucket.VersionsNote}},
+		"prefix within And":        {lifecycle: filter("<And><Prefix>p</Prefix><ObjectSizeGreaterThan>0</ObjectSizeGreaterThan></And>")},
+		"disabled rule":            {lifecycle: edit("Enabled", "Disabled"), want: costs},
+		"kept versions":            {lifecycle: edit("</NoncurrentDays>", "</NoncurrentDays><NewerNoncurrentVersions>1</NewerNoncurrentVersions>"), want: costs},
+		"tag":                      {lifecycle: filter(tag), want: costs},
+		"tag within And":           {lifecycle: filter("<And><Prefix>p</Prefix>" + tag + "</And>"), want: costs},
+		"least size":               {lifecycle: filter("<ObjectSizeGreaterThan>9</ObjectSizeGreaterThan>"), want: costs},
+		"greatest size":            {lifecycle: filter("<ObjectSizeLessThan>9</ObjectSizeLessThan>"), want: costs},
+		"least size within And":    {lifecycle: filter("<And><ObjectSizeGreaterThan>9</ObjectSizeGreaterThan></And>"), want: costs},
+		"greatest size within And": {lifecycle: filter("<And><ObjectSizeLessThan>9</ObjectSizeLessThan></And>"), want: costs},
+		"no rule":                  {refusal: "NoSuchLifecycleConfiguration", want: []string{bucket.VersionsNote}},
+		"unreadable rules":         {refusal: "InternalError"},
+		"no right to delete":       {refusal: "AccessDenied", undeletable: true, want: []string{bucket.RetainedNote}},
 	} {
 		s := buckettest.Start(t)
 		s.Intercept(func(w http.ResponseWriter, r *http.Request) bool {

@@ -49,7 +49,8 @@ func (c *Client) SelfTest(ctx context.Context) (notes []string, err error) {
 // Notes about a bucket that does not give space back.
 const (
 	RetainedNote = "A retention lock or the key's rights refuse deletions, so old backups stay. Hearth tries again after each backup."
-	VersionsNote = "The bucket keeps deleted files as earlier versions, which cost money. Add a lifecycle rule that removes them after some days."
+	VersionsNote = "The bucket keeps deleted files as earlier versions, which cost money. Add a lifecycle rule that removes all of them after some days, " +
+		"with no filter by tag or size and no number of versions to keep."
 )
 
 // KeepsVersions reports whether the bucket is known to keep deleted objects for ever. Many keys
@@ -64,8 +65,19 @@ func (c *Client) KeepsVersions(ctx context.Context) bool {
 	if err != nil {
 		return minio.ToErrorResponse(err).Code == "NoSuchLifecycleConfiguration"
 	}
-	return !slices.ContainsFunc(config.Rules, func(r lifecycle.Rule) bool {
-		prefix := cmp.Or(r.RuleFilter.Prefix, r.RuleFilter.And.Prefix, r.Prefix)
-		return r.Status == "Enabled" && strings.HasPrefix(c.prefix, prefix) && !r.NoncurrentVersionExpiration.IsDaysNull()
-	})
+	return !slices.ContainsFunc(config.Rules, c.removesAllVersions)
+}
+
+// removesAllVersions reports whether r removes every earlier version under the prefix after some
+// days. Hearth writes most objects only once, so a rule that keeps the newest versions keeps them all.
+func (c *Client) removesAllVersions(r lifecycle.Rule) bool {
+	filter := r.RuleFilter
+	prefix := cmp.Or(filter.Prefix, filter.And.Prefix, r.Prefix)
+	byTag := !filter.Tag.IsEmpty() || len(filter.And.Tags) > 0
+	bySize := max(filter.ObjectSizeLessThan, filter.ObjectSizeGreaterThan, filter.And.ObjectSizeLessThan, filter.And.ObjectSizeGreaterThan) > 0
+	coversAll := strings.HasPrefix(c.prefix, prefix) && !byTag && !bySize
+
+	expiration := r.NoncurrentVersionExpiration
+	keepsNone := !expiration.IsDaysNull() && expiration.NewerNoncurrentVersions == 0
+	return r.Status == "Enabled" && coversAll && keepsNone
 }
