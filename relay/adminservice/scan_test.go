@@ -272,6 +272,35 @@ func TestUnlock(t *testing.T) {
 	test(t, browse.NewReader(wordlessSource{srv.Owner().(browse.Source)}, srv.Stream(t, "notes")))
 }
 
+// Keyboards and systems differ in whether an accent is one character or two.
+func TestUnlockAcceptsEitherUnicodeForm(t *testing.T) {
+	const composed, decomposed, mixed = "\u00e9t\u00e9", "e\u0301te\u0301", "\u00e9te\u0301"
+	key := seal.GenerateKey()
+	kdf := seal.KDF{MemoryKiB: 19 << 10, Passes: 2, Lanes: 1}
+	srv := relaytest.Start(t, t.TempDir())
+
+	for i, test := range []struct {
+		first, changed, typed string
+		want                  error
+	}{
+		{composed, "other", decomposed, nil},
+		{decomposed, "other", composed, nil},
+		{mixed, "other", mixed, nil},
+		{"other", decomposed, mixed, nil},
+		{composed, decomposed, "ete", browse.ErrWrongPassphrase},
+	} {
+		name := fmt.Sprint("notes", i)
+		first := seal.NewKeyEntry(key, test.first, kdf, 0)
+		changed := seal.NewKeyEntry(key, test.changed, kdf, 1)
+		srv.Append(t, name, 1, first[:], changed[:])
+
+		locked := browse.NewReader(srv.Owner().(browse.Source), srv.Stream(t, name))
+		if _, err := locked.Unlock(t.Context(), test.typed); !errors.Is(err, test.want) {
+			t.Errorf("%+q for %+q and %+q: got %v, want %v", test.typed, test.first, test.changed, err, test.want)
+		}
+	}
+}
+
 // Every row has the columns of all matches, also if it is too large to wait in memory for the header.
 func TestCSVColumns(t *testing.T) {
 	srv := relaytest.Start(t, t.TempDir())

@@ -7,6 +7,8 @@ import (
 	"iter"
 	"slices"
 
+	"golang.org/x/text/unicode/norm"
+
 	"hearth/internal/data/seal"
 )
 
@@ -61,7 +63,7 @@ func (r *Reader) Unlock(ctx context.Context, passphrase string) (*Reader, error)
 		return nil, ErrNotEncrypted
 	}
 
-	key := first.Unlock(passphrase)
+	key := unlockEntry(first, passphrase)
 	if key == nil {
 		key = r.unlockHinted(ctx, first, passphrase)
 	}
@@ -80,6 +82,21 @@ func (r *Reader) Unlock(ctx context.Context, passphrase string) (*Reader, error)
 	return &unlocked, nil
 }
 
+// unlockEntry returns the key in entry, or nil. The format takes a passphrase byte for byte, but
+// an accent may be one character or two. So it tries the passphrase as given, and then in both forms.
+func unlockEntry(entry seal.KeyEntry, passphrase string) *seal.Key {
+	forms := []string{passphrase, norm.NFC.String(passphrase), norm.NFD.String(passphrase)}
+	for i, form := range forms {
+		if slices.Contains(forms[:i], form) {
+			continue
+		}
+		if key := entry.Unlock(form); key != nil {
+			return key
+		}
+	}
+	return nil
+}
+
 // unlockHinted tries the passphrase on the key entries that the source remembers, and returns nil
 // if it opens none.
 func (r *Reader) unlockHinted(ctx context.Context, first seal.KeyEntry, passphrase string) *seal.Key {
@@ -93,7 +110,7 @@ func (r *Reader) unlockHinted(ctx context.Context, first seal.KeyEntry, passphra
 		if err != nil || !entry.SameKey(first) {
 			continue
 		}
-		if key := entry.Unlock(passphrase); key != nil {
+		if key := unlockEntry(entry, passphrase); key != nil {
 			return key
 		}
 	}
@@ -115,7 +132,7 @@ func (r *Reader) unlockLater(ctx context.Context, first seal.KeyEntry, passphras
 		if err := ctx.Err(); err != nil {
 			return nil, err
 		}
-		if key := entry.Unlock(passphrase); key != nil {
+		if key := unlockEntry(entry, passphrase); key != nil {
 			if hinter, ok := r.source.(KeyHinter); ok {
 				hinter.SaveKeyHint(record.Position)
 			}
