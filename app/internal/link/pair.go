@@ -91,7 +91,7 @@ func withPairingHint(goos string, err error) error {
 		return terminal.WithHint(err, macos.LocalNetworkAdvice+"; otherwise check the address")
 	case errors.Is(err, certs.ErrWrongRelay):
 		return terminal.WithHint(err, "check the address")
-	case dialFailed:
+	case dialFailed, errors.Is(err, pairing.ErrNoRelay):
 		return terminal.WithHint(err, "check the address, that the relay is shared, and that its firewall allows Hearth")
 	default:
 		return err

@@ -2,6 +2,7 @@ package link
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"net"
@@ -17,6 +18,7 @@ import (
 	"hearth/internal/base/macos"
 	"hearth/internal/connect/certs"
 	"hearth/internal/connect/netkit"
+	"hearth/internal/connect/pairing"
 	"hearth/relay/admin"
 )
 
@@ -49,6 +51,13 @@ func localNetworkDenied(goos string, err error) bool {
 	return goos == "darwin" && errors.Is(err, syscall.EHOSTUNREACH)
 }
 
+// isOtherServer reports whether err shows a server that speaks no TLS, or refuses a relay's handshake.
+func isOtherServer(err error) bool {
+	op, ok := errors.AsType[*net.OpError](err)
+	isAlert := ok && op.Op == "remote error"
+	return isAlert || cause.Has[tls.RecordHeaderError](err)
+}
+
 // needsUser reports whether a connection error on the operating system goos is more than an outage.
 func needsUser(goos string, err error) bool {
 	_, hasCopy := errors.AsType[*locate.CopyError](err)
@@ -63,6 +72,8 @@ func unreachable(goos string, state admin.LinkState, err error) string {
 		reason = "no response"
 	} else if e, ok := errors.AsType[*os.SyscallError](err); ok {
 		reason = e.Err.Error()
+	} else if isOtherServer(err) {
+		reason = pairing.ErrNoRelay.Error()
 	}
 
 	advice := "check that it is running and shared, and that this computer is on its network or VPN; " + movedAdvice

@@ -1,17 +1,24 @@
 package link
 
 import (
+	"crypto/tls"
 	"fmt"
+	"io"
+	"log"
 	"net"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"strings"
 	"syscall"
 	"testing"
 
+	"hearth/app/internal/config"
 	"hearth/app/internal/terminal"
 	"hearth/discovery/locate"
 	"hearth/internal/base/cause"
 	"hearth/internal/connect/certs"
+	"hearth/internal/connect/pairing"
 	"hearth/internal/testutil/porttest"
 	"hearth/relay/admin"
 )
@@ -63,4 +70,47 @@ func TestPairingWithClosedPortNamesFirewall(t *testing.T) {
 	if hint := terminal.Hint(err); !strings.Contains(hint, "firewall") {
 		t.Errorf("got %v with the hint %q", err, hint)
 	}
+}
+
+func TestPairingWithOtherServerNamesAddress(t *testing.T) {
+	t.Parallel()
+	long, err := pairing.NewCode(strings.Repeat("ab", 32))
+	check(t, err)
+
+	for name, start := range map[string]func(*httptest.Server){
+		"plain HTTP": (*httptest.Server).Start,
+		"HTTPS":      (*httptest.Server).StartTLS,
+		"old TLS": func(s *httptest.Server) {
+			s.TLS = &tls.Config{MaxVersion: tls.VersionTLS12}
+			s.StartTLS()
+		},
+		"hangs up": func(s *httptest.Server) {
+			s.Config.ConnState = func(conn net.Conn, _ http.ConnState) { conn.Close() }
+			s.Start()
+		},
+	} {
+		other := httptest.NewUnstartedServer(http.NotFoundHandler())
+		other.Config.ErrorLog = log.New(io.Discard, "", 0)
+		start(other)
+		defer other.Close()
+
+		for _, code := range []string{"1234-5678", long.String()} {
+			_, err := Pair(t.Context(), t.TempDir(), code, other.Listener.Addr().String(), locate.OwnRelay{})
+			message := fmt.Sprint(err, terminal.Hint(err))
+			if !strings.Contains(message, "check the") || !strings.Contains(message, "the address") {
+				t.Errorf("%s, code %s: got %q, want advice about the address", name, code, message)
+			}
+		}
+	}
+}
+
+func TestLinkNamesOtherServer(t *testing.T) {
+	t.Parallel()
+	other := httptest.NewServer(http.NotFoundHandler())
+	defer other.Close()
+
+	c := startServer(t, echo)
+	c.Address = other.Listener.Addr().String()
+	l := startLink(t, c, config.File{})
+	do(t, l, "/v1/limits", "").want(t, http.StatusServiceUnavailable, pairing.ErrNoRelay.Error())
 }

@@ -12,6 +12,7 @@ import (
 	"net/http"
 	"time"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/base/escape"
 	"hearth/internal/connect/certs"
 )
@@ -21,6 +22,9 @@ const timeout = 15 * time.Second
 
 // maxRefusalBytes limits the text of a refusal, which any server can send.
 const maxRefusalBytes = 300
+
+// ErrNoRelay means that a server accepts the connection, but does not complete a relay's TLS handshake.
+var ErrNoRelay = errors.New("the server does not answer as a Hearth relay")
 
 // Pair redeems code at addr (HOST:PORT). It adds the code's secret to request, and sends it only
 // after the server has proved the identity in the code, so it is safe to try untrusted
@@ -94,13 +98,26 @@ func verifyAnyIdentity(state tls.ConnectionState) error {
 func dial(ctx context.Context, addr string, config *tls.Config) (conn net.Conn, relayID string, err error) {
 	dialer := tls.Dialer{Config: config}
 	conn, err = dialer.DialContext(ctx, "tcp", addr)
-	if op, ok := errors.AsType[*net.OpError](err); ok && op.Op == "remote error" { // a TLS alert
-		err = fmt.Errorf("%w: if that is a reverse proxy, use the relay's own address and port", err)
-	}
 	if err != nil {
-		return nil, "", fmt.Errorf("pairing with %s: %w", addr, err)
+		return nil, "", fmt.Errorf("pairing with %s: %w", addr, explainDial(err))
 	}
 	return conn, certs.PeerID(conn.(*tls.Conn).ConnectionState()), nil
+}
+
+// explainDial marks the failure of a TLS handshake with [ErrNoRelay], and leaves other errors as they are.
+func explainDial(err error) error {
+	op, isNetwork := errors.AsType[*net.OpError](err)
+	switch {
+	case isNetwork && op.Op == "dial", errors.Is(err, context.Canceled), errors.Is(err, certs.ErrWrongRelay):
+		return err
+	case isNetwork && op.Op == "remote error": // a TLS alert
+		return fmt.Errorf("%w (%w): if that is a reverse proxy, use the relay's own address and port", ErrNoRelay, err)
+	case cause.Has[tls.RecordHeaderError](err):
+		return ErrNoRelay
+	case errors.Is(err, context.DeadlineExceeded):
+		return fmt.Errorf("%w (no response)", ErrNoRelay)
+	}
+	return fmt.Errorf("%w (%w)", ErrNoRelay, err)
 }
 
 // post sends message as the only request of conn.
