@@ -19,8 +19,7 @@ func (g *Guard) resolveClient(r *http.Request) (resolved *http.Request, secure b
 	if name == "" {
 		return r, secure, nil
 	}
-	peer := addrOf(r.RemoteAddr)
-	if !g.trusts(peer) {
+	if !g.trustsPeer(addrOf(r.RemoteAddr)) {
 		return nil, false, refused(Forbidden, "request came through an untrusted proxy (%.40s): to allow it, add its address to trusted_proxies in the relay's settings.json", name)
 	}
 	client, ok := g.client(r.Header.Values("X-Forwarded-For"))
@@ -91,6 +90,12 @@ func (g *Guard) client(forwardedFor []string) (client netip.Addr, ok bool) {
 		}
 	}
 	return client, true
+}
+
+// trustsPeer reports whether a connection from peer is a trusted proxy's. Trust in 127.0.0.1 includes
+// ::1, because a proxy that is given the name localhost may connect over either.
+func (g *Guard) trustsPeer(peer netip.Addr) bool {
+	return g.trusts(peer) || peer == netip.IPv6Loopback() && g.trusts(netip.AddrFrom4([4]byte{127, 0, 0, 1}))
 }
 
 func (g *Guard) trusts(addr netip.Addr) bool {

@@ -208,6 +208,8 @@ func TestForwarding(t *testing.T) {
 		"untrusted, Via":       {"198.51.100.9:5000", http.Header{"Via": {"1.1 proxy"}}, Forbidden, ""},
 		"untrusted, proto":     {"198.51.100.9:5000", http.Header{"X-Forwarded-Proto": {"https"}}, Forbidden, ""},
 		"trusted":              {"127.0.0.1:5000", http.Header{"X-Forwarded-For": {"198.51.100.7"}}, "", "198.51.100.7:0"},
+		"localhost as IPv6":    {"[::1]:5000", http.Header{"X-Forwarded-For": {"198.51.100.7"}}, "", "198.51.100.7:0"},
+		"other loopback":       {"127.0.0.2:5000", http.Header{"X-Forwarded-For": {"198.51.100.7"}}, Forbidden, ""},
 		"forged first hop":     {"127.0.0.1:5000", http.Header{"X-Forwarded-For": {"127.0.0.1, 198.51.100.7"}}, "", "198.51.100.7:0"},
 		"two headers":          {"127.0.0.1:5000", http.Header{"X-Forwarded-For": {"10.9.9.9", "198.51.100.7"}}, "", "198.51.100.7:0"},
 		"two proxies":          {"127.0.0.1:5000", http.Header{"X-Forwarded-For": {"198.51.100.7, 192.0.2.1"}}, "", "198.51.100.7:0"},

@@ -83,7 +83,7 @@ func (sw *switcher) startLink(ctx context.Context, credentials link.Credentials)
 	if !addr.IsLoopback() {
 		addr.Addr = config.Loopback
 	}
-	l, err := link.Open(ctx, link.Options{Settings: s, Listen: addr, Logger: sw.options.Logger, Window: true})
+	l, err := link.Open(ctx, link.Options{Settings: s, Listen: addr, IPv6: s.Listen.Value == nil, Logger: sw.options.Logger, Window: true})
 	if err != nil {
 		return err
 	}

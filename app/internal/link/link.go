@@ -43,6 +43,7 @@ const drainTimeout = time.Second
 type Options struct {
 	Settings config.Settings   // only the folder, hosts, allowed_origins, local_users and require_keys apply
 	Listen   config.ListenAddr // must be a loopback address
+	IPv6     bool              // whether to listen on ::1 too, if possible
 	Logger   *slog.Logger
 	Window   bool // whether this process shows a window
 }
@@ -55,7 +56,7 @@ type Link struct {
 	window      bool
 	log         *slog.Logger
 	lock        *flock.Flock
-	listener    net.Listener
+	listeners   []net.Listener // the first has the link's URL
 	server      *http.Server
 
 	// token authenticates Hearth's own commands. Unlike the key, it is worthless to a
@@ -104,7 +105,7 @@ func Open(ctx context.Context, o Options) (*Link, error) {
 	l := &Link{
 		folder: o.Settings.Folder.Value, requireKeys: o.Settings.RequireKeys(), localUsers: localUsers,
 		window: o.Window, log: o.Logger, token: rand.Text(), adminToken: rand.Text(), stopMonitor: func() {},
-		checked: make(chan struct{}), recheck: make(chan struct{}, 1), failed: make(chan error, 1),
+		checked: make(chan struct{}), recheck: make(chan struct{}, 1),
 	}
 	l.status.Store(new(status))
 	l.server = &http.Server{
@@ -120,16 +121,34 @@ func Open(ctx context.Context, o Options) (*Link, error) {
 	if l.lock, err = lockFolder(ctx, l.folder); err != nil {
 		return nil, err
 	}
-	if l.listener, err = server.ListenAt(ctx, o.Listen); err != nil {
+	if l.listeners, err = listen(ctx, o); err != nil {
 		return nil, errors.Join(terminal.WithHint(err, portHint), l.lock.Close())
 	}
+	l.failed = make(chan error, len(l.listeners))
 	return l, nil
+}
+
+// listen binds the addresses that o selects.
+func listen(ctx context.Context, o Options) ([]net.Listener, error) {
+	first, err := server.ListenAt(ctx, o.Listen)
+	if err != nil {
+		return nil, err
+	}
+	if !o.IPv6 {
+		return []net.Listener{first}, nil
+	}
+
+	second := server.ListenIPv6Loopback(ctx, config.ListenerAddr(first).Port, o.Logger)
+	if second == nil {
+		return []net.Listener{first}, nil
+	}
+	return []net.Listener{first, second}, nil
 }
 
 // Start stores c in the data folder and starts serving. The relay need not be reachable.
 func (l *Link) Start(c Credentials) error {
 	signal.Ignore(syscall.SIGPIPE) // keep running if the reader of the log exits
-	url := config.ListenerAddr(l.listener).URL()
+	url := config.ListenerAddr(l.listeners[0]).URL()
 	run := attach.RunFile{
 		Link: true, Upstream: c.upstream(), Name: c.RelayName, URL: url, URLs: []string{url},
 		PID: os.Getpid(), Token: l.token, AdminToken: l.adminToken, Started: time.Now(), Window: l.window,
@@ -152,11 +171,13 @@ func (l *Link) Start(c Credentials) error {
 	ctx, cancel := context.WithCancel(context.Background())
 	l.stopMonitor = cancel
 	l.group.Go(func() { l.monitor(ctx) })
-	l.group.Go(func() {
-		if err := l.server.Serve(guard.Listener(l.listener)); !errors.Is(err, http.ErrServerClosed) {
-			l.failed <- fmt.Errorf("stopped listening on %s: %w", url, err)
-		}
-	})
+	for _, listener := range l.listeners {
+		l.group.Go(func() {
+			if err := l.server.Serve(guard.Listener(listener)); !errors.Is(err, http.ErrServerClosed) {
+				l.failed <- fmt.Errorf("stopped listening on %s: %w", listener.Addr(), err)
+			}
+		})
+	}
 	return nil
 }
 
@@ -183,7 +204,9 @@ func (l *Link) Close() error {
 	if l.server.Shutdown(ctx) != nil {
 		_ = l.server.Close() // long polls and stalled clients are left
 	}
-	_ = l.listener.Close() // still open if the link never started
+	for _, listener := range l.listeners {
+		_ = listener.Close() // still open if the link never started
+	}
 	l.group.Wait()
 	l.status.Load().upstream.close()
 

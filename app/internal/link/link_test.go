@@ -170,7 +170,7 @@ func TestOpenRefuses(t *testing.T) {
 	}{
 		{t.TempDir(), config.ListenAddr{}, "anyone on the network"},
 		{t.TempDir(), config.ListenAddr{Addr: netip.IPv4Unspecified()}, "anyone on the network"},
-		{t.TempDir(), config.ListenerAddr(l.listener), "in use"},
+		{t.TempDir(), config.ListenerAddr(l.listeners[0]), "in use"},
 		{l.folder, loopback, "a link is already running"},
 		{relayFolder, loopback, "a relay is already running"},
 	} {

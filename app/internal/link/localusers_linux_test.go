@@ -15,10 +15,19 @@ import (
 
 func TestLinkLendsKeyToListedUsersOnly(t *testing.T) {
 	t.Parallel()
+	t.Run("IPv4", func(t *testing.T) { testListedUsers(t, "127.0.0.1") })
+	t.Run("IPv6", func(t *testing.T) {
+		porttest.NeedIPv6(t)
+		testListedUsers(t, "[::1]")
+	})
+}
+
+func testListedUsers(t *testing.T, host string) {
 	transport := &http.Transport{DialContext: porttest.DialerOf(t, 4242).DialContext}
 	defer transport.CloseIdleConnections()
 	get := func(l *Link, path string, authorization ...string) response {
-		req, err := http.NewRequestWithContext(t.Context(), http.MethodGet, l.State().URL+path, http.NoBody)
+		url := strings.Replace(l.State().URL, "127.0.0.1", host, 1)
+		req, err := http.NewRequestWithContext(t.Context(), http.MethodGet, url+path, http.NoBody)
 		check(t, err)
 		req.Header["Authorization"] = authorization
 		resp, err := transport.RoundTrip(req)

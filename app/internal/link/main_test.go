@@ -74,7 +74,7 @@ func startServer(t *testing.T, h http.HandlerFunc) Credentials {
 }
 
 func options(folder string, saved config.File) Options {
-	return Options{Settings: apptest.Settings(folder, saved), Listen: config.ListenAddr{Addr: config.Loopback}, Logger: apptest.DiscardLogger()}
+	return Options{Settings: apptest.Settings(folder, saved), Listen: config.ListenAddr{Addr: config.Loopback}, IPv6: true, Logger: apptest.DiscardLogger()}
 }
 
 func startLink(t *testing.T, c Credentials, saved config.File) *Link {

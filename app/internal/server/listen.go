@@ -14,9 +14,13 @@ import (
 )
 
 // listen listens on p. For a specific network address it also listens on loopback at the
-// same port, for the command line and local apps. On error it closes both.
+// same port, for the command line and local apps. On error it closes both. If p means all
+// addresses and another program has the port on ::1, it listens on IPv4 alone.
 func listen(ctx context.Context, p config.ListenAddr) ([]net.Listener, error) {
 	first, err := ListenAt(ctx, p)
+	if errors.Is(err, errAddrInUse) && !p.Addr.IsValid() && isTakenOnIPv6Loopback(ctx, p.Port) {
+		first, err = ListenAt(ctx, config.ListenAddr{Addr: netip.IPv4Unspecified(), Port: p.Port})
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -49,6 +49,9 @@ func (srv *Server) applyNetwork(ctx context.Context, after config.Settings) (str
 
 // rebind moves the listeners to another address. The caller must hold srv.mu.
 func (srv *Server) rebind(ctx context.Context, to config.ListenAddr) error {
+	srv.closeIPv6Loopback() // it would block a listener on all addresses
+	defer srv.serveIPv6Loopback(ctx)
+
 	old := listenerAddrs(srv.listeners)
 	listeners, err := listen(ctx, to)
 	if err == nil {

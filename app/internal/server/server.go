@@ -52,6 +52,8 @@ type Server struct {
 	run       attach.RunFile
 	stopping  bool // rejects further changes
 
+	ipv6Loopback net.Listener // may be nil; no URL names it
+
 	refreshedName    string // the configured name at the last refreshState; "" after a change of the settings
 	unannouncedPolls int    // consecutive polls at which the announcement was missing
 }
@@ -134,6 +136,7 @@ func Start(ctx context.Context, s config.Settings, o Options) (*Server, error) {
 	srv.mu.Lock() // the relay's check for problems can now call srv
 	r.SetOwner(srv)
 	srv.serve(listeners)
+	srv.serveIPv6Loopback(ctx)
 	err = srv.publishState()
 	srv.mu.Unlock()
 	if err != nil {
@@ -190,13 +193,18 @@ func (srv *Server) serve(listeners []net.Listener) {
 	before := srv.listeners
 	srv.listeners = listeners
 	for _, l := range listeners {
-		srv.serveGroup.Go(func() {
-			if err := srv.relay.Serve(srv.remote.track(l)); err != nil {
-				srv.fail(fmt.Errorf("stopped listening on %s: %w", config.ListenerAddr(l), err))
-			}
-		})
+		srv.accept(l)
 	}
 	closeAll(before)
+}
+
+// accept serves the connections of l in the background, until l is closed.
+func (srv *Server) accept(l net.Listener) {
+	srv.serveGroup.Go(func() {
+		if err := srv.relay.Serve(srv.remote.track(l)); err != nil {
+			srv.fail(fmt.Errorf("stopped listening on %s: %w", config.ListenerAddr(l), err))
+		}
+	})
 }
 
 // fail reports a fatal error.

@@ -6,6 +6,8 @@ import (
 	"net"
 	"net/netip"
 	"testing"
+
+	"hearth/internal/testutil/needtest"
 )
 
 // These ports lie below the range from which a system picks the port of a connection, or of a
@@ -48,4 +50,14 @@ func reserve(t testing.TB, addr netip.AddrPort) bool {
 		return false
 	}
 	return probe.Close() == nil
+}
+
+// NeedIPv6 skips the test on a computer without the address ::1.
+func NeedIPv6(t testing.TB) {
+	t.Helper()
+	probe, err := net.ListenTCP("tcp6", &net.TCPAddr{IP: net.IPv6loopback})
+	if err != nil {
+		needtest.Missing(t, "IPv6 on loopback: %v", err)
+	}
+	_ = probe.Close() // nothing has connected
 }

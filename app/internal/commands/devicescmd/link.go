@@ -1,6 +1,7 @@
 package devicescmd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -19,11 +20,11 @@ import (
 // Link is the link command.
 type Link struct {
 	config.FolderFlag
-	Code       []string          `arg:"" optional:"" help:"Pairing code from the relay: eight digits, or the long code. Omit it to resume."`
-	Relay      string            `help:"The relay's address (default: search the network)." placeholder:"HOST:PORT"`
-	Listen     config.ListenAddr `help:"Loopback address for apps (default: ${default})." default:"127.0.0.1:${port}" placeholder:"ADDR"`
-	PrintKey   bool              `help:"Print this computer's access key, for apps that need one. Without a code, exit afterwards."`
-	Disconnect bool              `help:"Delete and revoke this computer's access key, and exit."`
+	Code       []string           `arg:"" optional:"" help:"Pairing code from the relay: eight digits, or the long code. Omit it to resume."`
+	Relay      string             `help:"The relay's address (default: search the network)." placeholder:"HOST:PORT"`
+	Listen     *config.ListenAddr `help:"Loopback address for apps (default: 127.0.0.1:${port})." placeholder:"ADDR"`
+	PrintKey   bool               `help:"Print this computer's access key, for apps that need one. Without a code, exit afterwards."`
+	Disconnect bool               `help:"Delete and revoke this computer's access key, and exit."`
 }
 
 // Help returns the detailed help text.
@@ -111,7 +112,9 @@ func (c Link) serve(ctx context.Context, out io.Writer, folder string, obtain fu
 	log := server.NewLogBuffer(s.Values().LogLevel.Value).Logger(os.Stderr)
 	s.WarnUnknownKeys(log)
 	config.WarnOfLinkVariables(os.Stderr, folder)
-	l, err := link.Open(ctx, link.Options{Settings: s, Listen: c.Listen, Logger: log})
+
+	addr := cmp.Or(c.Listen, &config.ListenAddr{Addr: config.Loopback, Port: config.DefaultPort})
+	l, err := link.Open(ctx, link.Options{Settings: s, Listen: *addr, IPv6: c.Listen == nil, Logger: log})
 	if err != nil {
 		return err
 	}
