@@ -16,7 +16,13 @@ type TimeOfDay string
 // UnmarshalText implements [encoding.TextUnmarshaler].
 func (t *TimeOfDay) UnmarshalText(text []byte) error {
 	*t = TimeOfDay(cleanAt(string(text)))
-	return checkBackupAt(string(*t))
+	if *t == "" {
+		return nil
+	}
+	if err := checkBackupAt(string(*t)); err != nil {
+		return err
+	}
+	return input.CheckZone()
 }
 
 // cleanAt writes a time of day as "03:00", and "off" as "". It leaves other text for checkBackupAt.

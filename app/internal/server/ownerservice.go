@@ -6,6 +6,8 @@ import (
 	"slices"
 
 	"hearth/app/internal/config"
+	"hearth/internal/base/input"
+	"hearth/internal/base/wording"
 	"hearth/relay/access"
 	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
@@ -19,6 +21,10 @@ func (srv *Server) Overview(ctx context.Context) (admin.Overview, error) {
 	o.Warnings = append(o.Warnings, srv.node.Warnings()...)
 	for _, p := range problem.OfCopy(datafolder.Original(srv.folder)) {
 		o.Warnings = append(o.Warnings, p.Warning())
+	}
+	if err := input.CheckZone(); err != nil {
+		advice := wording.ErrorSentence(err) + " Then restart Hearth."
+		o.Warnings = append(o.Warnings, problem.New(problem.TimeZone, "", advice).Warning())
 	}
 	if srv.problems != nil {
 		for _, p := range srv.problems().Summaries() {

@@ -65,7 +65,8 @@ func EndOfSecond(t time.Time) time.Time {
 //   - the English output of date and date -R, or seconds since 1970: @1798603335
 //
 // The zone is that of now, unless the text has an offset, UTC or GMT. Any other abbreviation must
-// belong to the zone of now. The result may be in the future, and is never zero.
+// belong to the zone of now. The result may be in the future, and is never zero. A time in the
+// local zone fails if [CheckZone] does.
 func Time(text string, now time.Time) (Period, error) {
 	text = strings.Join(strings.Fields(text), " ")
 	if len(text) > maxTimeLen {
@@ -157,7 +158,7 @@ func parseCalendarTime(text string, now time.Time) (Period, error) {
 func parseZone(text string, date time.Time, local *time.Location) (*time.Location, error) {
 	switch text {
 	case "":
-		return local, nil
+		return local, checkLocal(local)
 	case "UTC", "GMT":
 		return time.UTC, nil
 	}
@@ -168,6 +169,9 @@ func parseZone(text string, date time.Time, local *time.Location) (*time.Locatio
 	midnight, err := time.ParseInLocation("2006-01-02 MST", date.Format("2006-01-02 ")+text, local)
 	if err != nil {
 		return nil, errTime
+	}
+	if err := checkLocal(local); err != nil {
+		return nil, err
 	}
 	if midnight.Location() != local {
 		return nil, fmt.Errorf("%s is not this computer's time zone: use a time with an offset, such as 09:30+01:00", text)
@@ -181,6 +185,10 @@ func parseZone(text string, date time.Time, local *time.Location) (*time.Locatio
 func parseDay(text string, now time.Time) (Period, error) {
 	date, err := parseDate(text, now)
 	if err != nil {
+		return Period{}, err
+	}
+
+	if err := checkLocal(now.Location()); err != nil {
 		return Period{}, err
 	}
 

@@ -29,6 +29,7 @@ const (
 	HookBroken      = "hook_broken"
 	HeldRuns        = "held_runs"
 	ChannelBroken   = "channel_broken"
+	TimeZone        = "time_zone"
 	EveryAccount    = "every_account"
 	NoLANAddress    = "no_lan_address"
 	NotAnnounced    = "not_announced"
@@ -147,6 +148,7 @@ var Catalog = []Kind{
 	{HookBroken, Warning, Devices | Channels, "hook cannot publish", "A hook cannot publish its events.", "Delete the hook. If you still need it, add it with another stream, and give its sender the new URL."},
 	{HeldRuns, Warning, Devices, "runs on hold", "Some automations are on hold since a restore.", "Resume or skip the held runs."},
 	{admin.WarningClock, Warning, Devices | Channels, "wrong clock", "The relay's clock is or was wrong.", ""},
+	{TimeZone, Warning, Channels, "unknown time zone", "The relay does not know its time zone, and uses UTC.", "Set the variable TZ to a name such as Europe/Berlin, and restart Hearth."},
 
 	{RelayStopped, Warning, StatusOnly, "relay not running", "The relay is not running.", "Start Hearth, or run hearth serve."},
 	{LinkDown, Warning, StatusOnly, "not connected", "This computer is not connected to its relay.", ""},

@@ -3,6 +3,8 @@ package rules
 import (
 	"slices"
 	"time"
+
+	"hearth/internal/base/input"
 )
 
 // Parse and ParseSchedule also read stored definitions, so their defaults can never change. The
@@ -135,6 +137,9 @@ func (s *Schedule) Complete(text, stored []byte) ([]Default, error) {
 	zone, err := loadZone(LocalZone())
 	if err != nil {
 		missing := FieldError{Loc: []string{"timezone"}, Msg: "the local time zone has no known name; add a name such as Europe/Berlin", Type: "missing"}
+		if err := input.CheckZone(); err != nil {
+			missing.Msg = "the local time zone has no known name, because " + err.Error()
+		}
 		return nil, &InvalidError{What: "schedule", Errors: []FieldError{missing}}
 	}
 	s.Zone = zone

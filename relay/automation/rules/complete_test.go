@@ -110,6 +110,8 @@ func TestCompleteSchedule(t *testing.T) {
 		{"America/Chicago", cron, inZone(every, "UTC"), "America/Chicago"},
 		{"CET-1CEST", cron, inZone(cron, "UTC"), "UTC"},
 		{"CET-1CEST", cron, "", "invalid"},
+		{"UTC0", cron, "", "UTC"},
+		{"", cron, "", "UTC"},
 	} {
 		t.Setenv("TZ", test.local)
 		s, err := ParseSchedule([]byte(test.text))

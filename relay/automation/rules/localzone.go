@@ -1,22 +1,26 @@
 package rules
 
 import (
-	"os"
 	"strings"
 	"time"
 
 	"github.com/thlib/go-timezone-local/tzlocal"
+
+	"hearth/internal/base/input"
 )
 
 // LocalZone returns the name of this computer's time zone, such as Europe/Berlin. It returns ""
 // if the zone has no known name and is not UTC.
 func LocalZone() string {
-	name := strings.TrimPrefix(os.Getenv("TZ"), ":")
-	if strings.HasPrefix(name, "/") && name != "/etc/localtime" {
+	name := input.ZoneVariable()
+	if strings.HasPrefix(name, "/") {
 		_, name, _ = strings.Cut(name, "/zoneinfo/")
 		return name
 	}
-	if name != "" && name != "/etc/localtime" {
+	if input.CheckZone() != nil {
+		return ""
+	}
+	if name != "" {
 		return name
 	}
 
