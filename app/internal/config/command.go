@@ -14,7 +14,7 @@ import (
 // The caller quotes the paths in args with [Quote].
 func Command(folder, args string) string {
 	command := "hearth " + args
-	fromEnvironment := cmp.Or(os.Getenv("HEARTH_DATA"), folder)
+	fromEnvironment := cmp.Or(os.Getenv(dataVariable), folder)
 	if folder != DefaultFolder() || folder != fromEnvironment {
 		command += " --data " + Quote(folder)
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/input"
 )
 
 const (
@@ -21,6 +22,7 @@ const (
 
 // filterEnvironment unsets the variables that the parser must not read: empty ones, as
 // service files expect, and those that a flag overrides, so that their errors do not matter.
+// It then checks the others.
 func filterEnvironment(command *kong.Context) error {
 	for _, variable := range os.Environ() {
 		if name, value, _ := strings.Cut(variable, "="); strings.HasPrefix(name, "HEARTH_") && value == "" {
@@ -40,7 +42,7 @@ func filterEnvironment(command *kong.Context) error {
 		terminal.PrintWarning(command.Stderr, fmt.Sprintf("ignoring %s=%.100q: it is a container service address, not a port", portVariable, value))
 		unsetenv(portVariable)
 	}
-	return nil
+	return checkVariables(command)
 }
 
 // warnIgnoredVariables warns of each variable that is named after a setting or a flag, but
@@ -73,8 +75,12 @@ func settingCure(key, folder string) string {
 	return fmt.Sprintf("set %q in %s", key, filepath.Join(folder, FileName))
 }
 
-// warnOfVariables prints the cure for each variable that is set.
+// warnOfVariables prints the cure for each variable that is set, and for a TZ that has no effect.
 func warnOfVariables(w io.Writer, cures map[string]string) {
+	if err := input.CheckZone(); err != nil {
+		terminal.PrintWarning(w, "using UTC, because "+err.Error())
+	}
+
 	for _, name := range slices.Sorted(maps.Keys(cures)) {
 		if os.Getenv(name) != "" {
 			terminal.PrintWarning(w, fmt.Sprintf("%s has no effect: %s instead", name, cures[name]))
