@@ -42,6 +42,11 @@ func filterEnvironment(command *kong.Context) error {
 		terminal.PrintWarning(command.Stderr, fmt.Sprintf("ignoring %s=%.100q: it is a container service address, not a port", portVariable, value))
 		unsetenv(portVariable)
 	}
+
+	// A window may have no terminal, so it shows the error that [RelayFlags.Settings] returns.
+	if node := command.Selected(); node != nil && node.Name == "window" {
+		return nil
+	}
 	return checkVariables(command)
 }
 

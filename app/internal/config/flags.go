@@ -30,6 +30,10 @@ type RelayFlags struct {
 
 // Settings loads the settings file, applies the flags on top and prints any warnings.
 func (f RelayFlags) Settings(command *kong.Context) (Settings, error) {
+	if err := checkVariables(command); err != nil {
+		return Settings{}, err
+	}
+
 	folder, err := f.Path()
 	if err != nil {
 		return Settings{}, err

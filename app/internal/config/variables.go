@@ -70,7 +70,7 @@ func (v variable) check() error {
 		return err
 	}
 	if literal := literalDataFolder(value); literal != "" {
-		return fmt.Errorf("%w\nThe folder %#q holds a relay's data: to keep using that data, stop Hearth and move that folder to the corrected path", err, literal)
+		return fmt.Errorf("%w. The folder %#q holds a relay's data: to keep using that data, stop Hearth and move that folder to the corrected path", err, literal)
 	}
 	return err
 }

@@ -62,6 +62,21 @@ func TestVariableSyntax(t *testing.T) {
 	}
 }
 
+func TestWindowGetsTheRefusalAfterParsing(t *testing.T) {
+	t.Setenv(dataVariable, `"data"`)
+	var grammar struct {
+		Window RelayFlags `cmd:"" default:"withargs"`
+	}
+	command, err := kong.Must(&grammar, append(ParserOptions(io.Discard), kong.Vars{"port": "", "folder": ""})...).Parse(nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	if _, err := grammar.Window.Settings(command); !strings.Contains(fmt.Sprint(err), "has quotes") {
+		t.Errorf("got %v, want a refusal of the quotes", err)
+	}
+}
+
 func TestLiteralDataFolderIsNamed(t *testing.T) {
 	const literal, advice = "$HOME", "move that folder"
 	t.Chdir(t.TempDir())
