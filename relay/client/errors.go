@@ -103,6 +103,9 @@ func newRefusal(status int, body []byte) *refusalError {
 	var p protocol.Problem
 	if decoder.Unmarshal(body, &p) != nil || p.Code == "" {
 		p = protocol.Problem{Message: fmt.Sprintf("HTTP %d %s", status, http.StatusText(status))}
+		if status == http.StatusNotFound || status == http.StatusMethodNotAllowed {
+			p.Message += "; check that the address is a relay's"
+		}
 	}
 	e := &refusalError{status: status, message: escape.StripControls(fmt.Sprintf("%.*s", maxMessage, p.Message)), kind: codeErrors[p.Code]}
 	if p.Retry != nil {

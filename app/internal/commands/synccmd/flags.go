@@ -4,6 +4,7 @@ package synccmd
 import (
 	"bytes"
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"io"
@@ -136,6 +137,10 @@ var hints = []struct {
 func withHint(err error) error {
 	if cause.Of(err) == cause.Erased {
 		return terminal.WithHint(err, `if the stream was erased after a move, follow it with "hearth sync DIR --move-to STREAM"`)
+	}
+
+	if cause.Has[tls.RecordHeaderError](err) {
+		return terminal.WithHint(err, "that server speaks no TLS: check the address in --relay")
 	}
 
 	for _, h := range hints {

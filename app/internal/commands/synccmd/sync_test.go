@@ -3,6 +3,7 @@ package synccmd
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"log/slog"
 	"net/http"
@@ -15,6 +16,7 @@ import (
 	"hearth/app/internal/config"
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/server"
+	"hearth/app/internal/terminal"
 	"hearth/relay"
 	"hearth/relay/admin"
 	"hearth/relay/client"
@@ -101,6 +103,19 @@ func TestOnceAppliesWeeklyPeriod(t *testing.T) {
 		check(t, syncDir(t, data, dir, &out))
 		if strings.Contains(out.String(), "weekly clean-up freed") != want {
 			t.Errorf("got %q, want a clean-up: %v", &out, want)
+		}
+	}
+}
+
+func TestOtherServerNamesAddress(t *testing.T) {
+	other := httptest.NewServer(http.NotFoundHandler())
+	defer other.Close()
+
+	for _, scheme := range []string{"http://", "https://"} {
+		relay := client.Relay{URL: scheme + other.Listener.Addr().String()}
+		_, err := client.Open(t.Context(), client.Options{Relay: relay, Stream: "notes", Passphrase: "secret"})
+		if message := fmt.Sprint(err, terminal.Hint(withHint(err))); !strings.Contains(message, "the address") {
+			t.Errorf("%s: got %q, want advice about the address", relay.URL, message)
 		}
 	}
 }
