@@ -32,7 +32,7 @@ func TestEveryVariableRefusesQuotesAndCR(t *testing.T) {
 	}
 
 	for _, name := range names {
-		for value, want := range map[string]string{`"1"`: " has quotes", `'1'`: " has quotes", `"" `: " has quotes", "1\r": " ends in a carriage return"} {
+		for value, want := range map[string]string{`"1"`: " has quotes", `'1'`: " has quotes", `""`: " has quotes", "1\r": " ends in a carriage return"} {
 			err := parseWith(t, name, value)
 			if !strings.HasPrefix(fmt.Sprint(err), name+want) {
 				t.Errorf("%s=%q: got %v, want %q", name, value, err, want)
@@ -47,6 +47,7 @@ func TestVariableSyntax(t *testing.T) {
 		{"HEARTH_TLS_CERT", "${HOME}/cert.pem", "", "starts with `${HOME}`"},
 		{"HEARTH_TLS_KEY", `%APPDATA%\key.pem`, "", "starts with `%APPDATA%`"},
 		{"HEARTH_HOSTS", `"nas.lan", "nas"`, "", "has quotes"},
+		{"HEARTH_NAME", ` "Attic" `, "", "has quotes"},
 		{"HEARTH_DATA", "/srv/$HOME/it's", "", "<nil>"},
 		{"HEARTH_DATA", "$1", "", "<nil>"},
 		{"HEARTH_NAME", "$HOME", "", "<nil>"},

@@ -60,7 +60,7 @@ func TestAccountCheckOnBothLoopbacks(t *testing.T) {
 			port = *change.Port
 		}
 		wantAccountCheck(t, loopbackURL("127.0.0.1", port))
-		wantAccountCheck(t, loopbackURL("[::1]", port))
+		wantAccountCheck(t, loopbackURL("::1", port))
 	}
 }
 
@@ -69,7 +69,7 @@ func TestShareWithoutIPv6Loopback(t *testing.T) {
 	t.Parallel()
 	needtest.Root(t)
 	porttest.NeedIPv6(t)
-	port := occupyPort(t, "[::1]")
+	port := occupyPort(t, "::1")
 	srv := startServer(t, config.File{Port: new(port), Share: new(true), LocalUsers: []string{"4243"}})
 
 	for _, share := range []bool{true, false, true} {
