@@ -12,7 +12,6 @@ import (
 	"github.com/alecthomas/kong"
 
 	"hearth/app/internal/terminal"
-	"hearth/internal/base/input"
 )
 
 const (
@@ -80,12 +79,8 @@ func settingCure(key, folder string) string {
 	return fmt.Sprintf("set %q in %s", key, filepath.Join(folder, FileName))
 }
 
-// warnOfVariables prints the cure for each variable that is set, and for a TZ that has no effect.
+// warnOfVariables prints the cure for each variable that is set.
 func warnOfVariables(w io.Writer, cures map[string]string) {
-	if err := input.CheckZone(); err != nil {
-		terminal.PrintWarning(w, "using UTC, because "+err.Error())
-	}
-
 	for _, name := range slices.Sorted(maps.Keys(cures)) {
 		if os.Getenv(name) != "" {
 			terminal.PrintWarning(w, fmt.Sprintf("%s has no effect: %s instead", name, cures[name]))
