@@ -21,6 +21,7 @@ type bucketsKey struct{}
 //	bucket NAME                     serve the bucket "home"; set $NAME to the endpoint
 //	bucket NAME down|up             drop or serve requests
 //	bucket NAME hang                answer no upload; write a line to NAME.hung for the first
+//	bucket NAME lifecycle FILE      keep versions, and serve FILE as the lifecycle rules
 //	bucket NAME newest PREFIX VAR   set $VAR to the name of the newest backup
 //	bucket NAME replace OLD [NEW]   replace or delete the objects whose content is OLD
 func bucketCommand(t *testing.T) func(*testscript.TestScript, bool, []string) {
@@ -47,6 +48,19 @@ func bucketCommand(t *testing.T) func(*testscript.TestScript, bool, []string) {
 				_, _ = io.Copy(io.Discard, r.Body)          // the server then notices the client's end
 				_ = os.WriteFile(hung, []byte("\n"), 0o600) // or the script times out
 				<-r.Context().Done()
+				return true
+			})
+		case "lifecycle":
+			rules := ts.ReadFile(args[2])
+			s.Intercept(func(w http.ResponseWriter, r *http.Request) bool {
+				switch query := r.URL.Query(); {
+				case query.Has("versioning"):
+					io.WriteString(w, "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>")
+				case query.Has("lifecycle"):
+					io.WriteString(w, rules)
+				default:
+					return false
+				}
 				return true
 			})
 		case "newest":
