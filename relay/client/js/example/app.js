@@ -11,8 +11,27 @@ const $ = (selector) => document.querySelector(selector)
 // A page from a plain HTTP address has no crypto.randomUUID.
 const randomID = () => crypto.getRandomValues(new Uint32Array(4)).join('-')
 
-async function start({ url, accessKey, passphrase, key }) {
+// The open stream, once the page shows the list.
+let current
+
+/** Opens the stream, and saves the connection for the next visit. */
+async function connect({ url, accessKey, passphrase, key }) {
   const stream = await open({ url, accessKey, stream: 'shopping', create: true, passphrase, key, epoch })
+  localStorage.shopping = JSON.stringify({ url, accessKey, key: [...stream.key] })
+  return stream
+}
+
+/** Reloads the page. Closing the stream first stores the last edits. */
+async function reload() {
+  try {
+    await current?.close()
+    location.reload()
+  } catch (error) {
+    showError(error)
+  }
+}
+
+async function showList(stream) {
   const doc = new Y.Doc()
   const items = doc.getMap('items')
   items.observe(() => render(items))
@@ -30,13 +49,9 @@ async function start({ url, accessKey, passphrase, key }) {
 
   $('#reset').onclick = () => stream.reset().catch((error) => showStatus({ ...stream.status, error }))
 
-  // Closing first stores the last edits.
-  $('#reload').onclick = () => stream.close().then(() => location.reload(), showError)
-
-  localStorage.shopping = JSON.stringify({ url, accessKey, key: [...stream.key] })
+  current = stream
   showStatus(stream.status)
-  $('#join').hidden = true
-  $('main').hidden = false
+  showForm(false)
 }
 
 function render(items) {
@@ -61,50 +76,101 @@ function row(items, id, item) {
 function showStatus({ online, queued, error }) {
   const changes = queued === 1 ? '1 change' : `${queued} changes`
   $('#status').textContent = `${online ? 'Online' : 'Offline'}, ${queued > 0 ? `${changes} to send` : 'nothing to send'}`
-  showError(error)
   $('#reset').hidden = !['not_found', 'replaced'].includes(error?.code)
+
+  // The form shows its own errors.
+  if ($('#join').hidden) {
+    showError(error)
+  }
 }
 
 function showError(error) {
   const outdated = error?.code === 'newer_epoch'
-  $('#error').textContent = outdated
-    ? 'This list needs a newer version of the page. Reload it; your changes are kept.'
-    : (error?.message ?? '')
+  const offline = error?.code === 'unavailable'
+
+  let message = error?.message ?? ''
+  if (outdated) {
+    message = 'This list needs a newer version of the page. Reload it; your changes are kept.'
+  } else if (offline) {
+    message = $('#join').hidden ? '' : 'Cannot reach the relay.' // an open list works offline
+  }
+
+  $('#error').textContent = message
   $('#reload').hidden = !outdated
+  $('details').hidden = !offline
+  $('details p').textContent = offline ? error.message : ''
 }
 
-function askToJoin(error) {
-  showError(error)
-  $('#join').inert = false
-  $('#join').hidden = error?.code === 'newer_epoch'
+/** Shows the form in place of the list, or the list again. */
+function showForm(shown, error) {
+  $('#join').hidden = !shown || error?.code === 'newer_epoch'
+  $('#cancel').hidden = !current
+  $('main').hidden = shown
+  showError(shown ? error : current.status.error)
 }
 
-$('#reload').onclick = () => location.reload()
+function fillForm({ url = 'http://127.0.0.1:2451', accessKey = '' }) {
+  $('#join').reset()
+  $('#join').url.value = url
+  $('#join').accessKey.value = accessKey
+}
+
+function showProgress(busy) {
+  $('#progress').hidden = !busy
+  $('#join').inert = busy
+}
+
+// The former connection stays until the new one has opened. The list and its unsent changes stay in IndexedDB.
+async function join(connection) {
+  showError()
+  showProgress(true)
+  try {
+    const stream = await connect(connection)
+    if (current) {
+      await stream.close()
+      await reload()
+    } else {
+      await showList(stream)
+    }
+  } catch (error) {
+    showForm(true, error)
+  }
+  showProgress(false)
+}
+
+// The address that serve.js prints has the relay and the access key in its fragment.
+async function start() {
+  const offered = Object.fromEntries(new URLSearchParams(location.hash.slice(1)))
+  const saved = JSON.parse(localStorage.shopping ?? '{}')
+  history.replaceState(null, '', location.pathname)
+  fillForm(offered.url ? offered : saved)
+
+  // A saved key never goes to another relay, so that relay needs the form.
+  const sameRelay = offered.url === saved.url
+  if (saved.key) {
+    const accessKey = (sameRelay && offered.accessKey) || saved.accessKey
+    await join({ url: saved.url, accessKey, key: Uint8Array.from(saved.key) })
+  }
+  if (!saved.key || (offered.url && !sameRelay)) {
+    showForm(true)
+  }
+}
 
 $('#join').onsubmit = (event) => {
   event.preventDefault()
-  event.target.inert = true
-  start(Object.fromEntries(new FormData(event.target))).catch(askToJoin)
+  join(Object.fromEntries(new FormData(event.target)))
 }
 
-// The list and its unsent changes stay in IndexedDB.
 $('#settings').onclick = () => {
-  localStorage.shopping = JSON.stringify({ ...JSON.parse(localStorage.shopping), key: undefined })
-  location.reload()
+  fillForm(JSON.parse(localStorage.shopping))
+  showForm(true)
 }
 
-// The address that serve.js prints has the relay and the access key in its fragment. A saved key never goes to an offered relay.
-const offered = Object.fromEntries(new URLSearchParams(location.hash.slice(1)))
-const saved = JSON.parse(localStorage.shopping ?? '{}')
-const connection = location.hash ? offered : saved
-history.replaceState(null, '', location.pathname)
-$('#join').url.value = connection.url ?? 'http://127.0.0.1:2451'
-$('#join').accessKey.value = connection.accessKey ?? ''
+$('#cancel').onclick = () => showForm(false)
+$('#reload').onclick = reload
 
-if (saved.key) {
-  start({ ...saved, key: Uint8Array.from(saved.key) }).catch(askToJoin)
-} else {
-  askToJoin()
-}
+// A browser does not load an address that differs only in its fragment.
+window.onhashchange = reload
 
+start()
 navigator.serviceWorker?.register('worker.js')

@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { once } from 'node:events'
+import { createServer } from 'node:http'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { fileStore, open } from 'hearth-client'
@@ -39,6 +41,16 @@ test('the shopping list', async (t) => {
     await page.goto(server.match)
   }
 
+  await t.test('shows progress, and then briefly that the relay is unreachable', async () => {
+    const request = new Promise((resolve) => alice.route(`${relay.url}/**`, resolve, { times: 1 }))
+    await enter(alice, passphrase)
+    await alice.getByText('Opening the list…').waitFor()
+
+    await (await request).abort()
+    await alice.getByRole('alert').getByText('Cannot reach the relay.', { exact: true }).waitFor()
+    assert.equal(await alice.getByText('Opening the list…').isVisible(), false)
+  })
+
   await t.test('shows markup as text on another device, after a wrong passphrase', async () => {
     await enter(alice, passphrase)
     await add(alice, '<b>Milk</b>')
@@ -57,6 +69,47 @@ test('the shopping list', async (t) => {
     assert.doesNotMatch(alice.url(), /efema_/)
   })
 
+  const saved = (page) => page.evaluate(() => JSON.parse(localStorage.shopping))
+  const click = (page, name) => page.getByRole('button', { name }).click()
+
+  await t.test('keeps the connection after a wrong passphrase and Cancel', async () => {
+    const before = await saved(bob)
+    await click(bob, 'Connection…')
+    await enter(bob, 'other words')
+    await bob.getByRole('alert').getByText('passphrase').waitFor()
+    await click(bob, 'Cancel')
+    await bob.getByLabel('Milk').waitFor()
+    assert.equal(await bob.locator('#error').textContent(), '')
+    assert.deepEqual(await saved(bob), before)
+  })
+
+  await t.test('changes the connection in the form', async () => {
+    const accessKey = await relay.addKey('bob', '--space', 'shopping')
+    await click(bob, 'Connection…')
+    await bob.getByLabel('Access key').fill(accessKey)
+    await Promise.all([bob.waitForEvent('load'), enter(bob, passphrase)])
+    await bob.getByText('Online, nothing to send').waitFor()
+    assert.equal((await saved(bob)).accessKey, accessKey)
+  })
+
+  await t.test('replaces a revoked access key with the key in its address', async () => {
+    await relay.run('keys', 'revoke', 'bob')
+    await bob.getByRole('alert').getByText('key').waitFor()
+    await Promise.all([bob.waitForEvent('load'), bob.goto(server.match)])
+    await bob.getByText('Online, nothing to send').waitFor()
+    assert.equal((await saved(bob)).accessKey, (await saved(alice)).accessKey)
+  })
+
+  await t.test('asks before it uses another relay in its address', async () => {
+    const before = await saved(bob)
+    const other = new URL(`#url=${relay.url}/other&accessKey=other`, server.match)
+    await Promise.all([bob.waitForEvent('load'), bob.goto(other.href)])
+    await bob.getByRole('button', { name: 'Cancel' }).waitFor()
+    assert.equal(await bob.getByLabel('Relay').inputValue(), `${relay.url}/other`)
+    await click(bob, 'Cancel')
+    assert.deepEqual(await saved(bob), before)
+  })
+
   await t.test('reloads without its server and the relay, and sends the changes later', async () => {
     await alice.evaluate(() => navigator.serviceWorker.ready)
     await server.stop()
@@ -67,12 +120,24 @@ test('the shopping list', async (t) => {
     await alice.getByText('Offline, 1 change to send').waitFor()
     await alice.reload()
     await alice.getByLabel('Eggs').waitFor()
+    await alice.getByText('Possible causes').waitFor()
+    assert.equal(await alice.locator('#error').textContent(), '')
+    assert.equal(await alice.getByText('cannot reach the relay at').isVisible(), false)
     await alice.getByRole('button', { name: 'Remove' }).first().click()
 
     await relay.start()
     await bob.getByLabel('Eggs').waitFor()
     await bob.getByLabel('Milk').waitFor({ state: 'detached' })
     await alice.getByText('Online, nothing to send').waitFor()
+  })
+
+  await t.test('reloads while its server hangs', async (t) => {
+    const hanging = createServer(() => {})
+    await once(hanging.listen(new URL(server.match).port, '127.0.0.1'), 'listening')
+    defer(t, () => hanging.close().closeAllConnections())
+
+    await Promise.all([once(hanging, 'request'), alice.reload()])
+    await alice.getByLabel('Eggs').waitFor()
   })
 
   await t.test('asks for a reload after a newer version has written, and keeps the changes', async () => {
