@@ -12,12 +12,20 @@ import (
 
 	"golang.org/x/text/encoding/charmap"
 	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 )
 
 // ErrEncoding means that text is neither UTF-8 nor UTF-16.
 var ErrEncoding = errors.New("unsupported text encoding: save it as UTF-8")
 
 const byteOrderMark = "\ufeff"
+
+// Decode converts UTF-16 with a byte order mark to UTF-8, and removes leading marks. All other
+// bytes stay as they are, because replacing an invalid byte would change a secret.
+func Decode(data []byte) []byte {
+	text, _, _ := transform.Bytes(unicode.BOMOverride(transform.Nop), data) // it accepts any bytes
+	return TrimBOM(text)
+}
 
 // Text converts UTF-8 or UTF-16 to UTF-8 without a byte order mark. The result may share
 // memory with data. Legacy code pages cannot be distinguished, so they yield an error that

@@ -109,7 +109,7 @@ func readLogEnd(w http.ResponseWriter, r *http.Request, budget guard.Room) (*gua
 		return nil, err
 	}
 
-	// A partial character would make the rest look like Windows-1252.
+	// A partial character would count as an invalid byte.
 	for i := 1; i < utf8.UTFMax && len(body.Bytes) > 0 && !utf8.RuneStart(body.Bytes[0]); i++ {
 		body.Bytes = body.Bytes[1:]
 	}

@@ -6,8 +6,6 @@ import (
 	"iter"
 	"strconv"
 	"strings"
-
-	"hearth/internal/base/input"
 )
 
 // object builds a JSON object from encoded values. The zero value has no members.
@@ -49,13 +47,9 @@ func appendComma(open []byte) []byte {
 
 func quote(text string) []byte { return appendQuote(make([]byte, 0, len(text)+2), text) }
 
-// appendQuote appends a JSON string. It reads bytes that are not UTF-8 as Windows-1252,
-// which older programs use in headers and URLs.
+// appendQuote appends a JSON string, in which each byte that is not UTF-8 becomes U+FFFD.
 func appendQuote(dst []byte, text string) []byte {
-	quoted, err := jsontext.AppendQuote(dst, text)
-	if err != nil {
-		quoted, _ = jsontext.AppendQuote(dst, input.LegacyText([]byte(text)))
-	}
+	quoted, _ := jsontext.AppendQuote(dst, text) // the error only reports a replacement
 	return quoted
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"hearth/internal/base/escape"
 	"hearth/internal/base/lazyregexp"
+	"hearth/relay/automation/jsonscan"
 )
 
 // maxRepairDepth bounds the recursion of a repair. An event cannot hold deeper data.
@@ -28,6 +29,15 @@ func repairJSON(text []byte) jsontext.Value {
 		return nil
 	}
 	return dropDuplicates(jsontext.NewDecoder(bytes.NewBuffer(value), jsontext.AllowDuplicateNames(true)))
+}
+
+// checkDepth refuses JSON that an event cannot hold. The parser and the repair give up on deep JSON,
+// which would then pass for text.
+func checkDepth(text []byte) error {
+	if jsonscan.NestsDeeper(repairTokens(text), maxRepairDepth) {
+		return invalid("the body's nesting exceeds %d levels", maxRepairDepth)
+	}
+	return nil
 }
 
 func repairTokens(text []byte) jsontext.Value {

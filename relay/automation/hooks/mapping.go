@@ -3,7 +3,7 @@ package hooks
 import (
 	"cmp"
 	"crypto/sha256"
-	"encoding/json/jsontext"
+	"encoding/base64"
 	"fmt"
 	"mime"
 	"net/http"
@@ -17,8 +17,7 @@ import (
 	"hearth/relay/store"
 )
 
-// gitHubEvent is the header with the event type of GitHub and Gitea. Their forms hold the JSON
-// in the field "payload".
+// gitHubEvent is the header with the event type of GitHub and Gitea.
 const gitHubEvent = "X-Github-Event"
 
 // maxWithCopies is the largest event, in bytes, that repeats its body in another form. A type's
@@ -66,64 +65,100 @@ func splitRequest(r *request) ([]message, error) {
 		return nil, err
 	}
 	if c.isCloudEvents() && !p.invalid {
-		return splitCloudEvents(p.data)
-	}
-
-	if c.media == formType && r.header.Get(gitHubEvent) != "" {
-		if value := jsontext.Value(field(p.data, "payload")); value.IsValid() {
-			p.embedded = value
-			p.source = nil // a third copy
+		messages, err := splitCloudEvents(p.data)
+		if err != nil || len(messages)*len(p.original) <= maxBody {
+			for i := range messages {
+				messages[i].original = p.original
+			}
+			return messages, err
 		}
+		p = binaryPayload(c, p.original) // too large to repeat in each event
 	}
 
-	m := message{payload: p, header: r.header, attributes: binaryAttributes(r.header)}
-	m.query, err = decodeForm(r.query)
+	if c.media == formType && r.header.Get(gitHubEvent) != "" && p.embedded != nil {
+		p.source = nil // a third copy
+	}
+
+	query, err := decodeForm("", r.query)
+	m := message{payload: p, header: r.header, query: query.data, attributes: binaryAttributes(r.header)}
 	if m.data == nil {
-		m.data, m.query = m.query, nil
+		m.payload = query
+		m.query = nil
 	}
 	return []message{m}, err
 }
 
 func (m *message) event(spec *admin.HookSpec, r *request) (automation.NewEvent, error) {
 	name := m.find("type", gitHubEvent, spec.TypeField, spec.TypeHeader)
-	id := r.signal.eventID(m.find("id", "X-Github-Delivery", spec.IDField, spec.IDHeader))
+	name = r.signal.eventType(cmp.Or(eventType(name), spec.Type))
 
-	o := make(object, 0, len(m.data)+len(m.attributes)+64)
-	o.addText("type", r.signal.eventType(cmp.Or(eventType(name), spec.Type)))
-	o.add("exit_status", r.signal.exitStatus)
-	m.addTo(&o)
-	if r.truncated {
-		o.add("truncated", []byte("true"))
+	id := m.find("id", "X-Github-Delivery", spec.IDField, spec.IDHeader)
+	if strings.Contains(id, replacement) { // different IDs would pass for duplicates
+		id = hashID(id + r.query + string(r.body))
 	}
-	o.add("query", m.query)
-	o.addText("title", unescape(cmp.Or(m.header.Get("Title"), m.header.Get("X-Title")), titleDecoder.DecodeHeader))
-	o.add("cloudevent", m.attributes)
+	id = r.signal.eventID(id)
 
-	if event, ok := m.withCopies(o); ok && !r.noCopies {
-		return automation.NewEvent{Event: event, ID: id}, nil
+	o := m.open(name, m.payload, r)
+	if !r.noCopies {
+		if event, ok := m.withCopies(o); ok {
+			return automation.NewEvent{Event: event, ID: id}, nil
+		}
 	}
+
 	p, err := automation.DecodePublication(o.close()) // removes white space and limits nesting
+	if err == nil && m.original != nil {
+		c := parseContentType(r.header.Get("Content-Type"))
+		o = m.open(name, binaryPayload(c, m.original), r)
+		p, err = automation.DecodePublication(o.close())
+	}
 	if err != nil {
 		return automation.NewEvent{}, err
 	}
 	return automation.NewEvent{Event: p.Events[0].Event, ID: id}, nil
 }
 
-// withCopies completes the open event o with the other forms of the body. It fails if there
-// are none, or if they make the event too large or too deep. It does not change o.
+// open returns an open event of the type name, with the data of p.
+func (m *message) open(name string, p payload, r *request) object {
+	o := make(object, 0, len(p.data)+len(m.attributes)+64)
+	o.addText("type", name)
+	o.add("exit_status", r.signal.exitStatus)
+	p.addTo(&o)
+	if r.truncated {
+		o.add("truncated", []byte("true"))
+	}
+	o.add("query", m.query)
+	o.addText("title", unescape(cmp.Or(m.header.Get("Title"), m.header.Get("X-Title")), titleDecoder.DecodeHeader))
+	o.add("cloudevent", m.attributes)
+	return o
+}
+
+// withCopies completes the open event o with the other forms of the body. While the event is too
+// large or too deep, it omits the last of them. It fails if none is left. It does not change o.
 func (m *message) withCopies(o object) (_ automation.Event, ok bool) {
-	if m.source == nil && m.embedded == nil {
+	if m.original == nil && m.source == nil && m.embedded == nil {
 		return automation.Event{}, false
 	}
 
+	start := len(o)
 	o = slices.Clone(o)
+	o.addText("body_base64", base64.StdEncoding.EncodeToString(m.original))
+	afterOriginal := len(o)
 	o.addText("body", string(m.source))
+	afterSource := len(o)
 	o.add("payload", m.embedded)
-	p, err := automation.DecodePublication(o.close())
-	if err != nil || len(p.Events[0].Event.JSON) > maxWithCopies {
-		return automation.Event{}, false
+
+	for _, end := range slices.Compact([]int{len(o), afterSource, afterOriginal}) {
+		if end == start {
+			break
+		}
+
+		shorter := slices.Clone(o[:end]) // decoding changes it
+		p, err := automation.DecodePublication(shorter.close())
+		if err == nil && len(p.Events[0].Event.JSON) <= maxWithCopies {
+			return p.Events[0].Event, true
+		}
 	}
-	return p.Events[0].Event, true
+	return automation.Event{}, false
 }
 
 // titleDecoder reads RFC 2047, with which senders put non-ASCII text into a header.
@@ -160,5 +195,7 @@ func eventID(id string) string {
 	if store.ValidID(id) {
 		return id
 	}
-	return fmt.Sprintf("sha256:%x", sha256.Sum256([]byte(id)))
+	return hashID(id)
 }
+
+func hashID(id string) string { return fmt.Sprintf("sha256:%x", sha256.Sum256([]byte(id))) }

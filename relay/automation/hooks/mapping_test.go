@@ -3,6 +3,7 @@ package hooks
 import (
 	"bytes"
 	"crypto/sha256"
+	"encoding/base64"
 	"encoding/json/jsontext"
 	"errors"
 	"fmt"
@@ -27,6 +28,11 @@ const (
 
 var tooDeep = strings.Repeat("[", 64) + strings.Repeat("]", 64)
 
+// beyondParser has more levels than the JSON parser reads.
+var beyondParser = strings.Repeat("[", 10_001) + strings.Repeat("]", 10_001)
+
+func toBase64(text string) string { return base64.StdEncoding.EncodeToString([]byte(text)) }
+
 var testSpec = admin.HookSpec{Type: "t", TypeField: "k.0.name", TypeHeader: "x-kind", IDField: "n", IDHeader: "x-id"}
 
 // mappings lists requests with their events, each followed by its ID, or with their error.
@@ -40,6 +46,12 @@ var mappings = []struct{ name, path, headers, query, body, want, wantErr string 
 	{name: "bracket in text", body: `[ok] done`, want: `{"type":"t","data":"[ok] done"}`},
 	{name: "extra members", headers: asJSON, body: `1,"title":"x"`, want: `{"type":"t","data":"1,\"title\":\"x\"","invalid_json":true}`},
 	{name: "deep", body: tooDeep, wantErr: "nesting exceeds 64"},
+	{name: "deepest text", body: beyondParser, wantErr: "nesting exceeds 63"},
+	{name: "deepest JSON", headers: asJSON, body: beyondParser, wantErr: "nesting exceeds 63"},
+	{name: "deepest after NaN", headers: asJSON, body: "[nan," + beyondParser + "]", wantErr: "nesting exceeds 63"},
+	{name: "deep duplicate", headers: asJSON, body: `{"a":1,"a":` + tooDeep + "}", wantErr: "nesting exceeds 63"},
+	{name: "deepest batch", headers: asBatch, body: beyondParser, wantErr: "nesting exceeds 63"},
+	{name: "deepest part", headers: asMultipart, body: part + "j\r\n" + asJSON + "\r\n\r\n" + beyondParser + "\r\n--b--", wantErr: "nesting exceeds 63"},
 
 	{name: "NaN", headers: asJSON, body: `{"attic":nan,"freezer":-4}`, want: `{"type":"t","data":{"attic":null,"freezer":-4},"body":"{\"attic\":nan,\"freezer\":-4}"}`},
 	{name: "infinities", headers: asJSON, body: `[NaN,-inf, +Infinity,"\" nan"]`, want: `{"type":"t","data":[null,null,null,"\" nan"],"body":"[NaN,-inf, +Infinity,\"\\\" nan\"]"}`},
@@ -67,6 +79,33 @@ var mappings = []struct{ name, path, headers, query, body, want, wantErr string 
 	{name: "charset", headers: asText + "; charset=windows-1251", body: "\xe4\xe0", want: `{"type":"t","data":"да"}`},
 	{name: "unknown charset", headers: asText + "; charset=x", body: "\xe4", want: `{"type":"t","data":"5A==","encoding":"base64","content_type":"text/plain"}`},
 	{name: "binary", headers: "Content-Type: image/jpeg", body: "\xff\xd8\xff", want: `{"type":"t","data":"/9j/","encoding":"base64","content_type":"image/jpeg"}`},
+	{name: "binary as form", headers: asForm, body: "\xff\xd8\x10", want: `{"type":"t","data":"/9gQ","encoding":"base64","content_type":"` + formType + `"}`},
+	{name: "binary like UTF-16", headers: asText, body: "\xff\xfea", want: `{"type":"t","data":"//5h","encoding":"base64","content_type":"text/plain"}`},
+	{name: "unlabelled mark", body: "\xff\xfeab", want: `{"type":"t","data":"//5hYg==","encoding":"base64"}`},
+	{name: "mark before charset", headers: asText + "; charset=windows-1251", body: "\ufeffä", want: `{"type":"t","data":"ä"}`},
+	{name: "sent replacement", headers: asText, body: "\ufffd", want: `{"type":"t","data":"�"}`},
+	{name: "invalid text", headers: asText, body: "\xcf\xee!", want: `{"type":"t","data":"��!","body_base64":"z+4h"}`},
+	{name: "invalid in JSON", headers: asJSON + "; charset=utf-8", body: "[\"\xcf\",1]", want: `{"type":"t","data":["�",1],"body_base64":"WyLPIiwxXQ=="}`},
+	{name: "invalid in form", headers: asForm, body: "a=%CF&b=1", want: `{"type":"t","data":{"a":"�","b":"1"},"body_base64":"YT0lQ0YmYj0x","body":"a=%CF&b=1"}`},
+	{name: "charset of form", headers: asForm + "; charset=windows-1251", body: "a=%E4\xe0", want: `{"type":"t","data":{"a":"да"},"body":"a=%E4а"}`},
+	{name: "UTF-16 form", headers: asForm, body: "\xff\xfea\x00=\x00\xe4\x00", want: `{"type":"t","data":{"a":"ä"},"body":"a=ä"}`},
+	{
+		name: "invalid in long text", headers: asText, body: strings.Repeat("\xcf", maxBody),
+		want: `{"type":"t","data":"` + toBase64(strings.Repeat("\xcf", maxBody)) + `","encoding":"base64","content_type":"text/plain"}`,
+	},
+	{
+		name: "invalid in batch", headers: asBatch, body: "[{\"type\":\"a\",\"data\":\"\xcf\"}]",
+		want: `{"type":"a","data":"�","cloudevent":{"type":"a"},"body_base64":"` + toBase64("[{\"type\":\"a\",\"data\":\"\xcf\"}]") + `"}`,
+	},
+	{
+		name: "invalid in part", headers: asMultipart, body: part + "a\r\n" + asText + "\r\n\r\n\xcf\r\n--b--",
+		want: `{"type":"t","data":{"a":{"data":"zw==","encoding":"base64","content_type":"text/plain"}}}`,
+	},
+
+	{name: "JSON in form", headers: asForm, body: "a=[1]&data=[2]", want: `{"type":"t","data":{"a":"[1]","data":"[2]"},"body":"a=[1]&data=[2]","payload":[2]}`},
+	{name: "JSON in query", query: "a=[ok]&b=7&c=[nan]", want: `{"type":"t","data":{"a":"[ok]","b":"7","c":"[nan]"},"payload":[null]}`},
+	{name: "JSON in part", headers: asMultipart, body: part + "data\r\n\r\n{\"a\":1}\r\n--b--", want: `{"type":"t","data":{"data":"{\"a\":1}"},"payload":{"a":1}}`},
+	{name: "deep JSON in form", headers: asForm, body: "a=" + tooDeep, want: `{"type":"t","data":{"a":"` + tooDeep + `"},"body":"a=` + tooDeep + `"}`},
 
 	{name: "form", headers: asForm, body: "z=007&a=x+y&z=%C3%A4&flag", want: `{"type":"t","data":{"z":["007","ä"],"a":"x y","flag":""},"body":"z=007&a=x+y&z=%C3%A4&flag"}`},
 	{name: "form from echo", headers: asForm, body: "t=21.5\r\n", want: `{"type":"t","data":{"t":"21.5"},"body":"t=21.5\r\n"}`},
@@ -75,7 +114,7 @@ var mappings = []struct{ name, path, headers, query, body, want, wantErr string 
 	{name: "deep GitHub form", headers: asGitHub, body: "payload=" + tooDeep, want: `{"type":"push","data":{"payload":"` + tooDeep + `"}}`},
 	{name: "largest form", headers: asForm, body: "a=" + strings.Repeat("b", maxBody-2), want: `{"type":"t","data":{"a":"` + strings.Repeat("b", maxBody-2) + `"}}`},
 	{name: "sentence as form", headers: asForm, body: "exit code=1 & 1+1", want: `{"type":"t","data":"exit code=1 & 1+1"}`},
-	{name: "unencoded query", query: "hum=45%&a=1;2&r=K%FCche", want: `{"type":"t","data":{"hum":"45%","a":"1;2","r":"Küche"}}`},
+	{name: "unencoded query", query: "hum=45%&a=1;2&r=K%FCche", want: `{"type":"t","data":{"hum":"45%","a":"1;2","r":"K�che"},"body_base64":"aHVtPTQ1JSZhPTE7MiZyPUslRkNjaGU="}`},
 	{name: "query and body", query: "n=5", body: "x", want: `{"type":"t","data":"x","query":{"n":"5"}}5`},
 	{name: "many fields", query: strings.Repeat("a&", maxFields+1), wantErr: "more than 10000 fields"},
 	{
@@ -129,6 +168,29 @@ func TestMapRequest(t *testing.T) {
 				t.Errorf("got %s, %v\nwant %s%s", got, err, c.want, c.wantErr)
 			}
 		})
+	}
+}
+
+func TestInvalidBytesWithoutCopies(t *testing.T) {
+	events, err := mapRequest(&testSpec, &request{header: parseHeaders(asText), body: []byte("\xcf"), noCopies: true})
+	const want = `{"type":"t","data":"zw==","encoding":"base64","content_type":"text/plain"}`
+	if err != nil || string(events[0].Event.JSON) != want {
+		t.Errorf("got %+v, %v", events, err)
+	}
+}
+
+func TestIDsWithInvalidBytesDiffer(t *testing.T) {
+	id := func(text string) string {
+		events, err := mapTestRequest("", asJSON, "", []byte(`{"n":"`+text+`"}`))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return events[0].ID
+	}
+
+	first, again, other := id("\xcf"), id("\xcf"), id("\xee")
+	if first != again || first == other {
+		t.Errorf("got the IDs %s, %s and %s", first, again, other)
 	}
 }
 

@@ -6,10 +6,6 @@ import (
 	"encoding/json/jsontext"
 	"mime"
 	"strings"
-	"unicode"
-	"unicode/utf8"
-
-	"golang.org/x/text/encoding/htmlindex"
 
 	"hearth/internal/base/input"
 )
@@ -43,6 +39,7 @@ type payload struct {
 	invalid  bool           // the body is declared as JSON, but data is its text or bytes
 	source   []byte         // the text of a form or of repaired JSON, as sent
 	embedded jsontext.Value // JSON that data holds only as a string
+	original []byte         // the bytes as sent, if data has replaced some of them
 }
 
 func binaryPayload(c contentType, body []byte) payload {
@@ -70,79 +67,67 @@ func decodePayload(c contentType, body []byte) (payload, error) {
 		return payload{}, nil
 	}
 	if c.media == "multipart/form-data" {
-		data, err := decodeMultipart(c.boundary, body)
-		return payload{data: data}, err
+		return decodeMultipart(c.boundary, body)
 	}
 
-	text, isText := decodeText(c, body)
+	text, kind := decodeText(c, body)
+	if kind == notText {
+		p := binaryPayload(c, body)
+		p.invalid = c.isJSON()
+		return p, nil
+	}
+
+	p, err := textPayload(c, text, body)
+	if kind == lossyText || p.original != nil {
+		p.original = body
+	}
+	return p, err
+}
+
+// textPayload converts text, which is the decoded body.
+func textPayload(c contentType, text, body []byte) (payload, error) {
 	value := jsontext.Value(text)
-	structured := value.Kind() == '{' || value.Kind() == '['
 	switch {
 	case c.isJSON():
-		return declaredJSON(c, text, isText), nil
-	case !isText:
-		return binaryPayload(c, body), nil
-	case structured && value.IsValid():
+		return declaredJSON(text)
+	case isStructured(value) && value.IsValid():
 		return payload{data: value}, nil
 	case c.media == formType && isForm(string(text)):
-		data, err := decodeForm(strings.TrimRight(string(text), "\r\n")) // as piped from echo
-		return payload{data: data, source: text}, err
-	case structured:
-		return payload{data: quote(string(text)), embedded: repairJSON(text)}, nil
+		return formPayload(c.charset, text, body)
+	case isStructured(value):
+		return payload{data: quote(string(text)), embedded: repairJSON(text)}, checkDepth(text)
 	}
 	return payload{data: quote(string(text))}, nil
 }
 
+// formPayload converts a URL-encoded body. Its charset also applies to the escaped bytes, so the
+// fields are decoded after they are unescaped.
+func formPayload(charset string, text, body []byte) (payload, error) {
+	isUnicode := !bytes.Equal(input.Decode(body), body) || bytes.IndexByte(body, 0) >= 0 // a mark, or UTF-16
+	if isUnicode {
+		body = text
+		charset = ""
+	}
+
+	p, err := decodeForm(charset, strings.TrimRight(string(body), "\r\n")) // as piped from echo
+	p.source = text
+	return p, err
+}
+
+func isStructured(value jsontext.Value) bool { return value.Kind() == '{' || value.Kind() == '[' }
+
 // declaredJSON converts a body that is labelled as JSON. It keeps an invalid one, because the
 // owner can rarely correct a sender.
-func declaredJSON(c contentType, text []byte, isText bool) payload {
+func declaredJSON(text []byte) (payload, error) {
 	if len(bytes.TrimSpace(text)) == 0 {
-		return payload{}
+		return payload{}, nil
 	}
 	if jsontext.Value(text).IsValid() {
-		return payload{data: text}
-	}
-	if !isText {
-		p := binaryPayload(c, text)
-		p.invalid = true
-		return p
+		return payload{data: text}, nil
 	}
 
 	if repaired := repairJSON(text); repaired != nil {
-		return payload{data: repaired, source: text}
+		return payload{data: repaired, source: text}, nil
 	}
-	return payload{data: quote(string(text)), invalid: true}
+	return payload{data: quote(string(text)), invalid: true}, checkDepth(text)
 }
-
-// decodeText converts body to UTF-8 without a byte order mark. If body is not text, it
-// returns body and false.
-func decodeText(c contentType, body []byte) (text []byte, ok bool) {
-	switch {
-	case bytes.HasPrefix(body, []byte("\xff\xfe")) && c.isText():
-		c.charset = "utf-16le"
-	case bytes.HasPrefix(body, []byte("\xfe\xff")) && c.isText():
-		c.charset = "utf-16be"
-	case bytes.HasPrefix(body, []byte("\ufeff")), strings.EqualFold(c.charset, "utf-8"):
-		c.charset = ""
-	}
-	if c.charset != "" {
-		if encoding, err := htmlindex.Get(c.charset); err == nil {
-			text, err := encoding.NewDecoder().Bytes(body)
-			if err == nil && input.IsText(text) && !bytes.ContainsRune(text, utf8.RuneError) {
-				return input.TrimBOM(text), true
-			}
-		}
-	}
-	if input.IsText(body) {
-		return input.TrimBOM(body), true
-	}
-	// Windows PowerShell sends its legacy code page without naming it.
-	if c.charset == "" && c.isText() {
-		if text := input.LegacyText(body); !bytes.ContainsFunc(text, isBinary) {
-			return text, true
-		}
-	}
-	return body, false
-}
-
-func isBinary(r rune) bool { return r == utf8.RuneError || unicode.IsControl(r) && !unicode.IsSpace(r) }

@@ -18,9 +18,11 @@ func TestHookSenders(t *testing.T) {
 	const (
 		asJSON     = "application/json"
 		asForm     = "application/x-www-form-urlencoded"
+		asParts    = "multipart/form-data; boundary=b"
 		alert      = `{"version":"4","status":"firing","alerts":[{"labels":{"alertname":"Disk"}}]}`
 		grafana    = `{"status":"firing","orgId":1,"title":"Disk","alerts":[{"values":{"B":1.0}}]}`
 		kuma       = `{"heartbeat":{"status":0},"monitor":{"name":"nas"},"msg":"down"}`
+		kumaForm   = "--b\r\nContent-Disposition: form-data; name=\"data\"\r\n\r\n" + kuma + "\r\n--b--\r\n"
 		push       = `{"ref":"refs/heads/main","commits":[]}`
 		sonarr     = `{"eventType":"Download","series":{"title":"Moss"}}`
 		attributes = `"id":"7","source":"/s","specversion":"1.0","type":"a.b"`
@@ -38,6 +40,7 @@ func TestHookSenders(t *testing.T) {
 		{"Grafana", "POST %s/", asJSON, grafana, nil, "status", "firing", grafana, ""},
 		{"Grafana PUT", "PUT %s", asJSON, grafana, []string{"Authorization", "Basic YTpi"}, "status", "firing", grafana, ""},
 		{"Uptime Kuma", "POST %s", asJSON, kuma, nil, "monitor.name", "nas", kuma, ""},
+		{"Uptime Kuma form", "POST %s", asParts, kumaForm, nil, "", "Uptime Kuma form", fmt.Sprintf(`{"data":%q},"payload":%s`, kuma, kuma), ""},
 		{"GitHub", "POST %s", asJSON, push, []string{"X-GitHub-Event", "push", "X-GitHub-Delivery", "d1"}, "", "push", push, "d1"},
 		{"Sonarr", "POST %s", asJSON + "; charset=utf-8", sonarr, nil, "eventType", "Download", sonarr, ""},
 		{"CloudEvent", "POST %s", "application/cloudevents+json", cloudEvent, nil, "", "a.b", cloudData, "7"},
@@ -51,7 +54,8 @@ func TestHookSenders(t *testing.T) {
 		{"GitHub form", "POST %s", asForm, "payload=%7B%7D", []string{"X-GitHub-Event", "push"}, "", "push", `{"payload":"{}"},"payload":{}`, ""},
 		{"job", "POST %s/start?rid=7", "text/plain", "", nil, "", "job.start", `{"rid":"7"}`, ""},
 		{"failed job", "POST %s/fail", "text/plain", "disk full", nil, "", "failed job.fail", `"disk full"`, ""},
-		{"PowerShell", "POST %s", asForm, "{\r\n  \"a\":  \"K\xfcche\"\r\n}", nil, "", "PowerShell", `{"a":"Küche"}`, ""},
+		{"PowerShell", "POST %s", asJSON + "; charset=windows-1252", "{\r\n  \"a\":  \"K\xfcche\"\r\n}", nil, "", "PowerShell", `{"a":"Küche"}`, ""},
+		{"no charset", "POST %s", asForm, "[\"K\xfcche\"]", nil, "", "no charset", `["K�che"],"body_base64":"WyJL/GNoZSJd"`, ""},
 		{"PowerShell GET", "GET %s", "", "", []string{"User-Agent", "Mozilla/5.0 WindowsPowerShell/5.1"}, "", "PowerShell GET", "null", ""},
 		{"ntfy", "POST %s", asForm, "Backup done", []string{"Title", "NAS"}, "", "ntfy", `"Backup done","title":"NAS"`, ""},
 		{"ntfy PUT", "PUT %s", "", "Backup done", []string{"X-Title", "=?UTF-8?B?w6Q=?="}, "", "ntfy PUT", `"Backup done","title":"ä"`, ""},
