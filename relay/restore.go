@@ -69,6 +69,10 @@ type Restored struct {
 	// gain the others only if the relay has never held data.
 	OmittedSettings []string
 
+	// UnreadSettings names the file in the data folder that gets the backup's settings unchanged,
+	// if their encoding is unsupported. The owner must save that file as UTF-8.
+	UnreadSettings string
+
 	// Aside is the folder that holds the previous data, if any.
 	Aside string
 
@@ -297,6 +301,7 @@ func describeRestore(dir string, job restoreJob) Restored {
 	r.LackingBlobs = lackingBlobs(job)
 	r.UnreadBlobs = job.UnreadBlobs
 	r.OmittedSettings = job.OmittedSettings
+	r.UnreadSettings = job.UnreadSettings
 	r.DamagedFile = job.DamagedFile()
 	if job.download != nil {
 		r.URL = job.download.URL

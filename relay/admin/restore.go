@@ -85,6 +85,9 @@ type RestoreSummary struct {
 
 	// OmittedSettings lists the backup's settings that do not apply, as keys of settings.json.
 	OmittedSettings []string `json:"omitted_settings,omitempty"`
+
+	// UnreadSettings names the file that gets the backup's settings unchanged, if their encoding is unsupported.
+	UnreadSettings string `json:"unread_settings,omitempty"`
 }
 
 // RestorePreview describes what a restore would do.

@@ -13,3 +13,12 @@ func OmittedSettingsAdvice(omitted []string) string {
 	}
 	return "To take them, " + again
 }
+
+// UnreadSettingsAdvice says in sentences what to do with the file in [RestoreSummary.UnreadSettings].
+func UnreadSettingsAdvice(file string) string {
+	advice := "The backup's settings are not UTF-8, so they go unchanged into " + file + " in the data folder. "
+	if file == "settings.json" {
+		return advice + "Save that file as UTF-8 before you start Hearth."
+	}
+	return advice + "To use them, save that file as UTF-8 in place of settings.json before you start Hearth."
+}

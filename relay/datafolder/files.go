@@ -27,11 +27,14 @@ const (
 
 	// SettingsFile belongs to the program. The relay backs it up, restores it and reads blob_store.
 	SettingsFile = "settings.json"
+
+	// BackupSettingsFile holds a backup's settings that a restore could neither read nor put in place.
+	BackupSettingsFile = "settings-from-backup.json"
 )
 
 // Files lists the files that a restore replaces. The database is last, so that everything
 // else is in place before it.
-var Files = []string{IdentityFile, AcceptedFile, CAFile, SettingsFile, AdoptedFile, HeldTicksFile, DatabaseFile}
+var Files = []string{IdentityFile, AcceptedFile, CAFile, SettingsFile, BackupSettingsFile, AdoptedFile, HeldTicksFile, DatabaseFile}
 
 // CheckLinks fails if dir or one of its [Files] is a dangling symbolic link.
 func CheckLinks(dir string) error {

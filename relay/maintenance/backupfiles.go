@@ -69,19 +69,10 @@ func ReadSettings(dir string) ([]byte, error) {
 	return data, err
 }
 
-// SettingsText converts the content of a settings file to UTF-8.
-func SettingsText(settings []byte) []byte {
-	text, err := input.Text(settings)
-	if err != nil {
-		return input.LegacyText(settings) // as at startup, which warns
-	}
-	return text
-}
-
 // withoutSecrets removes the automation secrets from settings. It returns nil for
 // malformed settings, which could hold secrets anywhere.
 func withoutSecrets(settings []byte) []byte {
-	text := SettingsText(settings)
+	text := input.Decode(settings)
 	var all map[string]json.RawMessage
 	if !jsontext.Value(text).IsValid() || json.Unmarshal(text, &all) != nil {
 		return nil

@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"hearth/internal/base/durable"
+	"hearth/internal/base/input"
 	"hearth/internal/bucket"
 	"hearth/relay/access"
 	"hearth/relay/backup"
@@ -78,7 +79,11 @@ func parseBlobStore(settings []byte) (bucket.Config, error) {
 			Secrets map[string]string `json:"secrets"`
 		} `json:"automations"`
 	}
-	if json.Unmarshal(SettingsText(settings), &s) != nil {
+	text, err := input.Text(settings)
+	if err != nil {
+		return bucket.Config{}, fmt.Errorf("%s is invalid: %w", datafolder.SettingsFile, err)
+	}
+	if json.Unmarshal(text, &s) != nil {
 		return bucket.Config{}, fmt.Errorf("%s is invalid", datafolder.SettingsFile) // the error may quote a secret
 	}
 	if s.URL == "" {

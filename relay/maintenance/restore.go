@@ -54,6 +54,7 @@ type RestoreJob struct {
 	UnreadBlobs  bool        // preparing has not read the content of some blobs beside the file
 
 	OmittedSettings []string // paths of the backup's settings that do not apply
+	UnreadSettings  string   // the file that gets the backup's settings unchanged, if they are not text
 
 	settings []byte // the new settings file; nil keeps the existing one
 
@@ -391,6 +392,7 @@ func (r *RestoreJob) stageFiles() error {
 			if r.settings == nil {
 				continue
 			}
+			f.Name = cmp.Or(r.UnreadSettings, f.Name)
 			f.Data = r.settings
 		default:
 			continue // from a newer version; never write unknown files

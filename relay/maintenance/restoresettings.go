@@ -44,6 +44,15 @@ func (r *RestoreJob) planSettings(current *currentData) {
 	}
 
 	saved := r.Contents.Files[i].Data
+	if _, err := input.Text(saved); err != nil { // parsing would drop or alter settings
+		r.settings = saved
+		r.UnreadSettings = datafolder.SettingsFile
+		if r.hasSettings() && !r.isNewRelay(current) {
+			r.UnreadSettings = datafolder.BackupSettingsFile
+		}
+		return
+	}
+
 	existing, _ := ReadSettings(r.dir) // an unreadable file stays as it is
 	switch {
 	case !r.hasSettings():
@@ -80,7 +89,11 @@ func (r *RestoreJob) isNewRelay(current *currentData) bool {
 
 // decodeSettings returns the members of a settings file, or nil if it is invalid.
 func decodeSettings(file []byte) (members map[string]any) {
-	text := SettingsText(file)
+	text, err := input.Text(file)
+	if err != nil {
+		return nil
+	}
+
 	d := json.NewDecoder(bytes.NewReader(text))
 	d.UseNumber()
 	if !json.Valid(text) || d.Decode(&members) != nil {

@@ -137,6 +137,37 @@ func TestRestoreMergesSettings(t *testing.T) {
 	}
 }
 
+func TestRestoreLeavesSettingsInAnotherEncodingUnchanged(t *testing.T) {
+	const saved = "{\"name\": \"K\xfcche\", \"tls_cert\": \"/missing\", \"automations\": {\"secrets\": {\"a\": \"has\xb3o\"}}}"
+	identity, err := age.GenerateX25519Identity()
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	source := t.TempDir()
+	srv := relaytest.Start(t, source)
+	srv.Append(t, "notes", 1, []byte("one"))
+	writeSettings(t, source, saved)
+	if err := srv.PlanBackups(backup.Plan{Keep: 1, Recipient: identity.Recipient().String()}, false); err != nil {
+		t.Fatal(err)
+	}
+	file := srv.BackUp(t)
+	srv.Stop(t)
+
+	unused := t.TempDir()
+	writeSettings(t, unused, "{}")
+	writeSettings(t, source, "{}")
+	for dir, name := range map[string]string{t.TempDir(): "settings.json", unused: "settings.json", source: "settings-from-backup.json"} {
+		done := relaytest.Restore(t, relay.Restore{File: file, Identities: []byte(identity.String()), Force: true}, dir)
+		if got, _ := os.ReadFile(filepath.Join(dir, name)); string(got) != saved || done.UnreadSettings != name {
+			t.Errorf("%s has %q, and the restore names %q", name, got, done.UnreadSettings)
+		}
+	}
+	if got, _ := os.ReadFile(filepath.Join(source, "settings.json")); string(got) != "{}" {
+		t.Errorf("the relay's own settings have become %q", got)
+	}
+}
+
 // No backup holds the files of the owner's certificate, and the relay would not start without them.
 func TestRestoreOmitsMissingCertificate(t *testing.T) {
 	source := t.TempDir()

@@ -34,7 +34,7 @@ func Describe(r relay.Restored) admin.RestorePreview {
 		Made: r.Made, Aside: r.Aside, Affected: len(affected), PairAgain: r.PairAgain,
 		LostKeys: keyNames(r.LostKeys), ActivatedKeys: keyNames(r.ActivatedKeys), Lacking: r.Lacking,
 		LostHooks: hookNames(r.LostHooks), ActivatedHooks: hookNames(r.ActivatedHooks), LackingBlobs: lacking,
-		OmittedSettings: r.OmittedSettings, DemotedKeys: keyNames(r.DemotedKeys),
+		OmittedSettings: r.OmittedSettings, UnreadSettings: r.UnreadSettings, DemotedKeys: keyNames(r.DemotedKeys),
 		StateRules: r.StateRules, HeldRules: r.HeldRules,
 		URL:        r.URL,
 		Streams:    append(affected, others...),

@@ -201,6 +201,9 @@ func consequences(s admin.RestoreSummary) string {
 		parts = append(parts, "The backup has missing or damaged files in these folders: "+nameList(s.LackingBlobs)+". Computers that have the files upload them again. "+
 			"If none has, get them from a backup in another place or from an earlier one, with “Get files…” under Backups.")
 	}
+	if s.UnreadSettings != "" {
+		parts = append(parts, admin.UnreadSettingsAdvice(s.UnreadSettings))
+	}
 	if len(s.OmittedSettings) > 0 {
 		parts = append(parts, "These settings of the backup are left out: "+oneLine(strings.Join(s.OmittedSettings, ", "))+". "+
 			admin.OmittedSettingsAdvice(s.OmittedSettings))

@@ -192,6 +192,9 @@ func (c Restore) restore(ctx context.Context, out io.Writer, folder string, sour
 	if (result.ID != result.OldID || result.ID == "") && saved.BackupFolder != nil {
 		fmt.Fprintln(t, "backups\tif another data folder owns the backup folder, the schedule waits for "+command("takeover")+"; do not take over if this restore is only a test")
 	}
+	if result.UnreadSettings != "" {
+		fmt.Fprintf(t, "settings\t%s\n", admin.UnreadSettingsAdvice(result.UnreadSettings))
+	}
 	if len(result.OmittedSettings) > 0 {
 		fmt.Fprintf(t, "settings\tnot restored: %s\n", terminal.Printable(strings.Join(result.OmittedSettings, ", ")))
 		fmt.Fprintf(t, "\t%s\n", admin.OmittedSettingsAdvice(result.OmittedSettings))
