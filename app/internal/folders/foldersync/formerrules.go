@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"io/fs"
+	"path/filepath"
 	"slices"
 	"strings"
 )
@@ -28,6 +29,10 @@ func (r formerRules) keep(f fileState) error {
 	_, _ = rules.load(r.tree, r.state) // the head may correct an unreadable file
 	shared := rules.file(ignoreName)
 	text := cmp.Or(shared.text, rules.kept.Shared)
+	if text == "" && shared.name == "" && f.base.Kind == kindFile {
+		return r.keepUnmarked()
+	}
+
 	isNew := f.base.Kind != kindFile && shared.name != "" && !shared.kept // and so stays, at least as a conflict copy
 	if isNew || len(exclusions(text)) == 0 {
 		return nil
@@ -39,6 +44,16 @@ func (r formerRules) keep(f fileState) error {
 	rules.kept.Former = text
 	rules.kept.Shared = ""
 	return rules.kept.save(r.state)
+}
+
+// keepUnmarked copies a shared file in UTF-16 without a byte order mark. Releases up to 0.11 obeyed
+// such a file and stored no [keptRules], so its rules would be lifted.
+func (r formerRules) keepUnmarked() error {
+	data, _ := readSmallFile(filepath.Join(r.tree.root.Name(), ignoreName), maxIgnoreSize) // an unreadable file has had no effect
+	if missingMark(data) == "" {
+		return nil
+	}
+	return replaceFile(r.tree, formerIgnoreName, data)
 }
 
 // drop deletes the copy if the ignore file shares a line with it, or if it has held

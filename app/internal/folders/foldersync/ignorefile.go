@@ -76,6 +76,10 @@ func readIgnoreFile(t *tree, name, disk string) (ignoreFile, error) {
 	if err != nil {
 		return ignoreFile{}, err
 	}
+
+	if name == formerIgnoreName {
+		data = append([]byte(missingMark(data)), data...)
+	}
 	decoded, err := input.Text(data)
 	if err != nil {
 		return ignoreFile{}, fmt.Errorf("%s: %w, or delete it", name, err)
@@ -94,6 +98,18 @@ func readIgnoreFile(t *tree, name, disk string) (ignoreFile, error) {
 	return parseIgnoreFile(name, text, filepath.Base(t.root.Name())), nil
 }
 
+// missingMark returns the byte order mark that a copy of the rules lacks, or "". Releases up to 0.11
+// copied the shared file's bytes, and accepted UTF-16 without a mark if it started with ASCII.
+func missingMark(data []byte) string {
+	switch bytes.IndexByte(data[:min(len(data), 2)], 0) {
+	case 0:
+		return "\xfe\xff"
+	case 1:
+		return "\xff\xfe"
+	}
+	return ""
+}
+
 // appendedLine returns the number of a line that was appended in plain text to a UTF-16 file, or 0.
 // Such a line decodes as other letters, and so matches nothing. text is the decoded data.
 func appendedLine(data []byte, text string) int {
@@ -101,7 +117,7 @@ func appendedLine(data []byte, text string) int {
 	if i := strings.IndexRune(text, misreadCRLF); i >= 0 {
 		return input.Line([]byte(text), int64(i))
 	}
-	if !input.IsUTF16(data) {
+	if utf8.Valid(data) { // so it has no mark of UTF-16
 		return 0
 	}
 
