@@ -19,13 +19,9 @@ import (
 // ParseFile decodes the contents of a settings file. Errors give the line and the key.
 func ParseFile(data []byte) (File, error) {
 	var f File
-	text, encodingErr := input.Text(data)
-	if encodingErr != nil {
-		text = input.LegacyText(data)
-		if !json.Valid(text) {
-			return File{}, encodingErr
-		}
-		f.warnings = append(f.warnings, encodingErr.Error()+"; assuming Windows-1252")
+	text, err := input.Text(data)
+	if err != nil {
+		return File{}, err
 	}
 	if err := input.CheckJSON(text); err != nil {
 		return File{}, err

@@ -26,9 +26,15 @@ func TestParseFileValues(t *testing.T) {
 func TestParseFileEncodings(t *testing.T) {
 	const legacy = "{\"name\":\"K\xfcche\"}"
 	utf16 := "\xff\xfe" + strings.Join(strings.Split(legacy, ""), "\x00") + "\x00"
-	for _, text := range []string{legacy, utf16, "\ufeff{\"name\":\"Küche\"}\r\n"} {
+	for _, text := range []string{utf16, "\ufeff{\"name\":\"Küche\"}\r\n"} {
 		if f, err := ParseFile([]byte(text)); err != nil || *f.Name != "Küche" {
 			t.Errorf("%q: got %+v, %v", text, f, err)
+		}
+	}
+
+	for _, text := range []string{legacy, utf16[2:], "{\"automations\": {\"secrets\": {\"a\": \"has\xb3o\"}}}"} {
+		if _, err := ParseFile([]byte(text)); fmt.Sprint(err) != "line 1: unsupported text encoding: save it as UTF-8" {
+			t.Errorf("%q: got %v", text, err)
 		}
 	}
 }
@@ -54,7 +60,6 @@ func TestParseFileErrors(t *testing.T) {
 
 func TestParseFileWarnings(t *testing.T) {
 	for member, want := range map[string]string{
-		"\"name\": \"K\xfcche\"":      "save it as UTF-8",
 		`"hosts": ["*.example.com"]`:  "matches nothing",
 		`"trusted_proxies": [""]`:     "matches nothing",
 		`"port": "x", "port": 1`:      "replaces the same key",

@@ -14,8 +14,7 @@ import (
 
 var encodings = []encoding.Encoding{
 	unicode.UTF8, unicode.UTF8BOM,
-	unicode.UTF16(unicode.LittleEndian, unicode.UseBOM), unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM),
-	unicode.UTF16(unicode.BigEndian, unicode.UseBOM), unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM),
+	unicode.UTF16(unicode.LittleEndian, unicode.UseBOM), unicode.UTF16(unicode.BigEndian, unicode.UseBOM),
 }
 
 func FuzzText(f *testing.F) {
@@ -47,6 +46,9 @@ func TestTextRejectsOtherEncodings(t *testing.T) {
 		"a\nK\xfcche\n":                 "line 2: ",
 		"a\nb\nc\x00\n\x00":             "line 3: ",
 		"\xff\xfe\x00\x00a\x00\x00\x00": "line 1: ",
+		"a\x00\n\x00":                   "line 1: ",
+		"\x00a\x00\n":                   "line 1: ",
+		"\ufeffa\nhas\xb3o":             "line 2: ",
 		"\xff\xfea\x00b":                "unsupported",
 	} {
 		if _, err := Text([]byte(data)); !errors.Is(err, ErrEncoding) || !strings.HasPrefix(err.Error(), want) {
@@ -55,19 +57,21 @@ func TestTextRejectsOtherEncodings(t *testing.T) {
 	}
 }
 
-func TestLegacyText(t *testing.T) {
-	if got := LegacyText([]byte("\ufeffK\xfcche \x80 Tür")); string(got) != "Küche € Tür" {
-		t.Errorf("got %q", got)
+func TestDecodeKeepsInvalidBytes(t *testing.T) {
+	for _, mark := range []string{"", "\ufeff", "\ufeff\ufeff"} {
+		if got := Decode([]byte(mark + "has\xb3o\r\n")); string(got) != "has\xb3o\r\n" {
+			t.Errorf("mark %q: got %q", mark, got)
+		}
 	}
 }
 
 func TestReaderDoesNotWaitForMoreInput(t *testing.T) {
 	for _, e := range encodings {
 		r, w := io.Pipe()
-		saved, _ := e.NewEncoder().String("{}")
+		saved, _ := e.NewEncoder().String("{}\n")
 		go io.WriteString(w, saved)
-		got := make([]byte, 2)
-		if _, err := io.ReadFull(NewReader(r), got); string(got) != "{}" || err != nil {
+		got := make([]byte, 3)
+		if _, err := io.ReadFull(NewReader(r), got); string(got) != "{}\n" || err != nil {
 			t.Errorf("%v: read %q, %v", e, got, err)
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 
 	"hearth/internal/base/input"
@@ -35,9 +36,9 @@ func (x *request) body(limit int64) (*guard.Body, error) {
 		body.Release()
 		return nil, err
 	}
-	if input.IsUTF16(body.Bytes) { // a converted copy would exceed the reservation
+	if start := body.Bytes[:min(len(body.Bytes), 4)]; slices.Contains(start, 0) { // the parser would not name the cause
 		body.Release()
-		const message = "the body is UTF-16: save or send it as UTF-8"
+		const message = "the body has NUL bytes, as UTF-16 does: save or send it as UTF-8"
 		return nil, invalid(message, automation.FieldError{Loc: []string{}, Msg: message, Type: "json_invalid"})
 	}
 	body.Bytes = input.TrimBOM(body.Bytes)

@@ -42,10 +42,7 @@ func Parse(data []byte) (*File, error) {
 		return nil, fmt.Errorf("it is larger than %d bytes, so it is no recovery file", MaxFileSize)
 	}
 
-	decoded, err := input.Text(data)
-	if err != nil {
-		decoded = data // keys are ASCII, so the encoding of comments does not matter
-	}
+	decoded := input.Decode(data) // keys are ASCII, so other text may have any bytes
 	f := &File{crlf: strings.Contains(string(decoded), "\r\n")}
 	text := strings.NewReplacer("\r\n", "\n", "\r", "\n", "\u00a0", " ").Replace(string(decoded)) // notes and mail add no-break spaces
 	if strings.HasPrefix(text, `{\rtf`) {

@@ -30,7 +30,7 @@ func (Append) Help() string {
 
 The first failure stops the command, which then says how far it got. The command waits out a relay outage, but does not send a plain entry again if the relay may have stored it. With --wait, it also waits for the relay's start, and while the relay's disk is full.
 
-Input: standard input is UTF-8 or UTF-16 text, with lines of up to 4 MiB that end in LF, CRLF or CR. Empty lines and byte order marks are skipped. Bytes that are not UTF-8 are stored as they are, with one warning. A binary file needs --whole.
+Input: standard input is UTF-8, or UTF-16 with a byte order mark, in lines of up to 4 MiB that end in LF, CRLF or CR. Empty lines and byte order marks are skipped. Bytes that are not UTF-8 are stored as they are, with one warning. A binary file needs --whole. A pipe's first two bytes wait for the third, or for its end.
 
 ` + writeExitHelp + `
 

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"unicode/utf8"
 
 	"hearth/app/internal/terminal"
 	"hearth/internal/base/input"
@@ -89,7 +90,7 @@ func readLines(ctx context.Context, from io.Reader) <-chan lineBatch {
 // line back while it waits for input.
 func batchLines(from io.Reader, send func(lineBatch) error) error {
 	var splitter lineSplitter
-	scanner := bufio.NewScanner(input.NewLineReader(from))
+	scanner := bufio.NewScanner(newBatchReader(from))
 	scanner.Buffer(make([]byte, lineBufferBytes), maxLineBytes+len("\n"))
 	scanner.Split(splitter.split)
 
@@ -126,6 +127,29 @@ func batchLines(from io.Reader, send func(lineBatch) error) error {
 		return err
 	}
 	return io.EOF
+}
+
+// batchReader joins the reads of [input.NewReader], which have only 4 KiB. Each read becomes a batch,
+// and each batch waits for the relay's disk.
+type batchReader struct {
+	source *bufio.Reader
+	text   io.Reader // decodes source
+}
+
+func newBatchReader(from io.Reader) batchReader {
+	source := bufio.NewReaderSize(from, lineBufferBytes)
+	return batchReader{source: source, text: input.NewReader(source)}
+}
+
+// Read continues while a whole character has arrived, so it waits only for its first bytes.
+func (r batchReader) Read(p []byte) (int, error) {
+	n, err := r.text.Read(p)
+	for err == nil && n < len(p) && r.source.Buffered() >= utf8.UTFMax {
+		var more int
+		more, err = r.text.Read(p[n:])
+		n += more
+	}
+	return n, err
 }
 
 // lineSplitter splits text at LF, CRLF or CR.

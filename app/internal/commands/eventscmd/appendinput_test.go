@@ -36,9 +36,9 @@ func TestBatchLines(t *testing.T) {
 
 		// UTF-16.
 		"\xff\xfe\xfc\x00\r\x00\n\x00": `["ü"] line 1 EOF`,
-		"a\x00\x2d\x4e\n\x00":          `["a中"] line 1 EOF`,
-		"\x00\n\x00a\x00\n":            `["a"] line 2 EOF`,
-		"m\x00i\x00l\x00k\x00":         `["mil"] line 1 EOF`,
+		"\xfe\xff\x00a\x4e\x2d\x00\n":  `["a中"] line 1 EOF`,
+		"a\x00\x2d\x4e\n\x00":          binary, // without a mark
+		"\x00m\x00i\x00l\x00k":         binary,
 
 		// Stray bytes.
 		"a\r\n\xfc\r\nb\r\n": `["a" "\xfc" "b"] line 3 EOF`,
@@ -60,6 +60,20 @@ func TestBatchLines(t *testing.T) {
 		if got := fmt.Sprintf("%.3q %v %v", lines, last, err); got != want {
 			t.Errorf("%.30q: got %s, want %s", text, got, want)
 		}
+	}
+}
+
+func TestBatchesOfAFileAreLarge(t *testing.T) {
+	const reads = 4
+	text := strings.Repeat(strings.Repeat("x", 1023)+"\n", reads*lineBufferBytes/1024)
+
+	batches := 0
+	err := batchLines(strings.NewReader(text), func(lineBatch) error {
+		batches++
+		return nil
+	})
+	if batches != reads || !errors.Is(err, io.EOF) {
+		t.Errorf("got %d batches, %v; want %d", batches, err, reads)
 	}
 }
 

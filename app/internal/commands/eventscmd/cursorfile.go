@@ -10,6 +10,7 @@ import (
 	"hearth/app/internal/runas"
 	"hearth/app/internal/terminal"
 	"hearth/internal/base/durable"
+	"hearth/internal/base/input"
 	"hearth/relay/protocol"
 )
 
@@ -33,7 +34,7 @@ func loadCursor(path string) (*protocol.Cursor, error) {
 		return nil, fmt.Errorf("--cursor-file: %w", err)
 	}
 
-	text := strings.TrimSpace(strings.TrimPrefix(string(data), "\uFEFF"))
+	text := strings.TrimSpace(string(input.Decode(data)))
 	if text == "" {
 		return nil, terminal.WithHint(fmt.Errorf("the cursor file %s is empty", path), startOverHint)
 	}

@@ -2,6 +2,7 @@ package foldersync
 
 import (
 	"errors"
+	"fmt"
 	"strings"
 	"testing"
 
@@ -134,6 +135,32 @@ func TestStoppedComputerReceivesCorrectedRules(t *testing.T) {
 	a.apply(files{ignoreName: "key\n"})
 	syncAll(a, b, a)
 	wantFiles(files{ignoreName: "key\n", "rules": "key\n"}, a)
+}
+
+// Release 0.11 obeyed UTF-16 without a mark, and copied it as it was.
+func TestUnmarkedRulesAreNotLifted(t *testing.T) {
+	t.Parallel()
+	for _, unmarked := range []string{"k\x00e\x00y\x00\n\x00", "\x00k\x00e\x00y\x00\n"} {
+		_, a, b := pair(t, nil)
+		b.apply(files{ignoreName: unmarked, "key": "private"})
+		b.sendAsEarlierRelease(ignoreName)
+		if _, err := b.Sync(t.Context()); !strings.Contains(fmt.Sprint(err), ignoreName+": line 1: unsupported text encoding") {
+			t.Errorf("%q: got %v, want a refusal of the encoding", unmarked, err)
+		}
+
+		_, _ = a.Sync(t.Context()) // it receives the file, and may stop
+		a.apply(files{ignoreName: gone})
+		syncAll(a)
+		b.apply(files{"notes": "public"})
+		for range 2 {
+			if _, err := b.Sync(t.Context()); err != nil {
+				t.Errorf("%q: %v", unmarked, err)
+			}
+		}
+		if stored := b.stored(); stored["private"] || !stored["public"] {
+			t.Errorf("%q: uploaded %v, want only the public file", unmarked, stored)
+		}
+	}
 }
 
 func TestListThatIncludesNothingIsReported(t *testing.T) {
