@@ -49,7 +49,7 @@ func (e *TextError) Error() string {
 // The error is a *TextError.
 func Drafts(text []byte) ([]Draft, error) {
 	if len(text) > MaxText {
-		return nil, &TextError{Msg: fmt.Sprintf("input exceeds %d bytes", MaxText)}
+		return nil, &TextError{Msg: fmt.Sprintf("it is larger than %d MiB, the limit of one file: split it", MaxText>>20)}
 	}
 	text, err := input.Text(text)
 	if err != nil {

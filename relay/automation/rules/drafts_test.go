@@ -47,7 +47,7 @@ func TestDraftsErrors(t *testing.T) {
 		"{\"rules\":\n{}}":                  "line 1: rules must be a list",
 		"name: a\n---\nname: a\nname: b":    `line 4: duplicate key "name"`,
 		"{\"name\":\"a\",\n\"name\":\"b\"}": `line 2: duplicate key "name"`,
-		strings.Repeat(" ", MaxText+1):      "input exceeds 4194304 bytes",
+		strings.Repeat(" ", MaxText+1):      "it is larger than 4 MiB, the limit of one file: split it",
 	} {
 		drafts, err := Drafts([]byte(text))
 		if textErr, ok := errors.AsType[*TextError](err); !ok || textErr.Error() != want {

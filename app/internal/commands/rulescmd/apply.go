@@ -36,7 +36,7 @@ func (rulesApplyCommand) Help() string {
 
 If a definition is invalid or a limit is exceeded, nothing changes. A rule whose condition or scope changed restarts at the end of its streams. A state rule keeps its states, and an absence rule keeps counting from the last matching event. A changed schedule restarts, so it does not tick for a time that has passed.
 
-Input: a file is YAML or JSON, in UTF-8 or UTF-16, and all files together have at most 16 MiB. A file holds one rule or schedule, a list, several documents, or an object with "rules" and "schedules" lists.
+Input: a file is YAML or JSON, in UTF-8 or in UTF-16 with a byte order mark. It has at most 4 MiB, and all definitions together have at most 16 MiB. A file holds one rule or schedule, a list, several documents, or an object with "rules" and "schedules" lists.
 
 Examples:
 
