@@ -3,6 +3,7 @@ package hooks
 import (
 	"context"
 	"encoding/binary"
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -67,5 +68,47 @@ func TestResultSearchIsLimited(t *testing.T) {
 				t.Errorf("%s: got %q and %v after %d events, want %q after at most %d", c.name, results, err, s.read, c.want, c.maxRead)
 			}
 		}
+	}
+}
+
+// quietJobs returns a registry with n jobs whose results precede 30,000 reports of another job.
+func quietJobs(n int) (*Registry, *busyStream) {
+	origin := `"stream_id":"job-reports","actor":{},"causation":null`
+	id := []byte(`"1"`)
+	s := &busyStream{head: 30_000 + uint64(n), event: store.AppendEnvelope(nil, 1, id, store.AppendTime(nil, time.Now()), []byte(origin), id, []byte(`{"type":"ping"}`))}
+
+	r := &Registry{store: s}
+	for i := range n {
+		name := fmt.Sprint("job", i)
+		hook := admin.Hook{Name: name, Stream: "job-reports", Type: name}
+		r.insert(newHook(digestOf(name), savedState{Hook: hook, Job: jobResult{Result: "ok", Link: linkAt(uint64(i + 1)).String(), Words: true}}))
+	}
+	return r, s
+}
+
+func TestJobsShareOneSearch(t *testing.T) {
+	const count = 20
+	r, s := quietJobs(count)
+	results, err := r.JobResults(t.Context())
+	if err != nil || len(results) != count || s.read > int(s.head) {
+		t.Errorf("got %d results and %v after %d events, want %d after at most %d", len(results), err, s.read, count, s.head)
+	}
+	for name, result := range results {
+		if result != "ok" {
+			t.Errorf("%s: got %q, want ok", name, result)
+		}
+	}
+}
+
+func BenchmarkJobResults(b *testing.B) {
+	for _, count := range []int{2, 20} {
+		b.Run(fmt.Sprint(count), func(b *testing.B) {
+			for b.Loop() {
+				r, _ := quietJobs(count)
+				if _, err := r.JobResults(b.Context()); err != nil {
+					b.Fatal(err)
+				}
+			}
+		})
 	}
 }
