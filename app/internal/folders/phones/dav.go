@@ -14,7 +14,7 @@ const putBufferSize = 256 << 10
 
 var errMethod = &refusal{http.StatusMethodNotAllowed, "This method is not supported here."}
 
-// serveDAV answers WebDAV class 1 (RFC 4918), except for GET and HEAD.
+// serveDAV answers WebDAV class 1 (RFC 4918) without PROPPATCH, except for GET and HEAD.
 func serveDAV(w http.ResponseWriter, r *request) {
 	allowed := "OPTIONS, GET, HEAD, PROPFIND"
 	if !r.phone.ReadOnly {
