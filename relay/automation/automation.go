@@ -22,6 +22,10 @@ type RuleOperator interface {
 	// Apply creates or updates all of the definitions, or none.
 	Apply(ctx context.Context, c Caller, d Definitions) (Applied, error)
 
+	// StreamRules lists the unarchived rules that watch a stream, sorted by name. It includes
+	// every stored rule of the space that is invalid, because such a rule's streams are unknown.
+	StreamRules(ctx context.Context, ref store.Ref) ([]store.Rule, error)
+
 	// RuleHealth returns the health of a rule in a stream, given the time of its last
 	// firing there. The result is zero for an unknown rule, and has only Active for a disabled rule.
 	RuleHealth(ctx context.Context, ref store.Ref, rule string, lastFired time.Time) (RuleHealth, error)

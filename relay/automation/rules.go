@@ -126,11 +126,11 @@ func (s *Service) RuleStatuses(ctx context.Context, c Caller, stream string) ([]
 	if err := checkStream(stream); err != nil {
 		return nil, err
 	}
-	list, _, err := s.store.Rules(ctx, c.Space)
+	ref := store.Ref{Space: c.Space, Name: stream}
+	list, err := s.automations.Rules.StreamRules(ctx, ref)
 	if err != nil {
 		return nil, err
 	}
-	ref := store.Ref{Space: c.Space, Name: stream}
 	status, err := s.store.Standing(ctx, ref)
 	if err != nil {
 		return nil, err
@@ -145,7 +145,7 @@ func (s *Service) RuleStatuses(ctx context.Context, c Caller, stream string) ([]
 		if err != nil {
 			return nil, err
 		}
-		if r.Archived || !slices.Contains(spec.Streams, stream) {
+		if !slices.Contains(spec.Streams, stream) {
 			continue
 		}
 		row := rows[r.Name]

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -42,6 +43,30 @@ func (e *Engine) Warn(ctx context.Context, ref store.Ref, rule string, seq uint6
 		v.statusIn(ref.Name).warnings.set(seq, warning)
 	}
 	return nil
+}
+
+// StreamRules implements [automation.RuleOperator].
+func (e *Engine) StreamRules(ctx context.Context, ref store.Ref) ([]store.Rule, error) {
+	if e.rules(ref.Space) == nil { // the engine must not remember every space that a client names
+		stored, _, err := e.store.Rules(ctx, ref.Space)
+		if err != nil || len(stored) == 0 {
+			return nil, err
+		}
+	}
+
+	set, err := e.current(ctx, ref.Space)
+	if err != nil {
+		return nil, err
+	}
+
+	var list []store.Rule
+	for _, v := range slices.Concat(set.streams[ref.Name], set.invalid) {
+		if !v.Archived {
+			list = append(list, v.Rule)
+		}
+	}
+	slices.SortFunc(list, func(a, b store.Rule) int { return cmp.Compare(a.Name, b.Name) })
+	return list, nil
 }
 
 // RuleHealth implements [automation.RuleOperator].
