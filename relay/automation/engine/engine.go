@@ -65,6 +65,8 @@ type Engine struct {
 	wakeup    chan struct{} // wakes Run
 	ticker    *ticker
 
+	recallMu sync.Mutex // held while recallWarnings reads
+
 	resumeMu  sync.Mutex // held while Resume writes
 	lastAwake time.Time  // wall clock at the last call of Resume
 	lostEvent bool       // the clients' streams still need the mark that ends a downtime

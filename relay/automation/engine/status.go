@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -21,7 +20,7 @@ const maxActiveKeys = 20
 // streamStatus is the in-memory status of a rule version in one stream.
 type streamStatus struct {
 	warnings warningLog
-	recall   sync.Once                 // see Engine.recallWarnings
+	recalled atomic.Bool               // see Engine.recallWarnings
 	savedAt  atomic.Pointer[time.Time] // cached by historyReader.savedAt
 }
 
@@ -86,6 +85,7 @@ func (e *Engine) RuleHealth(ctx context.Context, ref store.Ref, rule string, las
 		return health, err
 	}
 
+	e.recallWarnings(ctx, ref, v, set)
 	health.Warning, err = e.warning(ctx, ref, v, lastFired, lastReport)
 	if err != nil || !v.spec.Waits() {
 		return health, err
@@ -151,12 +151,7 @@ func (e *Engine) warning(ctx context.Context, ref store.Ref, v *version, lastFir
 		proof = lastReport
 	}
 
-	status := v.statusIn(ref.Name)
-	log := &status.warnings
-	if _, refutable := log.latest(); refutable || v.isState() {
-		status.recall.Do(func() { e.recallWarnings(ctx, ref, v) })
-	}
-
+	log := &v.statusIn(ref.Name).warnings
 	if _, refutable := log.latest(); refutable {
 		saved, err := historyReader{store: e.store}.savedAt(ctx, ref, v)
 		if err != nil {
@@ -169,49 +164,6 @@ func (e *Engine) warning(ctx context.Context, ref store.Ref, v *version, lastFir
 
 	warning, _ := log.latest()
 	return cmp.Or(warning, firstWarning(v.spec.Warnings)), nil
-}
-
-// Limits of recallWarnings. They keep the first status quick, and let a rare fault be forgotten.
-const (
-	maxRecalledEvents = 5000
-	maxRecalledAge    = 7 * 24 * time.Hour
-)
-
-// recallWarnings adds recent events to a rule's warnings. Otherwise a restart or an edit would hide
-// a state's warning until the next report, which a sensor may send only at a change. And the first
-// event of another device would make the fields of a right rule look wrong.
-//
-// The other events can only refute a warning: those before the rule's start, and all events of
-// a rule that is not a state.
-func (e *Engine) recallWarnings(ctx context.Context, ref store.Ref, v *version) {
-	stream, err := e.store.Stream(ctx, ref)
-	if err != nil || stream.Kind != store.Events {
-		return
-	}
-
-	start, err := historyReader{store: e.store}.start(ctx, stream, v)
-	if err != nil {
-		return
-	}
-
-	from := stream.Head - min(stream.Head, maxRecalledEvents)
-	oldest := e.now().Add(-maxRecalledAge).UnixMicro()
-	sim := simulation{version: v, progress: v.spec.Begin(from), maxDepth: rules.NoDepth}
-	log := &v.statusIn(ref.Name).warnings
-
-	sc := scanner{store: e.store, ref: ref}
-	_ = sc.scan(ctx, from, stream.Head, func(event *envelope) error { // the evaluator reports unreadable events
-		if event.TS < oldest {
-			return nil
-		}
-		outcome, err := sim.step(event)
-		if !v.isState() || event.Seq <= start.Cursor {
-			outcome.Diagnostics.Warning = ""
-			outcome.Diagnostics.WrongType = ""
-		}
-		log.add(event, &outcome)
-		return err
-	})
 }
 
 // unarmedStatus returns the status of an absence rule without a deadline.

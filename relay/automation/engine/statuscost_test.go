@@ -3,6 +3,8 @@ package engine
 import (
 	"context"
 	"fmt"
+	"slices"
+	"strings"
 	"testing"
 
 	"hearth/relay/automation"
@@ -13,13 +15,28 @@ import (
 // readCounter counts what a status reads.
 type readCounter struct {
 	*sqlite.Store
-	rules int
+	rules  int
+	events int // of scans that read more than one
 }
 
 func (c *readCounter) Rules(ctx context.Context, space string) ([]store.Rule, uint64, error) {
 	list, revision, err := c.Store.Rules(ctx, space)
 	c.rules += len(list)
 	return list, revision, err
+}
+
+func (c *readCounter) RulesSince(ctx context.Context, space string, since uint64) ([]store.Rule, uint64, error) {
+	list, revision, err := c.Store.RulesSince(ctx, space, since)
+	c.rules += len(list)
+	return list, revision, err
+}
+
+func (c *readCounter) Page(ctx context.Context, r store.Read) (store.Page, error) {
+	page, err := c.Store.Page(ctx, r)
+	if page.Count > 1 {
+		c.events += page.Count
+	}
+	return page, err
 }
 
 // statusLister lists the status of rules as the REST API does.
@@ -110,6 +127,98 @@ func BenchmarkListRules(b *testing.B) {
 				for _, stream := range streams {
 					l.list(stream)
 				}
+			}
+		})
+	}
+}
+
+// addStates stores n state rules that start and end with a number in a report.
+func (l statusLister) addStates(n int) {
+	const rule = `{"name":"%d","start":"beginning","scope":{"fields":["room"]},"then":{"action":"x"},
+		"when":{"filter":{"kind":"on","types":["r"]},"pattern":{"kind":"state",
+			"is":{"kind":"where","field":"on","op":"gt","value":10},
+			"until":{"kind":"where","field":"off","op":"gt","value":10}}}}`
+	for i := range n {
+		l.put(fmt.Sprintf(rule, i))
+	}
+}
+
+// wrongReport causes a warning in the rules of addStates.
+const wrongReport = `{"type":"r","room":"hall","on":"unavailable"}`
+
+// wantRecalled checks that n rules warn of the value "unavailable".
+func (l statusLister) wantRecalled(n int) {
+	l.t.Helper()
+	warned := 0
+	for _, status := range l.list(home.Name) {
+		if strings.Contains(status.Warning, `"unavailable"`) {
+			warned++
+		}
+	}
+	if warned != n {
+		l.t.Errorf("%d rules warn, want %d", warned, n)
+	}
+}
+
+func TestRulesShareRecalledEvents(t *testing.T) {
+	const rules, reports = 20, 200
+	l := newStatusLister(t)
+	l.addStates(rules)
+	l.publish(wrongReport)
+	l.publish(slices.Repeat([]string{`{"type":"other"}`}, reports)...)
+
+	l.wantRecalled(rules)
+	l.wantRecalled(rules)
+	equal(t, "events read", 1+reports, l.reads.events)
+}
+
+func TestCanceledRecallIsRepeated(t *testing.T) {
+	l := newStatusLister(t)
+	l.addStates(3)
+	l.publish(wrongReport)
+	set, err := l.current(t.Context(), home.Space)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	l.recallWarnings(ctx, home, set.rules["0"], set)
+	l.wantRecalled(3)
+}
+
+// Together, the rules exceed the limit on memory. Each rule must still see the last report.
+func TestRecallSplitsLargeStates(t *testing.T) {
+	const rules, reports = 40, 500
+	l := newStatusLister(t)
+	l.addStates(rules)
+
+	events := make([]string, reports)
+	for i := range events {
+		events[i] = fmt.Sprintf(`{"type":"r","room":"%0900d","on":20}`, i)
+	}
+	l.publish(events...)
+	l.publish(fmt.Sprintf(`{"type":"r","room":"%0900d","off":"unavailable"}`, 0))
+
+	l.wantRecalled(rules)
+	if l.reads.events <= reports+1 {
+		t.Errorf("one scan of %d events has served all rules", l.reads.events)
+	}
+}
+
+// BenchmarkFirstStatus lists the state rules of a busy stream for the first time after a start.
+func BenchmarkFirstStatus(b *testing.B) {
+	for _, n := range []int{4, 40} {
+		b.Run(fmt.Sprint("rules=", n), func(b *testing.B) {
+			l := newStatusLister(b)
+			l.addStates(n)
+			l.publish(wrongReport)
+			l.publish(slices.Repeat([]string{`{"type":"other","on":1}`}, maxRecalledEvents-1)...)
+
+			b.ReportAllocs()
+			for b.Loop() {
+				clear(l.sets)
+				l.wantRecalled(n)
 			}
 		})
 	}
