@@ -58,7 +58,7 @@ func (svc *Service) waitingWarnings(ctx context.Context) (list []admin.Warning) 
 // deadRuns returns the newest dead-lettered runs of each stream, oldest first, and whether there
 // may be more. It skips streams that it cannot read, which are reported elsewhere.
 func (svc *Service) deadRuns(ctx context.Context) (all []store.RuleRun, capped bool) {
-	streams, _ := svc.Store.Watched(ctx)
+	streams, _ := svc.Store.Unsuccessful(ctx)
 	for _, ref := range streams {
 		runs, _ := svc.Store.RuleRuns(ctx, ref, store.RunFilter{Status: []store.RunStatus{store.DeadLettered}}, maxUndelivered)
 		capped = capped || len(runs) == maxUndelivered

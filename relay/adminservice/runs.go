@@ -36,7 +36,12 @@ func (svc *Service) RuleRuns(ctx context.Context, q admin.RunQuery) (admin.RunLi
 		}
 		f.Status = append(f.Status, status)
 	}
-	streams, err := svc.evaluatedStreams(ctx, q.In)
+
+	candidates := svc.Store.Watched
+	if len(f.Status) > 0 && !slices.Contains(f.Status, store.Succeeded) {
+		candidates = svc.Store.Unsuccessful
+	}
+	streams, err := selectStreams(ctx, q.In, candidates)
 	if err != nil {
 		return admin.RunList{}, err
 	}
@@ -67,12 +72,12 @@ func (svc *Service) RuleRuns(ctx context.Context, q admin.RunQuery) (admin.RunLi
 	return list, nil
 }
 
-// evaluatedStreams returns the streams selected by in that may have runs or dead letters.
-func (svc *Service) evaluatedStreams(ctx context.Context, in admin.StreamRef) ([]store.Ref, error) {
+// selectStreams returns the stream that in names, or else the candidates in its space or in all spaces.
+func selectStreams(ctx context.Context, in admin.StreamRef, candidates func(context.Context) ([]store.Ref, error)) ([]store.Ref, error) {
 	if in.Name != "" {
 		return []store.Ref{store.Ref(in)}, nil
 	}
-	all, err := svc.Store.Watched(ctx)
+	all, err := candidates(ctx)
 	if in.Space == "" {
 		return all, err
 	}
@@ -145,7 +150,7 @@ func (svc *Service) OperateRun(ctx context.Context, run admin.RunRef, op admin.R
 
 // DeadLetters implements [admin.Automations].
 func (svc *Service) DeadLetters(ctx context.Context, before uint64, limit int) ([]admin.DeadLetter, error) {
-	streams, err := svc.evaluatedStreams(ctx, admin.StreamRef{})
+	streams, err := svc.Store.Unsuccessful(ctx)
 	if err != nil {
 		return nil, err
 	}

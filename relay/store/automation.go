@@ -50,6 +50,10 @@ type Automation interface {
 	// these streams have automation state.
 	Watched(ctx context.Context) ([]Ref, error)
 
+	// Unsuccessful lists the streams that have a dead letter, or a run with another status than
+	// Succeeded, in no particular order.
+	Unsuccessful(ctx context.Context) ([]Ref, error)
+
 	// ScopeState returns a rule's state in a scope. State is empty if there is none.
 	ScopeState(ctx context.Context, ref Ref, rule, scope string) (ScopeState, error)
 

@@ -3,6 +3,7 @@ package sqlite_test
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -78,9 +79,14 @@ func (s *testStore) automations(t testing.TB, ref store.Ref) (a automationState)
 	note(err)
 	a.Schedules, err = s.Schedules(t.Context(), ref.Space)
 	note(err)
+	unsuccessful, err := s.Unsuccessful(t.Context())
+	note(err)
 	if err := errors.Join(errs...); err != nil {
 		t.Fatal(err)
 	}
+
+	want := len(a.DeadLetters) > 0 || slices.ContainsFunc(list, func(r store.RuleRun) bool { return r.Status != store.Succeeded })
+	equal(t, "listed as unsuccessful", want, slices.Contains(unsuccessful, ref))
 	return a
 }
 

@@ -206,11 +206,24 @@ func fillRuleStats(conn *connection, stream int64, at map[int64]int, list []stor
 
 // Watched implements [store.Store]. It seeks once per stream, so its cost does not depend
 // on the number of rules.
-func (r *Reader) Watched(ctx context.Context) (list []store.Ref, err error) {
-	err = r.readAutomations(ctx, "listing evaluated streams", func(conn *connection) error {
+func (r *Reader) Watched(ctx context.Context) ([]store.Ref, error) {
+	return r.seekStreams(ctx, "listing evaluated streams", "SELECT min(stream) FROM progress WHERE stream > ?1")
+}
+
+// Unsuccessful implements [store.Store]. Its cost does not depend on the number of other streams.
+func (r *Reader) Unsuccessful(ctx context.Context) ([]store.Ref, error) {
+	return r.seekStreams(ctx, "listing streams with unsuccessful runs", `SELECT min(next) FROM (
+		SELECT min(stream) AS next FROM letter INDEXED BY letter_in_stream WHERE stream > ?1
+		UNION ALL
+		SELECT min(stream) FROM firing INDEXED BY firing_with_status WHERE stream > ?1 AND `+statusNotSucceeded+`)`)
+}
+
+// seekStreams lists streams with a query that selects the next key after its parameter, or NULL.
+func (r *Reader) seekStreams(ctx context.Context, action, next string) (list []store.Ref, err error) {
+	query := "SELECT s.key, p.name, s.name FROM stream s JOIN space p ON p.key = s.space WHERE s.key = (" + next + ")"
+	err = r.readAutomations(ctx, action, func(conn *connection) error {
 		for stream := int64(0); ; {
-			more, err := bind(conn.Prep(`SELECT s.key, p.name, s.name FROM stream s JOIN space p ON p.key = s.space
-				WHERE s.key = (SELECT min(stream) FROM progress WHERE stream > ?)`)).int(stream).one(func(c *columns) {
+			more, err := bind(conn.Prep(query)).int(stream).one(func(c *columns) {
 				stream = c.int()
 				list = append(list, store.Ref{Space: c.text(), Name: c.text()})
 			})
