@@ -19,6 +19,13 @@ func (c Client) Rules(ctx context.Context) ([]Rule, error) {
 	return listRules.call(ctx, c, none{})
 }
 
+var listStreamRules = declare(Route{Pattern: "GET /streamrules", Params: "space name"}, Owner.StreamRules)
+
+// StreamRules implements [Owner].
+func (c Client) StreamRules(ctx context.Context, stream StreamRef) ([]Rule, error) {
+	return listStreamRules.call(ctx, c, stream)
+}
+
 var getRule = declare(Route{Pattern: "GET /rule", Params: "space name"}, Owner.Rule)
 
 // Rule implements [Owner].

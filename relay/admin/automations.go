@@ -13,6 +13,9 @@ type Automations interface {
 	// is omitted.
 	Rules(ctx context.Context) ([]Rule, error)
 
+	// StreamRules is like Rules, but lists only the rules that watch a stream.
+	StreamRules(ctx context.Context, stream StreamRef) ([]Rule, error)
+
 	// Rule returns a rule with its text.
 	Rule(ctx context.Context, rule RuleRef) (Rule, error)
 

@@ -3,6 +3,7 @@ package adminservice
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"hearth/internal/base/cause"
@@ -20,6 +21,23 @@ func (svc *Service) Rules(ctx context.Context) ([]admin.Rule, error) {
 		return nil, err
 	}
 	return svc.withStatus(ctx, svc.summaries.refresh(all))
+}
+
+// StreamRules implements [admin.Automations].
+func (svc *Service) StreamRules(ctx context.Context, stream admin.StreamRef) ([]admin.Rule, error) {
+	candidates, err := svc.relay.Engine.StreamRules(ctx, store.Ref(stream))
+	if err != nil {
+		return nil, err
+	}
+
+	var list []*ruleSummary
+	for _, r := range candidates {
+		summary := svc.summaries.get(r)
+		if slices.Contains(summary.streams, stream.Name) {
+			list = append(list, summary)
+		}
+	}
+	return svc.withStatus(ctx, list)
 }
 
 // Rule implements [admin.Automations].

@@ -139,7 +139,7 @@ func Find(ctx context.Context, r Relay, name string) (admin.Hook, error) {
 
 // Delete removes a job and keeps its reports. The hook goes last, so a failed call can be repeated.
 func Delete(ctx context.Context, r Relay, hook admin.Hook) error {
-	all, err := r.Rules(ctx)
+	all, err := r.StreamRules(ctx, hook.Ref())
 	if err != nil {
 		return err
 	}
@@ -171,11 +171,6 @@ func (j Job) Raised(a admin.Alert) bool {
 
 // List returns the jobs, oldest first.
 func List(ctx context.Context, r Relay) ([]Job, error) {
-	all, err := r.Rules(ctx)
-	if err != nil {
-		return nil, err
-	}
-
 	// The search for the results also finds the last reports that a crash has lost, so it comes first.
 	results, err := r.JobResults(ctx)
 	if err != nil {
@@ -188,8 +183,18 @@ func List(ctx context.Context, r Relay) ([]Job, error) {
 	}
 
 	list := []Job{}
+	streamRules := make(map[admin.StreamRef][]admin.Rule)
 	for _, hook := range slices.DeleteFunc(hooks, func(hook admin.Hook) bool { return !Is(hook) }) {
-		list = append(list, describe(hook, rulesOf(hook, all), results[hook.Name]))
+		rules, known := streamRules[hook.Ref()]
+		if !known {
+			rules, err = r.StreamRules(ctx, hook.Ref())
+			if err != nil {
+				return nil, err
+			}
+			streamRules[hook.Ref()] = rules
+		}
+
+		list = append(list, describe(hook, rulesOf(hook, rules), results[hook.Name]))
 	}
 	return list, ctx.Err()
 }
