@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 	"time"
+	"unicode/utf8"
 
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 	"github.com/santhosh-tekuri/jsonschema/v6"
@@ -24,6 +25,8 @@ import (
 
 // Every tool has a description, annotations, valid schemas and an entry in the manual.
 func TestToolsAreDescribed(t *testing.T) {
+	const maxDescription = 2048 // some clients cut a description here
+
 	r := start(t)
 	s := r.connect(credentials{}, nil)
 	list, err := s.ListTools(t.Context(), nil)
@@ -39,6 +42,9 @@ func TestToolsAreDescribed(t *testing.T) {
 		names[tool.Name] = tool
 		if tool.Title == "" || tool.Description == "" || tool.Annotations == nil || tool.Annotations.DestructiveHint == nil {
 			t.Errorf("%s lacks a title, description or annotation: %+v", tool.Name, tool)
+		}
+		if n := utf8.RuneCountInString(tool.Description); n >= maxDescription {
+			t.Errorf("%s: the description has %d characters, want fewer than %d", tool.Name, n, maxDescription)
 		}
 		startsActions := slices.Contains([]string{
 			"publish_event", "install_rule", "update_rule", "replay_rule", "retry_run", "skip_run", "cancel_run", "put_schedule",

@@ -139,9 +139,8 @@ var tools = []tool{
 	},
 	{
 		name: "test_rule", title: "Test a rule", effect: readOnly,
-		description: "Dry-run a rule against a stream's history without installing it. Returns how often and when it would have fired. " +
-			"Use it before installing, updating or proposing a rule.\n\n" + ruleSyntax,
-		input: []any{TestRule{}}, output: automation.DryRunResult{}, serve: readTool(testRule),
+		description: "Dry-run a rule before installing, updating or proposing it. Returns how often and when it would have fired in a stream.\n\n" + ruleSyntax,
+		input:       []any{TestRule{}}, output: automation.DryRunResult{}, serve: readTool(testRule),
 	},
 	{
 		name: "install_rule", title: "Install a rule", effect: idempotent, openWorld: true, editsRules: true,
