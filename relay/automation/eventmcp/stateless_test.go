@@ -1,6 +1,7 @@
 package eventmcp_test
 
 import (
+	"io"
 	"net/http"
 	"strings"
 	"testing"
@@ -39,5 +40,43 @@ func TestLostSession(t *testing.T) {
 	defer stream.Body.Close()
 	if got := stream.Header.Get("Content-Type"); stream.StatusCode != http.StatusOK || got != "text/event-stream" {
 		t.Errorf("reconnect: got %d %s, want an event stream", stream.StatusCode, got)
+	}
+}
+
+// Discovery offers only versions with subscriptions. A client that skips it can use the stateless version.
+func TestStatelessVersionIsServedButNotOffered(t *testing.T) {
+	const version = "2026-07-28"
+	const meta = `{"io.modelcontextprotocol/protocolVersion":"` + version + `","io.modelcontextprotocol/clientCapabilities":{}}`
+
+	r := start(t)
+	call := func(method string) string {
+		message := `{"jsonrpc":"2.0","id":1,"method":"` + method + `","params":{"_meta":` + meta + `}}`
+		request, err := http.NewRequestWithContext(t.Context(), http.MethodPost, r.url, strings.NewReader(message))
+		if err != nil {
+			t.Fatal(err)
+		}
+		request.Header.Set("Content-Type", "application/json")
+		request.Header.Set("Accept", "application/json, text/event-stream")
+		request.Header.Set("Mcp-Protocol-Version", version)
+		request.Header.Set("Mcp-Method", method)
+
+		response, err := http.DefaultClient.Do(request)
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer response.Body.Close()
+
+		body, err := io.ReadAll(response.Body)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return string(body)
+	}
+
+	if got := call("server/discover"); !strings.Contains(got, `"supportedVersions":["2025-11-25"`) {
+		t.Errorf("server/discover: got %s, want 2025-11-25 as the newest version", got)
+	}
+	if got := call("tools/list"); !strings.Contains(got, "publish_event") {
+		t.Errorf("tools/list: got %.200s, want the tools", got)
 	}
 }
