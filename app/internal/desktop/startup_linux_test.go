@@ -17,6 +17,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"hearth/app/internal/apptest"
+	"hearth/app/internal/attach"
 	"hearth/app/internal/config"
 	"hearth/app/internal/folders/phones"
 	"hearth/relay/admin"
@@ -128,6 +129,41 @@ func TestStartWithLostDatabase(t *testing.T) {
 		check(t, s.Restore(t.Context(), request, nil))
 		wantAppendAt(t, wantStarted(t, s, admin.Remedy{}), 2)
 	})
+}
+
+// At logoff, there is no time to wait for the phones first.
+func TestRelayClosesWhilePhonesHang(t *testing.T) {
+	folder := t.TempDir()
+	check(t, os.WriteFile(filepath.Join(folder, config.FileName), []byte("invalid"), 0o600))
+	s := failStart(t, folder, 0, admin.CauseSettings)
+	wantStarted(t, s, admin.Remedy{ResetSettings: true})
+
+	sess := s.session.Swap(nil) // the test closes it
+	sess.phones.Close()
+
+	hanging := make(chan struct{})
+	release := make(chan struct{})
+	check(t, os.WriteFile(filepath.Join(folder, "phones.json"), []byte("invalid"), 0o600))
+	sess.phones = phones.Start(folder, func(phones.Problem) {
+		close(hanging)
+		<-release
+	})
+	apptest.WantSignal(t, hanging)
+
+	closed := make(chan error, 1)
+	go func() { closed <- sess.Close() }()
+	defer func() {
+		close(release)
+		check(t, <-closed)
+	}()
+
+	apptest.Eventually(t, "the relay stops", func() bool {
+		run, err := attach.ReadRunFile(folder)
+		return err == nil && run == nil
+	})
+	if len(closed) > 0 {
+		t.Error("Close did not wait for the phones")
+	}
 }
 
 func TestLogNamesNoFileOfPhone(t *testing.T) {

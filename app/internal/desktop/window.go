@@ -7,6 +7,7 @@ import (
 	"errors"
 	"log/slog"
 	"os"
+	"sync"
 	"time"
 
 	"github.com/alecthomas/kong"
@@ -146,9 +147,14 @@ func (s *startup) windowOptions() (admin.Owner, ui.Options) {
 }
 
 // Close stops the phones, the synced folders and the backend, and releases the data folder.
+// The phones and the backend stop concurrently, because their timeouts add up to more than the
+// five seconds that Windows allows at logoff.
 func (sess *session) Close() error {
 	return sess.instance.closeAfter(func() error {
-		sess.phones.Close()
+		var phonesClosing sync.WaitGroup
+		phonesClosing.Go(sess.phones.Close)
+		defer phonesClosing.Wait()
+
 		sess.synced.Close()
 		return sess.backend.Close()
 	})
