@@ -9,7 +9,7 @@ import (
 // connectFlags holds the flags that append, publish and read share.
 type connectFlags struct {
 	attach.Flags
-	Wait bool `help:"If the relay or link is not running yet, wait for it instead of failing."`
+	Wait bool `help:"Wait instead of failing if the relay or link is not running yet, or if a write finds the relay's disk full."`
 }
 
 func (f connectFlags) connect(ctx context.Context) (*attach.Client, error) {
