@@ -160,7 +160,8 @@ func TestMoveAsksAboutRecoveryFile(t *testing.T) {
 
 	s, m := openWrapping(t, admin.Covered)
 	s.chooseMore("Move to a new passphrase…")
-	uitest.WantText(t, s.Dialog(), "The recovery file with the key ayskey was lost or stolen too")
+	uitest.WantText(t, s.Dialog(), "My recovery file was lost or stolen, and not replaced since")
+	uitest.WantText(t, s.Dialog(), "the current file, with the key ayskey,")
 	for _, entry := range uitest.FindAll[*widgets.Entry](s.Dialog()) {
 		entry.SetText("new")
 	}

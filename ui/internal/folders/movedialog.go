@@ -22,7 +22,7 @@ const newPassphraseNote = "Write the passphrase down: other computers need it to
 func (v *Screen) openMoveDialog(f admin.Folder) {
 	var d *taskDialog
 	var passphrase, repeated *widgets.Entry
-	lost := widgets.NewCheck("", func(bool) {})
+	lost := widgets.NewCheck("My recovery file was lost or stolen, and not replaced since", func(bool) {})
 	submit := func() {
 		if passphrase.Text != repeated.Text {
 			d.showError(errors.New("enter the same passphrase twice"))
@@ -63,8 +63,9 @@ func (v *Screen) openMoveDialog(f admin.Folder) {
 	repeated = newEntry(true, submit)
 	d.task.Button.Importance = widget.HighImportance
 	showForm := func(key string) {
-		lost.Text = "The recovery file with the key " + recovery.KeyID(key) + " was lost or stolen too"
-		question := widgets.VBox(0, lost, widgets.SmallPrint("Otherwise that file also opens the moved folder. If you tick this, Hearth never uses that file for a folder again."))
+		effect := "Otherwise the current file, with the key " + recovery.KeyID(key) + ", also opens the moved folder. " +
+			"If you tick this, Hearth never uses that file for a folder again."
+		question := widgets.VBox(0, lost, widgets.SmallPrint(effect))
 		question.Hidden = key == ""
 
 		d.setForm(passphrase,

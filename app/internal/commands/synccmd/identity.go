@@ -135,6 +135,7 @@ func (s *session) unwrapKey(ctx context.Context) error {
 }
 
 // askIfFileWasLost keeps the key of the next stream from a recovery file that a stranger may have.
+// A report bars the current file for good, so a user who has replaced a lost file must be able to answer no.
 func (c *Sync) askIfFileWasLost(ctx context.Context, s *session, out io.Writer) error {
 	coverage, err := localrelay.Coverage(ctx, s.Data)
 	if err != nil {
@@ -143,12 +144,12 @@ func (c *Sync) askIfFileWasLost(ctx context.Context, s *session, out io.Writer) 
 
 	lost := c.RecoveryFileLost
 	if key := cmp.Or(coverage.Recipient, coverage.Chosen); key != "" && !lost {
-		fmt.Fprintf(out, "The recovery file of key %s may also open the new stream, unless you report that file as lost or stolen.\n", recovery.KeyID(key))
+		fmt.Fprintf(out, "The current recovery file, of key %s, may also open the new stream. If you report that file as lost, Hearth never uses it for a folder again.\n", recovery.KeyID(key))
 		if coverage.Chosen != key {
 			fmt.Fprintln(out, `If the file is safe, run "hearth recovery add FILE" here after the move. Otherwise the new stream needs its passphrase after a restore.`)
 		}
 		if !c.Yes {
-			lost, err = terminal.Confirm(ctx, "Was that file lost or stolen?")
+			lost, err = terminal.Confirm(ctx, "Was your recovery file lost or stolen, and not replaced since?")
 		}
 		if c.Yes || errors.Is(err, terminal.ErrNoTerminal) {
 			fmt.Fprintln(out, "Assuming that the recovery file is safe, because you did not pass --recovery-file-lost.")

@@ -39,7 +39,7 @@ type Sync struct {
 	BringBack        []string `help:"Sync a directory again that was left off (repeatable)." type:"bytes" placeholder:"PATH" sep:"none"`
 	Directories      bool     `help:"List the directories with their sizes as of the last sync, and exit." xor:"mode,move"`
 	MoveTo           *string  `help:"Move the folder to a new stream with a new passphrase, then sync." placeholder:"STREAM" xor:"move,format"`
-	RecoveryFileLost bool     `help:"With --move-to: the current recovery file was lost or stolen, so it must never open the new stream."`
+	RecoveryFileLost bool     `help:"With --move-to: the recovery file was lost or stolen, and you have not replaced it since. Hearth never uses the current file for a folder again."`
 	Once             bool     `help:"Sync once and exit; the status is 1 if a file fails." xor:"mode"`
 	All              bool     `help:"Sync every folder that the command or the window has synced, except paused ones."`
 	Yes              bool     `help:"Do not ask before the first sync, a move, --leave-off or --forget."`
