@@ -112,7 +112,8 @@ func (m *message) event(spec *admin.HookSpec, r *request) (automation.NewEvent, 
 		p, err = automation.DecodePublication(o.close())
 	}
 	if err != nil {
-		return automation.NewEvent{}, err
+		depthErr := checkDepth(m.data) // the event's own limit is one level more than the sender's
+		return automation.NewEvent{}, cmp.Or(depthErr, err)
 	}
 	return automation.NewEvent{Event: p.Events[0].Event, ID: id}, nil
 }
