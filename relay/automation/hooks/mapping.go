@@ -40,6 +40,8 @@ type message struct {
 	header     http.Header // nil for a structured CloudEvent, which is self-contained
 	query      []byte      // JSON object, or nil
 	attributes []byte      // JSON object of CloudEvents attributes, or nil
+
+	originalQuery []byte // the query as sent, if the field query has replaced some of its bytes
 }
 
 // mapRequest converts a request to events. They do not alias its body. Errors are returned as
@@ -84,6 +86,8 @@ func splitRequest(r *request) ([]message, error) {
 	if m.data == nil {
 		m.payload = query
 		m.query = nil
+	} else {
+		m.originalQuery = query.original
 	}
 	return []message{m}, err
 }
@@ -136,13 +140,15 @@ func (m *message) open(name string, p payload, r *request) object {
 // withCopies completes the open event o with the other forms of the body. While the event is too
 // large or too deep, it omits the last of them. It fails if none is left. It does not change o.
 func (m *message) withCopies(o object) (_ automation.Event, ok bool) {
-	if m.original == nil && m.source == nil && m.embedded == nil {
+	hasOriginal := m.original != nil || m.originalQuery != nil
+	if !hasOriginal && m.source == nil && m.embedded == nil {
 		return automation.Event{}, false
 	}
 
 	start := len(o)
 	o = slices.Clone(o)
 	o.addText("body_base64", base64.StdEncoding.EncodeToString(m.original))
+	o.addText("query_base64", base64.StdEncoding.EncodeToString(m.originalQuery))
 	afterOriginal := len(o)
 	o.addText("body", string(m.source))
 	afterSource := len(o)

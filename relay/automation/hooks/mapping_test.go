@@ -118,6 +118,7 @@ var mappings = []struct{ name, path, headers, query, body, want, wantErr string 
 	{name: "sentence as form", headers: asForm, body: "exit code=1 & 1+1", want: `{"type":"t","data":"exit code=1 & 1+1"}`},
 	{name: "unencoded query", query: "hum=45%&a=1;2&r=K%FCche", want: `{"type":"t","data":{"hum":"45%","a":"1;2","r":"K�che"},"body_base64":"aHVtPTQ1JSZhPTE7MiZyPUslRkNjaGU="}`},
 	{name: "query and body", query: "n=5", body: "x", want: `{"type":"t","data":"x","query":{"n":"5"}}5`},
+	{name: "invalid in query with body", query: "r=K%FCche", body: "x", want: `{"type":"t","data":"x","query":{"r":"K�che"},"query_base64":"` + toBase64("r=K%FCche") + `"}`},
 	{name: "many fields", query: strings.Repeat("a&", maxFields+1), wantErr: "more than 10000 fields"},
 	{
 		name: "multipart", headers: asMultipart,
