@@ -1,6 +1,7 @@
 package phones
 
 import (
+	"crypto/rand"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -60,6 +61,10 @@ type uploadState struct {
 	Name   string `json:"name,omitempty"` // set once the file is saved
 
 	Duplicate bool `json:"duplicate,omitempty"` // the file Name already had this content
+
+	// Token is random for each upload. If it changes or is missing, the computer has forgotten
+	// the upload, as after a restart, and may have saved the file before.
+	Token string `json:"token,omitempty"`
 }
 
 func (s uploadState) send(w http.ResponseWriter) {
@@ -166,6 +171,7 @@ func (us *uploads) open(key uploadKey, t target, size int64) (*upload, error) {
 	}
 
 	u := &upload{file: file, idle: time.AfterFunc(uploadIdleTimeout, func() { us.drop(key) })}
+	u.state.Token = rand.Text()
 	us.byID[key] = u
 	return u, nil
 }

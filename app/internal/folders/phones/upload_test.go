@@ -21,14 +21,18 @@ func slicePath(id string, offset int) string {
 	return fmt.Sprintf("/.hearth/upload/photos/up/image.jpg?id=%s&size=6&modified=1700000000500&offset=%d", id, offset)
 }
 
-func wantSlice(t *testing.T, p *testPhone, id string, offset int, body string, want uploadState) {
+// wantSlice sends a slice, and returns the upload's state, which must be want with any token.
+func wantSlice(t *testing.T, p *testPhone, id string, offset int, body string, want uploadState) uploadState {
 	t.Helper()
 	resp := p.do(http.MethodPatch, slicePath(id, offset), body)
 
 	var got uploadState
-	if err := json.Unmarshal([]byte(resp.body), &got); err != nil || got != want {
+	err := json.Unmarshal([]byte(resp.body), &got)
+	want.Token = got.Token
+	if err != nil || got != want || got.Token == "" {
 		t.Fatalf("slice %q at %d: %+v, want %+v", body, offset, resp, want)
 	}
+	return got
 }
 
 // newUploadHome returns a home with the empty directory "up", and its path.
@@ -96,8 +100,7 @@ func TestCanceledUploadHasFinalState(t *testing.T) {
 	}
 	wantFileCount(t, dir, 0)
 
-	saved := uploadState{Offset: 6, Name: "image.jpg"}
-	wantSlice(t, h.phone, "saved", 0, "abcdef", saved)
+	saved := wantSlice(t, h.phone, "saved", 0, "abcdef", uploadState{Offset: 6, Name: "image.jpg"})
 	wantCancel("saved", saved)
 	wantFileCount(t, dir, 1)
 }

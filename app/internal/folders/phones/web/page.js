@@ -523,7 +523,7 @@ function sendSlice(url, body, signal, onProgress) {
   })
 }
 
-/** @typedef {{offset: number, name?: string, duplicate?: boolean}} UploadState */
+/** @typedef {{offset: number, name?: string, duplicate?: boolean, token?: string}} UploadState */
 
 /** The end of an upload whose last slice got no answer, so that the computer may have saved the file. */
 class UnknownResult extends Error {}
@@ -552,6 +552,7 @@ async function uploadFile(file, signal, report) {
   let length = 0 // so that a refusal or an absent computer shows before any byte is sent
   let sent = 0
   let retries = 0
+  let token = '' // of the upload on the computer; it changes if the computer forgets the upload
   let mayBeSaved = false
 
   try {
@@ -573,7 +574,8 @@ async function uploadFile(file, signal, report) {
         offset = state.offset
         length = sliceSize
         sent = offset
-        mayBeSaved = false
+        mayBeSaved &&= state.token !== token
+        token = mayBeSaved ? token : (state.token ?? '')
         continue
       }
 
@@ -596,10 +598,10 @@ async function uploadFile(file, signal, report) {
 
     report(sent, 'Asking the computer whether it has the file')
     const state = await endUpload(url).catch((cause) => Promise.reject(new UnknownResult(messageOf(cause))))
-    if (!state.name) {
-      throw error
+    if (state.name) {
+      return state
     }
-    return state
+    throw state.token === token ? error : new UnknownResult('The computer has no record of the upload. Look for the file in the list.')
   } finally {
     endUpload(url).catch(() => {}) // or it expires
   }

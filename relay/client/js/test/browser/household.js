@@ -31,6 +31,7 @@ class Household {
   #home = `hearth-page-home-${process.pid}`
   #phone = `hearth-page-phone-${process.pid}`
   #cleanups = []
+  #stopSync
 
   constructor(root) {
     this.root = root
@@ -56,11 +57,22 @@ class Household {
     const relay = await startProgram(this, this.#command('serve'), /(?<=listening on )\S+/)
     this.relayURL = relay.match
     await this.sync(this.photos)
+    this.#startSync()
+  }
 
+  #startSync() {
     const [command, ...args] = this.#command('sync', '--all')
     const child = spawn(command, args, { stdio: 'ignore' })
     const exited = once(child, 'exit')
-    this.after(() => child.kill('SIGKILL') && exited)
+    this.#stopSync = () => child.kill('SIGKILL') && exited
+    this.after(this.#stopSync)
+  }
+
+  /** Kills and starts the program that serves the phones, and waits until it listens. */
+  async restart() {
+    await this.#stopSync()
+    this.#startSync()
+    await until(() => this.isListening())
   }
 
   async #connectNamespaces() {

@@ -642,6 +642,45 @@ test('the page tells the truth', needsRoot, async (t) => {
     }
   })
 
+  await t.test('Cancel does not deny a saved file after a restart of the computer', async (t) => {
+    for (const isResent of [false, true]) {
+      const name = `restart ${isResent}.txt`
+      const page = await newTab(t)
+      await page.clock.install()
+      await page.goto(`${origin}/photos/Texts/`)
+      const answers = await holdAnswers(page)
+      await choose(page, textFile(name))
+      await until(() => answers.length === 1)
+      assert.equal(await readFile(join(home.photos, 'Texts', name), 'utf8'), name)
+      await home.restart()
+
+      if (isResent) {
+        const slices = []
+        await page.route(/offset=/, (route) => (route.request().postData() ? slices.push(route) : route.continue()))
+        await until(async () => {
+          await page.clock.fastForward('01:00')
+          return slices.length > 0
+        })
+      }
+
+      await page.getByRole('button', { name: 'Cancel' }).tap()
+      await page.getByRole('button', { name: 'Done' }).waitFor()
+      assert.match(await page.locator('#queue small').textContent(), /^May have been uploaded: The computer has no record/, name)
+    }
+  })
+
+  await t.test('Cancel says that nothing is uploaded if the last slice has not arrived', async (t) => {
+    const page = await openTab(t, '/photos/Texts/')
+    const slices = []
+    await page.route(/offset=/, (route) => (route.request().postData() ? slices.push(route) : route.continue()))
+    await choose(page, textFile('held.txt'))
+    await until(() => slices.length === 1)
+
+    await page.getByRole('button', { name: 'Cancel' }).tap()
+    await page.getByRole('button', { name: 'Done' }).waitFor()
+    assert.equal(await page.locator('#queue small').textContent(), 'Not uploaded: Canceled')
+  })
+
   await t.test('Cancel says that nothing is uploaded if the computer has never answered', async (t) => {
     const page = await openTab(t, '/photos/Texts/')
     await page.waitForLoadState('networkidle')
