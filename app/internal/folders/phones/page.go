@@ -121,6 +121,9 @@ func serveErrorPage(w http.ResponseWriter, r *http.Request, status int, message 
 		return
 	}
 
+	if status == http.StatusUnauthorized {
+		message = strings.TrimPrefix(message, "This phone is not connected. ") // the heading says so
+	}
 	render(w, status, "error", map[string]any{"Status": status, "Message": message})
 }
 

@@ -3,6 +3,7 @@ package phones
 import (
 	"fmt"
 	"net/http"
+	"net/http/httptest"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -132,6 +133,18 @@ func TestIncompleteDirectoryHasNote(t *testing.T) {
 	check(t, os.Remove(filepath.Join(h.dir, "a", "left.raw")))
 	h.sync(h.dir, "photos")
 	wantPage(t, h.phone, "/photos/a/", http.StatusOK, "here.txt", "Some files are not shown")
+}
+
+func TestErrorPageDoesNotRepeatHeading(t *testing.T) {
+	t.Parallel()
+	r := httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/", nil)
+	r.Header.Set("Accept", "text/html")
+	w := httptest.NewRecorder()
+	serveErrorPage(w, r, http.StatusUnauthorized, errNotConnected.Error())
+
+	if body := w.Body.String(); strings.Count(body, "is not connected") != 1 || !strings.Contains(body, "<p>On the computer") {
+		t.Errorf("want the heading once, and then the advice:\n%s", body)
+	}
 }
 
 func TestErrorPages(t *testing.T) {
