@@ -155,7 +155,7 @@ func TestGettingStartedGuide(t *testing.T) {
 	laptop.waitForText("Connected to")
 	home.choose("Close")
 
-	transcripts := laptop.blocks("owner")
+	transcripts := laptop.blocks("console")
 	laptop.typeCommands(laptopNet, transcripts[0])
 	home.screen.run(t, "wmctrl", "-r", "Hearth", "-e", "0,40,40,1000,600")
 	home.choose("Streams")

@@ -35,7 +35,7 @@ func TestReadme(t *testing.T) {
 	guest.waitForText("Connected to Shelf")
 	home.clickLast("Close")
 
-	home.typeCommands(homeNet, strings.Join(home.blocks("owner"), ""))
+	home.typeCommands(homeNet, strings.Join(home.blocks("console"), ""))
 	guest.Run(0, "buy milk", "read", "groceries")
 	home.waitForText("Latest refusals") // it moves Overview's cards
 	home.choose("Streams")
