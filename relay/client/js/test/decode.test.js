@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { encode } from 'cborg'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { HearthError } from 'hearth-client'
 import { concat, uint32 } from '../dist/bytes.js'
 import { checkKeyEntry, parseKey } from '../dist/keyentry.js'
