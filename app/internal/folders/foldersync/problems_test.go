@@ -136,7 +136,7 @@ func TestCaseCollision(t *testing.T) {
 func TestWindowsNames(t *testing.T) {
 	for name, invalid := range map[string]bool{
 		"a:b": true, `..\x`: true, "what?": true, "dot./f": true, "space ": true, "d/NUL": true, "com1.txt": true, "a\tb": true,
-		"owner": false, "d/.git/f": false, "com10": false, "a b.c": false, "falcon": false,
+		"console": false, "d/.git/f": false, "com10": false, "a b.c": false, "falcon": false,
 	} {
 		if windowsInvalid().MatchString(name) != invalid {
 			t.Errorf("%q: want invalid = %t", name, invalid)
