@@ -81,11 +81,7 @@ func (r *Relay) newHandler(requestGuard *guard.Guard) http.Handler {
 		}
 	}
 	dispatch := http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
-		c, _ := access.FromContext(req.Context())
-		r.keyAddresses.Note(c)
-		if c.Key == "" && r.open.Load() && !r.requireKeys.Load() && requestGuard.IsPublic(c.Remote) {
-			r.observer.ReportPublicClient(c.Remote)
-		}
+		r.noteClient(req, requestGuard)
 		switch {
 		case isAdmin(req):
 			r.serveAdmin(w, req)
@@ -163,4 +159,13 @@ var errNotOwner = &access.UnauthorizedError{
 
 func adminRefusal(p protocol.Problem) *adminhttp.Refusal {
 	return &adminhttp.Refusal{Status: p.Code.Status(), Code: string(p.Code), Message: p.Message}
+}
+
+// noteClient records the address of a request's key, and reports a keyless client from the internet.
+func (r *Relay) noteClient(req *http.Request, requestGuard *guard.Guard) {
+	c, _ := access.FromContext(req.Context())
+	r.keyAddresses.Note(c)
+	if c.Key == "" && r.open.Load() && !r.requireKeys.Load() && requestGuard.IsPublic(c.Remote) {
+		r.observer.ReportPublicClient(c.Remote)
+	}
 }

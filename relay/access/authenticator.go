@@ -242,20 +242,36 @@ func selectSpace(v Client, headers []string) (Client, error) {
 // Authenticate. Appends are too frequent to watch: next must check [Grant.Err] after the upload.
 func (d *Authenticator) Handler(next http.Handler, refuse func(w http.ResponseWriter, r *http.Request, err error)) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		ctx := r.Context()
-		v, err := d.Authenticate(r)
+		r, release, err := d.admit(r)
 		if err != nil {
-			refuse(w, r.WithContext(withRefused(ctx, v)), err)
+			refuse(w, r, err)
 			return
 		}
-		if v.Grant != nil && !isAppend(r) {
-			var cancel context.CancelFunc
-			ctx, cancel = context.WithCancel(ctx)
-			defer cancel()
-			defer context.AfterFunc(v.Grant.life(), cancel)()
-		}
-		next.ServeHTTP(w, r.WithContext(NewContext(ctx, v)))
+
+		defer release()
+		next.ServeHTTP(w, r)
 	})
+}
+
+// admit returns r with its client in the context, also with an error. Without an error, the caller
+// must call release when the request ends.
+func (d *Authenticator) admit(r *http.Request) (_ *http.Request, release func(), _ error) {
+	ctx := r.Context()
+	v, err := d.Authenticate(r)
+	if err != nil {
+		return r.WithContext(withRefused(ctx, v)), nil, err
+	}
+	if v.Grant == nil || isAppend(r) {
+		return r.WithContext(NewContext(ctx, v)), func() {}, nil
+	}
+
+	ctx, cancel := context.WithCancel(ctx)
+	stop := context.AfterFunc(v.Grant.life(), cancel)
+	release = func() {
+		stop()
+		cancel()
+	}
+	return r.WithContext(NewContext(ctx, v)), release, nil
 }
 
 func isAppend(r *http.Request) bool {

@@ -6,6 +6,7 @@ package streamhttp
 import (
 	"context"
 	"net/http"
+	"sync/atomic"
 
 	"hearth/relay/access"
 	"hearth/relay/guard"
@@ -75,7 +76,8 @@ type Options struct {
 // Handler serves /v1, /blobs/v1, /health and /metrics. Requests must be authenticated first; see
 // [access.FromContext].
 type Handler struct {
-	options Options
+	options    Options
+	lastAnswer atomic.Pointer[answer]
 }
 
 // New returns a Handler. Close the hub before shutting down the server, so that pending

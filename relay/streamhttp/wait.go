@@ -2,7 +2,6 @@ package streamhttp
 
 import (
 	"context"
-	"net/http"
 	"slices"
 	"time"
 
@@ -18,32 +17,30 @@ type waiter struct {
 	watches []protocol.Watch
 	refs    []store.Ref   // parallel to watches
 	states  []store.State // parallel to watches
+
+	start   time.Time
+	timer   *time.Timer
+	sub     *store.Subscription
+	unwatch func()
 }
 
 // wait responds as soon as a watched stream differs from the client's cursor ("Long poll").
 //
 // One append can wake thousands of polls. So a poll responds first, and lets the others respond,
 // before it cleans up and net/http prepares the connection for its next request.
+//
+// The steps are functions of their own, so that this frame stays small. net/http needs most of a
+// stack of 8 KiB to write a header, and doubling the stacks would take as long as the writes.
 func (x *request) wait() error {
 	w, err := parseWait(x.client.Space, x.r.URL.RawQuery)
 	if err != nil {
 		return err
 	}
-	options := &x.handler.options
-	start := time.Now()
 
-	// The authenticator cancels the request when the grant ends. Watching only counts the
-	// poll in the key's usage.
-	unwatch := x.client.Grant.Watch(func() {})
-	defer unwatch()
+	x.beginWait(w)
+	defer x.endWait(w)
 
-	// Subscribe before loading, so that no change is missed.
-	sub := options.Hub.Subscribe(w.refs...)
-	defer sub.Stop()
-	timer := time.NewTimer(w.timeout)
-	defer timer.Stop()
-
-	heads, err := x.awaitHeads(w, sub, timer.C)
+	heads, err := x.awaitHeads(w)
 	if err != nil {
 		return err
 	}
@@ -54,20 +51,33 @@ func (x *request) wait() error {
 	}
 
 	x.sendHeads(heads)
-	sub.Yield()
-	options.Observer.Waited(x.r.Context(), x.client, len(w.watches), len(heads), time.Since(start))
+	w.sub.Yield()
+	x.recordWait(w, len(heads))
 	return nil
 }
 
-// sendHeads writes and flushes a poll's response. A client that misses it polls again.
-func (x *request) sendHeads(heads []protocol.Head) {
-	// Keep the client from sending its next poll on a connection that is about to close.
-	if x.handler.options.Closing() {
-		x.w.Header().Set("Connection", "close")
-	}
+// beginWait subscribes before the heads are loaded, so that no change is missed.
+func (x *request) beginWait(w *waiter) {
+	w.start = time.Now()
+	w.timer = time.NewTimer(w.timeout)
+	w.sub = x.handler.options.Hub.Subscribe(w.refs...)
 
-	_ = x.send(http.StatusOK, protocol.Encode(protocol.Heads{Heads: heads}))
-	_ = http.NewResponseController(x.w).Flush()
+	// The authenticator cancels the request when the grant ends. Watching only counts the
+	// poll in the key's usage.
+	w.unwatch = x.client.Grant.Watch(func() {})
+	x.prepareAnswer()
+}
+
+// endWait undoes beginWait.
+func (x *request) endWait(w *waiter) {
+	w.timer.Stop()
+	w.sub.Stop()
+	w.unwatch()
+}
+
+// recordWait reports a poll that has responded with the given number of heads.
+func (x *request) recordWait(w *waiter, differ int) {
+	x.handler.options.Observer.Waited(x.r.Context(), x.client, len(w.watches), differ, time.Since(w.start))
 }
 
 func parseWait(space, rawQuery string) (*waiter, error) {
@@ -102,14 +112,14 @@ func parseWait(space, rawQuery string) (*waiter, error) {
 
 // awaitHeads returns when a stream changes, the timeout expires or the hub closes. The
 // error comes from the store or from the request's context.
-func (x *request) awaitHeads(w *waiter, sub *store.Subscription, timeout <-chan time.Time) ([]protocol.Head, error) {
+func (x *request) awaitHeads(w *waiter) ([]protocol.Head, error) {
 	options := &x.handler.options
 	options.Observer.Waiting(1)
 	defer options.Observer.Waiting(-1)
 
 	ctx := x.r.Context()
 	if err := w.load(ctx, options.Store); err != nil {
-		if _, closed := sub.Take(); closed {
+		if _, closed := w.sub.Take(); closed {
 			return []protocol.Head{}, nil
 		}
 		return nil, err
@@ -118,7 +128,7 @@ func (x *request) awaitHeads(w *waiter, sub *store.Subscription, timeout <-chan 
 
 	heads := w.changed()
 	for len(heads) == 0 {
-		updates, done := sub.Wait(ctx, timeout)
+		updates, done := w.sub.Wait(ctx, w.timer.C)
 		w.apply(updates)
 		heads = w.changed()
 		if done {
