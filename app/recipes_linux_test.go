@@ -62,7 +62,7 @@ func TestRecipeJobFailsAndRecovers(t *testing.T) {
 	r.wantAlerts(2, `"text":"It reported a failure at `)
 	r.shell(`curl -fsS "$1"; (printf "caf\351"; exit 7) >job.out 2>&1; curl -fsS -H Content-Type:text/plain -T job.out "$1/$?"`, url)
 	r.wantAlerts(1, `"text":"Exit status 7 at `)
-	r.wantAlerts(1, `. café"`)
+	r.wantAlerts(1, ". caf\ufffd\"")
 
 	r.runJob(line, "true")
 	r.runJob(line, "true")
