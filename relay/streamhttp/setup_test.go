@@ -134,7 +134,6 @@ type recorder struct {
 	refusals []streamhttp.Refusal
 	wrote    []store.Written
 	pages    int
-	waited   []int
 	waiting  atomic.Int64
 }
 
@@ -152,11 +151,7 @@ func (r *recorder) Read(context.Context, access.Client, store.Ref, store.Page, i
 
 func (r *recorder) Waiting(delta int) { r.waiting.Add(int64(delta)) }
 
-func (r *recorder) Waited(_ context.Context, _ access.Client, _, changed int, _ time.Duration) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.waited = append(r.waited, changed)
-}
+func (r *recorder) Waited(context.Context, access.Client, int, int, time.Duration) {}
 
 func (r *recorder) Refused(_ context.Context, refusal streamhttp.Refusal) {
 	r.mu.Lock()

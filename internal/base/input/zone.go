@@ -60,7 +60,7 @@ func canLoadZone(zone string) bool {
 		return false
 	}
 
-	data, _ := os.ReadFile(zone) // no data is no zone
+	data, _ := os.ReadFile(zone) // an unreadable file fails to load below
 	_, err = time.LoadLocationFromTZData(zone, data)
 	return err == nil
 }
