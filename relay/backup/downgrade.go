@@ -2,9 +2,12 @@ package backup
 
 import (
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
+
+	"filippo.io/age"
 
 	"hearth/internal/base/durable"
 )
@@ -18,6 +21,11 @@ import (
 var ErrNoRecipient = errors.New("earlier backups are encrypted, but the settings name no recovery key, so Hearth makes no backup: " +
 	`choose "Recovery file…" on the Backups screen, or run "hearth recovery add FILE". ` +
 	`To back up without encryption, choose "Turn off…" there, or run hearth backup --recipient=""`)
+
+// ErrReplacedRecipient is returned instead of a backup for a key that a restore has brought back. The
+// owner may have replaced that key because its recovery file had leaked.
+var ErrReplacedRecipient = errors.New("a restore has brought back a recovery key that was replaced, so Hearth makes no backup: " +
+	`choose "Recovery file…" and then "New file…" on the Backups screen, or run "hearth recovery create NEW_FILE"`)
 
 // encryptedName is an empty file in the data folder. It exists if the last backup that was started
 // is encrypted, so that a destination without earlier backups is covered too.
@@ -58,4 +66,14 @@ func (m marker) hasEncrypted() bool {
 	recorded := slices.ContainsFunc(m.Backups, func(e entry) bool { return e.Encrypted })
 	unrecorded := slices.ContainsFunc(m.unrecorded, func(k Kept) bool { return k.Encrypted })
 	return recorded || m.damaged && unrecorded
+}
+
+// hasReplaced reports whether backups have changed from key to another key in a state that the database
+// has left, as by a restore. Without a restore, a return to an earlier key is the owner's choice.
+func (m marker) hasReplaced(key age.Recipient) bool {
+	name := fmt.Sprint(key)
+	keyed := m.filter(func(e entry) bool { return e.Recipient != "" })
+	wasUsed := slices.ContainsFunc(keyed.Backups, func(e entry) bool { return e.Recipient == name })
+	newest := keyed.last()
+	return wasUsed && newest.Recipient != name && !newest.current
 }

@@ -57,6 +57,7 @@ func (m Maker) classify(ctx context.Context, mark *marker) (related bool, err er
 			e.Ahead = false
 		}
 		e.Other = e.Ahead || e.Position > lineage[at].End
+		e.current = !e.Other && at == len(lineage)-1
 		related = true
 	}
 	return related, nil

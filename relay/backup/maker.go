@@ -126,17 +126,20 @@ func (m Maker) backUp(ctx context.Context, d destination, p Plan, mayVisit bool,
 	if m.lacksKey(p, &marker) {
 		return Kept{}, ErrNoRecipient
 	}
+
+	recipients, err := p.recipients()
+	if err != nil {
+		return Kept{}, err
+	}
+	if slices.ContainsFunc(recipients, marker.hasReplaced) {
+		return Kept{}, ErrReplacedRecipient
+	}
 	m.noteEncryption(p)
 
 	if !guest {
 		if err := d.removeTempFiles(ctx); err != nil {
 			return Kept{}, err
 		}
-	}
-
-	recipients, err := p.recipients()
-	if err != nil {
-		return Kept{}, err
 	}
 
 	var copies *blobstore.Listing

@@ -73,6 +73,8 @@ type entry struct {
 	Other bool `json:"other,omitzero"`
 	Ahead bool `json:"ahead,omitzero"`
 
+	current bool // the database has continued the backup without a restore; see [Maker.classify]
+
 	// Empty means that the database had no rules or schedules, and no stream but the relay's own events.
 	Empty bool `json:"empty,omitzero"`
 

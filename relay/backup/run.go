@@ -36,8 +36,8 @@ type run struct {
 // prunes old backups. Any other path is marked as a backup folder and not pruned. In a folder
 // that another data folder owns, it deletes nothing; see [Kept.Guest].
 //
-// The error is [ErrRunning], [ErrNoRecipient], a [*MissingError], [*NoFolderError], [*AccessError],
-// [*ForeignFolderError], [*NoSpaceError] or [*UnreadableError], an I/O error, or the
+// The error is [ErrRunning], [ErrNoRecipient], [ErrReplacedRecipient], a [*MissingError], [*NoFolderError],
+// [*AccessError], [*ForeignFolderError], [*NoSpaceError] or [*UnreadableError], an I/O error, or the
 // context's error. A folder that does not answer for a minute has failed.
 func (mgr *Manager) BackUp(ctx context.Context, path string, progress Progress) (Kept, error) {
 	return mgr.backUp(ctx, new(run), progress, chooseFolder(path))

@@ -138,8 +138,8 @@ func (p preview) newerNote() string {
 		note += " " + format.Plural(p.Newer.Damaged, "newer backup is", "newer backups are") + " damaged."
 	}
 	if p.Newer.OldKey {
-		note += " The recovery key has changed since, and after this restore new backups use the old key again. " +
-			"If the old recovery file may have leaked, then choose Backup settings > Recovery file… > New file… on the Backups screen."
+		note += " This backup's recovery file was replaced later, so new backups need a new recovery file. " +
+			"After the restore, choose Backup settings > Recovery file… > New file… on the Backups screen."
 	}
 	return note
 }

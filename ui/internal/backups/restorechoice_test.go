@@ -42,7 +42,7 @@ func TestUseOfferedBackup(t *testing.T) {
 		uitest.WantText(t, f.Dialog(), want, "2020-02-03 04:05, 7 entries", older.Request.File)
 
 		f.TapDialog("Use this backup")
-		uitest.WantText(t, f.Dialog(), "2 newer backups", "use the old key again", "New file…")
+		uitest.WantText(t, f.Dialog(), "2 newer backups", "need a new recovery file", "New file…")
 		f.TapDialog("Restore")
 		if f.request.File != older.Request.File || f.request.Bucket.KeyID != "id" {
 			t.Errorf("request = %#v, want the offered backup with the typed key", f.request)

@@ -155,8 +155,8 @@ func printNewer(table io.Writer, newer admin.NewerBackups, newKeyCommand string)
 		fmt.Fprintf(table, "newer backups\t%d in the same place, the newest created %s\n", newer.Count, terminal.FormatTime(newer.Newest))
 	}
 	if newer.OldKey {
-		fmt.Fprintln(table, "OLD KEY\tthe newest backup has another recovery key, but new backups use this backup's old recovery key again")
-		fmt.Fprintln(table, "\tif the old recovery file may have leaked, replace it before you start the relay:", newKeyCommand)
+		fmt.Fprintln(table, "OLD KEY\tthis backup's recovery file was replaced later, so new backups need a new recovery file")
+		fmt.Fprintln(table, "\tcreate it with:", newKeyCommand)
 	}
 }
 
