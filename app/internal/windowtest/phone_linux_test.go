@@ -29,7 +29,7 @@ func TestPhoneGuide(t *testing.T) {
 	home.check(os.WriteFile(home.home+"/Documents/list.txt", []byte("milk"), 0o600))
 
 	home.openAs("Desktop", t.TempDir())
-	home.click("Let devices find it") // a phone needs no sharing
+	home.click("Let the devices") // a phone needs no sharing
 	home.runRelay()
 	home.click("Folders")
 	home.clickLast("Add folder")
