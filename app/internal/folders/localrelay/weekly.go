@@ -52,10 +52,11 @@ func readWeekly(state string) (*weeklyState, error) {
 	return &saved, nil
 }
 
-// WeeklyPeriod returns the period that is saved in a state directory, or nil.
+// WeeklyPeriod returns the period that is saved in a state directory. It returns nil if there is
+// none, or if [Weekly] does not apply it.
 func WeeklyPeriod(state string) (*time.Duration, error) {
 	saved, err := readWeekly(state)
-	if saved == nil {
+	if saved == nil || saved.checkPeriod() != nil {
 		return nil, err
 	}
 	return &saved.Keep, nil

@@ -68,6 +68,9 @@ func TestWeeklyRefusesAmbiguousMinutes(t *testing.T) {
 		if got := cleans(); got != want {
 			t.Errorf("%v from release 0.11: cleaned %v", keep, got)
 		}
+		if shown, err := WeeklyPeriod(state); err != nil || (shown != nil) != want {
+			t.Errorf("%v from release 0.11: period %v, error %v", keep, shown, err)
+		}
 
 		if err := SetWeeklyPeriod(state, &keep); err != nil {
 			t.Fatal(err)
