@@ -73,12 +73,13 @@ func TestPhoneGuide(t *testing.T) {
 	home.press("Escape")
 	home.waitForText("Last request")
 	home.choose("Revoke…", "Revoke phone")
-	apptest.Eventually(t, "nothing answers the phone", func() bool {
+	apptest.Eventually(t, "the phone is refused", func() bool {
 		response, err := phone.Get(file)
-		if err == nil {
-			home.check(response.Body.Close())
+		if err != nil { // revoking closes the phone's connections
+			return false
 		}
-		return err != nil
+		home.check(response.Body.Close())
+		return response.StatusCode == http.StatusUnauthorized
 	})
 }
 

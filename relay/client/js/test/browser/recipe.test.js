@@ -35,11 +35,12 @@ test('five steps lead from the example to a second device', needsRoot, async (t)
   await enter(first, localPage)
   await first.getByLabel('Notes').pressSequentially('Market at nine')
 
-  // Without step 4, the error names it.
+  // Without step 4, the error's causes name it.
   const [second] = (await startProfile(t, [], { executablePath: phone.chromium })).pages()
   const errors = []
   second.on('pageerror', (error) => errors.push(error))
   await enter(second, sharedPage)
+  await second.getByText('Possible causes').click()
   await second.getByText(/\.local name.*accept the warning/).waitFor()
 
   // Step 4.
