@@ -20,7 +20,6 @@ import (
 	"time"
 
 	"hearth/bench/internal/measure"
-	"hearth/relay/adminhttp"
 )
 
 const (
@@ -132,7 +131,7 @@ func goToTime(ctx context.Context, r *relay) error {
 			if err := r.get(ctx, path, &page); err != nil {
 				return err
 			}
-			paths = append(paths, fmt.Sprintf("/admin/position?revision=%d&space=default&name=%s&time=%s", adminhttp.Revision, stream, page[0].TS))
+			paths = append(paths, "/admin/position?space=default&name="+stream+"&time="+page[0].TS)
 		}
 
 		calls := 0
