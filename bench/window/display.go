@@ -42,8 +42,8 @@ func newDisplay(ctx context.Context, folder string) (_ *display, err error) {
 		return nil, err
 	}
 	defer pr.Close()
-	// Xvfb picks a free display number and writes it to fd 3 when ready.
-	server := exec.CommandContext(ctx, "Xvfb", "-displayfd", "3", "-noreset", "-nolisten", "tcp", "-fbdir", folder,
+	// Xvfb picks a free display number and writes it to fd 3 when ready. A moving pointer would count as a frame.
+	server := exec.CommandContext(ctx, "Xvfb", "-displayfd", "3", "-noreset", "-nocursor", "-nolisten", "tcp", "-fbdir", folder,
 		"-screen", "0", fmt.Sprintf("%dx%dx24", screenWidth, screenHeight), "+extension", "GLX")
 	server.ExtraFiles = []*os.File{pw}
 	if err := errors.Join(d.start(server), pw.Close()); err != nil {

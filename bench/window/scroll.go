@@ -12,7 +12,7 @@ import (
 // Widget positions at the default window size.
 const (
 	overEntries = "mousemove --window %w 960 600"
-	onScrollBar = "mousemove --window %w 1161 234"
+	onScrollBar = "mousemove --window %w 1158 193"
 )
 
 // dragBack returns the scroll bar under the pointer to the top. Home would go to the list of streams.
