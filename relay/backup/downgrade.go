@@ -10,6 +10,7 @@ import (
 	"filippo.io/age"
 
 	"hearth/internal/base/durable"
+	"hearth/relay/backup/recovery"
 )
 
 // A plan has no recipient if the owner has never chosen one, but also if the settings are lost. Only
@@ -30,6 +31,25 @@ var ErrReplacedRecipient = errors.New("a restore has brought back a recovery key
 // encryptedName is an empty file in the data folder. It exists if the last backup that was started
 // is encrypted, so that a destination without earlier backups is covered too.
 const encryptedName = "backups-encrypted"
+
+// replacedName is a file in the data folder with the public key that [RefuseRecipient] was given.
+const replacedName = "replaced-recipient"
+
+// RefuseRecipient makes the backups of the data folder dir fail with [ErrReplacedRecipient] while
+// their plan has publicKey, also in a destination that does not show the replacement.
+func RefuseRecipient(dir, publicKey string) error {
+	key, err := recovery.ParseRecipient(publicKey)
+	if err != nil {
+		return err
+	}
+	return durable.WriteFile(filepath.Join(dir, replacedName), fmt.Append(nil, key))
+}
+
+// refuses reports whether [RefuseRecipient] was given key.
+func (m Maker) refuses(key age.Recipient) bool {
+	saved, err := os.ReadFile(filepath.Join(m.Dir, replacedName))
+	return m.Dir != "" && err == nil && string(saved) == fmt.Sprint(key)
+}
 
 // lacksKey reports whether a backup with p would end the encryption by accident. listed is the
 // marker of the destination, or nil.

@@ -131,7 +131,7 @@ func (m Maker) backUp(ctx context.Context, d destination, p Plan, mayVisit bool,
 	if err != nil {
 		return Kept{}, err
 	}
-	if slices.ContainsFunc(recipients, marker.hasReplaced) {
+	if slices.ContainsFunc(recipients, m.refuses) || slices.ContainsFunc(recipients, marker.hasReplaced) {
 		return Kept{}, ErrReplacedRecipient
 	}
 	m.noteEncryption(p)

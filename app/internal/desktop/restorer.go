@@ -112,7 +112,7 @@ func (r restorer) preview(ctx context.Context, job relay.Restore) (result relay.
 
 // Restore implements [admin.Restorer].
 func (r restorer) Restore(ctx context.Context, request admin.RestoreRequest, progress func(done, total uint64)) error {
-	_, job, err := r.open(ctx, request, progress)
+	source, job, err := r.open(ctx, request, progress)
 	if err != nil {
 		return err
 	}
@@ -126,7 +126,10 @@ func (r restorer) Restore(ctx context.Context, request admin.RestoreRequest, pro
 		}
 
 		// The restore is committed, so Cancel no longer applies.
-		err = adoptBucketKey(context.WithoutCancel(ctx), r.folder, bucket.Config(request.Bucket))
+		ctx := context.WithoutCancel(ctx)
+		source.RefuseOldKey(r.folder, source.Newer(ctx, r.folder, result.OmittedSettings))
+
+		err = adoptBucketKey(ctx, r.folder, bucket.Config(request.Bucket))
 		if err != nil {
 			slog.Warn("the bucket's key is not saved for off-site backups", "error", err)
 		}

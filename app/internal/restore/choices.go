@@ -29,7 +29,7 @@ func (s Source) Newer(ctx context.Context, folder string, omitted []string) admi
 	newest := listed[len(listed)-1]
 	keyChanged := own.Encrypted && newest.Recipient != "" && newest.Recipient != own.Recipient
 	if own.Recipient == "" { // earlier versions record none
-		keyChanged = keyChanged && !s.opens(newest)
+		keyChanged = keyChanged && !s.hasKey(newest.Recipient)
 	}
 
 	damaged := slices.DeleteFunc(slices.Clone(listed[at+1:]), func(k backup.Kept) bool { return !k.Damaged })
@@ -66,7 +66,7 @@ func (s Source) NewestOpenable(ctx context.Context, folder string, err error) (n
 
 	for _, place := range s.places(ctx, folder) {
 		for _, k := range place.choice.Listed {
-			if s.opens(k) && !k.Damaged && !k.Made.Before(newest.Made) {
+			if s.hasKey(k.Recipient) && !k.Damaged && !k.Made.Before(newest.Made) {
 				newest = place.choose(k)
 				found = true
 			}
@@ -75,10 +75,10 @@ func (s Source) NewestOpenable(ctx context.Context, folder string, err error) (n
 	return newest, found
 }
 
-// opens reports whether the recovery file has the key that is recorded for a backup.
-func (s Source) opens(k backup.Kept) bool {
+// hasKey reports whether the recovery file has the secret key of publicKey.
+func (s Source) hasKey(publicKey string) bool {
 	file, err := recovery.Parse(s.identities)
-	return err == nil && file.Has(k.Recipient)
+	return err == nil && file.Has(publicKey)
 }
 
 // places is like place, and adds the recovery file's other place.

@@ -40,7 +40,7 @@ func IsDamage(err error) bool {
 // encrypted file looks like a wrong key, unless the place has recorded the right key.
 func (s Source) nameDamage(err error) error {
 	_, locked := errors.AsType[*backup.DecryptError](err)
-	if locked && s.opens(s.record) {
+	if locked && s.hasKey(s.record.Recipient) {
 		err = &archive.CorruptError{Reason: "its recovery key no longer opens it"}
 	}
 

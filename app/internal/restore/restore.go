@@ -16,6 +16,7 @@ import (
 	"hearth/internal/data/appstate"
 	"hearth/relay"
 	"hearth/relay/admin"
+	"hearth/relay/backup"
 	"hearth/relay/backup/recovery"
 	"hearth/relay/datafolder"
 )
@@ -69,6 +70,23 @@ func Run(ctx context.Context, r relay.Restore, folder string) (relay.Restored, e
 		slog.Warn("the backup is restored, but its summary cannot be saved", "error", err)
 	}
 	return result, nil
+}
+
+// RefuseOldKey keeps new backups from using the recovery file of s, if a restore has brought its
+// key back although newer says that it was replaced. Call it before the relay starts.
+func (s Source) RefuseOldKey(folder string, newer admin.NewerBackups) {
+	if !newer.OldKey {
+		return
+	}
+
+	saved, err := config.ReadFile(folder)
+	key := config.Settings{Saved: saved}.BackupPlan().Recipient
+	if s.hasKey(key) {
+		err = backup.RefuseRecipient(folder, key)
+	}
+	if err != nil {
+		slog.Warn("the backup is restored, but its replaced recovery key cannot be recorded", "error", err)
+	}
 }
 
 // Summarize describes a restore that has just finished.

@@ -150,6 +150,9 @@ func (c Restore) restore(ctx context.Context, out io.Writer, folder string, sour
 		return c.explainError(out, folder, err)
 	}
 
+	newer := source.Newer(context.WithoutCancel(ctx), folder, result.OmittedSettings) // the restore is committed
+	source.RefuseOldKey(folder, newer)
+
 	name := source.Location()
 	if c.File != nil {
 		name = filepath.Base(name)
@@ -159,7 +162,7 @@ func (c Restore) restore(ctx context.Context, out io.Writer, folder string, sour
 	t := terminal.NewTable(out)
 	fmt.Fprintf(t, "restored\t%s, created %s\n", terminal.Printable(cmp.Or(result.URL, name)), terminal.FormatTime(result.Made))
 	fmt.Fprintf(t, "to\t%s\n", folder)
-	printNewer(t, source.Newer(ctx, folder, result.OmittedSettings), command("recovery create NEW_FILE"))
+	printNewer(t, newer, command("recovery create NEW_FILE"))
 	summary := restore.Summarize(result, folder)
 	switch {
 	case summary.OnlySettingsAside:
