@@ -173,9 +173,7 @@ func (v *mainWindow) loadRelay(ctx context.Context) func() {
 		if err != nil {
 			v.showUnreachable(err)
 		}
-		// A full disk must not hide the choices, because they never return.
-		onlyDiskLow := v.statusBar.issues == 1 && facts.Problems().Has(problem.DiskLow, problem.DiskFull)
-		if !v.unused || v.statusBar.issues > 0 && !onlyDiskLow {
+		if !v.unused || v.statusBar.issues > firstStartIssues(facts) {
 			v.endWelcome()
 		}
 		v.updateWelcome()

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 	"hearth/ui/internal/backups"
 	"hearth/ui/internal/devices"
 	"hearth/ui/internal/format"
@@ -69,6 +70,19 @@ func (v *mainWindow) endWelcome() {
 	v.env.State.Welcomed = true
 	v.env.SaveState(shell.LogSaveError)
 	widgets.Swap(v.content, v.frame)
+}
+
+// firstStartIssues counts the issues that a new relay can have: a full disk, and on a Mac the notice
+// about other accounts. They must not hide the welcome's choices, which never return.
+func firstStartIssues(facts problem.Facts) (n int) {
+	problems := facts.Problems()
+	if problems.Has(problem.DiskLow, problem.DiskFull) {
+		n++
+	}
+	if problems.Has(problem.EveryAccount) {
+		n++
+	}
+	return n
 }
 
 // hasSetup reports whether the relay has devices, rules, schedules or hooks. If in doubt, it

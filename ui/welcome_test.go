@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"context"
 	"errors"
 	"slices"
 	"testing"
@@ -8,6 +9,7 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 )
@@ -32,6 +34,31 @@ func TestRunRelay(t *testing.T) {
 	uitest.WantText(t, h.Dialog(), "The port is taken.", "try again under Settings")
 	if m.main.currentScreen() != m.main.overview {
 		t.Errorf("the choice leads to %s", m.main.currentScreen().Title())
+	}
+}
+
+// mac is a relay that cannot tell the local accounts apart.
+type mac struct{ admin.Owner }
+
+func (m mac) Overview(ctx context.Context) (admin.Overview, error) {
+	o, err := m.Owner.Overview(ctx)
+	o.Notices = append(o.Notices, problem.New(problem.EveryAccount, "", "").Warning())
+	return o, err
+}
+
+func TestWelcomeOnMac(t *testing.T) {
+	for _, diskIsFull := range []bool{false, true} {
+		h := screentest.New(t)
+		var owner admin.Owner = mac{h.Env.Owner}
+		if diskIsFull {
+			owner = fullDisk{owner}
+		}
+
+		_, reload := newModes(h, &screentest.FakeLink{Local: owner})
+		reload()
+		uitest.TapText(t, h.Frame.Content(), "Run the relay on this computer")
+		reload()
+		uitest.WantText(t, h.Frame.Content(), "Every account of the relay's computer")
 	}
 }
 
