@@ -26,7 +26,7 @@ func (c *clockTest) wantDiskStatus(want string) {
 
 	var codes []string
 	for _, p := range c.problems() {
-		if p.Code != problem.DiskLow {
+		if p.Code != problem.DiskLow && p.Code != problem.EveryAccount { // these depend on the test's computer
 			codes = append(codes, p.Code)
 		}
 	}

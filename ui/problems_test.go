@@ -89,7 +89,8 @@ func runTroubledRelay(t *testing.T) *relayOutput {
 	}))
 	defer channel.Close()
 
-	r, err := relay.Open(t.Context(), t.TempDir(), relay.Options{Logger: slog.New(slog.NewTextHandler(&out.log, nil))})
+	options := relay.Options{Logger: slog.New(slog.NewTextHandler(&out.log, nil)), LocalUsers: []string{"*"}} // or a Mac has a notice
+	r, err := relay.Open(t.Context(), t.TempDir(), options)
 	if err != nil {
 		t.Fatal(err)
 	}

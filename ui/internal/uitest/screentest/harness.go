@@ -60,7 +60,8 @@ func New(t testing.TB) *Harness {
 // NewIn is like New for a given data folder.
 func NewIn(t testing.TB, dir string) *Harness {
 	t.Helper()
-	r, err := relay.Open(t.Context(), dir, relay.Options{Name: "shelf", Version: "1.2.3"})
+	o := relay.Options{Name: "shelf", Version: "1.2.3", LocalUsers: []string{"*"}} // or a Mac has a notice
+	r, err := relay.Open(t.Context(), dir, o)
 	if err != nil {
 		t.Fatal(err)
 	}
