@@ -31,7 +31,7 @@ export async function relayWithKey(t, settings) {
 /** Starts a program, and waits for a line of its output that matches pattern. `lines` is the output up to there. */
 export async function startProgram(t, [command, ...args], pattern, env = {}) {
   const child = spawn(command, args, { env: { PATH: process.env.PATH, ...env } })
-  const exited = once(child, 'exit')
+  const exited = once(child.stderr, 'close') // also by its own children, such as esbuild with the example's port
   const stop = () => child.kill('SIGKILL') && exited
   defer(t, stop)
 
