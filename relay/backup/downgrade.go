@@ -2,12 +2,9 @@ package backup
 
 import (
 	"errors"
-	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
-
-	"filippo.io/age"
 
 	"hearth/internal/base/durable"
 	"hearth/relay/backup/recovery"
@@ -38,17 +35,24 @@ const replacedName = "replaced-recipient"
 // RefuseRecipient makes the backups of the data folder dir fail with [ErrReplacedRecipient] while
 // their plan has publicKey, also in a destination that does not show the replacement.
 func RefuseRecipient(dir, publicKey string) error {
-	key, err := recovery.ParseRecipient(publicKey)
+	key, err := recovery.CleanPublicKey(publicKey)
 	if err != nil {
 		return err
 	}
-	return durable.WriteFile(filepath.Join(dir, replacedName), fmt.Append(nil, key))
+	return durable.WriteFile(filepath.Join(dir, replacedName), []byte(key))
+}
+
+// usesReplacedKey reports whether a backup with p would return to a replaced key after a restore.
+// listed is the marker of the destination.
+func (m Maker) usesReplacedKey(p Plan, listed marker) bool {
+	key, _ := recovery.CleanPublicKey(p.Recipient) // it is valid or empty
+	return key != "" && (m.refuses(key) || listed.hasReplaced(key))
 }
 
 // refuses reports whether [RefuseRecipient] was given key.
-func (m Maker) refuses(key age.Recipient) bool {
+func (m Maker) refuses(key string) bool {
 	saved, err := os.ReadFile(filepath.Join(m.Dir, replacedName))
-	return m.Dir != "" && err == nil && string(saved) == fmt.Sprint(key)
+	return m.Dir != "" && err == nil && string(saved) == key
 }
 
 // lacksKey reports whether a backup with p would end the encryption by accident. listed is the
@@ -90,10 +94,9 @@ func (m marker) hasEncrypted() bool {
 
 // hasReplaced reports whether backups have changed from key to another key in a state that the database
 // has left, as by a restore. Without a restore, a return to an earlier key is the owner's choice.
-func (m marker) hasReplaced(key age.Recipient) bool {
-	name := fmt.Sprint(key)
+func (m marker) hasReplaced(key string) bool {
 	keyed := m.filter(func(e entry) bool { return e.Recipient != "" })
-	wasUsed := slices.ContainsFunc(keyed.Backups, func(e entry) bool { return e.Recipient == name })
+	wasUsed := slices.ContainsFunc(keyed.Backups, func(e entry) bool { return e.Recipient == key })
 	newest := keyed.last()
-	return wasUsed && newest.Recipient != name && !newest.current
+	return wasUsed && newest.Recipient != key && !newest.current
 }

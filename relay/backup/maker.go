@@ -126,12 +126,7 @@ func (m Maker) backUp(ctx context.Context, d destination, p Plan, mayVisit bool,
 	if m.lacksKey(p, &marker) {
 		return Kept{}, ErrNoRecipient
 	}
-
-	recipients, err := p.recipients()
-	if err != nil {
-		return Kept{}, err
-	}
-	if slices.ContainsFunc(recipients, m.refuses) || slices.ContainsFunc(recipients, marker.hasReplaced) {
+	if m.usesReplacedKey(p, marker) {
 		return Kept{}, ErrReplacedRecipient
 	}
 	m.noteEncryption(p)
@@ -140,6 +135,11 @@ func (m Maker) backUp(ctx context.Context, d destination, p Plan, mayVisit bool,
 		if err := d.removeTempFiles(ctx); err != nil {
 			return Kept{}, err
 		}
+	}
+
+	recipients, err := p.recipients()
+	if err != nil {
+		return Kept{}, err
 	}
 
 	var copies *blobstore.Listing
