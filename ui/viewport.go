@@ -25,9 +25,10 @@ type viewport struct {
 	failure error // why the window cannot open; it lasts, because Fyne's own window for the tray has failed too
 	placed  bool  // the user has seen the window
 
-	monitor platform.Monitor // as of the last fit
-	limited bool             // that monitor is too small for the text size
-	onFit   func()
+	monitor  platform.Monitor // as of the last fit
+	limited  bool             // that monitor is too small for the text size
+	rescaled bool             // the scale has changed since the window last came to rest
+	onFit    func()
 }
 
 func newViewport(w fyne.Window) *viewport {
@@ -115,6 +116,7 @@ func (v *viewport) fit() {
 	scale := v.requestScale(v.monitor, p)
 	rescales := scale != v.window.Canvas().Scale()
 	if rescales {
+		v.rescaled = true
 		settings := fyne.CurrentApp().Settings()
 		settings.SetTheme(settings.Theme())
 	}
@@ -161,6 +163,9 @@ func (v *viewport) move(corner image.Point) {
 
 // followMonitor fits the window again if its monitor has changed. The user may drag it across the edge
 // between two monitors, as long as it is not too large for the new monitor.
+//
+// It also fits a window that a new scale has left too large. Fyne enlarges the window for that scale,
+// and a late answer of the window manager can undo the size that fit has set since.
 func (v *viewport) followMonitor() {
 	monitors := platform.Monitors()
 	p, ok := platform.PlacementOf(v.window)
@@ -169,8 +174,11 @@ func (v *viewport) followMonitor() {
 	}
 
 	m := platform.MonitorOf(monitors, p.Frame)
-	wasDragged := slices.Contains(monitors, v.monitor) && m.Fit(p).Size() == p.Content.Size()
-	if m != v.monitor && !wasDragged {
+	tooLarge := m.Fit(p).Size() != p.Content.Size()
+	wasDragged := slices.Contains(monitors, v.monitor) && !tooLarge
+	changedMonitor := m != v.monitor && !wasDragged
+	if changedMonitor || v.rescaled && tooLarge {
 		v.fit()
 	}
+	v.rescaled = v.rescaled && changedMonitor // that fit may have changed the scale again
 }
