@@ -29,7 +29,7 @@ func TestDesktop(t *testing.T) {
 	args := []string{"--data", data, "--listen", "127.0.0.1:0"}
 	window := d.command(t, program, args...)
 	stderr := startProcess(t, window)
-	id := strings.TrimSpace(d.run(t, "xdotool", "search", "--sync", "--onlyvisible", "--name", "^Hearth$"))
+	id := d.waitForWindow(t)
 	id, _, _ = strings.Cut(id, "\n")
 	var run *attach.RunFile
 	apptest.Eventually(t, "the run file exists", func() bool {
@@ -61,7 +61,7 @@ func TestDesktop(t *testing.T) {
 	if out, err := d.command(t, program, args...).CombinedOutput(); err != nil {
 		t.Fatalf("a second start: %v\n%s", err, out)
 	}
-	d.run(t, "xdotool", "search", "--sync", "--onlyvisible", "--name", "^Hearth$")
+	d.waitForWindow(t)
 
 	d.quit(t)
 	if err := window.Wait(); err != nil {
@@ -82,7 +82,7 @@ func TestDisplayLost(t *testing.T) {
 	if err := window.Start(); err != nil {
 		t.Fatal(err)
 	}
-	d.run(t, "xdotool", "search", "--sync", "--onlyvisible", "--name", "^Hearth$")
+	d.waitForWindow(t)
 	if err := d.server.Kill(); err != nil {
 		t.Fatal(err)
 	}

@@ -14,7 +14,7 @@ import (
 // geometry returns the window's rectangle with its frame, and its least width, which follows the scale.
 func (p guiSession) geometry(t *testing.T) (frame image.Rectangle, minWidth int) {
 	t.Helper()
-	id, _, _ := strings.Cut(p.desktop.run(t, "xdotool", "search", "--sync", "--onlyvisible", "--name", "^Hearth$"), "\n")
+	id := p.desktop.waitForWindow(t)
 	text := p.desktop.run(t, "xwininfo", "-id", id) + p.desktop.run(t, "xprop", "-id", id)
 	scan := func(label, format string, values ...any) {
 		_, rest, _ := strings.Cut(text, label)

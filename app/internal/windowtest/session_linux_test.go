@@ -5,7 +5,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"hearth/app/internal/apptest"
@@ -94,7 +93,7 @@ func (p guiSession) wantVisible(t *testing.T, want bool, when string) {
 // closeWindow closes the window through the window manager.
 func (p guiSession) closeWindow(t *testing.T) {
 	t.Helper()
-	id, _, _ := strings.Cut(p.desktop.run(t, "xdotool", "search", "--sync", "--onlyvisible", "--name", "^Hearth$"), "\n")
+	id := p.desktop.waitForWindow(t)
 	p.desktop.closeWindow(t, id)
 }
 

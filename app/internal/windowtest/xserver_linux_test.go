@@ -160,3 +160,15 @@ func diffPixels(a, b image.Image) (n int) {
 	}
 	return n
 }
+
+// waitForWindow returns the ID of Hearth's window once it is visible. It polls, because xdotool's
+// own wait can fail while the program starts.
+func (d xServer) waitForWindow(t *testing.T) (id string) {
+	t.Helper()
+	apptest.Eventually(t, "the window is visible", func() bool {
+		out, err := d.command(t, "xdotool", "search", "--onlyvisible", "--name", "^Hearth$").Output()
+		id, _, _ = strings.Cut(string(out), "\n")
+		return err == nil && id != ""
+	})
+	return id
+}
