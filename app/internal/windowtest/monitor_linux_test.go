@@ -123,6 +123,7 @@ func TestSecondStartKeepsThePlace(t *testing.T) {
 	p.start(t)
 	p.waitForRelay(t)
 	frame := p.wantScale(t, 100, width, height)
+	p.desktop.settledFrame(t) // the window is still being fitted when it appears
 
 	for range 2 {
 		p.desktop.run(t, "xdotool", "search", "--onlyvisible", "--name", "^Hearth$", "windowminimize", "--sync")
