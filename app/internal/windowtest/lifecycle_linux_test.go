@@ -30,7 +30,6 @@ func TestDesktop(t *testing.T) {
 	window := d.command(t, program, args...)
 	stderr := startProcess(t, window)
 	id := d.waitForWindow(t)
-	id, _, _ = strings.Cut(id, "\n")
 	var run *attach.RunFile
 	apptest.Eventually(t, "the run file exists", func() bool {
 		var err error

@@ -81,8 +81,7 @@ func (p guiSession) waitForRelay(t *testing.T) {
 
 // visible reports whether the window is visible.
 func (p guiSession) visible(t *testing.T) bool {
-	out, err := p.desktop.command(t, "xdotool", "search", "--onlyvisible", "--name", "^Hearth$").Output()
-	return err == nil && len(bytes.TrimSpace(out)) > 0
+	return p.desktop.windowID(t) != ""
 }
 
 func (p guiSession) wantVisible(t *testing.T, want bool, when string) {

@@ -161,14 +161,23 @@ func diffPixels(a, b image.Image) (n int) {
 	return n
 }
 
+// windowID returns the ID of Hearth's window, or "" if it is not visible.
+func (d xServer) windowID(t *testing.T) string {
+	out, err := d.command(t, "xdotool", "search", "--onlyvisible", "--name", "^Hearth$").Output()
+	if err != nil {
+		return ""
+	}
+	id, _, _ := strings.Cut(string(out), "\n")
+	return id
+}
+
 // waitForWindow returns the ID of Hearth's window once it is visible. It polls, because xdotool's
 // own wait can fail while the program starts.
 func (d xServer) waitForWindow(t *testing.T) (id string) {
 	t.Helper()
 	apptest.Eventually(t, "the window is visible", func() bool {
-		out, err := d.command(t, "xdotool", "search", "--onlyvisible", "--name", "^Hearth$").Output()
-		id, _, _ = strings.Cut(string(out), "\n")
-		return err == nil && id != ""
+		id = d.windowID(t)
+		return id != ""
 	})
 	return id
 }
