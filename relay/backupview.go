@@ -135,7 +135,7 @@ func (v *BackupView) serve(ctx context.Context) error {
 	ctx = bucket.OnOutage(ctx, func(cause error) { v.observer.failure.Store(&cause) })
 
 	v.URL = "http://" + listener.Addr().String()
-	v.server.Handler = auth.Handler(streams, streams.Refuse)
+	v.server.Handler = &guard.Completion{Next: auth.Handler(streams, streams.Refuse)}
 	v.server.ReadHeaderTimeout = viewHeaderTimeout
 	v.server.BaseContext = func(net.Listener) context.Context { return bucket.Patient(context.WithoutCancel(ctx)) }
 	v.server.ErrorLog = slog.NewLogLogger(slog.DiscardHandler, slog.LevelError)

@@ -170,7 +170,10 @@ func (r *Relay) openServices(ctx context.Context, requestGuard *guard.Guard) (er
 	r.observer = telemetry.New(r.dir, r.store, r.fetches, r.systemEvents, o.Logger, r.hub.Nudge)
 	r.syncMonitor = adminservice.NewSyncMonitor(r.keys, r.store)
 	r.sharing = r.newSharing()
-	r.handler = r.newHandler(requestGuard)
+
+	var writes context.Context
+	writes, r.cancelWrites = context.WithCancel(context.Background())
+	r.handler = &guard.Completion{Next: r.newHandler(requestGuard), IsWrite: IsWrite, Life: writes}
 
 	r.backups, r.offsite = newBackupManagers(r.dir, r.store.Reader, r.keys.Records, r.hooks.Records, r.blobs, r.ID(), o, r.hub.Nudge, r.activity.idle)
 	for _, mgr := range []*backup.Manager{r.backups, r.offsite} {

@@ -134,6 +134,7 @@ type Relay struct {
 	closing        atomic.Bool
 	ctx            context.Context // cancelled when Shutdown begins
 	cancel         context.CancelFunc
+	cancelWrites   context.CancelFunc // ends the writes that outlast the drain of Shutdown
 	background     sync.WaitGroup
 	lastVerified   atomic.Pointer[time.Time]
 	verifyError    atomic.Pointer[error] // set if the last verification failed or found a fault

@@ -114,6 +114,7 @@ func (r *Relay) Shutdown(ctx context.Context) error {
 		})
 	}
 	stopping.Wait()
+	r.cancelWrites()
 	r.systemEvents.Stop()
 	r.background.Wait()
 	if r.CheckPath() == nil { // or these files belong to another relay

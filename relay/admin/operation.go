@@ -27,7 +27,8 @@ type Route struct {
 	// NotFound is the message for ErrNotFound. The default is "not found".
 	NotFound string
 
-	// Slow exempts a POST from the client's timeout, because it can wait for hours.
+	// Slow exempts a POST from the client's timeout, because it can wait for hours. Unlike other
+	// writes, the operation ends when its client leaves.
 	Slow bool
 
 	// ReadOnly marks a POST that changes nothing, and only needs a body for its arguments.

@@ -36,8 +36,8 @@ func archiveRoutes(a admin.Archives) map[string]route {
 	}
 }
 
-// clearDeadlines lets a transfer take as long as the owner's disk needs. It still ends on
-// disconnect or shutdown.
+// clearDeadlines lets a transfer take as long as the owner's disk needs. It still ends at
+// shutdown, or if the client disconnects during the transfer.
 func clearDeadlines(w http.ResponseWriter) {
 	control := http.NewResponseController(w)
 	// These fail only if the writer does not support deadlines.
@@ -55,6 +55,7 @@ type exporter struct {
 func (e exporter) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if r.Method == http.MethodHead {
 		w.Header().Set("Content-Type", archiveType)
+		w.WriteHeader(http.StatusOK)
 		return
 	}
 	clearDeadlines(w)
@@ -67,7 +68,7 @@ func (e exporter) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		failure, _ := json.Marshal(refusalOf(archiveError(err)))
 		w.Header().Set(failureTrailer, string(failure))
 	default:
-		refuse(w, archiveError(err))
+		fail(w, r, archiveError(err))
 	}
 }
 
@@ -96,7 +97,7 @@ func (i importer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if err != nil {
 		// The client reads the response only after it has sent the whole body.
 		_, _ = io.Copy(io.Discard, r.Body)
-		refuse(w, archiveError(err))
+		fail(w, r, archiveError(err))
 		return
 	}
 	w.Header().Set("Content-Type", "application/json")

@@ -51,6 +51,7 @@ func (f *changesHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	changed, stop := f.owner.Changes()
 	defer stop()
 	w.Header().Set("Content-Type", "application/x-ndjson")
+	w.WriteHeader(http.StatusOK)
 	if r.Method == http.MethodHead {
 		return
 	}

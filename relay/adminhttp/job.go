@@ -69,6 +69,9 @@ func (h jobHandler[T]) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	for {
 		select {
 		case last := <-finished:
+			if last.Refusal != nil && ctx.Err() != nil {
+				panic(http.ErrAbortHandler) // the job was canceled, and the response must not look complete
+			}
 			last.Done, last.Total = line.Done, line.Total
 			_ = writeLine(w, last) // fails only if the client disconnected
 			return

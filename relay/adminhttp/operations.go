@@ -13,6 +13,7 @@ import (
 
 	"hearth/internal/base/cause"
 	"hearth/relay/admin"
+	"hearth/relay/httpkit"
 )
 
 // operationRoutes returns the routes of the operations that package admin declares.
@@ -23,7 +24,7 @@ func operationRoutes(o admin.Owner) map[string]route {
 		if e.MaxConcurrent > 0 {
 			serve = limitConcurrency(serve, e.MaxConcurrent, busy(e.Busy))
 		}
-		routes[e.Pattern] = route{params: e.Params, allowZeroLimit: e.AllowZeroLimit, readOnly: e.ReadOnly, serve: serve}
+		routes[e.Pattern] = route{params: e.Params, allowZeroLimit: e.AllowZeroLimit, readOnly: e.ReadOnly, slow: e.Slow, serve: serve}
 	}
 	return routes
 }
@@ -62,6 +63,8 @@ func serveOperation(r *request, o admin.Owner, e admin.Endpoint) (any, error) {
 		return response, nil
 	case invalid != nil:
 		return nil, invalid
+	case httpkit.Disconnected(r.Request, err):
+		return nil, err
 	case errors.Is(err, admin.ErrNotFound):
 		return nil, &Refusal{Status: http.StatusNotFound, Code: "not_found", Message: cmp.Or(e.NotFound, "not found")}
 	case !isPost:

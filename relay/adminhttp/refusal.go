@@ -8,7 +8,9 @@ import (
 	"strconv"
 
 	"hearth/internal/base/cause"
+	"hearth/relay/access"
 	"hearth/relay/admin"
+	"hearth/relay/httpkit"
 )
 
 // Refusal is the body of an error response.
@@ -33,6 +35,28 @@ func (r *Refusal) Hint() string { return r.Advice }
 // refuse responds with err. Internal errors keep their text, because only the owner can
 // trigger them.
 func refuse(w http.ResponseWriter, err error) { Refuse(w, refusalOf(err)) }
+
+// fail is like refuse for the error of an operation. A canceled operation has not failed for a
+// reason of its own, so it gets no response, unless an administrator has lost its rights.
+func fail(w http.ResponseWriter, r *http.Request, err error) {
+	if !httpkit.Disconnected(r, err) {
+		refuse(w, err)
+		return
+	}
+
+	if refusal := checkGrant(r); refusal != nil {
+		Refuse(w, refusal)
+	}
+}
+
+// checkGrant returns a refusal if an administrator has lost its rights during r, and otherwise nil.
+func checkGrant(r *http.Request) *Refusal {
+	client, _ := access.FromContext(r.Context())
+	if err := client.Grant.Err(); err != nil {
+		return &Refusal{Status: http.StatusForbidden, Code: "forbidden", Message: err.Error()}
+	}
+	return nil
+}
 
 func refusalOf(err error) *Refusal {
 	if refusal, ok := errors.AsType[*Refusal](err); ok {

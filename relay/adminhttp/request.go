@@ -14,7 +14,6 @@ import (
 	"strings"
 
 	"hearth/internal/base/input"
-	"hearth/relay/access"
 	"hearth/relay/admin"
 	"hearth/relay/httpkit"
 )
@@ -68,9 +67,8 @@ func decodeBody(r *request, limit int64, value any) error {
 	if err != nil {
 		return badRequest("incomplete request: %v", err)
 	}
-	// An administrator may have lost its rights while it sent the body.
-	if client, _ := access.FromContext(r.Context()); client.Grant.Err() != nil {
-		return &Refusal{Status: http.StatusForbidden, Code: "forbidden", Message: client.Grant.Err().Error()}
+	if refusal := checkGrant(r.Request); refusal != nil { // sending the body takes time
+		return refusal
 	}
 	if int64(len(body)) > limit {
 		return &Refusal{

@@ -2,6 +2,9 @@ package adminhttp
 
 import (
 	"maps"
+	"net/http"
+	"strings"
+	"sync"
 
 	"hearth/relay/admin"
 )
@@ -11,6 +14,7 @@ type route struct {
 	params         string // accepted query parameters, separated by spaces
 	allowZeroLimit bool
 	readOnly       bool // a POST that changes nothing
+	slow           bool // a POST that can run for hours
 	serve          func(*request) (any, error)
 }
 
@@ -43,7 +47,7 @@ func newRoutes(o admin.Owner) map[string]route {
 		"POST /verify": {params: "space name", readOnly: true, serve: func(r *request) (any, error) {
 			return jobHandler[admin.Verification]{verifyJob(o, r.ref), verifySlot, errVerifyRunning}, nil
 		}},
-		"POST /backup": {params: "folder", serve: func(r *request) (any, error) {
+		"POST /backup": {params: "folder", slow: true, serve: func(r *request) (any, error) {
 			return jobHandler[admin.Backup]{backupJob(o, r.query.Get("folder")), backupSlot, errBackupRunning}, nil
 		}},
 		"GET /changes": {serve: func(*request) (any, error) { return changes, nil }},
@@ -53,5 +57,20 @@ func newRoutes(o admin.Owner) map[string]route {
 	return routes
 }
 
-// IsReadOnly reports whether the POST with the given [admin.Route.Pattern] changes nothing.
-func IsReadOnly(pattern string) bool { return newRoutes(nil)[pattern].readOnly }
+// IsReadOnly reports whether r is a POST under Prefix that changes nothing.
+func IsReadOnly(r *http.Request) bool { return describe(r).readOnly }
+
+// IsSlow reports whether r is a POST under Prefix that can run for hours.
+func IsSlow(r *http.Request) bool { return describe(r).slow }
+
+// descriptions holds the routes without an owner, so they cannot serve.
+var descriptions = sync.OnceValue(func() map[string]route { return newRoutes(nil) })
+
+// describe returns the route of r, or the zero route.
+func describe(r *http.Request) route {
+	path, ok := strings.CutPrefix(r.URL.Path, Prefix)
+	if !ok {
+		return route{}
+	}
+	return descriptions()[r.Method+" /"+path]
+}

@@ -25,6 +25,7 @@ import (
 	"hearth/app/internal/terminal"
 	"hearth/internal/connect/localuser"
 	"hearth/internal/connect/netkit"
+	"hearth/relay"
 	"hearth/relay/admin"
 	"hearth/relay/guard"
 )
@@ -58,6 +59,9 @@ type Link struct {
 	lock        *flock.Flock
 	listeners   []net.Listener // the first has the link's URL
 	server      *http.Server
+
+	// cancelWrites ends the writes that outlast the drain of Close.
+	cancelWrites context.CancelFunc
 
 	// token authenticates Hearth's own commands. Unlike the key, it is worthless to a
 	// process that takes over the port after a crash.
@@ -108,8 +112,12 @@ func Open(ctx context.Context, o Options) (*Link, error) {
 		checked: make(chan struct{}), recheck: make(chan struct{}, 1),
 	}
 	l.status.Store(new(status))
+
+	var writes context.Context
+	writes, l.cancelWrites = context.WithCancel(context.Background())
+	guarded := requestGuard.Handler(http.HandlerFunc(l.serveHTTP), refuseGuarded)
 	l.server = &http.Server{
-		Handler:           requestGuard.Handler(http.HandlerFunc(l.serveHTTP), refuseGuarded),
+		Handler:           &guard.Completion{Next: guarded, IsWrite: relay.IsWrite, Life: writes},
 		ReadHeaderTimeout: headerTimeout, IdleTimeout: idleTimeout, MaxHeaderBytes: maxHeaderBytes,
 		ErrorLog: slog.NewLogLogger(o.Logger.Handler(), slog.LevelDebug), ConnContext: withConn,
 	}
@@ -204,6 +212,7 @@ func (l *Link) Close() error {
 	if l.server.Shutdown(ctx) != nil {
 		_ = l.server.Close() // long polls and stalled clients are left
 	}
+	l.cancelWrites()
 	for _, listener := range l.listeners {
 		_ = listener.Close() // still open if the link never started
 	}

@@ -178,6 +178,10 @@ func (l *Link) forward(w http.ResponseWriter, r *http.Request, s *status, author
 			return nil
 		},
 		ErrorHandler: func(w http.ResponseWriter, _ *http.Request, err error) {
+			if r.Context().Err() != nil {
+				return // the app has left, or the link is closing: the relay is not at fault
+			}
+
 			wake.Signal(l.recheck)
 			message := unreachable(runtime.GOOS, s.LinkState, err)
 			if guard.IsForeign(r) {
@@ -194,11 +198,10 @@ func (l *Link) forward(w http.ResponseWriter, r *http.Request, s *status, author
 
 // isRead reports whether r changes nothing on the relay.
 func isRead(r *http.Request) bool {
-	if operation, ok := strings.CutPrefix(r.URL.Path, adminhttp.Prefix); ok && adminhttp.IsReadOnly(r.Method+" /"+operation) {
+	if r.Method == http.MethodGet || r.Method == http.MethodHead {
 		return true
 	}
-	isDryRun := strings.HasPrefix(r.URL.Path, eventhttp.Prefix) && strings.HasSuffix(r.URL.Path, "/rules/test")
-	return isDryRun || r.Method == http.MethodGet || r.Method == http.MethodHead
+	return adminhttp.IsReadOnly(r) || eventhttp.IsDryRun(r)
 }
 
 // localizeHook replaces the relay's loopback URL of a new hook with the link's, which serves

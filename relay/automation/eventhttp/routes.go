@@ -3,6 +3,7 @@ package eventhttp
 import (
 	"errors"
 	"net/http"
+	"strings"
 
 	"hearth/internal/base/cause"
 	"hearth/relay/automation"
@@ -50,6 +51,16 @@ var routes = map[string]endpoint{
 }
 
 var router = httpkit.NewRouter(Prefix, routes)
+
+// IsDryRun reports whether the POST r only tests a rule.
+func IsDryRun(r *http.Request) bool { return isStreamRoute(r, "/rules/test") }
+
+// IsClaim reports whether the POST r is a worker's claim, which waits for a run.
+func IsClaim(r *http.Request) bool { return isStreamRoute(r, "/claims") }
+
+func isStreamRoute(r *http.Request, suffix string) bool {
+	return strings.HasPrefix(r.URL.Path, Prefix+"/streams/") && strings.HasSuffix(r.URL.Path, suffix)
+}
 
 // routeRejection converts a routing error to a rejection. Other errors are unchanged.
 func routeRejection(w http.ResponseWriter, err error) error {

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"slices"
 	"strings"
 	"sync/atomic"
 
@@ -123,6 +124,18 @@ func (x *request) recordMalformed() {
 	case http.StatusUnsupportedMediaType:
 		record(x.r, &guard.RefusedError{Code: string(protocol.UnsupportedMediaType), Message: x.response.errorText})
 	}
+}
+
+// IsReadOnly reports whether the headers of r name a message that changes nothing, such as the stream
+// of subscriptions/listen. Only the stateless protocol has these headers, and the transport compares them with the body.
+func IsReadOnly(r *http.Request) bool {
+	method := r.Header.Get("Mcp-Method")
+	if method != "tools/call" {
+		return method != ""
+	}
+
+	name := r.Header.Get("Mcp-Name")
+	return slices.ContainsFunc(tools, func(t tool) bool { return t.name == name && t.effect.readOnly })
 }
 
 // usesSSETransport reports whether r opens an event stream before any message, as MCP's old transport does.

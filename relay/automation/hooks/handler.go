@@ -40,7 +40,8 @@ type Options struct {
 }
 
 // Handler serves the URLs of hooks. Requests must pass [guard.Guard] first. The token in the
-// path is the only credential.
+// path is the only credential. Small devices disconnect without waiting for the response, so every
+// request must be a write for [guard.Completion].
 type Handler struct {
 	options Options
 	bodies  *guard.Lanes
@@ -56,8 +57,6 @@ func Matches(r *http.Request) bool { return strings.HasPrefix(r.URL.Path, admin.
 
 // ServeHTTP implements [http.Handler].
 func (s *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	// Small devices disconnect without waiting for the response.
-	r = r.WithContext(context.WithoutCancel(r.Context()))
 	defer httpkit.Recover(func(err error) { s.Refuse(w, r, err) })
 	if err := s.serve(w, r); err != nil {
 		s.Refuse(w, r, err)

@@ -26,6 +26,7 @@ func serveDAV(w http.ResponseWriter, r *request) {
 
 	switch r.Method {
 	case http.MethodOptions:
+		w.WriteHeader(http.StatusOK)
 		return
 	case "PROPFIND":
 		if err := propfind(w, r); err != nil {

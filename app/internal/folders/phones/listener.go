@@ -89,7 +89,7 @@ func (s *Server) listen(ctx context.Context, e endpoint, owner string) (*listene
 	s.page.Store(l.page)
 	l.gate = guard.NewGate()
 	l.http = &http.Server{
-		Handler:                      l.handler(checks),
+		Handler:                      &guard.Completion{Next: l.handler(checks), IsWrite: isWrite, Life: l.gate.Life()},
 		ConnContext:                  func(ctx context.Context, c net.Conn) context.Context { return context.WithValue(ctx, connKey{}, c) },
 		DisableGeneralOptionsHandler: true,
 		ReadHeaderTimeout:            headerTimeout,

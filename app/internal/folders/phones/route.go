@@ -12,6 +12,7 @@ import (
 
 	"hearth/app/internal/folders/foldersync"
 	"hearth/relay/guard"
+	"hearth/relay/httpkit"
 )
 
 const (
@@ -38,6 +39,10 @@ var (
 )
 
 func refuse(w http.ResponseWriter, r *http.Request, err error) {
+	if httpkit.Disconnected(r, err) {
+		return // the phone has left, and neither the folder nor the disk is at fault
+	}
+
 	refused, ok := errors.AsType[*refusal](err)
 	if !ok {
 		refused = new(refusal)
@@ -195,14 +200,17 @@ func disconnect(ctx context.Context) {
 	_ = conn.Close()
 }
 
+// isWrite reports whether r can change anything.
+func isWrite(r *http.Request) bool {
+	return !isRead(r) && r.Method != http.MethodOptions && r.Method != "PROPFIND"
+}
+
 // route calls the handler for r. [http.ServeMux] would redirect, which WebDAV apps do not follow.
 func (l *listener) route(w http.ResponseWriter, r *request) (err error) {
-	gets := isRead(r.Request)
-	reads := gets || r.Method == http.MethodOptions || r.Method == "PROPFIND"
 	switch {
 	case r.Method == http.MethodPost && r.URL.Path == passwordPath:
 		return l.newPassword(w, r)
-	case r.phone.ReadOnly && !reads:
+	case r.phone.ReadOnly && isWrite(r.Request):
 		return errReadOnly
 	case strings.HasPrefix(r.URL.Path, ownPrefix):
 		l.page.servePage(w, r)
@@ -212,7 +220,7 @@ func (l *listener) route(w http.ResponseWriter, r *request) (err error) {
 	if r.target, err = r.locate(r.URL.Path); err != nil {
 		return err
 	}
-	if !gets {
+	if !isRead(r.Request) {
 		serveDAV(w, r)
 		return nil
 	}
