@@ -2,7 +2,12 @@ package sqlite
 
 import (
 	"context"
+	"reflect"
 	"time"
+
+	"modernc.org/libc"
+	lib "modernc.org/sqlite/lib"
+	"zombiezen.com/go/sqlite"
 
 	"hearth/relay/store"
 )
@@ -11,6 +16,29 @@ import (
 var RunQueries = map[string]string{
 	"due": dueRuns, "due later": dueLater, "rules with due runs": dueRule, "leases": leasedRuns,
 	"first in queue": firstInQueue, "active in queue": activeInQueue,
+}
+
+// Replans returns how often SQLite has planned each cached statement again. The store must be idle.
+func (s *Store) Replans() map[string]int {
+	conns := []*sqlite.Conn{s.writer.conn}
+	for range cap(s.idle) {
+		conn := <-s.idle
+		defer func() { s.idle <- conn }()
+		conns = append(conns, conn.Conn)
+	}
+
+	tls := libc.NewTLS()
+	defer tls.Close()
+
+	// The driver has no method for sqlite3_stmt_status.
+	counts := make(map[string]int)
+	for _, conn := range conns {
+		for query, stmt := range reflect.ValueOf(conn).Elem().FieldByName("stmts").Seq2() {
+			handle := uintptr(stmt.Elem().FieldByName("stmt").Uint())
+			counts[query.String()] += int(lib.Xsqlite3_stmt_status(tls, handle, lib.SQLITE_STMTSTATUS_REPREPARE, 0))
+		}
+	}
+	return counts
 }
 
 // WithFlushThreshold sets the size at which the dedup buffer is flushed.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"runtime"
+	"strings"
 	"sync"
 
 	"hearth/relay/store"
@@ -43,19 +44,25 @@ func (c *connection) hasVersion(version int) bool { return c.version >= version 
 // Prep returns a cached prepared statement. It replaces Conn.Prep, which clears the
 // bindings and so makes SQLite prepare the statement again, at five times the cost of a
 // stream lookup. On failure, it panics with a *prepareError; see recoverPrepareError.
-//
-// SQLite also prepares a statement again if its planner has read a parameter, as for a LIMIT or
-// a partial index. Frequent queries prevent that with "?+0".
 func (c *connection) Prep(query string) *sqlite.Stmt {
 	stmt, ok := c.prepared[query]
 	if !ok {
 		var err error
-		if stmt, err = c.Prepare(query); err != nil {
+		if stmt, err = prepare(c.Conn, query); err != nil {
 			panic(&prepareError{err})
 		}
 		c.prepared[query] = stmt
 	}
 	return stmt
+}
+
+// prepare compiles a statement that SQLite plans only once.
+//
+// SQLite plans a statement again for each value of a parameter that its planner has read. The planner
+// checks the right side of an equality for 0 and 1, the keys of the first stream and rule, so prepare
+// hides those parameters behind a unary plus. A frequent query hides the parameter of a LIMIT itself, with "?+0".
+func prepare(conn *sqlite.Conn, query string) (*sqlite.Stmt, error) {
+	return conn.Prepare(strings.ReplaceAll(query, " = ?", " = +?"))
 }
 
 // prepareError reports that a statement could not be prepared. Preparing reads the

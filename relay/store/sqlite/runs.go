@@ -173,7 +173,7 @@ func listRuns(conn *connection, stream, rule int64, f store.RunFilter, scope *st
 		}
 	}
 	if status != nil {
-		where += " AND f.status = ?+0"
+		where += " AND f.status = ?"
 		if *status != store.Succeeded { // most runs succeed, so any index finds those quickly
 			index = "firing_with_status"
 			where += " AND f." + statusNotSucceeded

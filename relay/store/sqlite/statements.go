@@ -61,7 +61,7 @@ func prepareWriter(conn *sqlite.Conn) (writerStatements, error) {
 		{&s.dropBuffered, "DELETE FROM recent WHERE id BETWEEN ? AND ?"},
 	} {
 		var err error
-		if *p.stmt, err = conn.Prepare(p.query); err != nil {
+		if *p.stmt, err = prepare(conn, p.query); err != nil {
 			return s, err
 		}
 	}
