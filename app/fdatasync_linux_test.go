@@ -68,6 +68,21 @@ func failFdatasync(t *testing.T, pid int, path string) {
 	}
 }
 
+// A library that opens a database must work on arm64 with large pages, without the program's imports.
+func TestLibrariesPatchSQLite(t *testing.T) {
+	out, err := exec.Command("go", "list", "-f", `{{.ImportPath}} {{join .Deps " "}}`, "hearth/relay", "hearth/relay/client").Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for line := range strings.Lines(string(out)) {
+		packages := strings.Fields(line)
+		if !slices.Contains(packages, "hearth/internal/data/sqlitepatch") {
+			t.Errorf("%s lacks the patch for SQLite", packages[0])
+		}
+	}
+}
+
 // An app that imports Hearth's packages may register its own SQL driver named "sqlite".
 func TestLibrariesRegisterNoSQLDriver(t *testing.T) {
 	out, err := exec.Command("go", "list", "-deps", "hearth/relay/...", "hearth/discovery/...").Output()

@@ -20,6 +20,7 @@ import (
 	"hearth/internal/base/cause"
 	"hearth/internal/base/durable"
 	"hearth/internal/base/testhook"
+	_ "hearth/internal/data/sqlitepatch" // for large pages
 )
 
 // Layout of the database header (SQLite file format, section 1.3).

@@ -17,6 +17,7 @@ import (
 
 	"hearth/internal/base/cause"
 	"hearth/internal/base/durable"
+	_ "hearth/internal/data/sqlitepatch" // for large pages
 )
 
 const (
