@@ -71,7 +71,6 @@ var errorMappings = []func(error) (protocol.Problem, bool){
 	mapType(func(e *guard.RefusedError) protocol.Problem { return protocol.Problem{Code: protocol.Code(e.Code)} }),
 	mapCode[*access.UnauthorizedError](protocol.Unauthorized),
 	mapCode[*access.ForbiddenError](protocol.Forbidden),
-	mapCode[*store.ErasedError](protocol.Forbidden),
 	mapCode[*access.HTTPSRequiredError](protocol.HTTPSRequired),
 	mapType(func(e *access.RateLimitError) protocol.Problem {
 		return protocol.Problem{Code: protocol.RateLimited, Retry: new(uint64(e.Retry))}
@@ -80,6 +79,7 @@ var errorMappings = []func(error) (protocol.Problem, bool){
 		return protocol.Problem{Code: protocol.QuotaExceeded, Limit: &e.Limit}
 	}),
 	mapCode[*store.NotFoundError](protocol.StreamNotFound),
+	mapCode[*store.ErasedError](protocol.Forbidden), // unless the stream is also not found
 	mapCode[*store.ReplacedError](protocol.StreamReplaced),
 	mapType(func(e *store.AheadError) protocol.Problem {
 		return protocol.Problem{Code: protocol.CursorAhead, Head: &e.Head}

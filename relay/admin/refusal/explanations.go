@@ -62,6 +62,12 @@ var requestTemplates = []template{
 		hint:  "Update the app. If it is up to date, report this to its developer.",
 	},
 	{
+		when:  causedBy(cause.Erased), // forbidden, or stream_not_found if the batch names its stream
+		title: "A client tried to write to {stream}, which was erased.",
+		cause: "The name is blocked, so that apps do not upload their data again.",
+		hint:  "Remove the folder or stream from that app, or release the name in Streams or with “{release}”.",
+	},
+	{
 		code:  "stream_not_found",
 		when:  knowsStream,
 		title: "An app knows {stream}, but the relay does not have it.",
@@ -215,13 +221,6 @@ var requestTemplates = []template{
 		cause:   "The page received no data. All websites share this row.{latest}",
 		hint:    "If the page is yours, give it its own access key, on the Devices screen or with “hearth keys add”. For events, add its origin to “allowed_origins” in settings.json instead. Otherwise no action is needed.",
 		routine: true,
-	},
-	{
-		code:  "forbidden",
-		when:  causedBy(cause.Erased),
-		title: "A client tried to write to {stream}, which was erased.",
-		cause: "The name is blocked, so that apps do not upload their data again.",
-		hint:  "Remove the folder or stream from that app, or release the name in Streams or with “{release}”.",
 	},
 	{
 		code:    "forbidden",

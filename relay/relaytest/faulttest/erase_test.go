@@ -21,6 +21,7 @@ import (
 	"hearth/relay"
 	"hearth/relay/admin"
 	"hearth/relay/admin/refusal"
+	"hearth/relay/protocol"
 	"hearth/relay/relaytest"
 	"hearth/relay/store"
 	"hearth/relay/store/blobstore"
@@ -312,4 +313,37 @@ func TestErasedNameIsBlocked(t *testing.T) {
 	noError(t, owner().ReleaseStream(ctx, doors))
 	srv.Publish(t, "doors", "opened")
 	waitForRun("watch", admin.RunSucceeded)
+}
+
+// A batch that names an erased stream learns that the stream is gone, and the owner learns why.
+func TestBatchNamesErasedStream(t *testing.T) {
+	dir := t.TempDir()
+	srv := relaytest.Start(t, dir)
+	srv.Append(t, "notes", 1, []byte("entry"))
+	identity, err := protocol.ParseIdentity(srv.Stream(t, "notes").Identity)
+	noError(t, err)
+	srv.Stop(t)
+
+	noError(t, erase(t.Context(), dir, "notes"))
+	srv = relaytest.Start(t, dir)
+	post := func(first *uint64) int {
+		batch := protocol.Batch{Epoch: 1, Entries: protocol.NewEntries([]byte("again")), Stream: &identity, First: first}
+		response, err := srv.Client.Post(srv.URL+"/v1/streams/notes/entries", protocol.MediaType, bytes.NewReader(batch.Append(nil)))
+		noError(t, err)
+		response.Body.Close()
+		return response.StatusCode
+	}
+
+	if status := post(nil); status != http.StatusNotFound {
+		t.Errorf("append: status %d, want 404", status)
+	}
+	refusals, err := srv.Owner().Refusals(t.Context())
+	noError(t, err)
+	if len(refusals) != 1 || refusals[0].Code != "stream_not_found" || !strings.Contains(refusal.Explain(refusals[0]).Title, "was erased") {
+		t.Errorf("refusals = %+v, want stream_not_found that is explained as an erasure", refusals)
+	}
+
+	if status := post(new(uint64(1))); status != http.StatusForbidden {
+		t.Errorf("creating the stream again: status %d, want 403", status)
+	}
 }

@@ -125,15 +125,19 @@ func (a *appendOp) step(t *transaction) (finished bool, err error) {
 // begin checks the batch's preconditions, searches for a duplicate, and creates the
 // stream if needed.
 func (a *appendOp) begin(t *transaction, s *txStream) (_ *txStream, v dedupResult, err error) {
-	if err := t.checkErased(a.Ref); err != nil {
-		return nil, dedupNew, err
+	b := a.Batch
+	mayCreate := b.Stream == nil || b.First != nil && *b.First == 1
+	erased := t.checkErased(a.Ref)
+	switch {
+	case s == nil && !mayCreate && erased != nil:
+		return nil, dedupNew, fmt.Errorf("%w: %w", &store.NotFoundError{Ref: a.Ref}, erased)
+	case s == nil && !mayCreate:
+		return nil, dedupNew, &store.NotFoundError{Ref: a.Ref}
+	case erased != nil:
+		return nil, dedupNew, erased
 	}
 
-	b := a.Batch
 	if s == nil {
-		if b.Stream != nil && (b.First == nil || *b.First != 1) {
-			return nil, dedupNew, &store.NotFoundError{Ref: a.Ref}
-		}
 		if b.First != nil && *b.First != 1 {
 			return nil, dedupNew, &store.OutOfPlaceError{Ref: a.Ref, First: *b.First}
 		}
