@@ -1,8 +1,11 @@
 package eventhttp
 
 import (
+	"errors"
+	"fmt"
 	"net/http"
 	"strconv"
+	"strings"
 
 	"hearth/relay/access"
 	"hearth/relay/automation"
@@ -30,6 +33,9 @@ type request struct {
 func (h *Handler) newRequest(w http.ResponseWriter, r *http.Request) *request {
 	client, authErr := httpkit.Client(r)
 	e, params, err := router.Match(r)
+	if errors.Is(err, httpkit.ErrNotFound) && strings.HasPrefix(r.URL.Path, Prefix+"/workspaces") {
+		err = fmt.Errorf("%w: a workspace is a stream here, so use %s/streams in place of %[2]s/workspaces", err, Prefix)
+	}
 	if err != nil {
 		e.action = Other
 	} else if (e.action == Publish || e.action == Work) && client.Grant.ReadOnly() {

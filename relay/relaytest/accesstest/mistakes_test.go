@@ -111,3 +111,9 @@ func TestMisplacedKeyNamesBearer(t *testing.T) {
 	}
 	f.want(f.do("", "GET "+notes, "", "Authorization", "Basic "+encode("me:password")), 401, "Authorization: Bearer")
 }
+
+// The newer clients of reflexr call a stream a workspace.
+func TestWorkspacePathNamesStreams(t *testing.T) {
+	f := start(t, t.TempDir(), relay.Options{})
+	f.want(f.do("", "POST /reflex/v1/workspaces/house/events", `{"type":"a"}`), 404, "use /reflex/v1/streams in place of /reflex/v1/workspaces")
+}
