@@ -59,7 +59,7 @@ func (r *Relay) Serve(l net.Listener) error {
 }
 
 func connContext(ctx context.Context, conn net.Conn) context.Context {
-	return httpkit.ConnContext(localuser.ConnContext(ctx), conn)
+	return httpkit.ConnContext(localuser.ConnContext(ctx, conn), conn)
 }
 
 // trackServer registers a server for Shutdown. It returns false if Shutdown has begun.

@@ -14,7 +14,7 @@ import (
 type connKey struct{}
 
 func withConn(ctx context.Context, conn net.Conn) context.Context {
-	return context.WithValue(localuser.ConnContext(ctx), connKey{}, conn)
+	return context.WithValue(localuser.ConnContext(ctx, conn), connKey{}, conn)
 }
 
 // watchUpload returns a context for forwarding a large body. It ends as soon as the app resets its

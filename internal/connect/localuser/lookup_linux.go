@@ -41,18 +41,22 @@ type diagRequest struct {
 // diagReply is a netlink message with an inet_diag_msg.
 type diagReply struct {
 	Header     unix.NlMsghdr
-	_          [4]byte // the family, the state and timers
+	_          uint8 // the family
+	State      uint8
+	_          [2]byte // timers
 	ID         socketID
 	_          [12]byte // a timer and the queues
 	UID, Inode uint32
 }
 
+// connectedStates are the states of a client that can receive a response. BPF shares their numbers with TCP.
+var connectedStates = []uint8{unix.BPF_TCP_ESTABLISHED, unix.BPF_TCP_FIN_WAIT1, unix.BPF_TCP_FIN_WAIT2}
+
 var errUnmapped = errors.New("the user is outside Hearth's user namespace, as with PrivateUsers=yes or in a rootless container")
 
 // lookUp returns the ID of the account whose socket is connected from client to server.
 func lookUp(client, server netip.AddrPort) (string, error) {
-	request := newRequest(client, server)
-	reply, err := exchange(request)
+	reply, err := exchange(newRequest(client, server))
 	if errors.Is(err, unix.ENOENT) {
 		return "", errNoSocket
 	}
@@ -61,8 +65,8 @@ func lookUp(client, server netip.AddrPort) (string, error) {
 	}
 
 	// A closed socket has no inode, and may report root as its user. Once it is gone, the kernel
-	// answers with a listener on the client's port, which has no remote port.
-	if reply.Inode == 0 || reply.ID.RemotePort != request.ID.RemotePort {
+	// answers with the port's next user, which may be listening or connecting.
+	if reply.Inode == 0 || !slices.Contains(connectedStates, reply.State) {
 		return "", errNoSocket
 	}
 

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
+	"slices"
 	"unsafe"
 
 	"golang.org/x/sys/windows"
@@ -22,18 +23,23 @@ const (
 	maxTableBytes = 64 << 20
 )
 
+// connectedStates are the states of a client that can receive a response: MIB_TCP_STATE_ESTAB,
+// MIB_TCP_STATE_FIN_WAIT1 and MIB_TCP_STATE_FIN_WAIT2.
+var connectedStates = []uint32{5, 6, 7}
+
 var getExtendedTCPTable = windows.NewLazySystemDLL("iphlpapi.dll").NewProc("GetExtendedTcpTable")
 
 // A socket is a row of either TCP table.
 type socket struct {
 	local, remote netip.AddrPort
+	state         uint32
 	pid           uint32
 	created       windows.Filetime
 }
 
 // row4 is MIB_TCPROW_OWNER_MODULE.
 type row4 struct {
-	_                  uint32 // the state
+	State              uint32
 	Local, LocalPort   [4]byte
 	Remote, RemotePort [4]byte
 	PID                uint32
@@ -45,6 +51,7 @@ func (r row4) socket() socket {
 	return socket{
 		local:   endpoint(r.Local[:], r.LocalPort),
 		remote:  endpoint(r.Remote[:], r.RemotePort),
+		state:   r.State,
 		pid:     r.PID,
 		created: r.Created,
 	}
@@ -58,7 +65,7 @@ type row6 struct {
 	Remote     [16]byte
 	_          uint32 // the scope
 	RemotePort [4]byte
-	_          uint32 // the state
+	State      uint32
 	PID        uint32
 	Created    windows.Filetime
 	_          [16]uint64 // the module
@@ -68,6 +75,7 @@ func (r row6) socket() socket {
 	return socket{
 		local:   endpoint(r.Local[:], r.LocalPort),
 		remote:  endpoint(r.Remote[:], r.RemotePort),
+		state:   r.State,
 		pid:     r.PID,
 		created: r.Created,
 	}
@@ -106,7 +114,7 @@ func searchTable[Row interface{ socket() socket }](family uintptr, client, serve
 		rows = rows[n:]
 
 		s := row.socket()
-		if s.local == client && s.remote == server {
+		if s.local == client && s.remote == server && slices.Contains(connectedStates, s.state) {
 			return s, nil
 		}
 	}
