@@ -9,9 +9,6 @@ import (
 	"golang.org/x/sys/windows"
 )
 
-// clockTick exceeds the resolution of the times at which Windows says that a process or a socket was created.
-const clockTick = 100 * time.Millisecond
-
 // lookUp returns the ID of the account whose process has connected from client to server. Unless
 // this process is elevated, Windows denies it the token of another account's process.
 func lookUp(client, server netip.AddrPort) (string, error) {
@@ -47,8 +44,10 @@ func ownerOf(s socket) (string, error) {
 		return "", err
 	}
 	dated := s.created != windows.Filetime{} // Wine has no date
-	if dated && time.Duration(started.Nanoseconds()-s.created.Nanoseconds()) > clockTick {
+	if dated && startedAfter(timeOf(started), timeOf(s.created), time.Now()) {
 		return "", errNoSocket
 	}
 	return accountOf(process)
 }
+
+func timeOf(t windows.Filetime) time.Time { return time.Unix(0, t.Nanoseconds()) }
