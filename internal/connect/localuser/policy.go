@@ -2,8 +2,9 @@
 // access key.
 //
 // A lookup asks the operating system who owns the client's end of a TCP connection. Its result is
-// an ID as in package os/user: a decimal user ID on Linux, and a SID on Windows. Other systems
-// have no lookup, and admit every account.
+// an ID as in package os/user: a decimal user ID on Linux and macOS, and a SID on Windows. On macOS
+// it finds only this process's account, so the superuser and listed accounts are refused there.
+// Other systems have no lookup, and admit every account.
 package localuser
 
 import (

@@ -77,7 +77,7 @@ func requestFrom(conn connection) *http.Request {
 
 func newPolicy(t *testing.T, entries ...string) *Policy {
 	t.Helper()
-	needtest.Platform(t, "linux", "windows")
+	needtest.Platform(t, "linux", "windows", "darwin")
 	p, err := New(entries)
 	check(t, err)
 	if p.blind {
@@ -97,6 +97,7 @@ func TestOwnAccount(t *testing.T) {
 }
 
 func TestFailedLookupRefuses(t *testing.T) {
+	needtest.Platform(t, "linux", "windows") // macOS cannot tell that a socket is closed
 	r := requestFrom(closedConn(t))
 	if err := newPolicy(t).Check(r); !errors.Is(err, errNoSocket) {
 		t.Errorf("got %v", err)
