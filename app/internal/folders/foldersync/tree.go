@@ -11,6 +11,8 @@ import (
 	"syscall"
 
 	"golang.org/x/text/unicode/norm"
+
+	"hearth/internal/base/procinfo"
 )
 
 // tree maps the stream's paths, which are case-sensitive and in NFC, to files on disk. It
@@ -28,7 +30,8 @@ type tree struct {
 	newMounts   map[string]bool     // the other mount points that have been listed
 	hashed      int64               // bytes that split has read
 	splitter    splitter
-	flusher     *flusher // nil except on macOS
+	flusher     *flusher         // nil except on macOS
+	writers     procinfo.Writers //nolint:unused // only macOS needs a snapshot of the open files
 }
 
 type directory struct {

@@ -11,8 +11,8 @@ import (
 // then refuses a read lease. Only the file's owner and root may ask for a lease.
 //
 // While the lease lasts, another program's open for writing waits, or fails if it is non-blocking.
-func isOpenForWriting(root *os.Root, disk string) bool {
-	file, err := root.Open(disk)
+func (t *tree) isOpenForWriting(at location) bool {
+	file, err := t.root.Open(at.disk)
 	if err != nil {
 		return false
 	}

@@ -1,8 +1,6 @@
-//go:build !linux && !windows
+//go:build !linux && !windows && !darwin
 
 package foldersync
 
-import "os"
-
 // isOpenForWriting reports false, because these systems have no cheap way to tell.
-func isOpenForWriting(*os.Root, string) bool { return false }
+func (*tree) isOpenForWriting(location) bool { return false }

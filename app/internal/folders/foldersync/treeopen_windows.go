@@ -2,7 +2,6 @@ package foldersync
 
 import (
 	"errors"
-	"os"
 	"path/filepath"
 
 	"golang.org/x/sys/windows"
@@ -13,8 +12,8 @@ import (
 // without FILE_SHARE_DELETE.
 //
 // While the handle is open, another program's open for writing fails.
-func isOpenForWriting(root *os.Root, disk string) bool {
-	name, err := windows.UTF16PtrFromString(filepath.Join(root.Name(), disk))
+func (t *tree) isOpenForWriting(at location) bool {
+	name, err := windows.UTF16PtrFromString(filepath.Join(t.root.Name(), at.disk))
 	if err != nil {
 		return false
 	}

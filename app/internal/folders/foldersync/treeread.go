@@ -169,7 +169,7 @@ func (t *tree) checkReplaceable(l local) error {
 // checkClosed fails with errWriting if a program has l open for writing. Once the file is replaced or
 // deleted, that program's writes would be lost. Scans must not call it; see isOpenForWriting.
 func (t *tree) checkClosed(l local) error {
-	if l.isFile() && isOpenForWriting(t.root, l.disk) {
+	if l.isFile() && t.isOpenForWriting(l.location) {
 		return failFile(l.Path, errWriting)
 	}
 	return nil
