@@ -48,6 +48,7 @@ func ListenAt(ctx context.Context, p config.ListenAddr) (net.Listener, error) {
 		network = "tcp4" // with "tcp", 0.0.0.0 also accepts IPv6
 	}
 	var config net.ListenConfig
+	config.SetMultipathTCP(false) // such a connection can outlive the port by which localuser finds its account
 	l, err := config.Listen(ctx, network, p.String())
 	if errors.Is(err, errAddrInUse) {
 		return nil, &portInUseError{addr: p, owner: portOwner(p.Port), err: err}
