@@ -72,7 +72,7 @@ func (v *mainWindow) endWelcome() {
 	widgets.Swap(v.content, v.frame)
 }
 
-// firstStartIssues counts the issues that a new relay can have: a full disk, and on a Mac the notice
+// firstStartIssues counts the issues that a new relay can have: a full disk, and on some systems the notice
 // about other accounts. They must not hide the welcome's choices, which never return.
 func firstStartIssues(facts problem.Facts) (n int) {
 	problems := facts.Problems()
