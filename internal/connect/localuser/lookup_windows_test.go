@@ -30,6 +30,8 @@ func TestWindowsLookup(t *testing.T) {
 
 	check(t, newPolicy(t).Check(requestFrom(conn)))
 	t.Run("closed socket", TestFailedLookupRefuses)
+	t.Run("reused port", TestReusedPortDoesNotAnswerForClient)
+	t.Run("half-closed socket", TestHalfClosedClientIsAdmitted)
 }
 
 func TestWindowsLookupOverIPv6(t *testing.T) {
