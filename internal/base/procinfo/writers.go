@@ -18,7 +18,7 @@ const (
 const flagWrite = 2 // FWRITE
 
 // snapshotLifetime is how long [Writers] can miss a file that has just been opened. A snapshot
-// takes a system call for each open file of the account, which is too many for each question.
+// takes a system call for each open file of the account, which is too many to repeat for each file.
 const snapshotLifetime = time.Second
 
 type fileID struct {
@@ -26,8 +26,8 @@ type fileID struct {
 	inode  uint64
 }
 
-// Writers tells which files this account's processes have open for writing. It takes a snapshot
-// for the first question, and again once that snapshot is a second old. The zero value is ready
+// Writers reports which files this account's processes have open for writing. It takes a snapshot
+// on first use, and again once that snapshot is a second old. The zero value is ready
 // for use by one goroutine.
 type Writers struct {
 	files map[fileID]bool
