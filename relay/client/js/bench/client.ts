@@ -26,7 +26,7 @@ export function stamp(): void {
 export async function connect(target: Target, store = indexedDBStore(crypto.randomUUID())): Promise<{ time: number; length: number }> {
   const start = now()
   if (target.key) {
-    const stream = await open({ ...target, store })
+    const stream = await open({ ...target, epoch: 1, store })
     await new HearthProvider(stream, doc).synced
   } else {
     const WebSocketPolyfill = globalThis.WebSocket ?? NodeSocket

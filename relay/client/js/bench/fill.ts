@@ -27,7 +27,7 @@ export function typeText(doc: Y.Doc, edits: number): Uint8Array[] {
 /** Creates a stream with one entry per update, and with snapshots, as the provider does for a typist who is online. */
 export async function createStream(target: Target, updates: Uint8Array[] = []): Promise<Target> {
   const doc = new Y.Doc()
-  const stream = await open({ ...target, create: true, passphrase: 'benchmark', store: fileStore(newFolder()) })
+  const stream = await open({ ...target, create: true, epoch: 1, passphrase: 'benchmark', store: fileStore(newFolder()) })
   await stream.sync({
     apply: (items) => Y.applyUpdate(doc, Y.mergeUpdates(items)),
     load: (snapshot) => Y.applyUpdateV2(doc, snapshot),

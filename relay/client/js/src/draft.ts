@@ -25,7 +25,7 @@ export function isDraft({ cursor }: State): boolean {
 }
 
 /** Returns what a draft's stream is created from. It starts in the epoch of its oldest item, which an earlier version may have written. */
-export function draftTemplate({ key, state, epoch = 0 }: Replica): Template {
+export function draftTemplate({ key, state, epoch }: Replica): Template {
   const initial = Array.from(openItems(key, state.initial ?? []), ({ data }) => data)
   const oldest = state.initial?.[0] ?? state.queue[0]
   return { keyEntry: state.keyEntry, initial, epoch: oldest ? sealedEpoch(state, oldest) : epoch }

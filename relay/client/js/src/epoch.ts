@@ -1,5 +1,4 @@
-// An app's epoch is the version of its item format. It is undefined without `Options.epoch`: such an app
-// reads every epoch, and its items follow the stream's.
+// An app's epoch is the version of its item format.
 
 import { isBytes } from './bytes.js'
 import { HearthError } from './errors.js'
@@ -7,7 +6,7 @@ import type { Options } from './types.js'
 
 /** A decrypted item. */
 export interface Item {
-  epoch: number | undefined
+  epoch: number
   data: Uint8Array
   /** Set if the item may have been sent before, so that other devices can recognize it. */
   id?: Uint8Array | undefined
@@ -18,22 +17,23 @@ export type Version = Pick<Options, 'epoch' | 'upgrade'>
 
 /** Throws `invalid` for options that name no version. */
 export function checkVersion({ epoch, upgrade }: Version): void {
-  if (epoch !== undefined && !(Number.isInteger(epoch) && epoch >= 0 && epoch < 2 ** 32)) {
+  if (epoch === undefined) {
+    throw new HearthError(
+      'invalid',
+      'epoch is required: pass 1 in a new app, and in an existing app the epoch that "hearth streams" shows, usually 0',
+    )
+  }
+  if (!(Number.isInteger(epoch) && epoch >= 0 && epoch < 2 ** 32)) {
     throw new HearthError('invalid', 'epoch must be a whole number from 0 to 4,294,967,295')
   }
-  if (upgrade !== undefined && (typeof upgrade !== 'function' || epoch === undefined)) {
-    throw new HearthError('invalid', 'upgrade must be a function, and requires epoch')
+  if (upgrade !== undefined && typeof upgrade !== 'function') {
+    throw new HearthError('invalid', 'upgrade must be a function')
   }
-}
-
-/** Reports whether data of an epoch is too new for an app. */
-export function isNewer(epoch: number, app: number | undefined): boolean {
-  return app !== undefined && epoch > app
 }
 
 /** Throws `newer_epoch` if data of an epoch is too new for an app. */
-export function checkEpoch(epoch: number, app: number | undefined): void {
-  if (isNewer(epoch, app)) {
+export function checkEpoch(epoch: number, app: number): void {
+  if (epoch > app) {
     throw new HearthError('newer_epoch', `the stream has data of epoch ${epoch}, and this app supports ${app}: update or reload the app`)
   }
 }

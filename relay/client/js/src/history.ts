@@ -52,18 +52,13 @@ export async function join(remote: Remote, secrets: Secrets, template: Template 
 }
 
 /** Returns the history up to the furthest snapshot, or the given one if there is none. It throws `newer_epoch`. */
-export async function skipToSnapshot(
-  remote: Remote,
-  { key, history, head }: Joined,
-  epoch: number | undefined,
-  signal: AbortSignal,
-): Promise<History> {
+export async function skipToSnapshot(remote: Remote, { key, history, head }: Joined, epoch: number, signal: AbortSignal): Promise<History> {
   const found = await findSnapshot(remote, key, { identity: history.cursor.identity, head, epoch }, signal)
   return found ? { keyEntry: history.keyEntry, entries: [], ...found } : history
 }
 
 /** Returns a history extended to the relay's head. It throws `newer_epoch`. */
-export async function readToHead(remote: Remote, history: History, epoch: number | undefined, signal: AbortSignal): Promise<History> {
+export async function readToHead(remote: Remote, history: History, epoch: number, signal: AbortSignal): Promise<History> {
   const page = await remote.read(history.cursor, signal)
   checkEpoch(page.epoch, epoch)
 

@@ -23,7 +23,7 @@ const PATIENCE = 3000
  */
 export async function open(options: Options): Promise<Stream> {
   const remote = new Remote(options)
-  const { passphrase, initial = [], epoch = 0 } = options
+  const { passphrase, initial = [], epoch } = options
   checkVersion(options)
 
   const invalid = initial.map(itemError).find(Boolean)

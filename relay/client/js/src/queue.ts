@@ -70,27 +70,13 @@ export async function adaptBatch(replica: Replica, sent: State, error: unknown):
     }
 
     checkEpoch(error.epoch, replica.epoch)
-    return replica.epoch === undefined ? followEpoch(replica, error.epoch) : upgradeBatch(replica)
+    return upgradeBatch(replica)
   })
 }
 
 /** Encrypts items for the queue of a state. */
 export function sealItems(key: Key, state: State, items: Item[]): Queued[] {
-  return items.map(({ epoch, data, id }) => {
-    const sealed = key.sealItem(data, id ?? state.device, epoch ?? state.epoch)
-    return epoch === undefined ? sealed : { epoch, data: sealed }
-  })
-}
-
-/** Moves the items of an app without an epoch to the stream's. Any write key can raise the epoch, so that must not stop such an app. */
-function followEpoch(replica: Replica, epoch: number): Change {
-  const { key, state } = replica
-  if (appEpoch(state.queue[0]) !== undefined) {
-    throw new HearthError('newer_epoch', 'only a newer version of the app can convert the queued items: update or reload the app')
-  }
-
-  const entries = sealItems(key, { ...state, epoch }, replica.queuedItems())
-  return { type: 'batch', replaces: state.queue.length, entries, fixed: state.fixed, epoch }
+  return items.map(({ epoch, data, id }) => ({ epoch, data: key.sealItem(data, id ?? state.device, epoch) }))
 }
 
 /**

@@ -7,7 +7,7 @@ import { isItemID, itemID } from './itemid.js'
 import { resolveKey, type Secrets } from './keyentry.js'
 import { DEVICE_SIZE, type Key } from './seal.js'
 import { openSnapshot, snapshotEpoch } from './snapshot.js'
-import { appEpoch, bytesOf, type Change, decodeChange, encodeChange, type Queued, reduce, type State, sealedEpoch } from './state.js'
+import { bytesOf, type Change, decodeChange, encodeChange, type Queued, reduce, type State, sealedEpoch } from './state.js'
 import type { Handler, Journal } from './types.js'
 
 /** Limits the bytes in one call of `apply`, because a page of compressed items could fill the memory. */
@@ -32,7 +32,7 @@ export function storeFailed(error: unknown): never {
 export class Replica {
   state: State
   key: Key
-  readonly epoch: Version['epoch']
+  readonly epoch: number
   handler: Handler | undefined
   /** Set once the handler has missed an item. Its state must then not be saved or compared. */
   failure: HearthError | undefined
@@ -118,7 +118,7 @@ export class Replica {
       if (snapshot && !handler.load) {
         throw new HearthError('handler', 'the local copy starts with a snapshot, so the handler needs load')
       }
-      return snapshot && handler.load?.(openSnapshot(this.key, snapshot), ...this.withEpoch(epoch))
+      return snapshot && handler.load?.(openSnapshot(this.key, snapshot), epoch)
     })
     this.deliver(entries)
   }
@@ -126,18 +126,11 @@ export class Replica {
   /** Decrypts the first count entries of the queue, or all. */
   queuedItems(count?: number): Item[] {
     return this.state.queue.slice(0, count).flatMap((queued, index) => {
-      // Only an app without an epoch lets items follow the stream's.
-      const follows = this.epoch === undefined && appEpoch(queued) === undefined
       return Array.from(openItems(this.key, this.#inEpoch([queued])), (item) => {
         const maybeSent = index < this.state.fixed || isItemID(item.device)
-        return { epoch: follows ? undefined : item.epoch, data: item.data, id: maybeSent ? itemID(item) : undefined }
+        return { epoch: item.epoch, data: item.data, id: maybeSent ? itemID(item) : undefined }
       })
     })
-  }
-
-  /** Returns the last argument for a function of the handler, which only an app with an epoch expects. */
-  withEpoch<T>(argument: T): [T?] {
-    return this.epoch === undefined ? [] : [argument]
   }
 
   /** Closes the journal after the transactions that have started. */
@@ -226,13 +219,13 @@ export class Replica {
       let size = 0
       const commit = (): void => {
         if (group.length > 0) {
-          handler.apply(group, ...this.withEpoch(groupEpoch))
+          handler.apply(group, groupEpoch)
         }
         group = []
         size = 0
       }
 
-      for (const { epoch = 0, data } of items) {
+      for (const { epoch, data } of items) {
         if (size > APPLY_BYTES || epoch !== groupEpoch) {
           commit()
         }

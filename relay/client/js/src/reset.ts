@@ -127,7 +127,7 @@ function askHandler(replica: Replica, { key, history }: RelayCopy): Item[] | und
     return epoch
   }
 
-  const missing = replica.handler?.missing?.(snapshot, items(), ...replica.withEpoch(epochOf))
+  const missing = replica.handler?.missing?.(snapshot, items(), epochOf)
   return missing?.map((data) => ({ epoch: replica.epoch, data }))
 }
 
@@ -148,7 +148,7 @@ function compareItems(replica: Replica, { key, history }: RelayCopy): Item[] {
     const id = itemID(item)
     const position = take(id) ?? take(initialID(item.data)) ?? take(initialID(inCurrentFormat(replica, item)))
     if (position === undefined) {
-      items.push({ epoch: replica.epoch === undefined ? undefined : item.epoch, data: item.data, id })
+      items.push({ epoch: item.epoch, data: item.data, id })
     }
     last = Math.max(last, position ?? Infinity)
   }
@@ -175,7 +175,7 @@ function positionsByID({ key, history }: RelayCopy): Map<string, number[]> {
 }
 
 /** An item that cannot be converted is compared as it is. It fails only if the relay lacks it and refuses it. */
-function inCurrentFormat({ epoch: current = 0, upgrade }: Replica, { epoch = 0, data }: Item): Uint8Array {
+function inCurrentFormat({ epoch: current, upgrade }: Replica, { epoch, data }: Item): Uint8Array {
   try {
     return upgrade && epoch < current ? upgradeItem(upgrade, epoch, new Uint8Array(data)) : data
   } catch {

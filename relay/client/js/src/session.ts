@@ -1,7 +1,7 @@
 import { equal } from './bytes.js'
 import type { Cursor, LinkedEntry } from './chain.js'
 import { type Instant, now, since } from './clock.js'
-import { checkEpoch, isNewer } from './epoch.js'
+import { checkEpoch } from './epoch.js'
 import { HearthError, hasCode, wrap } from './errors.js'
 import { skipToSnapshot } from './history.js'
 import { type Notifier, sleep } from './notifier.js'
@@ -183,7 +183,7 @@ export class Session {
     }
 
     // Until the stream has reached the app's epoch, a snapshot would lock out older versions too early.
-    if (isNewer(epoch ?? 0, entries.at(-1)?.epoch)) {
+    if (epoch > (entries.at(-1)?.epoch ?? epoch)) {
       return undefined
     }
 
@@ -246,7 +246,7 @@ export class Session {
 
   /** Takes the verified entries after a cursor, and throws before an entry that is too new for the app. */
   async #receive(after: Cursor, entries: LinkedEntry[]): Promise<void> {
-    const newer = entries.find(({ epoch }) => isNewer(epoch, this.#replica.epoch))
+    const newer = entries.find(({ epoch }) => epoch > this.#replica.epoch)
     await this.#store(after, newer ? entries.slice(0, entries.indexOf(newer)) : entries)
     checkEpoch(newer?.epoch ?? 0, this.#replica.epoch)
   }

@@ -1,8 +1,8 @@
-// A snapshot is a cursor, the app's epoch if it has one, and a piece with the app's state at that cursor; see docs/design/javascript.md.
+// A snapshot is a cursor, the app's epoch, and a piece with the app's state at that cursor; see docs/design/javascript.md.
 
 import { bigEndian, concat, uint32, uint64, utf8 } from './bytes.js'
 import type { Cursor } from './chain.js'
-import { checkEpoch, isNewer } from './epoch.js'
+import { checkEpoch } from './epoch.js'
 import { hasCode } from './errors.js'
 import type { Remote } from './remote.js'
 import type { Key } from './seal.js'
@@ -21,9 +21,9 @@ const EPOCH_END = CURSOR_SIZE + 5
 const MAX_CANDIDATES = 8
 const MAX_TRIES = 3
 
-export function sealSnapshot(key: Key, { position, identity, link }: Cursor, state: Uint8Array, epoch?: number): Uint8Array {
+export function sealSnapshot(key: Key, { position, identity, link }: Cursor, state: Uint8Array, epoch: number): Uint8Array {
   const cursor = concat(uint64(position), identity, link)
-  const header = epoch === undefined ? cursor : concat(cursor, Uint8Array.of(EPOCH_MARK), uint32(epoch))
+  const header = concat(cursor, Uint8Array.of(EPOCH_MARK), uint32(epoch))
   return concat(header, key.sealPiece(state, label(header)))
 }
 
@@ -46,7 +46,7 @@ function label(header: Uint8Array): Uint8Array {
 export async function findSnapshot(
   remote: Remote,
   key: Key,
-  { identity, head, epoch }: { identity: Uint8Array; head: number; epoch: number | undefined },
+  { identity, head, epoch }: { identity: Uint8Array; head: number; epoch: number },
   signal: AbortSignal,
 ): Promise<{ snapshot: Uint8Array; cursor: Cursor } | undefined> {
   if (head < SNAPSHOT_INTERVAL) {
@@ -74,8 +74,8 @@ export async function findSnapshot(
       const written = snapshotEpoch(snapshot)
       checkEpoch(written ?? 0, epoch)
 
-      // An app without an epoch applies every item, so its snapshot can be as new as the stream.
-      if (written !== undefined || !isNewer(page.epoch, epoch)) {
+      // Up to release 0.12, an app without an epoch applied every item, so its snapshot can be as new as the stream.
+      if (written !== undefined || page.epoch <= epoch) {
         return { snapshot, cursor }
       }
     } catch (error) {

@@ -5,11 +5,10 @@ import { decode, encode } from 'cborg'
 import { concat, equal, isBytes } from './bytes.js'
 import type { Cursor, Entry } from './chain.js'
 import { HearthError } from './errors.js'
-import { snapshotEpoch } from './snapshot.js'
 
-const FORMAT = 1
-/** The format of a record with an app's epoch. Release 0.5 must refuse it, because it would drop or mislabel the items. */
-const FORMAT_WITH_EPOCHS = 2
+const FORMAT = 2
+/** Up to release 0.12, a record without an app's epoch had this format. */
+const FORMAT_WITHOUT_EPOCHS = 1
 const CHECKSUM_SIZE = 8
 
 /** A copy of a stream up to a cursor. */
@@ -21,7 +20,7 @@ export interface History {
   cursor: Cursor
 }
 
-/** An encrypted item with its app's epoch. From an app without one, it is only the bytes, which are sealed in `State.epoch`. */
+/** An encrypted item with its app's epoch. Up to release 0.12, an app without one stored only the bytes. */
 export type Queued = Entry | Uint8Array
 
 export interface State extends History {
@@ -35,7 +34,7 @@ export interface State extends History {
   initial?: Entry[]
   /** The entries that have not been read back. */
   queue: Queued[]
-  /** The stream's epoch, as an app without its own epoch has last learned it from a refusal. */
+  /** The epoch in which the queued items without an epoch of their own are sealed. */
   epoch: number
   /** The length of the batch at the front of the queue. The relay may have it, so it must be sent unchanged. */
   fixed: number
@@ -91,13 +90,13 @@ export function reduce(state: State | undefined, change: Change): State | undefi
 /** Returns a record: the format, a checksum, and the change in CBOR. */
 export function encodeChange(change: Change): Uint8Array {
   const body = view(encode(change))
-  return concat(Uint8Array.of(hasEpochs(change) ? FORMAT_WITH_EPOCHS : FORMAT), checksum(body), body)
+  return concat(Uint8Array.of(FORMAT), checksum(body), body)
 }
 
 export function decodeChange(record: Uint8Array): Change {
   const bytes = view(record)
   const body = bytes.subarray(1 + CHECKSUM_SIZE)
-  const supported = bytes[0] === FORMAT || bytes[0] === FORMAT_WITH_EPOCHS
+  const supported = bytes[0] === FORMAT || bytes[0] === FORMAT_WITHOUT_EPOCHS
   if (!supported || !equal(bytes.subarray(1, 1 + CHECKSUM_SIZE), checksum(body))) {
     throw new HearthError('corrupt', 'the local store is damaged or from a newer version; deleting it loses only the unsent items')
   }
@@ -111,13 +110,4 @@ function view(bytes: Uint8Array): Uint8Array {
 
 function checksum(body: Uint8Array): Uint8Array {
   return sha256(body).subarray(0, CHECKSUM_SIZE)
-}
-
-function hasEpochs(change: Change): boolean {
-  if (change.type !== 'base') {
-    return change.type !== 'read' && !change.entries.every(isBytes)
-  }
-
-  const { queue, snapshot, initial = [] } = change.state
-  return !queue.every(isBytes) || snapshotEpoch(snapshot) !== undefined || initial.some(({ epoch }) => epoch > 0)
 }

@@ -133,7 +133,7 @@ export class OpenStream implements Stream {
 
   async reset(options?: ResetOptions): Promise<void> {
     const signal = this.#syncSignal()
-    const { state, epoch = 0 } = this.#replica
+    const { state, epoch } = this.#replica
     const template = isDraft(state) ? draftTemplate(this.#replica) : { keyEntry: state.keyEntry, initial: this.#initial, epoch }
     await reset(this.#remote, this.#replica, { template, discard: options?.discard === true }, signal)
   }

@@ -1,6 +1,6 @@
 import type { HearthError } from './errors.js'
 
-/** The options of `open`. It needs `stream`, and `passphrase` or `key`. */
+/** The options of `open`. It needs `stream`, `epoch`, and `passphrase` or `key`. */
 export interface Options {
   /** The address of the relay or link. The default is `http://127.0.0.1:2451`. */
   url?: string | undefined
@@ -29,15 +29,13 @@ export interface Options {
   initial?: readonly Uint8Array[] | undefined
   /**
    * The version of the app's item format, from 0 to 2^32 - 1. The stream writes in this epoch, and stops
-   * with `newer_epoch` before newer data. Without it, the app receives every item, and nothing can stop it.
-   * Such an app writes in the stream's epoch as it has last learned it, and its snapshots have epoch 0.
-   * An updated tab also stops the old tabs that share its store.
+   * with `newer_epoch` before newer data. An updated tab also stops the old tabs that share its store.
    */
-  epoch?: number | undefined
+  epoch: number
   /**
    * Converts an item that an earlier version has queued, from the format of its epoch to the current one. It is
    * synchronous, and must always give the same result. That result is sent only after the relay has refused the item for its epoch.
-   * If it throws or returns more than 16 MB, sending stops and the queue stays. It requires `epoch`.
+   * If it throws or returns more than 16 MB, sending stops and the queue stays.
    * The status then shows `handler` or `too_large`, and reading goes on. It cannot drop an item, so convert an obsolete
    * item to one that the app ignores. The relay stores each item once, but `apply` can get it in both formats.
    */
@@ -55,14 +53,14 @@ export interface Options {
  * twice, and queued items arrive before their place in the stream is known. All functions are
  * synchronous. If one throws, the stream stops with `handler` until it is opened again.
  *
- * With `Options.epoch`, the functions also get the epoch of their data, which is never higher than the
+ * The functions also get the epoch of their data, which is never higher than the
  * app's. Their results must be in the app's current format.
  */
 export interface Handler {
   /** Merges items into the state. The items that this Stream pushes arrive once they are read back. */
-  apply(items: Uint8Array[], epoch?: number): void
+  apply(items: Uint8Array[], epoch: number): void
   /** Merges a result of `save` into the state. Without it, a new device reads the whole stream. With it, also set `missing`. */
-  load?(snapshot: Uint8Array, epoch?: number): void
+  load?(snapshot: Uint8Array, epoch: number): void
   /** Returns the whole state. It must return undefined while a local change is not pushed. It requires `load`. */
   save?(): Uint8Array | undefined
   /** Combines unsent items of the app's current epoch into one. If it throws, they are sent as they are, like the items that a reset resends. */
@@ -72,7 +70,7 @@ export interface Handler {
    * That history is a snapshot, if any, and the items after it. With this function, the stream
    * resets itself after `ahead` and `diverged`. `epochOf` takes that snapshot or one of those items.
    */
-  missing?(snapshot: Uint8Array | undefined, items: Iterable<Uint8Array>, epochOf?: (data: Uint8Array) => number): Uint8Array[]
+  missing?(snapshot: Uint8Array | undefined, items: Iterable<Uint8Array>, epochOf: (data: Uint8Array) => number): Uint8Array[]
   /** The default for `Options.upgrade`. */
   upgrade?(epoch: number, item: Uint8Array): Uint8Array
 }

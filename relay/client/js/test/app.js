@@ -56,7 +56,7 @@ export async function device(relay, stream, { dir, without = [], ...options } = 
     delete handler[name]
   }
 
-  app.stream = await open({ url: relay.url, stream, create: true, key: streamKey, store: fileStore(app.dir), ...options })
+  app.stream = await open({ url: relay.url, stream, create: true, epoch: 0, key: streamKey, store: fileStore(app.dir), ...options })
   streams.push(app.stream)
   app.synced = app.stream.sync(handler)
 

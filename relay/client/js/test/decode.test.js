@@ -53,7 +53,7 @@ test('an item opens only unchanged and in its epoch', () => {
 
 test('a snapshot opens only unchanged and at its cursor', () => {
   check(data, fc.maxSafeNat(), damage, (state, position, change) => {
-    const snapshot = sealSnapshot(key, { position, identity: new Uint8Array(16), link: new Uint8Array(32) }, state)
+    const snapshot = sealSnapshot(key, { position, identity: new Uint8Array(16), link: new Uint8Array(32) }, state, 1)
     assert.deepEqual(openSnapshot(key, snapshot), state)
     assert.throws(() => openSnapshot(key, damaged(snapshot, change)), { code: 'corrupt' })
   })

@@ -3,13 +3,14 @@ import { after, before, test } from 'node:test'
 import { fileStore, MAX_ITEM, open } from 'hearth-client'
 import { HearthProvider } from 'hearth-client/yjs'
 import * as Y from 'yjs'
-import { utf8 } from '../dist/bytes.js'
+import { concat, uint64, utf8 } from '../dist/bytes.js'
 import { openItems } from '../dist/history.js'
 import { Remote } from '../dist/remote.js'
 import { openSnapshot, sealSnapshot } from '../dist/snapshot.js'
 import { closeAll, device, key, numbered, streamKey } from './app.js'
 import { startProxy, startSwitch } from './proxy.js'
 import { startRelay, until } from './relay.js'
+import { toReleasedStore } from './released.js'
 
 let relay
 before(async () => {
@@ -48,8 +49,9 @@ async function write(stream, options, ...lines) {
   await app.stream.close()
 }
 
-test('open refuses an invalid epoch or upgrade', async () => {
-  for (const options of [...[-1, 1.5, '2', null, 2 ** 32].map((epoch) => ({ epoch })), { upgrade }, { epoch: 1, upgrade: true }]) {
+test('open refuses a missing or invalid epoch, and an invalid upgrade', async () => {
+  await assert.rejects(device(relay, 'invalid', { epoch: undefined }), { code: 'invalid', message: /epoch is required.*hearth streams/ })
+  for (const options of [...[-1, 1.5, '2', null, 2 ** 32].map((epoch) => ({ epoch })), { epoch: 1, upgrade: true }]) {
     await assert.rejects(device(relay, 'invalid', options), { code: 'invalid' })
   }
 })
@@ -96,8 +98,9 @@ test('old items are sent unchanged while the relay accepts them, and are not mer
   assert.deepEqual(await stored('first'), ['1:a', '1:b', '1:c', '2:d\ne'])
 })
 
-test('the items of an app without an epoch are converted from epoch 0', async (t) => {
+test('the items that an app without an epoch has stored are converted from epoch 0', async (t) => {
   const dir = await queueOffline(t, 'none', {}, 'a', 'b')
+  await toReleasedStore(dir, 'none')
   await write('none', { epoch: 1 }, 'new')
   await write('none', { epoch: 1, upgrade, dir })
   assert.deepEqual(await stored('none'), ['1:new', '1:a from 0', '1:b from 0'])
@@ -146,19 +149,15 @@ test('an old and an updated tab share a store', async (t) => {
   assert.deepEqual([...old.lines], ['before', 'after'])
 })
 
-test('a tab without an epoch does not relabel the items of a tab with one', async (t) => {
-  const dir = await queueOffline(t, 'mixed', {}, 'plain')
-  const away = await startSwitch(t, relay, false)
-  const versioned = await device(away, 'mixed', { epoch: 1, dir })
-  await versioned.add('old')
-  await versioned.stream.close()
-  await write('mixed', { epoch: 2 }, 'new')
+test("an app that had no epoch sends its stored items unchanged with the stream's epoch", async (t) => {
+  for (const epoch of [0, 3]) {
+    const stream = `stated-${epoch}`
+    const dir = await queueOffline(t, stream, { epoch }, 'a', 'b')
+    await toReleasedStore(dir, stream)
 
-  const plain = await device(relay, 'mixed', { dir })
-  await assert.rejects(plain.stream.flush(), { code: 'newer_epoch' })
-  assert.ok(plain.epochs.every((epoch) => epoch === undefined))
-  await write('mixed', { epoch: 2, upgrade, dir })
-  assert.deepEqual(await stored('mixed'), ['2:new', '2:plain', '2:old from 1'])
+    await write(stream, { epoch, dir }, 'c')
+    assert.deepEqual(await stored(stream), [`${epoch}:a`, `${epoch}:b`, `${epoch}:c`])
+  }
 })
 
 test("an update creates a draft's stream in the draft's epoch", async (t) => {
@@ -249,7 +248,13 @@ test('a newer snapshot stops an old app, from the relay and from the store', asy
 
 test('a snapshot without an epoch loads, unless it may hold newer data', async () => {
   await write('legacy', { epoch: 2 }, 'new')
-  await write('legacy', {}, ...numbered('line', 1000))
+  await write('legacy', { epoch: 2, without: ['merge', 'save'] }, ...numbered('line', 1000))
+
+  const remote = new Remote({ url: relay.url, stream: 'legacy' })
+  const { position, identity, link } = (await remote.read(undefined, signal)).end
+  const header = concat(uint64(position), identity, link)
+  const piece = key.sealPiece(utf8('new'), concat(utf8('hearth/snapshot/v1'), header))
+  await remote.putBlob(identity, concat(header, piece), signal)
 
   const current = await device(relay, 'legacy', { epoch: 2 })
   await current.synced

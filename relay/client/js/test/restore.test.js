@@ -258,8 +258,8 @@ test('junk blobs only make a new device read the log', async (t) => {
 
   const { end } = await remote.read(undefined, signal)
   const put = (blob) => remote.putBlob(end.identity, blob, signal)
-  const header = sealSnapshot(key, end, utf8('')).subarray(0, 56)
-  const moved = sealSnapshot(key, { ...end, position: 1000 }, utf8('forged')).subarray(56)
+  const header = sealSnapshot(key, end, utf8(''), 0).subarray(0, 56)
+  const moved = sealSnapshot(key, { ...end, position: 1000 }, utf8('forged'), 0).subarray(56)
 
   await put(utf8('short'))
   await put(concat(header, moved))

@@ -144,7 +144,7 @@ test('close stores an earlier push, and a damaged store is refused', async () =>
 test('a handler that takes over during a write misses nothing', async (t) => {
   await (await device(relay, 'remount')).send('one')
 
-  const stream = await open({ url: relay.url, stream: 'remount', key: streamKey, store: fileStore(await relay.tempDir()) })
+  const stream = await open({ url: relay.url, stream: 'remount', epoch: 0, key: streamKey, store: fileStore(await relay.tempDir()) })
   t.after(() => stream.close())
 
   const first = new AbortController()

@@ -55,13 +55,26 @@ test('two creators agree on one key and one set of initial items', async () => {
   assert.deepEqual(a.applied, b.applied)
 })
 
-test('a foreign entry in a higher epoch stops neither reading nor writing', async () => {
+test('a foreign entry stops neither reading nor writing', async () => {
   const a = await device(relay, 'foreign')
   await a.synced
-  await appendRaw('foreign', 9, utf8('junk'), new Uint8Array(), streamKey.subarray(32))
+  await appendRaw('foreign', 0, utf8('junk'), new Uint8Array(), streamKey.subarray(32))
 
   await a.send('one', 'two')
   assert.deepEqual(await readLog(relay, 'foreign'), ['one', 'two'])
+})
+
+test('a foreign entry in a higher epoch stops an app until the app states that epoch', async () => {
+  const a = await device(relay, 'raised')
+  await a.synced
+  await appendRaw('raised', 9, utf8('junk'))
+  await until(() => a.stream.status.error?.code === 'newer_epoch')
+  await a.add('one')
+  await a.stream.close()
+
+  const updated = await device(relay, 'raised', { dir: a.dir, epoch: 9, upgrade: (_, item) => item })
+  await updated.send('two')
+  assert.deepEqual(await readLog(relay, 'raised', { epoch: 9 }), ['one', 'two'])
 })
 
 test('an authentic item of an unknown format stops the stream', async () => {
@@ -169,7 +182,7 @@ test('a device keeps reading while the relay refuses its writes', async () => {
 })
 
 test('invalid options and items name the cause', async () => {
-  const options = { url: relay.url, stream: 'options', key: streamKey, store: fileStore(await relay.tempDir()) }
+  const options = { url: relay.url, stream: 'options', epoch: 0, key: streamKey, store: fileStore(await relay.tempDir()) }
   const cases = [
     [{}, 'not_found', /options/],
     [{ stream: '../notes' }, 'invalid', /stream name/],
@@ -196,7 +209,7 @@ test('invalid options and items name the cause', async () => {
 test('a handler that throws stops the stream, and the next one gets everything', async () => {
   await (await device(relay, 'handler')).send('one')
 
-  const stream = await open({ url: relay.url, stream: 'handler', key: streamKey, store: fileStore(await relay.tempDir()) })
+  const stream = await open({ url: relay.url, stream: 'handler', epoch: 0, key: streamKey, store: fileStore(await relay.tempDir()) })
   const first = new AbortController()
   await assert.rejects(stream.sync({ apply: () => assert.fail('broken') }, first.signal), { code: 'handler', message: /broken/ })
   first.abort()

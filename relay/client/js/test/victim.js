@@ -27,7 +27,7 @@ fs.rm = (path, options) => {
 syncBuiltinESMExports()
 
 const lines = new Map()
-const stream = await open({ url, stream: 'notes', key: Buffer.from(key, 'hex'), store: fileStore(dir) })
+const stream = await open({ url, stream: 'notes', epoch: 0, key: Buffer.from(key, 'hex'), store: fileStore(dir) })
 await stream.sync({
   apply(items) {
     for (const item of items) {

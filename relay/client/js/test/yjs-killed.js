@@ -23,6 +23,6 @@ function store(stream) {
   return journal
 }
 
-const stream = await open({ url, stream: `killed-${when}`, key: Uint8Array.from(key), store })
+const stream = await open({ url, stream: `killed-${when}`, epoch: 0, key: Uint8Array.from(key), store })
 await new HearthProvider(stream, new Y.Doc()).synced
 await stream.close()

@@ -21,7 +21,7 @@ after(() => relay.close())
 async function openStream(name, options = {}) {
   const store = options.store ?? fileStore(options.dir ?? (await relay.tempDir()))
   const secret = { passphrase: 'four or more random words', key }
-  const stream = await open({ url: relay.url, stream: name, create: true, initial: options.initial, store, ...secret })
+  const stream = await open({ url: relay.url, stream: name, create: true, epoch: 0, initial: options.initial, store, ...secret })
   key = stream.key
   return stream
 }

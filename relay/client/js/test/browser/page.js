@@ -14,7 +14,7 @@ globalThis.app = {
   async open({ key, initial = [], ...options }) {
     const binary = { key: key && Uint8Array.from(key), initial: initial.map((item) => Uint8Array.from(item)) }
     try {
-      stream = await open({ stream: 'list', create: true, ...binary, ...options })
+      stream = await open({ stream: 'list', create: true, epoch: 0, ...binary, ...options })
     } catch ({ code, message }) {
       return { code, message }
     }

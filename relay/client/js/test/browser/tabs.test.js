@@ -22,7 +22,7 @@ test('tabs of one profile', async (t) => {
     })
 
     const key = await first.key()
-    const another = (epoch) => openTab(profile, address, { url: line.url, accessKey: options.accessKey, stream, key, epoch })
+    const another = (epoch = 0) => openTab(profile, address, { url: line.url, accessKey: options.accessKey, stream, key, epoch })
     const head = async () => JSON.parse(await relay.run('streams', '--json')).find(({ name }) => name === stream).head
     return { line, first, another, head }
   }
