@@ -1,3 +1,4 @@
+import { checkAccess, hasAccess, hashAccessKey, type Verdict } from './account.js'
 import { fit, isBytes, random } from './bytes.js'
 import { newDraft } from './draft.js'
 import { checkVersion } from './epoch.js'
@@ -5,7 +6,7 @@ import { HearthError, hasCode } from './errors.js'
 import { join, type Template } from './history.js'
 import { indexedDBStore } from './indexeddb.js'
 import { newerEntry, parseKey, type Secrets } from './keyentry.js'
-import { otherKeyEntries, readOtherKeyEntries, unlockAny } from './passphrase.js'
+import { otherKeyEntries, readOtherKeyEntries, type Unlocked, unlockAny } from './passphrase.js'
 import { MAX_ITEM } from './queue.js'
 import { Remote } from './remote.js'
 import { Replica, readState, storeFailed } from './replica.js'
@@ -18,7 +19,7 @@ import type { Options, Stream } from './types.js'
 const PATIENCE = 3000
 
 /**
- * Opens a stream. It needs no relay if the store knows the stream, or with `create` and a complete `key`.
+ * Opens a stream. It needs no relay if the store knows the stream and the access key, or with `create` and a complete `key`.
  * The caller must close the stream.
  */
 export async function open(options: Options): Promise<Stream> {
@@ -40,21 +41,31 @@ export async function open(options: Options): Promise<Stream> {
   const given = options.key && parseKey(options.key)
   const template = options.create ? { keyEntry: given?.entry, initial, epoch } : undefined
   const secrets = { passphrase, key: given?.key }
+  const access = hashAccessKey(remote.accessKey)
   const journal = (options.store ?? indexedDBStore())(options.stream)
 
   try {
     for (;;) {
       const { state, last } = await readState(journal)
       if (state) {
-        const { key, keyEntry } = await unlockAny(state.keyEntry, secrets, () => findKeyEntries(remote, state))
-        const replica = new Replica(journal, last, state, { passphrase, key }, options)
-        await storeKeyEntry(replica, keyEntry).catch(() => {}) // the next open searches again
+        const identify = (): Promise<Uint8Array> => readIdentity(remote)
+        const { confirmed, refusal }: Verdict = hasAccess(state, access) ? {} : await checkAccess(remote, state, identify)
+        const { key, keyEntry } = await unlockStore(remote, state, secrets, refusal)
+        const replica = new Replica(journal, last, state, { passphrase, key, access, refusal }, options)
+
+        // After a failure, the next open repeats these steps.
+        if (confirmed) {
+          await replica.claim().catch(() => {})
+        }
+        if (!refusal) {
+          await storeKeyEntry(replica, keyEntry).catch(() => {})
+        }
         return bind(new OpenStream(remote, replica, initial))
       }
 
       // If another tab writes first, its state is read instead.
       const { key, history } = await joinOrDraft(remote, secrets, template)
-      const first = { ...history, device: random(DEVICE_SIZE), generation: 0, queue: [], epoch: 0, fixed: 0 }
+      const first = { ...history, access, device: random(DEVICE_SIZE), generation: 0, queue: [], epoch: 0, fixed: 0 }
       await journal.write(0, encodeChange({ type: 'base', state: first }), 'append').catch(storeFailed)
       secrets.key = key
     }
@@ -81,6 +92,25 @@ async function joinOrDraft(remote: Remote, secrets: Secrets, template: Template 
     }
     return { key, history: newDraft(key, template.keyEntry, template) }
   }
+}
+
+/** Returns the identity of the stream that the access key reaches. */
+async function readIdentity(remote: Remote): Promise<Uint8Array> {
+  const { identity } = await unlessSilent(remote, (signal) => remote.read(undefined, signal, 1))
+  return identity
+}
+
+/**
+ * Returns the key of a store. A refused store is unlocked only so that `reset` can upload it. If that fails,
+ * the refusal is the error, because the passphrase may be right for the user's own account.
+ */
+function unlockStore(remote: Remote, state: State, secrets: Secrets, refusal: HearthError | undefined): Promise<Unlocked> {
+  if (!refusal) {
+    return unlockAny(state.keyEntry, secrets, () => findKeyEntries(remote, state))
+  }
+
+  const findStored = async (): Promise<Uint8Array[]> => otherKeyEntries(state.keyEntry, state.entries)
+  return unlockAny(state.keyEntry, secrets, findStored).catch(() => Promise.reject(refusal))
 }
 
 /** Returns the other key entries of a stored stream, from the relay or else from the local copy. */

@@ -25,6 +25,9 @@ export function storePending(replica: Replica): Promise<void> {
     if (count === 0) {
       return undefined
     }
+    if (replica.refusal) {
+      throw replica.refusal
+    }
 
     const entries = sealItems(replica.key, state, merge(replica, replica.pending))
     return { type: 'push', entries, fixed: state.queue.length === 0 ? batchLength(entries) : state.fixed }

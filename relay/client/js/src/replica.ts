@@ -1,3 +1,4 @@
+import { hasAccess, isSameStream, takenOver } from './account.js'
 import { equal, random } from './bytes.js'
 import type { Entry } from './chain.js'
 import { checkEpoch, type Item, type Version } from './epoch.js'
@@ -28,11 +29,22 @@ export function storeFailed(error: unknown): never {
   throw new HearthError('store', 'cannot use the local store', error)
 }
 
+/** The user of a tab. */
+interface Account extends Secrets {
+  key: Key
+  access: Uint8Array
+  refusal: HearthError | undefined
+}
+
 /** Keeps one tab's state and handler in step with the journal that all tabs share. */
 export class Replica {
   state: State
   key: Key
   readonly epoch: number
+  /** The hash of this tab's access key. */
+  readonly access: Uint8Array
+  /** Set while the state may belong to another account. The handler then gets nothing, and nothing is queued. */
+  refusal: HearthError | undefined
   handler: Handler | undefined
   /** Set once the handler has missed an item. Its state must then not be saved or compared. */
   failure: HearthError | undefined
@@ -48,10 +60,12 @@ export class Replica {
   #tail: Promise<unknown> = Promise.resolve()
   #closed = false
 
-  constructor(journal: Journal, last: number, state: State, { key, passphrase }: Secrets & { key: Key }, { epoch, upgrade }: Version) {
+  constructor(journal: Journal, last: number, state: State, { key, passphrase, access, refusal }: Account, { epoch, upgrade }: Version) {
     this.state = state
     this.key = key
     this.epoch = epoch
+    this.access = access
+    this.refusal = refusal
     this.#upgrade = upgrade
     this.#journal = journal
     this.#last = last
@@ -76,6 +90,20 @@ export class Replica {
     this.failure = undefined
     this.#deliverState()
     this.#apply([...this.pending])
+  }
+
+  /** Records this tab's access key in the store, so that the next open needs no relay. */
+  claim(): Promise<void> {
+    const { access } = this
+    return this.update((state) => (hasAccess(state, access) ? undefined : { type: 'base', state: { ...state, access } }))
+  }
+
+  /** Ends a refusal, and gives the handler the whole state. */
+  reveal(): void {
+    if (this.refusal) {
+      this.refusal = undefined
+      this.#deliverState()
+    }
   }
 
   /** Adopts the changes of other tabs. */
@@ -184,6 +212,8 @@ export class Replica {
 
   async #adopt(change: Change): Promise<void> {
     if (change.type === 'base') {
+      this.#checkOwner(change.state)
+
       const key = await resolveKey(change.state.keyEntry, this.secrets)
       if (!equal(change.state.device, this.state.device)) {
         // Another tab has refilled an evicted store, perhaps without this queue.
@@ -192,6 +222,10 @@ export class Replica {
         }
       }
       this.key = key
+
+      if (hasAccess(change.state, this.access)) {
+        this.refusal = undefined // another tab with this access key has reset the stream
+      }
     }
 
     this.state = reduce(this.state, change) ?? this.state
@@ -199,6 +233,17 @@ export class Replica {
       this.#deliverState()
     } else if (change.type !== 'batch') {
       this.deliver(change.type === 'read' ? change.entries : this.#inEpoch(change.entries))
+    }
+  }
+
+  /** Throws if another tab has replaced the state with that of another account, by a reset or in an evicted store. */
+  #checkOwner(next: State): void {
+    // A refused tab must not carry the hidden queue into a new store.
+    if (this.refusal && !equal(next.device, this.state.device)) {
+      throw this.refusal
+    }
+    if (!hasAccess(next, this.access) && !isSameStream(next, this.state)) {
+      throw takenOver()
     }
   }
 
@@ -241,7 +286,7 @@ export class Replica {
 
   #call(use: (handler: Handler) => unknown): void {
     try {
-      if (this.handler && !this.failure) {
+      if (this.handler && !this.failure && !this.refusal) {
         use(this.handler)
       }
     } catch (error) {

@@ -31,6 +31,9 @@ interface RelayCopy {
 export async function reset(remote: Remote, replica: Replica, plan: Plan, signal: AbortSignal): Promise<void> {
   const { generation } = replica.state
   const { key, history } = await readRelay(remote, replica, plan, signal)
+  if (!plan.discard) {
+    replica.reveal() // `Handler.missing` needs the local copy
+  }
 
   const prepare = (state: State): Change | undefined => {
     signal.throwIfAborted()
@@ -40,6 +43,7 @@ export async function reset(remote: Remote, replica: Replica, plan: Plan, signal
       ...state,
       ...history,
       keyEntry,
+      access: replica.access,
       generation: state.generation + 1,
       queue: [],
       epoch: 0,

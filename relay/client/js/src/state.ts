@@ -26,6 +26,8 @@ export type Queued = Entry | Uint8Array
 export interface State extends History {
   /** Names the writer in items. A store that was evicted gets a new one. */
   device: Uint8Array
+  /** The hash of the access key that last used the store. Up to release 0.12, a store had none. */
+  access?: Uint8Array
   /** Counts the resets. */
   generation: number
   /** Counts the resets with `discard`. It is absent before the first. */

@@ -54,6 +54,7 @@ export class OpenStream implements Stream {
     this.#initial = initial
     this.#history = this.#historyID()
     this.#discards = replica.state.discards ?? 0
+    this.#errors.session = replica.refusal
 
     replica.onChange = () => this.#onChange()
 
@@ -81,7 +82,7 @@ export class OpenStream implements Stream {
     signal?.addEventListener('abort', () => this.#stop(), { signal: syncing.signal })
 
     this.#replica.attach(handler)
-    this.#errors.session = this.#replica.failure
+    this.#errors.session = this.#replica.refusal ?? this.#replica.failure
     this.#publish()
     void this.#run(syncing.signal)
 
@@ -111,7 +112,7 @@ export class OpenStream implements Stream {
   }
 
   async flush(): Promise<void> {
-    const isSent = (): boolean => this.status.queued === 0 && !isDraft(this.#replica.state)
+    const isSent = (): boolean => this.status.queued === 0 && !isDraft(this.#replica.state) && !this.#replica.refusal
     await this.#waitFor(() => isSent() || this.#errors.write !== undefined)
 
     const failure = this.#errors.write ?? this.#errors.item
@@ -146,6 +147,10 @@ export class OpenStream implements Stream {
   close(): Promise<void> {
     this.#lifetime.abort(new HearthError('closed', 'the stream is closed'))
     this.#stop()
+
+    if (this.#replica.refusal) {
+      this.#replica.pending.length = 0 // push has refused them, and the store must not take them
+    }
 
     this.#closing ??= storePending(this.#replica).finally(() => {
       globalThis.removeEventListener?.('beforeunload', this.#onBeforeUnload) // not earlier, because the last items were still unsaved
@@ -194,6 +199,10 @@ export class OpenStream implements Stream {
     }
 
     await replica.refresh()
+    if (replica.refusal) {
+      throw replica.refusal
+    }
+
     this.#checkHandler()
     if (isDraft(replica.state)) {
       await joinDraft(this.#remote, replica, signal)
@@ -204,6 +213,10 @@ export class OpenStream implements Stream {
 
     try {
       await session.start()
+      if (!replica.state.access) {
+        await replica.claim() // a store of release 0.12 was opened without the relay
+      }
+
       this.#checkHandler()
       signal.throwIfAborted()
 
@@ -299,7 +312,8 @@ export class OpenStream implements Stream {
   }
 
   #publish(): void {
-    const queued = this.#replica.state.queue.length + this.#replica.pending.length
+    const stored = this.#replica.refusal ? 0 : this.#replica.state.queue.length
+    const queued = stored + this.#replica.pending.length
     const unsaved = this.#replica.pending.length > 0 || this.#errors.item !== undefined || this.#reported.unsaved
     const failure = this.#errors.discard ?? this.#errors.item ?? this.#errors.store ?? this.#errors.session ?? this.#errors.write
     const error = failure ?? this.#reported.error

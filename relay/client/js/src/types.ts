@@ -4,7 +4,11 @@ import type { HearthError } from './errors.js'
 export interface Options {
   /** The address of the relay or link. The default is `http://127.0.0.1:2451`. */
   url?: string | undefined
-  /** An access key. It is sent only over HTTPS or to this computer. */
+  /**
+   * An access key. It is sent only over HTTPS or to this computer. If the store was last used with another key, or with
+   * none, `open` needs the relay, which must have the stored stream for this key. If it does not, the stream stays empty
+   * and stops with `not_found` or `replaced` until `reset`. With another passphrase than the store's, `open` rejects with that error.
+   */
   accessKey?: string | undefined
   /** The name: 1 to 64 characters from `a-z 0-9 - _ .`, starting with a letter or digit. */
   stream: string
@@ -42,7 +46,7 @@ export interface Options {
   upgrade?: ((epoch: number, item: Uint8Array) => Uint8Array) | undefined
   /**
    * Holds the local copy and the queue, as ciphertext. The default is the IndexedDB database `hearth/STREAM`, and
-   * `indexedDBStore(prefix)` separates relays or users. In Node, pass `fileStore(dir)`. A copy of that directory works
+   * `indexedDBStore(prefix)` separates relays or accounts. In Node, pass `fileStore(dir)`. A copy of that directory works
    * as another device, but both devices may send the items that were queued.
    */
   store?: Store | undefined
@@ -115,6 +119,7 @@ export interface Stream {
   /**
    * Queues an item of up to 16 MB, and resolves once it is in the store. It needs no network.
    * After the error `store`, the item stays in memory and is retried, so do not push it again.
+   * After `not_found` or `replaced`, the store may belong to another account. The item then stays in memory until `reset` or `close`.
    */
   push(item: Uint8Array): Promise<void>
 
@@ -140,6 +145,9 @@ export interface Stream {
    * Without that function, it puts the local items that the relay lacks in front of the queue, and rejects
    * with `handler` if only a snapshot has some of them. Equal items count separately.
    * If it fails, the store is unchanged. It requires `sync`.
+   *
+   * A reset also takes over a store that was last used with another access key. It shows and uploads the
+   * items of that store, so call it only after the user has confirmed that they are theirs.
    *
    * Resent items follow whatever was written since the restore. A reset skips the items that another device's
    * reset has sent, but an item can be stored twice:

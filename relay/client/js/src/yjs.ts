@@ -16,7 +16,10 @@ interface Held {
 
 /** Syncs a Yjs document through a stream. The stream's status has the connection and the errors. */
 export class HearthProvider {
-  /** Resolves when the local copy is applied. It needs no network. It rejects if a newer version of the app has stored data. */
+  /**
+   * Resolves when the local copy is applied. It needs no network. It rejects if a newer version of the app has stored data.
+   * If the store may belong to another account, the document stays empty, and `synced` rejects.
+   */
   readonly loaded: Promise<void>
   /** Resolves when the relay's head is first applied. It rejects if syncing stops before that. */
   readonly synced: Promise<void>

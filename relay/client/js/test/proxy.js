@@ -14,6 +14,10 @@ export async function startProxy(t, relay, intercept) {
     const { method, url } = incoming
     const forward = async (body) => {
       const headers = { 'Content-Type': incoming.headers['content-type'] ?? '' }
+      if (incoming.headers.authorization) {
+        headers.Authorization = incoming.headers.authorization
+      }
+
       const response = await fetch(relay.url + url, {
         method,
         headers,

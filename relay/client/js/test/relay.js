@@ -102,6 +102,13 @@ class Relay {
     await this.start()
   }
 
+  /** Stops the relay, deletes its data with the access keys, and starts it again. */
+  async wipe() {
+    await this.stop()
+    await rm(this.data, { recursive: true })
+    await this.start()
+  }
+
   /** Returns a new directory that close removes. */
   tempDir() {
     return mkdtemp(join(this.root, 'dir-'))

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { readFile, rm, writeFile } from 'node:fs/promises'
+import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { fileURLToPath } from 'node:url'
@@ -34,12 +34,6 @@ async function newDevice(relay) {
   await app.synced
   await app.stream.close()
   return app
-}
-
-async function wipe(relay) {
-  await relay.stop()
-  await rm(relay.data, { recursive: true })
-  await relay.start()
 }
 
 test('after a repair, a device continues from its cursor', async (t) => {
@@ -116,12 +110,12 @@ test('without Handler.missing, reset fills a recreated stream, and one with anot
   const { relay, a } = await setup(t, { ...manual, passphrase, initial: [utf8('title')] })
   await a.send('mine')
 
-  await wipe(relay)
+  await relay.wipe()
   await a.stream.reset()
   await a.stream.flush()
   assert.deepEqual(await readLog(relay, 'notes'), ['title', 'mine'])
 
-  await wipe(relay)
+  await relay.wipe()
   const other = await device(relay, 'notes', { key: undefined, passphrase, initial: [utf8('theirs')] })
   await a.stream.reset()
   await a.stream.flush()
@@ -159,7 +153,7 @@ test('without Handler.missing, reset refuses if only a snapshot has the lost ite
   await other.send(...numbered('other', 1100))
   await assert.rejects(a.stream.reset(), refusal, 'diverged')
 
-  await wipe(relay)
+  await relay.wipe()
   await assert.rejects(a.stream.reset(), refusal, 'not_found')
   await assert.rejects(readLog(relay, 'notes'), { code: 'not_found' })
 
@@ -297,14 +291,14 @@ test('reset recreates a missing stream, and joins a replaced one', async (t) => 
   const { relay, a } = await setup(t)
   await a.send('mine')
 
-  await wipe(relay)
+  await relay.wipe()
   await until(() => a.stream.status.error?.code === 'not_found')
   await a.stream.reset()
   await a.stream.flush()
   assert.deepEqual(await readLog(relay, 'notes'), ['mine'])
   await a.stream.close()
 
-  await wipe(relay)
+  await relay.wipe()
   const other = await device(relay, 'notes', { key: undefined, passphrase, initial: [utf8('theirs')] })
   const keyOnly = await device(relay, 'notes', { dir: a.dir })
   await assert.rejects(keyOnly.synced, { code: 'replaced' })

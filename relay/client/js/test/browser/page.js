@@ -1,6 +1,6 @@
 // The app that the tests run, in a tab or in Node: one shared list.
 
-import { open } from 'hearth-client'
+import { indexedDBStore, open } from 'hearth-client'
 import { HearthProvider } from 'hearth-client/yjs'
 import * as Y from 'yjs'
 
@@ -11,10 +11,10 @@ let provider
 
 globalThis.app = {
   /** Opens the stream, and returns the error if that fails. */
-  async open({ key, initial = [], ...options }) {
+  async open({ key, initial = [], prefix, ...options }) {
     const binary = { key: key && Uint8Array.from(key), initial: initial.map((item) => Uint8Array.from(item)) }
     try {
-      stream = await open({ stream: 'list', create: true, epoch: 0, ...binary, ...options })
+      stream = await open({ stream: 'list', create: true, epoch: 0, store: prefix && indexedDBStore(prefix), ...binary, ...options })
     } catch ({ code, message }) {
       return { code, message }
     }
@@ -30,6 +30,8 @@ globalThis.app = {
   status: () => ({ ...stream.status, error: stream.status.error?.code }),
   synced: () => provider.synced,
   flush: () => stream.flush(),
+  destroy: () => provider.destroy(),
+  reset: () => stream.reset(),
   retry: () => stream.retry(),
   close: () => stream.close(),
 
