@@ -15,7 +15,8 @@ import (
 )
 
 // These errors mean that the relay no longer has what this device has read or written. Call
-// [Stream.Reset] to start over. Use [errors.Is] to test for the errors of this package.
+// [Stream.Reset] to start over. After a change of the access key, the first two can also mean that
+// the state file belongs to another account. Use [errors.Is] to test for the errors of this package.
 var (
 	ErrNotFound = errors.New("stream not found on the relay")
 	ErrReplaced = errors.New("the stream was replaced by another of the same name")

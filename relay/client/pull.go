@@ -30,6 +30,11 @@ type Entry struct {
 // again until they are acknowledged.
 func (s *Stream) Pull(ctx context.Context) iter.Seq2[Entry, error] {
 	return func(yield func(Entry, error) bool) {
+		if err := s.checkAccess(ctx); err != nil {
+			yield(Entry{}, err)
+			return
+		}
+
 		_, record := s.snapshot()
 		receipts, err := s.state.Receipts()
 		if err == nil {

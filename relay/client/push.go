@@ -102,6 +102,10 @@ func (s *Stream) flush(ctx context.Context, maxEpoch uint32) error {
 	}
 	defer s.writing.Release(1)
 
+	if err := s.checkAccess(ctx); err != nil {
+		return err
+	}
+
 	if err := s.state.Requeue(); err != nil {
 		return err
 	}
@@ -142,6 +146,8 @@ func (s *Stream) Queued() (items int, bytes int64, err error) { return s.state.Q
 // aside come last. Each entry has Data, Epoch and Own, but no cursors. The relay may already have an
 // item whose confirmation was lost. Stop Sync first, and do not call Flush or Reset while iterating,
 // or items can be skipped. An error ends the iteration.
+//
+// Unsent omits the items of another access key until the relay confirms the new key; see [Options.State].
 func (s *Stream) Unsent() iter.Seq2[Entry, error] {
 	return func(yield func(Entry, error) bool) {
 		k, _ := s.snapshot()

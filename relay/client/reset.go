@@ -28,10 +28,14 @@ const (
 // Reset recreates a missing stream with the same key and passphrase. A stream with another
 // key must match Options.Passphrase, and changes [Stream.Key]. If Reset fails, the queue
 // and the cursor are unchanged.
+//
+// Reset also takes over a state file that was last used with another access key, with its unsent
+// items. Call it only after the user has confirmed that the file is theirs.
 func (s *Stream) Reset(ctx context.Context) error { return s.reset(ctx, setQueueAside) }
 
 // ResetAndDiscard is like [Stream.Reset], but deletes the unsent items, also those that an earlier
 // Reset has set aside. It is for an app that has its own copy of them. It also clears a corrupt queue.
+// [Stream.Unsent] cannot supply that copy after a change of the access key; see [Options.State].
 func (s *Stream) ResetAndDiscard(ctx context.Context) error { return s.reset(ctx, discardQueue) }
 
 func (s *Stream) reset(ctx context.Context, policy queuePolicy) error {
@@ -65,6 +69,7 @@ func (s *Stream) startOver(k streamKey, cursor Cursor, policy queuePolicy) error
 	r := s.record
 	r.KeyEntry = k.entry
 	r.Cursor = cursor
+	r.Access = s.accessHash(cursor.Stream)
 
 	var err error
 	if policy == discardQueue {

@@ -117,3 +117,33 @@ func TestRestoreRecipeSurvivesLostStateFile(t *testing.T) {
 		t.Errorf("Queued = %d, %v; want the pending change", queued, err)
 	}
 }
+
+func TestRestoreRecipeSurvivesWipeAndNewAccessKey(t *testing.T) {
+	want := []Change{{"1", "sent"}, {"2", "queued"}, {"3", "with the new key"}}
+	options, wipe := client.StartRelayToWipe(t)
+	d := &recipeDevice{options: options, disk: []byte("{}")}
+	run := func(a *App, want error) {
+		t.Helper()
+		if err := a.Run(t.Context()); !errors.Is(err, want) {
+			t.Fatalf("Run = %v, want %v", err, want)
+		}
+	}
+
+	a := d.start(t, 0)
+	must(a.Add(want[0]))
+	run(a, errSynced)
+	must(a.Add(want[1]))
+	must(a.stream.Close())
+
+	d.options = wipe()
+	a = d.start(t, 0)
+	defer a.stream.Close()
+	must(a.Add(want[2]))
+	run(a, client.ErrNotFound)
+
+	must(a.Recover(t.Context()))
+	run(a, errSynced)
+	if !slices.Equal(a.data.Log, want) {
+		t.Errorf("got %+v, want %v", a.data, want)
+	}
+}

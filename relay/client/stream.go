@@ -24,10 +24,17 @@ type Options struct {
 	// needed. If State is empty, both are kept in memory and lost on Close.
 	//
 	// The file is a SQLite database with mode 0600. It also holds the device's ID, but neither
-	// the stream key nor plaintext. Use one file per stream and device, and never copy it.
+	// the stream key nor plaintext. Use one file per stream, account and device, and never copy it.
 	// Open refuses a file from a newer version of this package. It also refuses a file that has
 	// been emptied, which it recognizes by the ".lock" file beside it. Deleting the state file
 	// starts over, without its unsent items.
+	//
+	// The file also holds a hash of the access key and Space. After either has changed, the earlier
+	// unsent items stay hidden and unsent until the relay confirms that it has the file's stream
+	// for the new key. Open waits 3 s for that, and Pull, Flush and Sync ask again and return the
+	// reason: [ErrNotFound] or [ErrReplaced] for another account or a wiped relay, or the failure of
+	// the request. Open returns that reason only if the passphrase and Key do not open the file.
+	// New items are stored apart meanwhile, and join the queue after the confirmation or a Reset.
 	State string
 
 	// Passphrase is used byte for byte, without trimming or Unicode normalization.
@@ -184,12 +191,20 @@ func (s *Stream) load(ctx context.Context, given streamKey) (err error) {
 		return s.startOver(k, cursor, discardQueue)
 	}
 
+	// A refused file still opens, so that Reset can upload its queue after a wipe.
+	refusal := s.checkAccessAtOpen(ctx)
+	if ctx.Err() != nil && refusal != nil {
+		return ctx.Err()
+	}
+
 	k, err := s.unlock(ctx, given, given.repair(s.record.KeyEntry), s.record.Cursor)
 	switch {
 	case err == nil:
 		return s.setKey(k)
 	case ctx.Err() != nil:
 		return ctx.Err()
+	case refusal != nil: // the passphrase may be right for the caller's own account
+		return refusal
 	default: // the stored key entry did not match, and the relay offered no other
 		return ErrWrongPassphrase
 	}

@@ -1,5 +1,5 @@
 // Package state stores what a device knows about one stream, and its unsent batches, in a
-// SQLite file. It holds neither the stream key nor plaintext.
+// SQLite file. It holds neither the stream key, nor the access key, nor plaintext.
 package state
 
 import (
@@ -39,6 +39,19 @@ CREATE TABLE queue (first INTEGER PRIMARY KEY, entries INTEGER NOT NULL, checksu
 CREATE TABLE receipts (id INTEGER PRIMARY KEY, seq INTEGER NOT NULL, tag BLOB NOT NULL) STRICT;
 `
 
+// accessSchema is added to each file that lacks it, as those of release 0.12 do.
+const accessSchema = `
+CREATE TABLE IF NOT EXISTS access (id INTEGER PRIMARY KEY CHECK (id = 1), hash BLOB NOT NULL) STRICT;
+CREATE TABLE IF NOT EXISTS held (
+	access   BLOB NOT NULL,
+	first    INTEGER NOT NULL,
+	entries  INTEGER NOT NULL,
+	checksum INTEGER NOT NULL,
+	batch    BLOB NOT NULL,
+	PRIMARY KEY (access, first)
+) STRICT;
+`
+
 // The first two pragmas affect only new files. Vacuuming and the WAL limit release the disk
 // space of a large queue.
 var pragmas = []string{
@@ -55,8 +68,9 @@ type File struct {
 	path string
 	lock *flock.Flock // nil in memory
 
-	mu   sync.Mutex
-	conn *sqlite.Conn // nil after Close
+	mu     sync.Mutex
+	conn   *sqlite.Conn // nil after Close
+	holder []byte       // the Access of Hold, or nil
 }
 
 // Open opens or creates a state file and locks it. An empty path keeps the state in memory.
@@ -105,9 +119,12 @@ func (f *File) open(onDisk bool) (err error) {
 		}
 	}
 
+	script := accessSchema
 	if objects == 0 {
-		err = sqlitex.ExecuteScript(f.conn, fmt.Sprintf("%sPRAGMA application_id = %d; PRAGMA user_version = %d;", schema, applicationID, version), nil)
+		script += fmt.Sprintf("%sPRAGMA application_id = %d; PRAGMA user_version = %d;", schema, applicationID, version)
 	}
+
+	err = sqlitex.ExecuteScript(f.conn, script, nil)
 	if err == nil && onDisk {
 		markCreated(path)
 	}

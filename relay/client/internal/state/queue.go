@@ -30,6 +30,9 @@ type Batch struct {
 	first int64
 }
 
+// end returns the number after that of the batch's last entry.
+func (b Batch) end() int64 { return b.first + int64(b.Entries.Len()) }
+
 // Receipt identifies the last entry of a batch that the relay has confirmed. It reveals the
 // loss of entries beyond the cursor.
 type Receipt struct {
@@ -40,6 +43,10 @@ type Receipt struct {
 // Enqueue appends batches to the queue, in front of the batches that are set aside.
 func (f *File) Enqueue(batches iter.Seq[protocol.Batch]) error {
 	return f.transact(func() error {
+		if f.holder != nil {
+			return f.putHeld(batches)
+		}
+
 		next, err := f.nextNumber()
 		if err != nil {
 			return err
@@ -97,14 +104,23 @@ func (f *File) put(b Batch) error {
 // Next returns the batch that follows after, if there is one. The oldest batch follows the zero Batch.
 func (f *File) Next(after Batch) (b Batch, found bool, err error) {
 	err = f.transact(func() (err error) {
-		b, found, err = f.next(after)
+		if f.holder != nil {
+			b, found, err = f.readBatch("SELECT first, checksum, batch FROM held WHERE access = ? AND first >= ? ORDER BY first LIMIT 1", f.holder, after.end())
+		} else {
+			b, found, err = f.next(after)
+		}
 		return err
 	})
 	return b, found, err
 }
 
 func (f *File) next(after Batch) (b Batch, found bool, err error) {
-	err = f.query("SELECT first, checksum, batch FROM queue WHERE first >= ? ORDER BY first LIMIT 1", func(row *sqlite.Stmt) (err error) {
+	return f.readBatch("SELECT first, checksum, batch FROM queue WHERE first >= ? ORDER BY first LIMIT 1", after.end())
+}
+
+// readBatch returns the batch that a query selects, if there is one.
+func (f *File) readBatch(sql string, args ...any) (b Batch, found bool, err error) {
+	err = f.query(sql, func(row *sqlite.Stmt) (err error) {
 		body := blob(row, 2)
 		// Once sent, a corrupt entry would stop every reader permanently.
 		if int64(crc32.ChecksumIEEE(body)) != row.ColumnInt64(1) {
@@ -114,7 +130,7 @@ func (f *File) next(after Batch) (b Batch, found bool, err error) {
 		found = true
 		b.Batch, err = protocol.DecodeBatch(body)
 		return err
-	}, after.first+int64(after.Entries.Len()))
+	}, args...)
 	return b, found, err
 }
 
@@ -204,12 +220,17 @@ func (f *File) Receipts() (receipts []Receipt, err error) {
 
 // Queued returns the number and the encoded size of the queued entries.
 func (f *File) Queued() (entries int, bytes int64, err error) {
+	sum := func(row *sqlite.Stmt) error {
+		entries = row.ColumnInt(0)
+		bytes = row.ColumnInt64(1)
+		return nil
+	}
+
 	err = f.transact(func() error {
-		return f.query("SELECT sum(entries), sum(length(batch)) FROM queue", func(row *sqlite.Stmt) error {
-			entries = row.ColumnInt(0)
-			bytes = row.ColumnInt64(1)
-			return nil
-		})
+		if f.holder != nil {
+			return f.query("SELECT sum(entries), sum(length(batch)) FROM held WHERE access = ?", sum, f.holder)
+		}
+		return f.query("SELECT sum(entries), sum(length(batch)) FROM queue", sum)
 	})
 	return entries, bytes, err
 }

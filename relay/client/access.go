@@ -1,0 +1,93 @@
+package client
+
+import (
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"time"
+
+	"hearth/relay/client/internal/state"
+	"hearth/relay/protocol"
+)
+
+// accessPatience is how long Open waits for the relay to confirm an access key. Away from home,
+// requests often hang instead of failing.
+const accessPatience = 3 * time.Second
+
+var errOtherAccount = errors.New("the state file may belong to another account: give each account its own state file, " +
+	"or, if it is yours and the relay was wiped, open it with its passphrase and reset the stream")
+
+// accessHash returns what the state file keeps of the access key. It covers the stream's identity,
+// so that a held batch never reaches a stream for which it was not encrypted.
+func (s *Stream) accessHash(id protocol.Identity) state.Access {
+	return sha256.Sum256(fmt.Appendf(nil, "hearth/state-access/v1 %x %q %q", id[:], s.remote.accessKey, s.remote.space))
+}
+
+// checkAccess returns nil if the stream may use the queue of its state file. With another access key
+// than the file has recorded, the relay must first confirm that the key reaches the file's stream.
+// Until then the file is on hold; see [state.File.Hold].
+//
+// A file of release 0.12 has recorded no key, so only an answer about the stream puts it on hold.
+// Without an access key, a missing stream is no such answer, because the app then runs for the
+// relay's owner.
+func (s *Stream) checkAccess(ctx context.Context) error {
+	_, record := s.snapshot()
+	if record.Access == s.accessHash(record.Cursor.Stream) {
+		return nil
+	}
+
+	err := s.remote.confirm(ctx, record.Cursor.Stream)
+
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	access := s.accessHash(s.record.Cursor.Stream)
+	if s.record.Access == access { // another call was faster
+		return nil
+	}
+
+	if err == nil {
+		if err := s.state.Claim(access); err != nil {
+			return err
+		}
+		s.record.Access = access
+		return nil
+	}
+
+	missing := errors.Is(err, ErrNotFound)
+	replaced := errors.Is(err, ErrReplaced)
+	refuted := replaced || missing && s.remote.accessKey != ""
+	unknown := s.record.Access == state.Access{}
+	if unknown && !refuted && !s.state.IsHeld() {
+		return nil
+	}
+
+	s.state.Hold(access)
+	if missing || replaced {
+		return fmt.Errorf("%w; %w", err, errOtherAccount)
+	}
+	return fmt.Errorf("%w; the unsent items wait until the relay confirms the new access key", err)
+}
+
+// confirm returns nil if the relay has the stream with an identity.
+func (r *remote) confirm(ctx context.Context, id protocol.Identity) error {
+	for _, err := range r.forKeyLookup().entries(ctx, start(id), 1, nil) {
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// checkAccessAtOpen is like checkAccess, but gives up on a silent relay.
+func (s *Stream) checkAccessAtOpen(ctx context.Context) error {
+	patient, cancel := context.WithTimeout(ctx, accessPatience)
+	defer cancel()
+
+	err := s.checkAccess(patient)
+	if errors.Is(err, context.DeadlineExceeded) {
+		return fmt.Errorf("%w: %w", ErrUnavailable, err)
+	}
+	return err
+}
