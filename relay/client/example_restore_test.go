@@ -15,7 +15,8 @@ import (
 // app is killed at any step.
 //
 // Open the stream, call Load, and then call Run. After ErrNotFound or ErrReplaced, ask the user
-// whether this is the right relay, and then call Recover and Run. Add waits while Recover runs.
+// whether this is the right relay and account, and then call Recover and Run. Add waits while
+// Recover runs.
 //
 // The recipe searches and saves whole lists. An app with many thousands of changes should keep
 // them in a database, indexed by ID.
