@@ -37,8 +37,7 @@ func jsDevice(ctx context.Context, o client.Options, c command) ([]entry, time.D
 	return entries, 0, nil
 }
 
-// Each client creates a stream, to which all write and which all read. Go and Rust compress, and
-// raise the epoch to 1, which JavaScript must follow.
+// Each client creates a stream, to which all write and which all read. Go and Rust compress.
 func TestJavaScriptSharesStreams(t *testing.T) {
 	needtest.Target(t, "test-node", *jsPackage)
 	names := []string{"javascript", "go"}

@@ -7,7 +7,7 @@ import { createInterface } from 'node:readline'
 import { fileStore, open } from 'hearth-client'
 
 const [url, accessKey, name, state, passphrase] = process.argv.slice(2)
-const stream = await open({ url, accessKey, stream: name, create: true, epoch: 0, passphrase, store: fileStore(state) })
+const stream = await open({ url, accessKey, stream: name, create: true, epoch: 1, passphrase, store: fileStore(state) })
 
 const received = []
 await stream.sync({ apply: (items) => received.push(...items) })

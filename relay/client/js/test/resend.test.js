@@ -32,7 +32,7 @@ async function reset(...apps) {
 }
 
 async function assertLog(relay, want) {
-  assert.deepEqual(await readLog(relay, 'tasks'), want)
+  assert.deepEqual(await readLog(relay, 'tasks', { epoch: 2 }), want)
 }
 
 /** Stops both clocks, and returns their values for the test to change. Timers still run. */
