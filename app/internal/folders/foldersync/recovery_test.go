@@ -12,6 +12,7 @@ import (
 	"github.com/fxamacker/cbor/v2"
 
 	"hearth/internal/testutil/needtest"
+	"hearth/relay/admin"
 	"hearth/relay/client"
 )
 
@@ -98,6 +99,31 @@ func TestStreamRecreatedWithAnotherKey(t *testing.T) {
 	a.reopen()
 	syncAll(a, c)
 	wantFiles(files{"f": "0"}, a, c)
+}
+
+func TestNewAccessKeyKeepsSyncing(t *testing.T) {
+	t.Parallel()
+	w, a, b := pair(t, files{"first": "0"})
+
+	a.useKey(w, "replaced", admin.AccessWrite)
+	a.apply(files{"offline": "1"})
+	a.failAfter.Store(0)
+	a.reopen()
+	_, err := a.Sync(t.Context())
+	wantError(t, err, client.ErrUnavailable)
+
+	a.failAfter.Store(never)
+	syncAll(a, b)
+	wantFiles(files{"first": "0", "offline": "1"}, a, b)
+
+	w.restore(t.TempDir())
+	a.useKey(w, "after the wipe", admin.AccessWrite)
+	a.reopen()
+	syncAll(a)
+
+	c := w.computer("c")
+	syncAll(c)
+	wantFiles(files{"first": "0", "offline": "1"}, a, c)
 }
 
 func TestReplayChangesNothing(t *testing.T) {
