@@ -28,8 +28,8 @@ func (s *Stream) accessHash(id protocol.Identity) state.Access {
 // than the file has recorded, the relay must first confirm that the key reaches the file's stream.
 // Until then the file is on hold; see [state.File.Hold].
 //
-// A file of release 0.12 has recorded no key, so only an answer about the stream puts it on hold.
-// Without an access key, a missing stream is no such answer, because the app then runs for the
+// A file of release 0.12 has recorded no key, so it goes on hold only if the stream is replaced or
+// missing. A missing stream does not count without an access key, because the app then runs for the
 // relay's owner.
 func (s *Stream) checkAccess(ctx context.Context) error {
 	_, record := s.snapshot()

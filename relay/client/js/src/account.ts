@@ -35,8 +35,8 @@ export function isSameStream(a: State, b: State): boolean {
  * Asks the relay whether the access key reaches the stream of a state. It throws if the key has changed and the relay
  * gives no answer about the stream.
  *
- * A state of release 0.12 does not tell whether the key has changed, so only an answer can hide it. Without an access
- * key, a missing stream is no such answer, because the app then runs for the relay's owner.
+ * A state of release 0.12 does not tell whether the key has changed, so it is refused only if the stream is replaced
+ * or missing. A missing stream does not count without an access key, because the app then runs for the relay's owner.
  */
 export async function checkAccess(remote: Remote, state: State, identify: () => Promise<Uint8Array>): Promise<Verdict> {
   const unknown = state.access === undefined
