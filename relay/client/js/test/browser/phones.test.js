@@ -450,7 +450,7 @@ async function holdAnswers(page) {
     if (event.request.postData) {
       answers.push(event)
     } else {
-      session.send('Fetch.continueRequest', { requestId: event.requestId })
+      session.send('Fetch.continueRequest', { requestId: event.requestId }).catch(() => {}) // the page may have aborted the request
     }
   })
   await session.send('Fetch.enable', { patterns: [{ urlPattern: '*offset=*', requestStage: 'Response' }] })
