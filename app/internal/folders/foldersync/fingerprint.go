@@ -1,6 +1,9 @@
 package foldersync
 
-import "os"
+import (
+	"os"
+	"time"
+)
 
 // fingerprint distinguishes a folder from its copy. A field is 0 if it is unknown.
 //
@@ -49,9 +52,11 @@ func (p fingerprint) isSame(old fingerprint) bool {
 func (p fingerprint) hasStableDates() bool { return p.inode != 0 || p.born != 0 }
 
 // isRestored reports whether p describes the directory of old, with a marker from an earlier time.
-// A newer marker means nothing, because many programs date the files that they write.
-func (p fingerprint) isRestored(old fingerprint) bool {
-	return p.hasStableDates() && old.dated != 0 && p.dated < old.dated && !p.isCopy(old)
+// A newer marker means nothing, because many programs date the files that they write. Dates are
+// compared in whole units, because a program such as cpio -a rounds down the dates of the files that it reads.
+func (p fingerprint) isRestored(old fingerprint, unit time.Duration) bool {
+	isOlder := p.dated/int64(unit) < old.dated/int64(unit)
+	return p.hasStableDates() && old.dated != 0 && isOlder && !p.isCopy(old)
 }
 
 // isCopy reports whether p certainly describes another directory than old.

@@ -32,7 +32,7 @@ func (f *Folder) relocate(ctx context.Context) error {
 	switch {
 	case copied:
 		err = f.adoptCopy(ctx, time.Time{})
-	case current.isRestored(r.fingerprint):
+	case current.isRestored(r.fingerprint, f.options.dateUnit):
 		err = f.adoptRestore(ctx, time.Unix(0, current.dated))
 	default:
 		f.fingerprint = current
@@ -70,7 +70,7 @@ func (f *Folder) checkDirectory() error {
 	}
 
 	current, err := readFingerprint(f.options.Dir)
-	if err == nil && (current.isCopy(f.fingerprint) || current.isRestored(f.fingerprint)) {
+	if err == nil && (current.isCopy(f.fingerprint) || current.isRestored(f.fingerprint, f.options.dateUnit)) {
 		return errReplaced
 	}
 	return err

@@ -7,6 +7,8 @@ import (
 	"io/fs"
 	"time"
 
+	"golang.org/x/text/unicode/norm"
+
 	"hearth/internal/base/wake"
 )
 
@@ -21,6 +23,9 @@ const (
 
 	// maxRestoreWait limits the wait for that, because a program may never stop writing to the folder.
 	maxRestoreWait = time.Hour
+
+	// restoreStep is the growth in bytes per quietTime from which an ignored file may be part of a restore.
+	restoreStep = 1 << 20
 )
 
 const waitNotice = "an older backup was put back into the folder. Let the restore finish: " +
@@ -68,8 +73,8 @@ func (f *Folder) dateMarker() error {
 }
 
 // nextDate returns a channel that receives when the marker is due for a date in a second of its
-// own, or nil if it has one. rsync compares whole seconds, so it would not put back the marker of a backup
-// that was made between two passes within one second. A date in the future would hide edits from isEditOfBackup.
+// own, or nil if it has one. rsync and [fingerprint.isRestored] compare whole seconds, so they would miss the marker of
+// a backup that was made between two passes within one second. A date in the future would hide edits from isEditOfBackup.
 func (f *Folder) nextDate() <-chan time.Time {
 	if !f.isDateShared {
 		return nil
@@ -107,7 +112,7 @@ func (f *Folder) awaitRestore(ctx context.Context) error {
 
 	var last uint64
 	for start := time.Now(); time.Since(start) < maxRestoreWait; {
-		current, err := digestStamps(ctx, f.options.Dir)
+		current, err := digestStamps(ctx, f.options.Dir, f.state, start)
 		if err != nil || current == last {
 			return err
 		}
@@ -118,13 +123,22 @@ func (f *Folder) awaitRestore(ctx context.Context) error {
 }
 
 // digestStamps summarizes the names and stamps within dir. Unlike a scan or the watcher, it also
-// covers ignored paths, since a restore can spend minutes there.
-func digestStamps(ctx context.Context, dir string) (uint64, error) {
+// covers ignored files, since a restore can spend minutes there.
+//
+// A restore leaves old dates, but a log or a cache has a date after start. Such an ignored file counts
+// only by its size in restoreSteps, because the restore may still be copying it.
+func digestStamps(ctx context.Context, dir, state string, start time.Time) (uint64, error) {
 	t, err := openTree(dir, MaxFileSizeLimit, nil)
 	if err != nil {
 		return 0, err
 	}
 	defer t.root.Close()
+
+	var rules ignoreRules
+	_, unusable := rules.load(t, state) // the restore may be writing an ignore file
+	isIgnored := func(name string, isDir bool) bool {
+		return unusable == nil && rules.match(norm.NFC.String(name), isDir)
+	}
 
 	digest := fnv.New64a()
 	err = fs.WalkDir(t.root.FS(), ".", func(name string, entry fs.DirEntry, unreadable error) error {
@@ -139,7 +153,13 @@ func digestStamps(ctx context.Context, dir string) (uint64, error) {
 			return fs.SkipDir
 		}
 
-		fmt.Fprintln(digest, name, stampOf(info))
+		isRestored := !info.IsDir() && info.ModTime().Before(start)
+		switch {
+		case isRestored || !isIgnored(name, info.IsDir()):
+			fmt.Fprintln(digest, name, stampOf(info))
+		case !info.IsDir() && info.Size() >= restoreStep:
+			fmt.Fprintln(digest, name, info.Size()/restoreStep)
+		}
 		return ctx.Err()
 	})
 	return digest.Sum64(), err

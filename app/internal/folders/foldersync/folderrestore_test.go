@@ -237,28 +237,64 @@ func TestRestoreFromBeforeAMoveToANewPassphrase(t *testing.T) {
 	wantFiles(files{"f": "1", "f(a)": "0"}, a)
 }
 
+func TestRoundedDatesAreNoRestore(t *testing.T) {
+	t.Parallel()
+	_, a, b := pair(t, files{"deleted": "0"})
+	a.o.dateUnit = 0
+	a.reopen()
+	redate := func(earlier time.Duration) {
+		date := time.Unix(0, a.fingerprint.dated).Truncate(time.Second).Add(-earlier)
+		check(t, os.Chtimes(a.path(markerName), time.Time{}, date))
+	}
+
+	a.apply(files{"deleted": gone})
+	redate(0)
+	syncAll(a, b)
+	wantFiles(files{}, a, b)
+
+	needIdentity(a)
+	redate(time.Millisecond)
+	wantError(t, a.checkDirectory(), errReplaced)
+}
+
 func TestWaitForASlowRestore(t *testing.T) {
 	t.Parallel()
-	for _, writing := range []time.Duration{0, time.Minute, 2 * maxRestoreWait} {
+	for _, test := range []struct {
+		name, file    string
+		age           time.Duration // of the file's date
+		growth        int64
+		writing, want time.Duration
+	}{
+		{name: "finished", file: "f", growth: 1},
+		{name: "synced file", file: "f", growth: 1, writing: time.Minute, want: time.Minute},
+		{name: "endless", file: "f", growth: 1, writing: 2 * maxRestoreWait, want: maxRestoreWait},
+		{name: "restored scratch file", file: ".DS_Store", age: 24 * time.Hour, growth: 1, writing: time.Minute, want: time.Minute},
+		{name: "large ignored file", file: "image.log", growth: restoreStep, writing: time.Minute, want: time.Minute},
+		{name: "ignored log", file: "app.log", growth: 1, writing: time.Minute},
+	} {
 		f := &Folder{options: Options{Dir: t.TempDir()}.withDefaults(), queue: newQueue(), transfers: newTransferPool("")}
+		check(t, os.WriteFile(filepath.Join(f.options.Dir, ignoreName), []byte("*.log\n"), 0o600))
 		synctest.Test(t, func(t *testing.T) {
-			ctx, cancel := context.WithTimeout(t.Context(), writing)
+			ctx, cancel := context.WithTimeout(t.Context(), test.writing)
 			defer cancel()
 			go func() {
-				for data := "x"; ctx.Err() == nil; data += "x" {
-					os.WriteFile(filepath.Join(f.options.Dir, ".DS_Store"), []byte(data), 0o600)
+				name := filepath.Join(f.options.Dir, test.file)
+				for size := test.growth; ctx.Err() == nil; size += test.growth {
+					os.WriteFile(name, nil, 0o600)
+					os.Truncate(name, size)
+					os.Chtimes(name, time.Time{}, time.Now().Add(-test.age))
 					select {
 					case <-ctx.Done():
 					case <-time.After(quietTime - time.Second - time.Millisecond):
 					}
 				}
 			}()
+			synctest.Wait()
 
 			start := time.Now()
 			check(t, f.awaitRestore(t.Context()))
-			want := min(writing, maxRestoreWait)
-			if waited := time.Since(start); waited < want || waited > want+2*quietTime {
-				t.Errorf("waited %v for a restore of %v", waited, writing)
+			if waited := time.Since(start); waited < test.want || waited > test.want+2*quietTime {
+				t.Errorf("%s: waited %v, want %v", test.name, waited, test.want)
 			}
 		})
 	}
@@ -315,7 +351,7 @@ func TestStateWithoutMarkerDate(t *testing.T) {
 	if want := (fingerprint{changed: 7, inode: 8, born: 9}); r.fingerprint != want || len(r.former) != 1 {
 		t.Errorf("got %+v", r)
 	}
-	if (fingerprint{changed: 7, inode: 8, born: 9, dated: -1}).isRestored(r.fingerprint) {
+	if (fingerprint{changed: 7, inode: 8, born: 9, dated: -1}).isRestored(r.fingerprint, time.Nanosecond) {
 		t.Error("the folder counts as restored")
 	}
 }

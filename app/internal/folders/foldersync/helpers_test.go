@@ -254,7 +254,7 @@ func (w *world) computer(name string) *computer {
 		Dir: w.t.TempDir(), Data: w.t.TempDir(), Stream: cmp.Or(w.stream, "notes"), Computer: func() string { return name }, Format: w.format,
 		Relay:      func() (client.Relay, error) { return client.Relay{URL: server.URL}, nil },
 		Passphrase: "secret", Key: w.key, Create: true, KDF: client.KDF{MemoryKiB: 19 << 10, Passes: 2, Lanes: 1},
-		quietTime: time.Millisecond, closeAtOnce: true,
+		quietTime: time.Millisecond, closeAtOnce: true, dateUnit: time.Nanosecond,
 	}
 	c.reopen()
 	w.t.Cleanup(c.close)

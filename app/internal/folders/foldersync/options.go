@@ -73,6 +73,7 @@ type Options struct {
 	leaving     []string      // see [ignoreRules.leaving]
 	quietTime   time.Duration // replaces the constant in tests
 	closeAtOnce bool          // spares tests the wait in settleDate
+	dateUnit    time.Duration // of the marker's date; a second, except in the tests that skip that wait
 }
 
 func (o Options) withDefaults() Options {
@@ -80,6 +81,7 @@ func (o Options) withDefaults() Options {
 		o.OnCopy = func(string) {}
 	}
 	o.quietTime = cmp.Or(o.quietTime, quietTime)
+	o.dateUnit = cmp.Or(o.dateUnit, time.Second)
 	o.Dir = Resolve(o.Dir)
 	o.Passphrase = normalizePassphrase(o.Passphrase)
 	o.MaxFileSize = min(o.MaxFileSize, MaxFileSizeLimit)
