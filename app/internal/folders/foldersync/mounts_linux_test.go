@@ -254,3 +254,20 @@ func TestMountIsSavedOnce(t *testing.T) {
 		t.Error("an idle folder has written its state")
 	}
 }
+
+func TestDirectoryMountedOntoItselfIsOrdinary(t *testing.T) {
+	needtest.Root(t)
+	_, a, b := pair(t, files{"d/edited": "0", "d/deleted": "0"})
+	m := bindMount{t: t, source: a.path("d"), target: a.path("d")}
+	m.mount()
+	t.Cleanup(func() { unix.Unmount(m.target, unix.MNT_DETACH) })
+
+	a.apply(files{"d/edited": "in the sandbox"})
+	syncAll(a, b)
+	wantFiles(files{"d/edited": "in the sandbox", "d/deleted": "0"}, a, b)
+
+	m.unmount()
+	a.apply(files{"d/edited": "outside", "d/deleted": gone})
+	syncAll(a, b)
+	wantFiles(files{"d/edited": "outside"}, a, b)
+}

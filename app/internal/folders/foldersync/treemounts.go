@@ -38,10 +38,15 @@ func (t *tree) saveMounts() error {
 	return appstate.WriteJSON(t.state, markerCopy, saved)
 }
 
-// noteMount records a directory if it is a mount point that the state does not remember.
+// noteMount records a directory if it is a mount point that the state does not remember. A sandbox
+// may mount a directory onto itself. That does not count, because an unmount leaves the same files.
 func (t *tree) noteMount(disk string) {
-	_, known := t.mounts[disk]
-	if !known && disk != "." && isMountRoot(filepath.Join(t.root.Name(), disk)) {
+	if _, known := t.mounts[disk]; known || disk == "." {
+		return
+	}
+
+	name := filepath.Join(t.root.Name(), disk)
+	if isMountRoot(name) && !isSelfMount(name) {
 		t.newMounts[disk] = true
 	}
 }

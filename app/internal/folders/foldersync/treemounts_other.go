@@ -1,0 +1,5 @@
+//go:build !linux
+
+package foldersync
+
+func isSelfMount(string) bool { return false }
