@@ -60,6 +60,7 @@ var (
 	errDeleted   = errors.New("it was deleted from the folder before this computer joined or was restored, so it stays on this computer only")
 	errInTheWay  = errors.New("it must make way for the folder's current version, but cannot become a conflict copy") // the cause follows
 	errRenaming  = errors.New("the deletion waits until the new name")                                                // the name follows
+	errRemoving  = errors.New("the deletion waits until no more files are removed")                                   // which is not shown
 	errReplacing = errors.New("it replaces a directory")                                                              // the deletion for which it waits follows
 	errOccupied  = errors.New("the deletion waits for a file within")                                                 // which is reported instead
 

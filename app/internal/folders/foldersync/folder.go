@@ -56,6 +56,7 @@ type Folder struct {
 	windows    windowsNames
 	dropped    unrecovered
 	deletions  ownDeletions
+	removals   removals
 	replayed   replaySchedule
 	movedAgain bool   // see [Options.OnMoveRepeated]
 	runID      uint16 // see record.Run

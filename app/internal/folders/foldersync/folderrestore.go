@@ -18,7 +18,7 @@ import (
 // folder would see each sync as an edit.
 
 const (
-	// quietTime is how long no file may change before a restore counts as finished.
+	// quietTime is how long no file may change before a restore, or a series of [removals], counts as finished.
 	quietTime = 10 * time.Second
 
 	// maxRestoreWait limits the wait for that, because a program may never stop writing to the folder.

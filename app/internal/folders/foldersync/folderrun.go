@@ -37,7 +37,7 @@ func (f *Folder) Sync(ctx context.Context) (Status, error) {
 func (f *Folder) sync(ctx context.Context, dirty map[string]bool, watch func(dir string)) error {
 	defer func() { f.restingDate = f.fingerprint.dated }()
 
-	if !f.isBusy() {
+	if !f.isBusy() && !f.removals.isWaiting() {
 		f.status.Sent = 0
 		f.status.Received = 0
 	}
@@ -90,11 +90,13 @@ func (f *Folder) Run(ctx context.Context) error {
 
 	f.queue.setRunning(true)
 	f.transfers.patience = outagePatience
+	f.removals = removals{pause: f.options.quietTime}
 	defer func() {
 		f.poll.stop()
 		f.stopTransfers()
 		f.queue.setRunning(false)
 		f.transfers.patience = 0
+		f.removals = removals{}
 	}()
 
 	retry := time.NewTicker(retryInterval)
@@ -158,6 +160,9 @@ func (f *Folder) expandMarker(dirty map[string]bool) map[string]bool {
 func (f *Folder) wait(ctx context.Context, w *folderwatch.Watcher, retry <-chan time.Time) (map[string]bool, error) {
 	q := f.queue
 	nextScan := q.scanned.Add(w.ScanDelay(q.scanTime, q.idleTime()))
+	if f.removals.isWaiting() && f.removals.deadline().Before(nextScan) {
+		nextScan = f.removals.deadline()
+	}
 	if time.Now().After(nextScan) {
 		return everything(), nil
 	}

@@ -39,7 +39,7 @@ func (f *Folder) reportResult() error {
 		err := problems[name]
 		beingCopied := errors.Is(err, errGrowing) && time.Since(f.queue.growing[name]) < growingPatience
 		awaitsTransfer := errors.Is(err, errRenaming) && f.isBusy()
-		if errors.Is(err, errOccupied) || beingCopied || awaitsTransfer {
+		if isAny(err, errOccupied, errRemoving) || beingCopied || awaitsTransfer {
 			continue
 		}
 		f.status.Problems = append(f.status.Problems, newProblem(name, err))
@@ -55,7 +55,10 @@ func (f *Folder) reportResult() error {
 		return err
 	}
 
-	if f.isBusy() {
+	if f.removals.isWaiting() && !f.isBusy() {
+		f.progress.expect(workload{files: len(f.removals.waiting)})
+	}
+	if f.isBusy() || f.removals.isWaiting() {
 		f.progress.report(Syncing)
 		return nil
 	}

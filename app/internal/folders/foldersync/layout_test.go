@@ -22,7 +22,7 @@ var layers = [][]string{
 	},
 	{"queue", "task", "progress"},
 	{"transfer", "job", "uploader", "downloader"},
-	{"round", "scanner", "scheduler", "merger", "batch", "renames", "lineage", "owndeletions", "dirdates", "formerrules", "unsent"},
+	{"round", "scanner", "scheduler", "merger", "batch", "renames", "removals", "lineage", "owndeletions", "dirdates", "formerrules", "unsent"},
 	{"pass", "folder"},
 }
 

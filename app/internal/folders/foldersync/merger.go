@@ -75,6 +75,10 @@ func (m *merger) merge(ctx context.Context, name string) error {
 		return err
 	}
 
+	if m.hasJustVanished(l, f) {
+		return failFile(name, errChanged)
+	}
+
 	if err := m.queue.checkDue(m.log, l, f); err != nil {
 		if errors.Is(err, client.ErrQuota) && m.uploads.refusal == nil {
 			m.uploads.refusal = errors.Unwrap(err) // the folder keeps showing it

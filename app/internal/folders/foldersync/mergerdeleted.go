@@ -54,3 +54,10 @@ func (m *merger) isCurrent(v record) (current bool, err error) {
 	}
 	return current, err
 }
+
+// hasJustVanished reports whether a running sync misses a synced file that the round expected to find.
+// Another scan must find that removal, so that its deletion can wait; see [removals].
+func (m *merger) hasJustVanished(l local, f fileState) bool {
+	isMissing := l.Kind == kindNone && f.base.Kind == kindFile && f.hasApplied()
+	return isMissing && m.queue.running && !m.queue.work[l.Path].deletion
+}

@@ -363,7 +363,7 @@ func (q *queue) report(name string, err error) { q.problems[name] = err }
 // retryProblems forgets the problems that each round examines again.
 func (q *queue) retryProblems() {
 	for name, err := range q.problems {
-		if isAny(err, errRenaming, errOccupied, errPurged, errDeleted, errLastCopy, errWriting, errCaches) { // cheap to retry, and their parents depend on them
+		if isAny(err, errRenaming, errRemoving, errOccupied, errPurged, errDeleted, errLastCopy, errWriting, errCaches) { // cheap to retry, and their parents depend on them
 			delete(q.problems, name)
 			q.addWork(name, task{deletion: true, late: true})
 		}

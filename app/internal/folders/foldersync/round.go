@@ -1,6 +1,7 @@
 package foldersync
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"path"
@@ -17,6 +18,7 @@ type round struct {
 	scheduler *scheduler
 	merger    *merger
 	renames   *renames
+	removals  *removals
 	batch     *batch
 	former    formerRules
 	progress  *progress
@@ -50,10 +52,8 @@ func (r *round) run(ctx context.Context) error {
 		return err
 	}
 
-	if len(late) > 0 {
-		if err := r.mergeLate(ctx, late); err != nil {
-			return err
-		}
+	if err := r.mergeLate(ctx, late); err != nil {
+		return err
 	}
 
 	if err := r.batch.transfer(ctx); err != nil {
@@ -109,7 +109,17 @@ func (r *round) plan(ctx context.Context) (early, late []string, err error) {
 // mergeLate merges deletions once it is known which new paths have failed. They share a batch
 // with the last new paths, so that a receiver sees both parts of a rename.
 func (r *round) mergeLate(ctx context.Context, names []string) error {
+	if len(names) == 0 {
+		r.reviewRemovals(nil, stuck{})
+		return nil
+	}
+
 	if err := r.batch.transfer(ctx); err != nil {
+		return err
+	}
+
+	missing, err := r.renames.findMissing(names)
+	if err != nil {
 		return err
 	}
 
@@ -117,7 +127,19 @@ func (r *round) mergeLate(ctx context.Context, names []string) error {
 	if err != nil {
 		return err
 	}
+
+	r.reviewRemovals(missing, s)
 	return r.mergeAll(ctx, names, s)
+}
+
+// reviewRemovals decides whether the deletions of the removed paths wait.
+func (r *round) reviewRemovals(missing []missingPath, s stuck) {
+	if r.removals.pause == 0 {
+		return
+	}
+
+	bases := r.renames.findRemoved(missing, s, r.removals.waiting)
+	r.removals.review(bases, r.queue.scanned.Add(-r.queue.scanTime))
 }
 
 func (r *round) mergeAll(ctx context.Context, names []string, s stuck) error {
@@ -193,13 +215,16 @@ func (r *round) mergeTask(ctx context.Context, name string, s stuck) (err error)
 	if deletion {
 		err = r.renames.checkRenamed(name, s)
 	}
+	if err == nil && deletion {
+		err = r.removals.check(name)
+	}
 	if err == nil {
-		r.merger.found = r.queue.work[name].found
+		r.merger.found = cmp.Or(r.removals.released[name], r.queue.work[name].found)
 		err = r.merger.merge(ctx, name)
 	}
 
 	// A directory that holds only such files must not return on the other computers.
-	if deletion && isAny(err, errRenaming, errPurged, errDeleted, errLastCopy, errWriting, errUnmounted, errCaches) {
+	if deletion && isAny(err, errRenaming, errRemoving, errPurged, errDeleted, errLastCopy, errWriting, errUnmounted, errCaches) {
 		waiting := name
 		if e, ok := errors.AsType[*fileError](err); ok {
 			waiting = e.path // a mount point waits for all paths within it

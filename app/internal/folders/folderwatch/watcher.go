@@ -36,13 +36,11 @@ const (
 	idleDivisor = 10
 	idleShare   = 1000
 
-	// Changes are reported after a pause, so that a save in several steps is one version.
-	writePause    = 100 * time.Millisecond
-	maxWriteDelay = 2 * time.Second
-
-	// Removals wait longer, so that deleting the whole folder reaches the marker first.
-	removePause    = 400 * time.Millisecond
-	maxRemoveDelay = time.Minute
+	// Changes are reported after a pause, so that a save in several steps is one version. The pause
+	// after a removal is longer, so that the sync sees the first removals of a series together.
+	writePause  = 100 * time.Millisecond
+	removePause = 400 * time.Millisecond
+	maxDelay    = 2 * time.Second
 
 	// MaxPaths is the number of changed paths above which the whole folder is scanned.
 	MaxPaths = 1000
@@ -232,11 +230,9 @@ func (w *Watcher) collect(events <-chan fsnotify.Event, lost <-chan error) {
 			name = "."
 		}
 		dirty[name] = true
-		age := time.Since(first)
-		writeDelay := min(writePause, maxWriteDelay-age)
-		removeDelay := min(time.Until(removing), maxRemoveDelay-age)
+		pause := max(writePause, time.Until(removing))
 		out = nil
-		settled = time.After(max(writeDelay, removeDelay))
+		settled = time.After(min(pause, maxDelay-time.Since(first)))
 	}
 }
 

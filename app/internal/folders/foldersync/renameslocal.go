@@ -1,0 +1,85 @@
+package foldersync
+
+import (
+	"path"
+	"slices"
+	"strings"
+)
+
+// This file tells why a synced path is missing on this computer: it was renamed, or it was removed.
+
+// missingPath is a path whose deletion this computer is about to send.
+type missingPath struct {
+	name  string
+	state fileState
+}
+
+// findMissing returns the missing paths among the late paths of a round.
+func (n *renames) findMissing(late []string) (missing []missingPath, err error) {
+	for _, name := range late {
+		if t := n.queue.work[name]; !t.deletion || t.incoming {
+			continue
+		}
+
+		f, err := n.index.file(name)
+		if err != nil {
+			return nil, err
+		}
+
+		l, unusable := n.tree.stat(name) // its merge reports a failure
+		if unusable == nil && l.Kind == kindNone && f.hasApplied() {
+			missing = append(missing, missingPath{name: name, state: f})
+		}
+	}
+	return missing, nil
+}
+
+// findRemoved returns the bases of the missing paths that are no part of a rename, and whose names
+// no other path needs. The paths in known were removed according to an earlier round.
+func (n *renames) findRemoved(missing []missingPath, s stuck, known map[string]bool) (bases []record) {
+	if len(missing) == 0 {
+		return nil
+	}
+
+	wanted := n.wantedNames()
+	hasRename := false
+	for _, p := range missing {
+		base := p.state.base
+		switch {
+		case base.Kind == kindNone || n.freesName(p.name, wanted):
+		case n.newNameTime(base) != 0 || n.checkRenamed(p.name, s) != nil:
+			hasRename = true
+		default:
+			bases = append(bases, base)
+		}
+	}
+
+	// Directories and empty files have no content that would show their own rename.
+	mayBeRenamed := func(base record) bool { return hasRename && len(base.Chunks) == 0 && !known[base.Path] }
+	return slices.DeleteFunc(bases, mayBeRenamed)
+}
+
+// wantedNames returns the paths that are sent or received now or later, in lowercase.
+func (n *renames) wantedNames() map[string]bool {
+	wanted := make(map[string]bool)
+	for _, tasks := range []map[string]task{n.queue.work, n.queue.waiting} {
+		for name, t := range tasks {
+			if !t.deletion {
+				wanted[strings.ToLower(name)] = true
+			}
+		}
+	}
+	return wanted
+}
+
+// freesName reports whether a missing path or a parent gives way to a file, or to a name in another case.
+func (n *renames) freesName(name string, wanted map[string]bool) bool {
+	for ; name != "."; name = path.Dir(name) {
+		t, ok := n.queue.work[name]
+		givesWay := t.deletion || !t.dir
+		if ok && givesWay && wanted[strings.ToLower(name)] {
+			return true
+		}
+	}
+	return false
+}
