@@ -65,7 +65,7 @@
 // # The other parts
 //
 //   - Opening: options, folder, folderjoin, foldercopy, folderrestore, owndeletions, fingerprint, location and state.
-//   - Leaving directories off: folderleaveoff, folderfollow, leftoff, eviction and listing.
+//   - Leaving directories off: folderleaveoff, folderfollow, leftoff, renamesearch, eviction and listing.
 //   - History: timeline, step, burst, selection, rewind, retiredcontent and conflict.
 //   - Clean-up and move: cleanup, decision, foldermove and mover.
 //   - After a restore of the relay: folderreset, passmove, passreplay, replay, ancestry, namesakes and unrecovered.

@@ -57,6 +57,7 @@ type Folder struct {
 	dropped    unrecovered
 	deletions  ownDeletions
 	removals   removals
+	searched   map[string]string // see searchRenames
 	replayed   replaySchedule
 	movedAgain bool   // see [Options.OnMoveRepeated]
 	runID      uint16 // see record.Run
@@ -143,6 +144,7 @@ func Open(ctx context.Context, o Options) (*Folder, error) {
 		options: o, state: StateDir(o.Data, o.Dir), owner: ownerPath(o.Data), queue: newQueue(), temps: temps{parts: make(map[string]bool)},
 		damagedBlobs: make(map[client.BlobID]bool),
 		unconfirmed:  make(map[client.BlobID]bool),
+		searched:     make(map[string]string),
 		runID:        newRun(), crashPoint: func() {},
 	}
 	f.transfers = newTransferPool(filepath.Join(f.state, indexFile))

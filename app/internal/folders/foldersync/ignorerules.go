@@ -37,6 +37,7 @@ type ignoreRules struct {
 	scopes map[string]scope // by directory, since the last load
 
 	admitsScratch bool // the default rules exclude no scratch files, only such directories
+	admitsLeftOff bool // the lines that Hearth has written into the local ignore file do not apply
 
 	leaving []string // the directories that [Folder.LeaveOff] is uploading; see staysOff
 	lifted  []string // those, and their parents that are left off
@@ -124,7 +125,7 @@ func (r *ignoreRules) enter(dir, disk string, names map[string]string) scope {
 			continue
 		}
 		f, err := r.read(path.Join(dir, child), path.Join(disk, names[child]))
-		if f.name == localIgnoreName && len(r.leaving) > 0 {
+		if f.name == localIgnoreName && (len(r.leaving) > 0 || r.admitsLeftOff) {
 			f = r.lift(f)
 		}
 		if err == nil {

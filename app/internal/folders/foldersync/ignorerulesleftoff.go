@@ -56,14 +56,15 @@ func replaceFile(t *tree, name string, data []byte) error {
 	return t.syncDirs()
 }
 
-// lift disables the rules for r.leaving and their parents in the local ignore file f. It keeps f.text.
+// lift disables the rules for r.leaving and their parents in the local ignore file f, and the rules
+// that r.admitsLeftOff lifts. It keeps f.text.
 func (r *ignoreRules) lift(f ignoreFile) ignoreFile {
 	text := filterRules(f.text, func(rule leftOffRule) bool {
 		covers := slices.ContainsFunc(r.leaving, func(dir string) bool { return within(dir, rule.dir) })
 		if covers {
 			r.lifted = append(r.lifted, rule.dir)
 		}
-		return covers
+		return covers || r.admitsLeftOff && rule.generated
 	})
 
 	lifted := parseIgnoreFile(f.name, text, filepath.Base(r.tree.root.Name()))

@@ -53,6 +53,16 @@ func leftOffRules(text string) (rules []leftOffRule) {
 	return rules
 }
 
+// leftOffDirs returns the directories whose rules Hearth has written.
+func leftOffDirs(text string) (dirs []string) {
+	for _, rule := range leftOffRules(text) {
+		if rule.generated && checkPath(rule.dir) == nil { // the user may have edited the rule
+			dirs = append(dirs, rule.dir)
+		}
+	}
+	return dirs
+}
+
 // addRules returns the text of an ignore file that ends with rules for dirs, where no "!" line can override them.
 func addRules(text string, dirs ...string) string {
 	for _, dir := range dirs {

@@ -1,6 +1,7 @@
 package foldersync
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -287,9 +288,11 @@ func (n *renames) changeCase(l local, computer string) (bool, error) {
 type stuck struct {
 	received map[int64]string // by the edge chunks of their content
 	local    map[int64]string // by their size; their content may be unknown
+
+	unscanned map[string]string // by their old names; see [renameSearch]
 }
 
-func (s stuck) isEmpty() bool { return len(s.received)+len(s.local) == 0 }
+func (s stuck) isEmpty() bool { return len(s.received)+len(s.local)+len(s.unscanned) == 0 }
 
 // add notes a path that waits.
 func (s stuck) add(name string, t task) {
@@ -301,8 +304,8 @@ func (s stuck) add(name string, t task) {
 	}
 }
 
-func (n *renames) findStuck() (stuck, error) {
-	s := stuck{received: make(map[int64]string), local: make(map[int64]string)}
+func (n *renames) findStuck(unscanned map[string]string) (stuck, error) {
+	s := stuck{received: make(map[int64]string), local: make(map[int64]string), unscanned: unscanned}
 	for name, t := range n.queue.waiting {
 		s.add(name, t)
 	}
@@ -397,11 +400,12 @@ func (n *renames) checkRenamed(name string, s stuck) error {
 		return err
 	}
 
-	if f.hasApplied() && n.newNameTime(f.base) != 0 {
+	target := s.unscanned[name]
+	if target == "" && f.hasApplied() && n.newNameTime(f.base) != 0 {
 		return nil
 	}
 
-	target := s.local[f.base.size()]
+	target = cmp.Or(target, s.local[f.base.size()])
 	if !f.hasApplied() {
 		target = ""
 		for _, edge := range edgeChunks(f.base) {

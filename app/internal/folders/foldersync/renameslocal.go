@@ -1,6 +1,7 @@
 package foldersync
 
 import (
+	"cmp"
 	"path"
 	"slices"
 	"strings"
@@ -10,8 +11,20 @@ import (
 
 // missingPath is a path whose deletion this computer is about to send.
 type missingPath struct {
-	name  string
-	state fileState
+	name string
+	base record  // a deletion if that is committed, but the relay lacks it
+	last record  // the version that the other computers have
+	key  fileKey // of the file, while it was here
+}
+
+func newMissingPath(name string, f fileState) missingPath {
+	last := f.base
+	if last.Kind == kindNone {
+		last = f.head
+	}
+
+	key := fileKey{size: last.size(), modified: cmp.Or(f.modified, last.Modified)}
+	return missingPath{name: name, base: f.base, last: last, key: key}
 }
 
 // findMissing returns the missing paths among the late paths of a round.
@@ -28,7 +41,7 @@ func (n *renames) findMissing(late []string) (missing []missingPath, err error) 
 
 		l, unusable := n.tree.stat(name) // its merge reports a failure
 		if unusable == nil && l.Kind == kindNone && f.hasApplied() {
-			missing = append(missing, missingPath{name: name, state: f})
+			missing = append(missing, newMissingPath(name, f))
 		}
 	}
 	return missing, nil
@@ -44,7 +57,7 @@ func (n *renames) findRemoved(missing []missingPath, s stuck, known map[string]b
 	wanted := n.wantedNames()
 	hasRename := false
 	for _, p := range missing {
-		base := p.state.base
+		base := p.base
 		switch {
 		case base.Kind == kindNone || n.freesName(p.name, wanted):
 		case n.newNameTime(base) != 0 || n.checkRenamed(p.name, s) != nil:

@@ -26,7 +26,8 @@ type round struct {
 	loadRules func(context.Context) (changed bool, err error)
 	endJoin   func(context.Context) error
 
-	committing []string // the merged files, which are done after the commit
+	searched   map[string]string // see searchRenames
+	committing []string          // the merged files, which are done after the commit
 }
 
 func (r *round) run(ctx context.Context) error {
@@ -110,6 +111,7 @@ func (r *round) plan(ctx context.Context) (early, late []string, err error) {
 // with the last new paths, so that a receiver sees both parts of a rename.
 func (r *round) mergeLate(ctx context.Context, names []string) error {
 	if len(names) == 0 {
+		clear(r.searched)
 		r.reviewRemovals(nil, stuck{})
 		return nil
 	}
@@ -123,7 +125,12 @@ func (r *round) mergeLate(ctx context.Context, names []string) error {
 		return err
 	}
 
-	s, err := r.renames.findStuck()
+	unscanned, err := searchRenames(ctx, r.merger, missing, r.searched)
+	if err != nil {
+		return err
+	}
+
+	s, err := r.renames.findStuck(unscanned)
 	if err != nil {
 		return err
 	}

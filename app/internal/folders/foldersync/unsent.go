@@ -56,21 +56,12 @@ type unsentSearch struct {
 }
 
 func newUnsentSearch(log *replica, t *tree, ignore *ignoreRules) unsentSearch {
-	u := unsentSearch{log: log, tree: t, ignore: ignore}
-	for _, rule := range leftOffRules(ignore.localFile().text) {
-		if rule.generated {
-			u.generated = append(u.generated, rule.dir)
-		}
-	}
-	return u
+	return unsentSearch{log: log, tree: t, ignore: ignore, generated: leftOffDirs(ignore.localFile().text)}
 }
 
 // directories returns the directories that Hearth has left off and that hold such files.
 func (u unsentSearch) directories(ctx context.Context) (dirs []string, err error) {
 	for _, dir := range u.generated {
-		if checkPath(dir) != nil { // the rule was edited
-			continue
-		}
 		at, _ := u.tree.lookup(dir) // a sync reports the failure
 		if at.info == nil || !at.info.IsDir() {
 			continue
