@@ -16,6 +16,8 @@ type formerRules struct {
 	ignore *ignoreRules
 	queue  *queue
 	state  string // the state directory
+
+	joining bool // see [Folder.joining]
 }
 
 // keep copies the shared rules before a head replaces them, unless there is a copy. The copy takes
@@ -64,15 +66,8 @@ func (r formerRules) drop(scanned bool) error {
 		return nil
 	}
 
-	needed := !scanned
-	for name, err := range r.queue.problems {
-		if doubt, ok := errors.AsType[*doubtError](err); ok && doubt.file == formerIgnoreName {
-			needed = needed || r.hasUnsynced(name)
-		}
-	}
-
-	current := strings.Split(r.ignore.file(ignoreName).text, "\n")
-	edited := slices.ContainsFunc(strings.Split(former.text, "\n"), func(line string) bool { return line != "" && slices.Contains(current, line) })
+	needed := !scanned || r.holdsBack()
+	edited := sharesLine(r.ignore.file(ignoreName).text, former.text)
 	if needed && !edited {
 		return nil
 	}
@@ -82,6 +77,28 @@ func (r formerRules) drop(scanned bool) error {
 		return err
 	}
 	return nil
+}
+
+// sharesLine reports whether two texts have a line in common that is not empty.
+func sharesLine(text, other string) bool {
+	lines := strings.Split(text, "\n")
+	return slices.ContainsFunc(strings.Split(other, "\n"), func(line string) bool { return line != "" && slices.Contains(lines, line) })
+}
+
+// isHeldByFormerRules reports whether err is the reason why the former rules exclude a path.
+func isHeldByFormerRules(err error) bool {
+	doubt, ok := errors.AsType[*doubtError](err)
+	return ok && doubt.file == formerIgnoreName
+}
+
+// holdsBack reports whether the scans have found an unsynced file that the copy excludes.
+func (r formerRules) holdsBack() bool {
+	for name, err := range r.queue.problems {
+		if isHeldByFormerRules(err) && r.hasUnsynced(name) {
+			return true
+		}
+	}
+	return false
 }
 
 // hasUnsynced reports whether a path may hold a file that is new, or has changed since it was synced.

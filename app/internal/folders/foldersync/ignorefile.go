@@ -48,6 +48,9 @@ var (
 // file, which holds paths back like any misnamed ignore file.
 const formerIgnoreName = localIgnoreName + ".former"
 
+// inheritedComment is the first line of former rules that come from the history; see [formerRules.inherit].
+const inheritedComment = "# These rules were in " + ignoreName + " before this computer joined. To lift them, delete this file.\n"
+
 // ignoreFile holds the patterns of a file that is, or looks like, an ignore file.
 type ignoreFile struct {
 	name, text string
@@ -56,6 +59,8 @@ type ignoreFile struct {
 	kept       bool               // the file is missing or blank, and text is from the [keptRules]
 	lists      []int              // the numbers of the "!" lines that name several patterns, and so include none
 }
+
+func (f ignoreFile) isInherited() bool { return strings.HasPrefix(f.text, inheritedComment) }
 
 // errDanglingLink follows the name of an ignore file.
 var errDanglingLink = errors.New("is a link to a missing file; put that file back, or delete the link")

@@ -94,7 +94,7 @@ func (r *ignoreRules) keptNotices() (notices []Problem) {
 		switch {
 		case f.kept:
 			notices = append(notices, Problem{Path: f.name, Message: keptNotice, Skipped: true})
-		case f.name == formerIgnoreName && r.lacksShared():
+		case f.name == formerIgnoreName && r.lacksShared() && !f.isInherited():
 			notices = append(notices, Problem{Path: f.name, Message: formerNotice, Skipped: true})
 		}
 	}

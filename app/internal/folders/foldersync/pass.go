@@ -214,7 +214,7 @@ func (p *pass) newRound(t *tree, pulledBefore uint64) *round {
 		pulledBefore: pulledBefore, joined: f.joinPosition(), lastReset: f.lastReset,
 		uploadPurged: f.options.UploadPurged, current: make(map[hash]bool),
 	}
-	former := formerRules{index: f.db, tree: t, ignore: &f.ignore, queue: q, state: f.state}
+	former := formerRules{index: f.db, tree: t, ignore: &f.ignore, queue: q, state: f.state, joining: f.joining}
 	return &round{
 		queue: q, scanner: s, scheduler: order, merger: m, renames: renames, removals: &f.removals,
 		batch: b, former: former, progress: &f.progress, searched: f.searched,

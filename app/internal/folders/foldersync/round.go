@@ -93,6 +93,9 @@ func (r *round) plan(ctx context.Context) (early, late []string, err error) {
 		return nil, nil, err
 	}
 
+	if err := r.former.admit(r.scanner.withheld, dirty["."]); err != nil {
+		return nil, nil, err
+	}
 	if err := r.former.drop(dirty["."]); err != nil {
 		return nil, nil, err
 	}
@@ -253,6 +256,11 @@ func (r *round) updateIgnoreRules(ctx context.Context) error {
 	if !f.hasApplied() {
 		if err := r.former.keep(f); err != nil {
 			return err
+		}
+		if r.former.joining && f.base.Vector == nil {
+			if err := r.former.inherit(ctx, r.scanner.log, f.head); err != nil {
+				return err
+			}
 		}
 		if err := r.queue.tolerate(r.merger.merge(ctx, ignoreName)); err != nil {
 			return err

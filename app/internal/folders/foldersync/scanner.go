@@ -16,6 +16,8 @@ type scanner struct {
 	temps   *temps
 	renames *renames
 	watch   func(dir string) // receives each scanned directory
+
+	withheld []string // the files of the log that the former rules keep from this computer
 }
 
 // scan adds the paths within dir that may have changed to the work.
