@@ -108,6 +108,9 @@ func ResolveConflict(ctx context.Context, o Options, name string, keepCopy bool)
 	if source.Kind != kindFile {
 		return fmt.Errorf("%s is no longer there", name)
 	}
+	if err := t.checkMovable(source); err != nil {
+		return err
+	}
 
 	discarded := source
 	var next record

@@ -227,7 +227,11 @@ func (m *merger) resolveConflict(ctx context.Context, l local, f fileState) erro
 		return err
 	}
 
-	if err := m.moveAside(l); err != nil {
+	err := m.moveAside(l)
+	if errors.Is(err, errWriting) {
+		return m.queue.postpone(m.log.index, l, errWriting)
+	}
+	if err != nil {
 		return err
 	}
 

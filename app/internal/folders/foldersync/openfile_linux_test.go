@@ -39,7 +39,7 @@ func TestOpenFileKeepsLaterWrites(t *testing.T) {
 
 	a.apply(files{"edited": "a", "deleted": gone, "renamed": gone, "moved": "3", "conflict": "a", "read": "new"})
 	syncAll(a)
-	b.wantProblems(map[string]string{"edited": openForWriting, "deleted": openForWriting})
+	b.wantProblems(map[string]string{"edited": openForWriting, "deleted": openForWriting, "conflict": openForWriting})
 	for _, p := range b.status.Problems {
 		if !p.Skipped {
 			t.Errorf("%s counts as a failure", p.Path)
@@ -51,6 +51,55 @@ func TestOpenFileKeepsLaterWrites(t *testing.T) {
 	}
 	syncAll(b, a)
 	wantFiles(files{"edited": "a", "edited(b)": "1+", "deleted": "2+", "moved": "3+", "conflict": "a", "conflict(b)": "b+", "read": "new"}, a, b)
+}
+
+func TestOpenFileMakesNoWayForDirectory(t *testing.T) {
+	t.Parallel()
+	_, a, b := pair(t, nil)
+	b.apply(files{"d": "b"})
+	finish := b.openToAppend("d")
+	a.apply(files{"d/f": "a"})
+	syncAll(a)
+
+	b.wantProblems(map[string]string{"d": openForWriting})
+	wantFiles(files{"d": "b"}, b)
+
+	finish("+")
+	syncAll(b, a)
+	wantFiles(files{"d/f": "a", "d(b)": "b+"}, a, b)
+}
+
+func TestOpenDatabaseKeepsItsName(t *testing.T) {
+	t.Parallel()
+	const database = "SQLite format 3\x00"
+	_, a, b := pair(t, files{"d/old.db": database})
+	finish := b.openToAppend("d/old.db")
+
+	wantError(t, b.phone().move("d/old.db", "d/phone.db"), errWriting)
+	wantError(t, b.phone().move("d", "e"), errWriting)
+
+	check(t, os.Rename(a.path("d/old.db"), a.path("d/new.db")))
+	syncAll(a)
+	b.wantProblems(map[string]string{"d/old.db": openForWriting})
+	wantFiles(files{"d/old.db": database, "d/new.db": database}, b)
+
+	finish("")
+	syncAll(b, a)
+	wantFiles(files{"d/new.db": database}, a, b)
+}
+
+func TestOpenDatabaseStaysConflictCopy(t *testing.T) {
+	t.Parallel()
+	const database = "SQLite format 3\x00"
+	_, a, b := pair(t, files{"f": "0"})
+	a.apply(files{"f": "a"})
+	b.apply(files{"f": database})
+	syncAll(a, b)
+
+	name := b.status.Conflicts[0]
+	b.openToAppend(name)
+	wantError(t, ResolveConflict(t.Context(), b.o, name, true), errWriting)
+	wantFiles(files{"f": "a", "f(b)": database}, b)
 }
 
 func TestOpenFileOnFUSE(t *testing.T) {

@@ -188,7 +188,7 @@ func (n *renames) takeSource(ctx context.Context, head record) (*local, error) {
 			l, err = n.tree.readContext(ctx, name)
 		}
 
-		if err == nil && l.sameContent(head) {
+		if err == nil && l.sameContent(head) && n.tree.checkMovable(l) == nil {
 			n.sources[content] = n.sources[content][i+1:]
 			return &l, nil
 		}

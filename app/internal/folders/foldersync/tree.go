@@ -252,9 +252,13 @@ func (t *tree) conflictCopy(r record) (local, error) {
 	}
 }
 
-// moveAside turns an unchanged file into a conflict copy, and returns the path of the copy.
+// moveAside turns an unchanged, closed file into a conflict copy, and returns the path of the copy.
 func (t *tree) moveAside(l local) (string, error) {
 	defer t.lock()()
+
+	if err := t.checkClosed(l); err != nil { // its program would go on to save under the old name, or fail to save
+		return "", err
+	}
 
 	to, err := t.conflictCopy(t.widen(l))
 	if err != nil {

@@ -120,3 +120,12 @@ func (t *tree) checkDatabase(l local) error {
 	}
 	return nil
 }
+
+// checkMovable fails if l is a database that a program has open for writing. SQLite refuses to write
+// to a file that has lost its name. The writes of other programs follow the file.
+func (t *tree) checkMovable(l local) error {
+	if !l.isFile() || !t.isDatabase(l.disk) {
+		return nil
+	}
+	return t.checkClosed(l)
+}

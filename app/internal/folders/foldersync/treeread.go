@@ -151,8 +151,8 @@ func (t *tree) checkUnchanged(l local) error {
 	return t.checkStamp(l)
 }
 
-// checkReplaceable fails unless l is unchanged, closed and still mounted. A move needs only checkUnchanged,
-// because a program's writes follow the file to its new name.
+// checkReplaceable fails unless l is unchanged, closed and still mounted. A move needs only checkUnchanged
+// and checkMovable.
 func (t *tree) checkReplaceable(l local) error {
 	if err := t.checkUnchanged(l); err != nil {
 		return err

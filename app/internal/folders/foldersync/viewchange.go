@@ -43,7 +43,10 @@ func (v *view) contents(l local) ([]local, error) {
 		return nil, fmt.Errorf("%w: it is the folder itself", ErrForbidden)
 	}
 	if l.Kind == kindFile {
-		return []local{l}, v.tree.checkDatabase(l)
+		if err := v.tree.checkDatabase(l); err != nil {
+			return nil, err
+		}
+		return []local{l}, v.tree.checkMovable(l)
 	}
 
 	children, hidden, err := v.list(l)
