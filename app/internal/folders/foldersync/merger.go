@@ -79,7 +79,7 @@ func (m *merger) merge(ctx context.Context, name string) error {
 		return failFile(name, errChanged)
 	}
 
-	if err := m.queue.checkDue(m.log, l, f); err != nil {
+	if err := m.queue.checkDue(m.log, m.tree, l, f); err != nil {
 		if errors.Is(err, client.ErrQuota) && m.uploads.refusal == nil {
 			m.uploads.refusal = errors.Unwrap(err) // the folder keeps showing it
 		}

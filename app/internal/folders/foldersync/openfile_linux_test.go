@@ -5,6 +5,7 @@ import (
 	"maps"
 	"os"
 	"testing"
+	"time"
 
 	"hearth/internal/testutil/mounttest"
 )
@@ -133,6 +134,39 @@ func TestOpenFileIsNotDownloaded(t *testing.T) {
 	finish("")
 	syncAll(b)
 	wantFiles(want, b)
+}
+
+func TestWaitingOpenFileIsNotReadAgain(t *testing.T) {
+	t.Parallel()
+	_, a, b := pair(t, files{"edited": "1", "conflict": "2"})
+	b.write(files{"edited": "1", "conflict": "b"})
+	syncAll(b, a)
+	b.write(files{"conflict": "bb"})
+	writers := []func(string){b.openToAppend("edited"), b.openToAppend("conflict")}
+	a.apply(files{"edited": "a", "conflict": "a"})
+	syncAll(a)
+	b.wantProblems(map[string]string{"edited": openForWriting, "conflict": openForWriting})
+
+	// A merge that reads a file postpones it anew.
+	past := time.Now().Add(-time.Second)
+	for name, p := range b.queue.postponed {
+		p.until = past
+		b.queue.postponed[name] = p
+	}
+
+	b.pass("edited", "conflict")
+	for _, name := range []string{"edited", "conflict"} {
+		if !b.queue.postponed[name].until.Equal(past) {
+			t.Errorf("%s was read again", name)
+		}
+		wantError(t, b.queue.problems[name], errWriting)
+	}
+
+	for _, finish := range writers {
+		finish("")
+	}
+	b.pass("edited", "conflict")
+	wantFiles(files{"edited": "a", "conflict": "a", "conflict(b)": "bb"}, b)
 }
 
 func TestFileOpenedDuringSyncKeepsLaterWrites(t *testing.T) {

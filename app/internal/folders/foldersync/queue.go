@@ -304,6 +304,9 @@ func (q *queue) postpone(x *index, l local, cause error) error {
 	if errors.Is(cause, errLost) {
 		delay = max(delay, lostRetry)
 	}
+	if errors.Is(cause, errWriting) { // checkDue reads nothing until the file is closed
+		delay = minRetry
+	}
 
 	err = failFile(l.Path, cause)
 	if l.Kind != kindFile || l.stamp != stampUnknown {
@@ -316,9 +319,13 @@ func (q *queue) postpone(x *index, l local, cause error) error {
 func (q *queue) clearPostponed() { clear(q.postponed) }
 
 // checkDue fails if it is too early to read l.
-func (q *queue) checkDue(log *replica, l local, f fileState) error {
+func (q *queue) checkDue(log *replica, t *tree, l local, f fileState) error {
 	p := q.postponed[l.Path]
-	waits := time.Now().Before(p.until) && p.stamp == l.stamp && maps.Equal(p.head, f.head.Vector)
+	unchanged := p.stamp == l.stamp && maps.Equal(p.head, f.head.Vector)
+	waits := unchanged && time.Now().Before(p.until)
+	if unchanged && !waits && errors.Is(p.err, errWriting) {
+		waits = t.checkClosed(l) != nil
+	}
 	if waits && errors.Is(p.err, errLost) {
 		uploaded, err := log.canFetch(f.head)
 		if err != nil {
