@@ -10,8 +10,6 @@ import (
 // identifyDir returns the inode and birth time of dir, or 0 for a value that may not survive a
 // remount. FAT, FUSE and SMB can assign new inodes, and FAT's times follow the time zone.
 func identifyDir(dir *os.File) (inode uint64, born int64) {
-	const zfs, ntfs3 = 0x2fc12fc1, 0x7366746e
-
 	fd := int(dir.Fd())
 	var disk unix.Statfs_t
 	var stat unix.Stat_t
@@ -19,14 +17,25 @@ func identifyDir(dir *os.File) (inode uint64, born int64) {
 		return 0, 0
 	}
 
-	switch uint32(disk.Type) {
-	case unix.EXT4_SUPER_MAGIC, unix.XFS_SUPER_MAGIC, unix.BTRFS_SUPER_MAGIC, unix.F2FS_SUPER_MAGIC, unix.BCACHEFS_SUPER_MAGIC,
-		unix.ECRYPTFS_SUPER_MAGIC, unix.TMPFS_MAGIC, zfs, ntfs3:
+	switch magic := uint32(disk.Type); {
+	case hasStableInodes(magic):
 		return stat.Ino, birthTime(fd)
-	case unix.OVERLAYFS_SUPER_MAGIC:
+	case magic == unix.OVERLAYFS_SUPER_MAGIC:
 		return 0, birthTime(fd)
 	}
 	return 0, 0
+}
+
+// hasStableInodes reports whether a type from statfs keeps its inode numbers across a remount.
+func hasStableInodes(magic uint32) bool {
+	const zfs, ntfs, ntfs3 = 0x2fc12fc1, 0x5346544e, 0x7366746e
+
+	switch magic {
+	case unix.EXT4_SUPER_MAGIC, unix.XFS_SUPER_MAGIC, unix.BTRFS_SUPER_MAGIC, unix.F2FS_SUPER_MAGIC, unix.BCACHEFS_SUPER_MAGIC,
+		unix.ECRYPTFS_SUPER_MAGIC, unix.TMPFS_MAGIC, zfs, ntfs, ntfs3:
+		return true
+	}
+	return false
 }
 
 // birthTime returns 0 if the kernel or the file system has no birth times.

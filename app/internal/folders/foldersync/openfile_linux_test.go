@@ -120,6 +120,29 @@ func TestOpenFileOnFUSE(t *testing.T) {
 	wantFiles(files{"open": "a", "closed": "a"}, b)
 }
 
+func TestFileSystemTypes(t *testing.T) {
+	t.Parallel()
+	for _, test := range []struct {
+		name            string
+		magic           uint32
+		network, inodes bool
+	}{
+		{name: "ntfs", magic: 0x5346544e, inodes: true},
+		{name: "ntfs3", magic: 0x7366746e, inodes: true},
+		{name: "unknown", magic: 0x12345678},
+		{name: "nfs", magic: 0x6969, network: true},
+		{name: "cifs", magic: 0xff534d42, network: true},
+		{name: "smb3", magic: 0xfe534d42, network: true},
+	} {
+		if got := isNetworkType(test.magic); got != test.network {
+			t.Errorf("isNetworkType(%s) = %t", test.name, got)
+		}
+		if got := hasStableInodes(test.magic); got != test.inodes {
+			t.Errorf("hasStableInodes(%s) = %t", test.name, got)
+		}
+	}
+}
+
 func TestOpenFileIsNotDownloaded(t *testing.T) {
 	t.Parallel()
 	_, a, b := pair(t, files{"f": "0"})

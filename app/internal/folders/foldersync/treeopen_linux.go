@@ -28,17 +28,16 @@ func (t *tree) isOpenForWriting(at location) bool {
 // hasLocalLeases reports whether this kernel alone grants the leases of a file. NFS and SMB also
 // refuse a lease on a closed file, if the server has not delegated that file.
 func hasLocalLeases(file *os.File) bool {
-	const zfs, ntfs3 = 0x2fc12fc1, 0x7366746e
-
 	var stat unix.Statfs_t
-	if unix.Fstatfs(int(file.Fd()), &stat) != nil {
-		return false
-	}
+	err := unix.Fstatfs(int(file.Fd()), &stat)
+	return err == nil && !isNetworkType(uint32(stat.Type))
+}
 
-	switch uint32(stat.Type) {
-	case unix.EXT4_SUPER_MAGIC, unix.XFS_SUPER_MAGIC, unix.BTRFS_SUPER_MAGIC, unix.F2FS_SUPER_MAGIC, unix.BCACHEFS_SUPER_MAGIC,
-		unix.ECRYPTFS_SUPER_MAGIC, unix.TMPFS_MAGIC, unix.OVERLAYFS_SUPER_MAGIC, unix.FUSE_SUPER_MAGIC,
-		unix.MSDOS_SUPER_MAGIC, unix.EXFAT_SUPER_MAGIC, zfs, ntfs3:
+// isNetworkType reports whether a type from statfs is that of a network file system.
+func isNetworkType(magic uint32) bool {
+	switch magic {
+	case unix.NFS_SUPER_MAGIC, unix.SMB_SUPER_MAGIC, unix.SMB2_SUPER_MAGIC, unix.CIFS_SUPER_MAGIC, unix.CEPH_SUPER_MAGIC,
+		unix.AFS_SUPER_MAGIC, unix.AFS_FS_MAGIC, unix.CODA_SUPER_MAGIC, unix.V9FS_MAGIC:
 		return true
 	}
 	return false

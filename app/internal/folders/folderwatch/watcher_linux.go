@@ -17,15 +17,18 @@ func (w *Watcher) start() (err error) {
 
 // isLocalDisk reports whether all writes to the file system of dir pass through this kernel.
 func isLocalDisk(dir string) bool {
-	const zfs, ntfs3 = 0x2fc12fc1, 0x7366746e
-
 	var stat unix.Statfs_t
-	if unix.Statfs(dir, &stat) != nil {
-		return false
-	}
-	switch uint32(stat.Type) {
+	err := unix.Statfs(dir, &stat)
+	return err == nil && isLocalType(uint32(stat.Type))
+}
+
+// isLocalType is isLocalDisk for a type from statfs.
+func isLocalType(magic uint32) bool {
+	const zfs, ntfs, ntfs3 = 0x2fc12fc1, 0x5346544e, 0x7366746e
+
+	switch magic {
 	case unix.EXT4_SUPER_MAGIC, unix.XFS_SUPER_MAGIC, unix.BTRFS_SUPER_MAGIC, unix.F2FS_SUPER_MAGIC, unix.BCACHEFS_SUPER_MAGIC, zfs,
-		unix.OVERLAYFS_SUPER_MAGIC, unix.TMPFS_MAGIC, unix.MSDOS_SUPER_MAGIC, unix.EXFAT_SUPER_MAGIC, ntfs3:
+		unix.OVERLAYFS_SUPER_MAGIC, unix.TMPFS_MAGIC, unix.MSDOS_SUPER_MAGIC, unix.EXFAT_SUPER_MAGIC, ntfs, ntfs3:
 		return true
 	}
 	return false

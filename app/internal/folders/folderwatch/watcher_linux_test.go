@@ -15,6 +15,15 @@ import (
 	"hearth/internal/testutil/waittest"
 )
 
+func TestLocalTypes(t *testing.T) {
+	const ntfs, ntfs3 = 0x5346544e, 0x7366746e
+	for magic, want := range map[uint32]bool{ntfs: true, ntfs3: true, unix.NFS_SUPER_MAGIC: false, unix.FUSE_SUPER_MAGIC: false} {
+		if got := isLocalType(magic); got != want {
+			t.Errorf("isLocalType(%#x) = %t, want %t", magic, got, want)
+		}
+	}
+}
+
 // watchLocal returns a watcher of dir, and a function that runs its check after some minutes.
 func watchLocal(t *testing.T, dir string) (*Watcher, func(minutes int)) {
 	checks := make(chan time.Time)
