@@ -29,8 +29,9 @@ type batch struct {
 	crashPoint     func()
 
 	bases   []fileState
-	changed bool // one of these bases is another version than before
-	early   bool // the first versions are sent early
+	adopted []record // of these bases, those whose files another program has written
+	changed bool     // one of these bases is another version than before
+	early   bool     // the first versions are sent early
 }
 
 // received records that a head has been applied.
@@ -76,9 +77,9 @@ func (b *batch) transfer(ctx context.Context) error {
 	return b.downloads.install(b.received)
 }
 
-// commit completes the batch. Files are durable before the index lists them, or a crash
-// could look like a deletion. Versions are in the index before they are sent, or they could
-// come back as another computer's change.
+// commit completes the batch. Files are durable before the index lists them, whoever has written
+// them, or a power cut could look like an edit or a deletion. Versions are in the index before they
+// are sent, or they could come back as another computer's change.
 func (b *batch) commit(ctx context.Context) error {
 	if err := b.transfer(ctx); err != nil {
 		return err
@@ -90,6 +91,8 @@ func (b *batch) commit(ctx context.Context) error {
 
 	versions := b.uploads.complete
 	b.uploads.complete = nil
+	b.syncLocalChanges(versions)
+
 	if b.changed || len(versions) > 0 {
 		if err := b.noteChange(); err != nil {
 			return err
@@ -110,6 +113,16 @@ func (b *batch) commit(ctx context.Context) error {
 		}
 	}
 	return b.uploads.push(ctx, versions...)
+}
+
+// syncLocalChanges flushes the files that the batch sends or adopts.
+func (b *batch) syncLocalChanges(sent []fileState) {
+	versions := b.adopted
+	b.adopted = nil
+	for _, f := range sent {
+		versions = append(versions, f.base)
+	}
+	b.tree.syncPaths(versions...)
 }
 
 // abort keeps what lets the next pass resume the transfers.

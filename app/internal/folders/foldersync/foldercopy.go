@@ -80,6 +80,7 @@ func (f *Folder) adoptCopy(ctx context.Context, backup time.Time) error {
 // A base that the log lacks becomes a former head, because another computer or the queue may have it.
 func compareBases(ctx context.Context, x *index, t *tree, names []string, device uint64, backup time.Time) (files int, err error) {
 	var kept []fileState
+	var copied []record
 	var dropped []string
 	var unsent []formerHead
 	for _, name := range names {
@@ -114,8 +115,11 @@ func compareBases(ctx context.Context, x *index, t *tree, names []string, device
 			}
 		case f.base.Kind != kindNone:
 			kept = append(kept, keepBase(t, l, f))
+			copied = append(copied, f.base)
 		}
 	}
+
+	t.syncPaths(copied...)
 
 	if err := x.addFormerHeads(unsent); err != nil {
 		return 0, err

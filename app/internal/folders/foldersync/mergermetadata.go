@@ -64,6 +64,11 @@ func (m *merger) adopt(l local, f fileState) {
 	}
 	m.batch.bases = append(m.batch.bases, state)
 	m.batch.changed = m.batch.changed || !f.isSynced()
+
+	rewritten := f.stamp != stampUnknown && f.stamp != l.stamp // as by "cp -p"
+	if !f.isSynced() || rewritten {
+		m.batch.adopted = append(m.batch.adopted, f.head)
+	}
 }
 
 // dateDirectories sends and sets the times of directories, once their files are in place.

@@ -205,12 +205,14 @@ func (u *Upload) Commit(ctx context.Context, modified time.Time) (info Info, cre
 
 		source := newLocal(target.Path, location{disk: temp, info: written})
 		if duplicate, ok := findDuplicate(ctx, v, source, taken); ok {
+			v.tree.syncPaths(duplicate.record) // the phone may now delete its own copy
 			info = v.describe(duplicate, duplicate.info)
 			return nil
 		}
 		if err := v.replace(ctx, source, target, u.Seen); err != nil {
 			return err
 		}
+		v.tree.syncPaths(target.record) // its parents may be new
 
 		// The rename changes the ETag. That of another writer's file must not reach this phone.
 		if current, err := v.tree.root.Lstat(target.disk); err == nil && current.Size() == u.size && current.ModTime().Equal(written.ModTime()) {

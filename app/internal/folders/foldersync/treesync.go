@@ -5,7 +5,9 @@ import (
 	"errors"
 	"maps"
 	"os"
+	"path"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"syscall"
 
@@ -59,6 +61,65 @@ func (t *tree) syncEach(files []*stagedFile, sync func(*os.File) error) {
 		})
 	}
 	_ = group.Wait() // each file keeps its own error
+}
+
+// syncPaths flushes what other programs have done to the paths of versions: the files, and all their
+// parents. It must precede storing a base for such a path. Otherwise a power cut could leave the file
+// empty, stale or missing, and the next scan would send that as a change.
+//
+// It ignores failures. A read-only file or disk must still sync, and a file on a failing disk
+// needs its copy on the relay most.
+func (t *tree) syncPaths(versions ...record) {
+	if len(versions) == 0 || len(versions) > maxSingleSyncs && syncFileSystem(t.root) {
+		return
+	}
+
+	disks, moved := t.findWithParents(versions)
+	if moved && syncFileSystem(t.root) {
+		return
+	}
+
+	sync := (*os.File).Sync
+	if t.flusher != nil {
+		sync = t.flusher.fsync
+	}
+
+	// Only Windows needs write access. Elsewhere, that would look like a save to other programs.
+	flag := os.O_RDONLY
+	if runtime.GOOS == "windows" {
+		flag = os.O_WRONLY
+	}
+
+	var group errgroup.Group
+	group.SetLimit(maxSingleSyncs)
+	for _, disk := range disks {
+		group.Go(func() error { return t.syncWith(sync, disk, flag) })
+	}
+	_ = group.Wait()
+
+	if t.flusher != nil {
+		_ = t.flusher.flushDrive(t.root.Name())
+	}
+}
+
+// findWithParents returns the paths on disk of versions and of their parents, as far as they exist.
+// moved reports whether a file has left its path since it was read.
+func (t *tree) findWithParents(versions []record) (disks []string, moved bool) {
+	seen := make(map[string]bool)
+	for _, v := range versions {
+		for name := v.Path; !seen[name]; name = path.Dir(name) {
+			seen[name] = true
+
+			at, _ := t.lookup(name) // the next scan reports a failure
+			switch {
+			case at.info == nil:
+				moved = moved || v.Kind == kindFile
+			case t.checkFile(at.info) == nil:
+				disks = append(disks, at.disk)
+			}
+		}
+	}
+	return disks, moved
 }
 
 // syncFile flushes the content of a file to disk.

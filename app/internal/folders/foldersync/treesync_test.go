@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"zombiezen.com/go/sqlite"
+
+	"hearth/internal/testutil/needtest"
 )
 
 func TestBatchFlushesDriveOnce(t *testing.T) {
@@ -54,6 +56,45 @@ func TestBatchFlushesDriveOnce(t *testing.T) {
 	disk.syncStaged(staged...)
 	for _, s := range staged {
 		wantError(t, s.err, syscall.EIO)
+	}
+}
+
+func TestLocalChangesAreFlushedWithParents(t *testing.T) {
+	t.Parallel()
+	needtest.Platform(t, "linux", "darwin") // Windows cannot open a directory for a flush
+	disk, err := openTree(t.TempDir(), MaxFileSizeLimit, nil)
+	check(t, err)
+	defer disk.root.Close()
+
+	for _, name := range []string{"a/b/sent", "a/b/other", "c/other", "d/other"} {
+		check(t, disk.root.MkdirAll(filepath.Dir(name), 0o700))
+		check(t, disk.root.WriteFile(name, nil, 0o400))
+	}
+
+	calls := make(chan string, 100)
+	disk.flusher = &flusher{
+		fsync: func(file *os.File) error {
+			name, _ := filepath.Rel(disk.root.Name(), file.Name())
+			calls <- name
+			return syscall.EINVAL // which must not stop the others
+		},
+		flushDrive: func(string) error {
+			calls <- "drive"
+			return nil
+		},
+	}
+
+	disk.syncPaths()
+	disk.syncPaths(record{Path: "a/b/sent", Kind: kindFile}, record{Path: "c/deleted/f"})
+	close(calls)
+
+	var got []string
+	for name := range calls {
+		got = append(got, name)
+	}
+	slices.Sort(got[:max(len(got)-1, 0)])
+	if want := []string{".", "a", "a/b", "a/b/sent", "c", "drive"}; !slices.Equal(got, want) {
+		t.Errorf("flushed %q, want %q", got, want)
 	}
 }
 
