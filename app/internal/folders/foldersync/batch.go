@@ -85,6 +85,11 @@ func (b *batch) commit(ctx context.Context) error {
 		return err
 	}
 
+	for _, name := range b.tree.kept {
+		b.queue.rescan(name)
+	}
+	b.tree.kept = nil
+
 	if err := b.tree.syncDirs(); err != nil {
 		return err
 	}

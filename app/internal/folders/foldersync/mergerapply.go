@@ -77,6 +77,7 @@ func (m *merger) download(ctx context.Context, l local, f fileState) (err error)
 		return nil
 	}
 
+	l.Computer = m.author.computer // names the conflict copy of a save that comes too late for the checks
 	source, err := m.renames.takeSource(ctx, head)
 	if err != nil {
 		return err

@@ -4,6 +4,8 @@ import (
 	"io"
 	"maps"
 	"os"
+	"path/filepath"
+	"strconv"
 	"testing"
 	"time"
 
@@ -209,6 +211,66 @@ func TestFileOpenedDuringSyncKeepsLaterWrites(t *testing.T) {
 		if !maps.Equal(a.files(), files{"f": "a+"}) { // opened after the rename
 			wantFiles(files{"f": "a", "f(b)": "0+"}, a, b)
 		}
+	}
+}
+
+func TestFileOpenedAfterLastCheckKeepsLaterWrites(t *testing.T) {
+	t.Parallel()
+	for arriving, want := range map[string]files{"a": {"f": "a", "f(b)": "0+"}, gone: {"f": "0+"}} {
+		_, a, b := pair(t, files{"f": "0"})
+		a.apply(files{"f": arriving})
+		syncAll(a)
+
+		var finish func(string)
+		b.saveAfterCheck("f", func(c *computer, name string) { finish = c.openToAppend(name) })
+		b.mustSync()
+
+		finish("+")
+		syncAll(b, a)
+		wantFiles(want, a, b)
+	}
+}
+
+func TestRenameJustBeforeExchangeIsKept(t *testing.T) {
+	t.Parallel()
+	r, temp := newRacingTree(t, time.Hour)
+	r.disk.renameAs = func(root *os.Root, from, to string, mode renameMode) error {
+		if mode != renameExchange {
+			return renameAs(root, from, to, mode)
+		}
+
+		saves["rename"](r.computer, "f")
+		err := renameAs(root, from, to, mode)
+		if err != nil {
+			t.Errorf("the exchange has failed: %v", err)
+		}
+		return err
+	}
+
+	check(t, r.disk.replace(temp, r.checked))
+	wantFiles(files{"f": "new", "f(b)": "2"}, r.computer)
+}
+
+func TestSaveAfterLastCheckOnExFAT(t *testing.T) {
+	dir, _ := mounttest.ExFAT(t)
+	for i, test := range []struct{ arriving, want files }{
+		{arriving: files{"edited": "a"}, want: files{"edited": "a", "edited(b)": "22", "deleted": "1"}},
+		{arriving: files{"deleted": gone}, want: files{"edited": "1", "deleted": "22"}},
+		{arriving: files{"new": "a"}, want: files{"edited": "1", "deleted": "1", "new": "a", "new(b)": "22"}},
+	} {
+		_, a, b := pair(t, files{"edited": "1", "deleted": "1"})
+		b.o.Dir = filepath.Join(dir, strconv.Itoa(i))
+		check(t, os.Mkdir(b.o.Dir, 0o755))
+		b.reopen()
+		syncAll(b)
+
+		a.apply(test.arriving)
+		syncAll(a)
+		for name := range test.arriving {
+			b.saveAfterCheck(name, func(c *computer, name string) { c.apply(files{name: "22"}) })
+		}
+		syncAll(b, a)
+		wantFiles(test.want, a, b)
 	}
 }
 

@@ -74,6 +74,7 @@ type Options struct {
 	quietTime   time.Duration // replaces the constant in tests
 	closeAtOnce bool          // spares tests the wait in settleDate
 	dateUnit    time.Duration // of the marker's date; a second, except in the tests that skip that wait
+	afterCheck  func(string)  // if not nil, it replaces [tree.afterCheck] in a round
 }
 
 func (o Options) withDefaults() Options {

@@ -95,6 +95,9 @@ func (p *pass) runRound(ctx context.Context) (again bool, err error) {
 	}
 	defer t.root.Close()
 	t.state = f.state
+	if f.options.afterCheck != nil {
+		t.afterCheck = f.options.afterCheck
+	}
 
 	received := f.status.Received
 	r := p.newRound(t, before)

@@ -6,6 +6,8 @@ import (
 	"os"
 	"syscall"
 
+	"golang.org/x/sys/unix"
+
 	"hearth/internal/base/durable"
 )
 
@@ -18,6 +20,13 @@ func syncFileSystem(*os.Root) bool { return false }
 func startWriteback(*os.File, int64, int64) {}
 
 func isMountRoot(string) bool { return false }
+
+func renameAt(fromDir int, from string, toDir int, to string, mode renameMode) error {
+	if mode == renameExchange {
+		return unix.RenameatxNp(fromDir, from, toDir, to, unix.RENAME_SWAP)
+	}
+	return unix.RenameatxNp(fromDir, from, toDir, to, unix.RENAME_EXCL)
+}
 
 // newFlusher relies on F_FULLFSYNC, which also flushes what earlier calls of fsync have sent to the drive.
 func newFlusher() *flusher { return &flusher{fsync: fsync, flushDrive: durable.SyncFolder} }

@@ -37,6 +37,13 @@ func startWriteback(file *os.File, offset, length int64) {
 	_ = unix.SyncFileRange(int(file.Fd()), offset, length, unix.SYNC_FILE_RANGE_WRITE)
 }
 
+func renameAt(fromDir int, from string, toDir int, to string, mode renameMode) error {
+	if mode == renameExchange {
+		return unix.Renameat2(fromDir, from, toDir, to, unix.RENAME_EXCHANGE)
+	}
+	return unix.Renameat2(fromDir, from, toDir, to, unix.RENAME_NOREPLACE)
+}
+
 func newFlusher() *flusher { return nil }
 
 // isMountRoot reports whether something is mounted on a path. Before Linux 5.8, it reports false.

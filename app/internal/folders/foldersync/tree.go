@@ -32,6 +32,11 @@ type tree struct {
 	splitter    splitter
 	flusher     *flusher         // nil except on macOS
 	writers     procinfo.Writers //nolint:unused // only macOS needs a snapshot of the open files
+	kept        []string         // the conflict copies from keepSpare, which no scan has seen
+
+	// Tests replace these.
+	renameAs   func(root *os.Root, from, to string, mode renameMode) error
+	afterCheck func(name string) // is called between the last check of a path and its change
 }
 
 type directory struct {
@@ -62,6 +67,7 @@ func openTree(dir string, maxFileSize int64, chunking func(size int64) (format, 
 		root: root, fileSystem: fileSystemID(info), maxFileSize: maxFileSize, chunking: chunking, flusher: newFlusher(),
 		dirs: make(map[string]*directory), changed: make(map[string]bool), former: make(map[string]location),
 		mounts: make(map[string]bool), newMounts: make(map[string]bool),
+		renameAs: renameAs, afterCheck: func(string) {},
 	}, nil
 }
 
@@ -213,7 +219,13 @@ func (t *tree) remove(l local) error {
 		return err
 	}
 
-	if err := t.root.Remove(l.disk); err != nil {
+	var err error
+	if l.isFile() {
+		err = t.unlink(l)
+	} else {
+		err = t.root.Remove(l.disk)
+	}
+	if err != nil {
 		return failFile(l.Path, err)
 	}
 
@@ -275,5 +287,5 @@ func (t *tree) moveAside(l local) (string, error) {
 	}
 
 	t.former[l.Path] = location{disk: to.disk, info: l.info}
-	return to.Path, failFile(l.Path, t.rename(l.disk, to.disk))
+	return to.Path, failFile(l.Path, t.replace(l.disk, to))
 }

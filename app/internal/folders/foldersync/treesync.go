@@ -2,14 +2,12 @@ package foldersync
 
 import (
 	"cmp"
-	"errors"
 	"maps"
 	"os"
 	"path"
 	"path/filepath"
 	"runtime"
 	"slices"
-	"syscall"
 
 	"golang.org/x/sync/errgroup"
 
@@ -160,8 +158,7 @@ func (t *tree) syncDirs() error {
 func (t *tree) flushDirs(dirs []string) error {
 	for _, dir := range dirs {
 		err := t.syncWith(t.flusher.fsync, dir, os.O_RDONLY)
-		unsupported := isAny(err, errors.ErrUnsupported, syscall.EINVAL) // on some shares
-		if err != nil && !unsupported && !isGone(err) {
+		if err != nil && !isUnsupported(err) && !isGone(err) { // some shares cannot sync directories
 			return err
 		}
 	}

@@ -190,7 +190,7 @@ func (t *tree) replaceTarget(s *stagedFile) (fs.FileInfo, error) {
 		_ = t.root.Chmod(s.target.disk, 0o666) // the rename reports a failure
 	}
 
-	if err := t.rename(s.temp, s.target.disk); err != nil {
+	if err := t.replace(s.temp, s.target); err != nil {
 		if readOnly {
 			_ = t.root.Chmod(s.target.disk, 0o444)
 		}
