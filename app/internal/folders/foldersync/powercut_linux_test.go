@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
+	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -182,22 +183,53 @@ func TestPowerCutAfterJoin(t *testing.T) {
 	w := newWorld(t)
 	l := newLaptop(w, false)
 	desk := w.computer("desk")
-	desk.apply(files{"d/same": "1", "d/old name": "2"})
-	syncAll(desk)
-	l.apply(desk.files())
-
-	check(t, os.Rename(desk.path("d/old name"), desk.path("d/new name")))
+	want := files{"d/f": "1", "g": "2"}
+	desk.apply(want)
+	l.apply(want)
 	syncAll(desk, l.computer)
 	l.cutNow()
 
 	syncAll(l.computer, desk)
-	wantFiles(files{"d/same": "1", "d/new name": "2"}, l.computer, desk)
+	wantFiles(want, l.computer, desk)
+}
+
+func TestPowerCutAfterReceivedRename(t *testing.T) {
+	w := newWorld(t)
+	l := newLaptop(w, false)
+	desk := w.computer("desk")
+	desk.apply(files{"old": "1"})
+	syncAll(desk, l.computer)
+
+	l.apply(files{"old": gone})
+	l.apply(files{"old": "1"})
+	check(t, os.Rename(desk.path("old"), desk.path("new")))
+	syncAll(desk, l.computer)
+	l.cutNow()
+
+	syncAll(l.computer, desk)
+	wantFiles(files{"new": "1"}, l.computer, desk)
+}
+
+func TestPowerCutAfterRenameDuringUpload(t *testing.T) {
+	l := newLaptop(newWorld(t), false)
+	syncAll(l.computer)
+
+	l.apply(files{"old": "1"})
+	l.intercept(func(_ http.ResponseWriter, r *http.Request) bool {
+		if r.Method == http.MethodPut {
+			os.Rename(l.path("old"), l.path("new"))
+		}
+		return false
+	})
+	syncAll(l.computer)
+	l.cutNow()
+	wantFiles(files{"new": "1"}, l.computer)
 }
 
 func TestPowerCutAfterCopy(t *testing.T) {
 	for name, script := range map[string]string{
 		"folder": "cp -a folder copy && rm -r folder && mv copy folder",
-		"file":   "cp -p folder/d/f copy && rm folder/d/f && mv copy folder/d/f",
+		"file":   "cp -p folder/d/f copy && rm folder/d/f && mv copy folder/d/f && sync folder/d",
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t)
