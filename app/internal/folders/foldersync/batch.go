@@ -29,8 +29,8 @@ type batch struct {
 	crashPoint     func()
 
 	bases   []fileState
-	adopted []record // of these bases, those whose files another program has written
-	changed bool     // one of these bases is another version than before
+	adopted []record // the new bases of files that another program may have written
+	changed bool     // one of the bases is another version than before
 	early   bool     // the first versions are sent early
 }
 
@@ -77,9 +77,9 @@ func (b *batch) transfer(ctx context.Context) error {
 	return b.downloads.install(b.received)
 }
 
-// commit completes the batch. Files are durable before the index lists them, whoever has written
-// them, or a power cut could look like an edit or a deletion. Versions are in the index before they
-// are sent, or they could come back as another computer's change.
+// commit completes the batch. Sent and received files are durable before the index lists them, or a
+// power cut could look like an edit or a deletion. Versions are in the index before they are sent, or
+// they could come back as another computer's change.
 func (b *batch) commit(ctx context.Context) error {
 	if err := b.transfer(ctx); err != nil {
 		return err

@@ -172,7 +172,7 @@ func TestWaitingOpenFileIsNotReadAgain(t *testing.T) {
 	syncAll(a)
 	b.wantProblems(map[string]string{"edited": openForWriting, "conflict": openForWriting})
 
-	// A merge that reads a file postpones it anew.
+	// A merge that reads a file sets a new time for its retry.
 	past := time.Now().Add(-time.Second)
 	for name, p := range b.queue.postponed {
 		p.until = past
