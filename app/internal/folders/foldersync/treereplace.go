@@ -48,8 +48,17 @@ func (t *tree) replace(from string, target local) error {
 
 	if !t.wasSaved(target, spare) {
 		_ = t.root.Remove(spare) // a later scan deletes a leftover
-	} else if err := t.keepSpare(target, spare); err != nil {
-		return err // the spare stays held
+		release()
+		return nil
+	}
+
+	if err := t.keepSpare(target, spare); err != nil {
+		// Even a full disk has room for the old name. A download or an upload can be repeated, but the save cannot.
+		if !isReserved(path.Base(from)) || t.root.Rename(spare, target.disk) != nil {
+			return err // the spare stays held
+		}
+		release()
+		return errChanged
 	}
 	release()
 	return nil

@@ -105,6 +105,21 @@ func TestLinkLeavesNoSpare(t *testing.T) {
 	wantFiles(files{"f": "new"}, r.computer)
 }
 
+func TestSaveWithoutRoomForCopyGetsItsNameBack(t *testing.T) {
+	t.Parallel()
+	r, temp := newRacingTree(t, time.Hour)
+	r.apply(files{"f": "2"})
+	r.disk.renameAs = func(root *os.Root, from, to string, mode renameMode) error {
+		if mode == renameExclusive {
+			r.apply(files{to: "taken"}) // fails the rename, as a full disk would
+		}
+		return renameAs(root, from, to, mode)
+	}
+
+	wantError(t, r.disk.replace(temp, r.checked), errChanged)
+	wantFiles(files{"f": "2", "f(b)": "taken"}, r.computer)
+}
+
 func TestSaveWithSameSizeAndDateIsKept(t *testing.T) {
 	t.Parallel()
 	r, temp := newRacingTree(t, 0)
