@@ -263,7 +263,7 @@ func (x *index) file(name string) (f fileState, err error) {
 		err := errors.Join(readColumn(s, 0, &f.head), readColumn(s, 1, &f.base))
 		f.stamp = stamp(s.ColumnInt64(2))
 		f.executable = s.ColumnBool(3)
-		f.private = s.ColumnBool(5)
+		f.access = parseAccess(s.ColumnText(5))
 		f.upgraded = s.ColumnIsNull(5)
 		f.modified = s.ColumnInt64(4)
 		return err
@@ -278,7 +278,7 @@ func (x *index) saveBases(files []fileState) error {
 	}
 	return x.transaction(func() error {
 		for _, f := range files {
-			args := []any{f.base.Path, encode(f.base), nil, nil, f.modified, f.private}
+			args := []any{f.base.Path, encode(f.base), nil, nil, f.modified, storedAccess[f.access]}
 			if f.base.Kind != kindNone {
 				args[2], args[3] = f.stamp, f.executable
 			}

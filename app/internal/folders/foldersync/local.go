@@ -9,12 +9,17 @@ import (
 type local struct {
 	record
 	location
-	stamp stamp
+	stamp  stamp
+	access privacy // see [tree.access]
+
+	// closedEarlier says that the path may have been closed since before a join or an upgrade, and that no
+	// version says so. That alone is no change to send, but the next version is closed.
+	closedEarlier bool
 }
 
 // syncedAs returns the index row that records base as the origin of l.
 func (l local) syncedAs(base record) fileState {
-	return fileState{base: base, stamp: l.stamp, executable: isExecutable(l.info), modified: l.Modified}.notePrivacy(l, l.info)
+	return fileState{base: base, stamp: l.stamp, executable: isExecutable(l.info), modified: l.Modified}.noteAccess(l, l.access)
 }
 
 // removed returns the state of the path after its file is gone.
@@ -35,6 +40,20 @@ func (l local) touched(f fileState) bool {
 	}
 	hasNewPrivacy := l.Kind == f.base.Kind && l.Privacy != f.base.Privacy
 	return l.Kind == kindFile && dated || hasNewPrivacy
+}
+
+// withEarlierAccess completes l with its privacy if its row does not say whether it was closed.
+// synced is the privacy in the log. A join or an upgrade must neither send a version nor change a mode
+// on another computer, so l counts as closed only once it changes, and not as private for its ACL.
+func (l local) withEarlierAccess(f fileState, synced privacy) local {
+	l.Privacy = synced
+	l.closedEarlier = l.access != public && closed.exceeds(synced)
+
+	hasStamp := l.Kind == kindFile && f.stamp != stampUnknown && f.stamp != stampHidden
+	if l.closedEarlier && hasStamp && f.stamp != stampOf(l.info) {
+		l.Privacy = closed
+	}
+	return l
 }
 
 // sameFile reports whether both have the same place and metadata on disk.

@@ -105,8 +105,8 @@ func (m *merger) merge(ctx context.Context, name string) error {
 		// Only the file's date or privacy has changed.
 		return m.uploadChange(ctx, l, f)
 	case l.matches(head) && f.hasLostPrivacy():
-		// A concurrent version must not make a private file readable by other users.
-		l.Privacy = private
+		// A concurrent version must not make a private or closed file readable by other users.
+		l.Privacy = f.base.Privacy
 		return m.uploadChange(ctx, l, f)
 	case l.matches(head) && m.mayBeNamesake(f):
 		// The user has put the file back, so it must not be deleted with the namesake.

@@ -73,7 +73,7 @@ func (m *merger) download(ctx context.Context, l local, f fileState) (err error)
 			return failFile(l.Path, err)
 		}
 		m.renames.created[l.Path] = true
-		m.batch.received(fileState{base: head, stamp: stampOf(info), private: isPrivate(info)})
+		m.batch.received(fileState{base: head, stamp: stampOf(info), access: m.tree.access(location{disk: l.disk, info: info})})
 		return nil
 	}
 
@@ -98,6 +98,9 @@ func (m *merger) keepDirectory(ctx context.Context, l local, f fileState) error 
 	if f.head.Kind == kindFile {
 		target, err := m.tree.conflictCopy(f.head)
 		if err != nil {
+			return err
+		}
+		if target.Privacy, err = privacyOf(m.log.index, f.head); err != nil {
 			return err
 		}
 		if err := m.downloads.copyNow(ctx, f.head, target); err != nil {

@@ -62,6 +62,10 @@ func (m *merger) readForUpload(ctx context.Context, l local, f fileState) (local
 
 // uploadChange uploads l as a new version.
 func (m *merger) uploadChange(ctx context.Context, l local, f fileState) error {
+	if l.closedEarlier && closed.exceeds(l.Privacy) {
+		l.Privacy = closed
+	}
+
 	m.batch.dates.changed[path.Dir(l.Path)] = true
 	return m.upload(ctx, l, m.newVersion(l.record, f))
 }

@@ -6,28 +6,72 @@ import (
 	"slices"
 )
 
-// privacy says whether only the owner may use a path. No other permission travels.
+// privacy says which accounts may use a path. No other permission travels.
 type privacy uint8
 
 const (
 	privacyUnknown privacy = iota // from a disk without modes, or an earlier release
-	private
-	public
+	private                       // only the owner, and those whom an ACL names
+	public                        // every account
+	closed                        // the owner and the group; release 0.12 passes it on, but treats it as public
 )
 
 func isPrivate(info fs.FileInfo) bool { return info != nil && info.Mode()&0o077 == 0 }
 
-// restrict returns mode without the permissions that p forbids.
-func (p privacy) restrict(mode fs.FileMode) fs.FileMode {
-	if p == private {
-		return mode &^ 0o077
+// modePrivacy returns the privacy that the mode of a path shows.
+func modePrivacy(info fs.FileInfo) privacy {
+	switch {
+	case info == nil:
+		return privacyUnknown
+	case isPrivate(info):
+		return private
+	case info.Mode()&0o007 == 0:
+		return closed
 	}
-	return mode
+	return public
 }
 
-// privacyOf returns the privacy of r. If r has none, it takes the last one of its path, of the
-// file of which it is a conflict copy, or of a file from which it may have been renamed.
+// restrict returns mode without the permissions that p forbids.
+func (p privacy) restrict(mode fs.FileMode) fs.FileMode {
+	switch p {
+	case private:
+		return mode &^ 0o077
+	case closed:
+		return mode &^ 0o007
+	default:
+		return mode
+	}
+}
+
+// exceeds reports whether p forbids more than other.
+func (p privacy) exceeds(other privacy) bool {
+	return p.restrict(fs.ModePerm) < other.restrict(fs.ModePerm)
+}
+
+// privacyOf returns the privacy with which the path of r is created. A conflict copy of a closed
+// file is closed too, although its author's file may be open.
 func privacyOf(x *index, r record) (privacy, error) {
+	own, err := lastPrivacy(x, r)
+	name := conflictOriginal(r.Path)
+	if err != nil || name == r.Path || !closed.exceeds(own) {
+		return own, err
+	}
+
+	original, err := x.file(name)
+	if err != nil || original.head.Vector == nil {
+		return own, err
+	}
+
+	inherited, err := lastPrivacy(x, original.head)
+	if inherited == closed {
+		return closed, err
+	}
+	return own, err
+}
+
+// lastPrivacy returns the privacy of r. If r has none, it takes the last one of its path, of the
+// file of which it is a conflict copy, or of a file from which it may have been renamed.
+func lastPrivacy(x *index, r record) (privacy, error) {
 	found := r.Privacy
 	names := slices.Compact([]string{r.Path, conflictOriginal(r.Path)})
 	for i := 0; found == privacyUnknown && i < len(names); i++ {

@@ -49,7 +49,7 @@ func TestPrivateArrivesPrivate(t *testing.T) {
 		a.apply(files{"key": "1", "run": "2", "d/f": "3", "group": "4"})
 		a.chmod(modes{"key": 0o400, "run": 0o700, "d": 0o700, "group": 0o640})
 		syncAll(a, b)
-		wantModes(modes{"key": 0o600, "run": 0o700, "d": 0o700, "d/f": 0o644, "group": 0o644}, b)
+		wantModes(modes{"key": 0o600, "run": 0o700, "d": 0o700, "d/f": 0o644, "group": 0o640}, b)
 
 		a.chmod(modes{"key": 0o600})
 		a.apply(files{"key": "a", "d/g": "a"})

@@ -29,7 +29,7 @@ type renames struct {
 	tree  *tree
 	queue *queue
 
-	losesPrivateDir bool // on a disk without modes, where a new directory may be its new name
+	lostPrivacy privacy // of the missing directories, on a disk without modes, where a new directory may be a new name
 
 	deletes    bool              // the round has deletions that wait
 	sizes      map[int64]bool    // of the files that were deleted here
@@ -204,7 +204,7 @@ func (n *renames) takeSource(ctx context.Context, head record) (*local, error) {
 }
 
 // inheritDirectories gives the new directories above a moved file the local metadata of the
-// deleted ones above its old name. It never opens a private one.
+// deleted ones above its old name. It never opens a private or closed one.
 func (n *renames) inheritDirectories(from, to string) {
 	for runtime.GOOS != "windows" {
 		from = path.Dir(from)
@@ -216,15 +216,16 @@ func (n *renames) inheritDirectories(from, to string) {
 
 		old, _ := n.tree.lookup(from)
 		created, _ := n.tree.lookup(to)
-		wouldOpen := isPrivate(created.info) && !isPrivate(old.info)
-		if old.info != nil && created.info != nil && !wouldOpen {
-			copyDirMetadata(n.tree, created, old)
+		wouldOpen := isPrivate(created.info) && n.tree.access(old) != private
+		f, err := n.index.file(to)
+		if old.info != nil && created.info != nil && !wouldOpen && err == nil {
+			copyDirMetadata(n.tree, created, old, f.head.Privacy == closed)
 		}
 	}
 }
 
 // copyDirMetadata ignores failures, which leave dir like any new directory.
-func copyDirMetadata(t *tree, dir, old location) {
+func copyDirMetadata(t *tree, dir, old location, isClosed bool) {
 	file, err := t.root.Open(dir.disk)
 	if err != nil {
 		return
@@ -232,6 +233,9 @@ func copyDirMetadata(t *tree, dir, old location) {
 	defer file.Close()
 
 	if mode, err := t.copyMetadata(file, old); err == nil {
+		if isClosed {
+			mode = closed.restrict(mode)
+		}
 		_ = file.Chmod(mode | 0o700 | old.info.Mode()&(fs.ModeSetgid|fs.ModeSticky))
 	}
 }

@@ -68,9 +68,13 @@ func (r *rewind) find(ctx context.Context, w admin.Rewind) error {
 
 	for name, want := range r.selection.wanted {
 		head := r.timeline.heads[name]
-		if want.Kind != kindNone && want.Privacy != private { // it may have become private since
-			if want.Privacy, err = privacyOf(r.log.index, head.record); err != nil {
+		if want.Kind != kindNone && want.Privacy != private { // it may have been restricted since
+			current, err := privacyOf(r.log.index, head.record)
+			if err != nil {
 				return err
+			}
+			if !want.Privacy.exceeds(current) {
+				want.Privacy = current
 			}
 			r.selection.wanted[name] = want
 		}

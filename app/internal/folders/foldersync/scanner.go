@@ -126,7 +126,9 @@ func (s *scanner) addMissing(ctx context.Context, known map[string]stamp) error 
 			s.queue.addWork(name, task{deletion: true, late: true, dir: stamp.isDir()})
 			if stamp.isDir() && !s.disk.modes {
 				f, _ := s.log.index.file(name) // its merge reports a failure
-				s.renames.losesPrivateDir = s.renames.losesPrivateDir || f.base.Privacy == private
+				if f.base.Privacy.exceeds(s.renames.lostPrivacy) {
+					s.renames.lostPrivacy = f.base.Privacy
+				}
 			}
 		case err == nil && at.info == nil:
 			dropped = append(dropped, name)

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"hash/fnv"
 	"io/fs"
+	"slices"
 	"time"
 )
 
@@ -11,23 +12,25 @@ import (
 type stamp int64
 
 const (
-	stampUnknown stamp = iota // the content must be compared
-	stampDir
-	stampHidden // the path was excluded or a stub, so a scan must not treat it as deleted
+	stampUnknown   stamp = iota // the content must be compared
+	stampFormerDir              // not private; from a release up to 0.12, so the next scan records the access
+	stampHidden                 // the path was excluded or a stub, so a scan must not treat it as deleted
 	stampPrivateDir
+	stampPublicDir
+	stampClosedDir
 )
 
-func (s stamp) isDir() bool { return s == stampDir || s == stampPrivateDir }
+// dirStamps has the stamp of a directory by the privacy of its mode.
+var dirStamps = [...]stamp{privacyUnknown: stampFormerDir, private: stampPrivateDir, public: stampPublicDir, closed: stampClosedDir}
+
+func (s stamp) isDir() bool { return slices.Contains(dirStamps[:], s) }
 
 // timestampTick exceeds the coarsest timestamp resolution, the two seconds of FAT.
 const timestampTick = 3 * time.Second
 
 func stampOf(info fs.FileInfo) stamp {
-	if info.IsDir() && isPrivate(info) {
-		return stampPrivateDir
-	}
 	if info.IsDir() {
-		return stampDir
+		return dirStamps[modePrivacy(info)]
 	}
 	data := make([]byte, 0, 32)
 	for _, n := range []int64{info.Size(), info.ModTime().UnixNano(), int64(info.Mode()), changeTime(info)} {

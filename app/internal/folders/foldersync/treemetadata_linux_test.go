@@ -16,10 +16,7 @@ import (
 	"hearth/internal/testutil/needtest"
 )
 
-const (
-	accessACL  = "system.posix_acl_access"
-	defaultACL = "system.posix_acl_default"
-)
+const defaultACL = "system.posix_acl_default"
 
 // aclFor returns an ACL with mode 0440 that lets one more user read.
 func aclFor(user uint32) []byte {

@@ -3,15 +3,39 @@
 package foldersync
 
 import (
+	"encoding/binary"
 	"io/fs"
 	"os"
 	"path"
+	"path/filepath"
 	"slices"
 	"strings"
 	"syscall"
 
 	"golang.org/x/sys/unix"
 )
+
+// accessACL is the extended attribute in which Linux stores the ACL of a path.
+const accessACL = "system.posix_acl_access"
+
+// aclExcludesGroup reports whether a path has an ACL that gives its group nothing. The mode does not
+// tell, because its group bits then show the most that any named user or group gets.
+func (t *tree) aclExcludesGroup(disk string) bool {
+	const (
+		headerSize = 4
+		entrySize  = 8 // tag, permissions and ID
+		groupTag   = 0x04
+	)
+
+	name := filepath.Join(t.root.Name(), disk)
+	acl := readSized(func(b []byte) (int, error) { return unix.Lgetxattr(name, accessACL, b) })
+	for i := headerSize; i+entrySize <= len(acl); i += entrySize {
+		if binary.LittleEndian.Uint16(acl[i:]) == groupTag {
+			return binary.LittleEndian.Uint16(acl[i+2:]) == 0
+		}
+	}
+	return false
+}
 
 // copyMetadata gives file the owner, group and extended attributes of old, as far as this
 // user may. It returns the permissions that go with them.
@@ -29,7 +53,7 @@ func (t *tree) copyMetadata(file *os.File, old location) (fs.FileMode, error) {
 	}
 	defer from.Close()
 
-	_ = unix.Fremovexattr(int(file.Fd()), "system.posix_acl_access") // from the directory's default ACL
+	_ = unix.Fremovexattr(int(file.Fd()), accessACL) // from the directory's default ACL
 	names := strings.Split(string(readSized(func(b []byte) (int, error) { return unix.Flistxattr(int(from.Fd()), b) })), "\x00")
 	slices.Sort(names)
 	for _, name := range slices.Backward(names[1:]) { // an ACL can forbid writing "user." attributes

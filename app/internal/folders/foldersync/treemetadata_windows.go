@@ -9,6 +9,8 @@ import (
 	"golang.org/x/sys/windows"
 )
 
+func (*tree) aclExcludesGroup(string) bool { return false }
+
 // copyMetadata gives file the attributes, ACL and owner of old, as far as this user may, and
 // returns its permissions. Losing an ACL that overrides the directory's is an error.
 func (t *tree) copyMetadata(file *os.File, old location) (fs.FileMode, error) {

@@ -66,6 +66,7 @@ func (t *tree) stat(name string) (local, error) {
 		return l, failFile(name, err)
 	}
 	l.stamp = reliableStamp(at.info)
+	l.access = t.access(at)
 	l.Modified = at.info.ModTime().UnixNano()
 	if at.info.IsDir() {
 		l.Kind = kindDir

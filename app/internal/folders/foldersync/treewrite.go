@@ -1,7 +1,6 @@
 package foldersync
 
 import (
-	"cmp"
 	"io/fs"
 	"os"
 	"path"
@@ -18,6 +17,7 @@ type stagedFile struct {
 	opened  bool        // temp exists and has its metadata
 	resumed bool        // temp is from an earlier download
 	mode    fs.FileMode // of the result; 0 until temp is opened, and if the umask decides
+	had     privacy     // the access to the file whose metadata temp has, if any
 	err     error       // from writing or syncing temp
 }
 
@@ -81,6 +81,7 @@ func (t *tree) openTemp(s *stagedFile, parent *treeParent) (*os.File, error) {
 		return nil, err
 	}
 
+	s.had = t.access(old)
 	s.mode = s.modeFrom(mode)
 	_ = file.Chmod(s.mode | 0o200) // FAT has no permissions
 	return file, nil
@@ -97,8 +98,8 @@ func (t *tree) createTemp(s *stagedFile) (*os.File, error) {
 
 // modeFrom returns mode with the version's executable bit, and at a new path with its privacy.
 func (s *stagedFile) modeFrom(mode fs.FileMode) fs.FileMode {
-	if s.target.Kind != kindFile {
-		mode = cmp.Or(s.version.Privacy, s.target.Privacy).restrict(mode)
+	if s.target.Kind != kindFile && s.had != private { // clearing the group's bits would disable an ACL
+		mode = s.target.Privacy.restrict(s.version.Privacy.restrict(mode))
 	}
 
 	switch {
@@ -152,7 +153,7 @@ func (t *tree) install(s *stagedFile) (fileState, error) {
 	} else if err == nil {
 		state.modified = info.ModTime().UnixNano() // some FAT drivers date a renamed file; that is no change to send
 	}
-	return state.notePrivacy(s.target, written), nil
+	return state.noteAccess(s.target, t.access(location{disk: s.target.disk, info: written})), nil
 }
 
 // replaceTarget does the rename for install. It returns the temporary file's metadata from
@@ -169,6 +170,7 @@ func (t *tree) replaceTarget(s *stagedFile) (fs.FileInfo, error) {
 	}
 
 	if s.source != nil {
+		s.had = t.access(s.source.location)
 		s.mode = s.modeFrom(s.source.info.Mode().Perm())
 	}
 	if s.mode != 0 && (s.source == nil || s.mode != s.source.info.Mode().Perm()) {
