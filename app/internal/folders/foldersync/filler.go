@@ -1,9 +1,11 @@
 package foldersync
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
+	"io"
 	"os"
 	"slices"
 
@@ -17,7 +19,12 @@ const (
 
 	// maxCandidates limits the files in which a chunk is looked for.
 	maxCandidates = 8
+
+	// holeSize is the number of bytes that are tested for zeros at once. Smaller holes would fragment a file.
+	holeSize = 64 << 10
 )
+
+var zeros [holeSize]byte
 
 // filler writes the content of staged files. It takes chunks from local files where it can.
 type filler struct {
@@ -39,6 +46,8 @@ type extent struct {
 	file   *stagedFile
 	offset int64
 	size   uint32
+	isNew  bool // no earlier download has written there, so it reads as zeros
+	isLast bool
 }
 
 // origin is the place of a chunk in a local file, as of the last sync.
@@ -104,6 +113,12 @@ func (f *filler) copyLocal(ctx context.Context, s *stagedFile) error {
 		f.open(s)
 	}
 
+	var written int64 // by an earlier download, which may be of another version
+	if s.resumed && s.err == nil {
+		written, s.err = f.file.Seek(0, io.SeekEnd)
+	}
+
+	size := s.version.size()
 	origins := make(map[chunk]origin)
 	searched := map[string]bool{s.target.Path: true}
 	addOrigins(origins, s.target.record, s.target.disk)
@@ -123,7 +138,7 @@ func (f *filler) copyLocal(ctx context.Context, s *stagedFile) error {
 			}
 		}
 
-		e := extent{file: s, offset: offset, size: c.Size}
+		e := extent{file: s, offset: offset, size: c.Size, isNew: offset >= written, isLast: offset+int64(c.Size) == size}
 		if from, ok := origins[c]; ok && f.read(from, c) {
 			f.write(e, f.buffer)
 			continue
@@ -181,7 +196,7 @@ func (f *filler) write(e extent, data []byte) {
 	case len(data) != int(e.size):
 		s.err = errInvalidVersion
 	default:
-		_, s.err = f.file.WriteAt(data, e.offset)
+		s.err = writeSparse(f.file, e, data)
 		if len(data) >= minChunk2 {
 			startWriteback(f.file, e.offset, int64(len(data)))
 		}
@@ -192,6 +207,31 @@ func (f *filler) write(e extent, data []byte) {
 		f.tree.discard(e.file)
 	}
 	f.advance(int64(e.size))
+}
+
+// writeSparse writes a chunk, but leaves holes for blocks of zeros, so that a sparse file stays
+// sparse. It always writes the last byte of a file, which sets the size.
+func writeSparse(file *os.File, e extent, data []byte) error {
+	end := len(data)
+	if e.isLast {
+		end--
+	}
+
+	start := 0 // of the bytes that are neither written nor skipped
+	for i := 0; e.isNew && i < end; i += holeSize {
+		block := data[i:min(i+holeSize, end)]
+		if !bytes.Equal(block, zeros[:len(block)]) {
+			continue
+		}
+
+		if _, err := file.WriteAt(data[start:i], e.offset+int64(start)); err != nil {
+			return err
+		}
+		start = i + len(block)
+	}
+
+	_, err := file.WriteAt(data[start:], e.offset+int64(start))
+	return err
 }
 
 // open makes s the current file, unless it has failed.
