@@ -8,7 +8,9 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
+	"time"
 
 	"github.com/miekg/dns"
 
@@ -62,6 +64,9 @@ func TestPhoneNetworks(t *testing.T) {
 		}
 	}
 
+	apptest.IP(t, "link", "add", "eth9", "netns", home, "type", "veth", "peer", "name", "eth9", "netns", guest)
+	join("eth9", "192.168.9.1", "192.168.9.2")
+
 	if answers(apptest.HomeAddr) {
 		t.Error("the port is open without a phone")
 	}
@@ -71,6 +76,17 @@ func TestPhoneNetworks(t *testing.T) {
 		t.Fatalf("%v: %s", err, text)
 	}
 	wantAnswer(apptest.HomeAddr)
+
+	// Each network gets only its own address for the local name.
+	var addrs []string
+	apptest.Eventually(t, "the local name resolves", func() bool {
+		addrs = askNetwork(t, guest, "192.168.9.2", localName)
+		return len(addrs) > 0
+	})
+	if !slices.Equal(addrs, []string{"192.168.9.1"}) {
+		t.Errorf("the local name has the addresses %q", addrs)
+	}
+	apptest.IP(t, "-n", home, "link", "del", "eth9")
 
 	// The local name follows a new address.
 	join(apptest.LANInterface, "10.78.0.9", "10.78.0.2")
@@ -152,4 +168,38 @@ func resolvesIn(t *testing.T, namespace, name string) string {
 		return ""
 	}
 	return dns.Field(answer.Answer[0], 1)
+}
+
+// askNetwork returns the addresses of a name. It sends the question by multicast from the address source.
+func askNetwork(t *testing.T, namespace, source, name string) (addrs []string) {
+	conn, err := apptest.InNamespace(namespace, func() (net.PacketConn, error) { return net.ListenPacket("udp4", source+":0") })
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close()
+
+	question, err := new(dns.Msg).SetQuestion(dns.Fqdn(name), dns.TypeA).Pack()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := conn.WriteTo(question, &net.UDPAddr{IP: net.IPv4(224, 0, 0, 251), Port: 5353}); err != nil {
+		t.Fatal(err)
+	}
+	if err := conn.SetReadDeadline(time.Now().Add(time.Second)); err != nil {
+		t.Fatal(err)
+	}
+
+	var answer dns.Msg
+	packet := make([]byte, dns.MaxMsgSize)
+	n, _, err := conn.ReadFrom(packet)
+	if err != nil || answer.Unpack(packet[:n]) != nil {
+		return nil
+	}
+
+	for _, record := range answer.Answer {
+		if a, ok := record.(*dns.A); ok {
+			addrs = append(addrs, a.A.String())
+		}
+	}
+	return addrs
 }

@@ -34,7 +34,7 @@ type Announcer struct {
 // service with a different ID has its name. Status reports any problem, including an
 // invalid service.
 func Announce(s Service, o Options) *Announcer {
-	s.TXT, s.Addresses = slices.Clone(s.TXT), slices.Clone(s.Addresses)
+	s = s.clone()
 	a := &Announcer{
 		updates: make(chan Service),
 		quit:    make(chan struct{}),
@@ -71,7 +71,7 @@ func (a *Announcer) Claims() <-chan netip.AddrPort { return a.claims }
 // Update replaces the service, withdrawing outdated records first. It does nothing after
 // Close.
 func (a *Announcer) Update(s Service) {
-	s.TXT, s.Addresses = slices.Clone(s.TXT), slices.Clone(s.Addresses)
+	s = s.clone()
 	select {
 	case a.updates <- s:
 	case <-a.done:

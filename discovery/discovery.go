@@ -17,6 +17,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net/netip"
+	"slices"
 	"time"
 )
 
@@ -42,9 +43,20 @@ type Service struct {
 	// At is the listen address. Only matching interface addresses are announced. The zero
 	// Addr and "::" match all addresses; "0.0.0.0" matches all IPv4 addresses.
 	At netip.Addr
+	// Only, if set, limits the interface addresses further. Each is announced only on its own
+	// interface (RFC 6762, section 6.2).
+	Only []netip.Addr
 	// Addresses, if set, are announced instead of the interface addresses, for a service
 	// behind NAT or in a container.
 	Addresses []netip.Addr
+}
+
+// clone returns a copy of s that shares no memory with it.
+func (s Service) clone() Service {
+	s.TXT = slices.Clone(s.TXT)
+	s.Only = slices.Clone(s.Only)
+	s.Addresses = slices.Clone(s.Addresses)
+	return s
 }
 
 // Options selects the network interfaces to use.

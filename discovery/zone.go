@@ -52,6 +52,7 @@ type zone struct {
 	port                uint16
 	txt                 []string
 	listenAddr          netip.Addr   // Service.At
+	onlyAddrs           []netip.Addr // Service.Only
 	overrideAddrs       []netip.Addr // Service.Addresses
 }
 
@@ -67,6 +68,8 @@ func (z *zone) addresses(ifc iface) []netip.Addr {
 // listens reports whether the service accepts connections on local address a.
 func (z *zone) listens(a netip.Addr) bool {
 	switch {
+	case len(z.onlyAddrs) > 0 && !slices.Contains(z.onlyAddrs, a):
+		return false
 	case !z.listenAddr.IsValid() || z.listenAddr == netip.IPv6Unspecified():
 		return true
 	case z.listenAddr == netip.IPv4Unspecified():
@@ -134,6 +137,7 @@ func (s Service) zone(n int) (*zone, error) {
 		host:       host + ".",
 		port:       uint16(s.Port),
 		listenAddr: s.At.Unmap(),
+		onlyAddrs:  s.Only,
 	}
 	for _, a := range s.Addresses {
 		if a = a.Unmap().WithZone(""); !a.IsValid() || a.IsUnspecified() || a.IsMulticast() {

@@ -2,6 +2,7 @@ package discovery
 
 import (
 	"net/netip"
+	"slices"
 	"strings"
 	"testing"
 
@@ -186,6 +187,21 @@ func TestAnnouncementFits(t *testing.T) {
 		m.Compress = true
 		if b, err := m.Pack(); err != nil || len(b) > 1452 { // 1,500 minus the IPv6 and UDP headers
 			t.Errorf("Pack = %d bytes, %v; want at most 1452", len(b), err)
+		}
+	}
+}
+
+func TestOnlyAnnouncesEachAddressOnItsInterface(t *testing.T) {
+	only := []netip.Addr{netip.MustParseAddr("192.168.1.10"), netip.MustParseAddr("192.168.2.10")}
+	z, err := Service{Type: testType, Name: "My Relay", ID: "0123456789abcdef", Port: 2451, Only: only}.zone(0)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for prefix, want := range map[string][]netip.Addr{"192.168.1.10/24": only[:1], "192.168.2.10/24": only[1:], "192.168.3.10/24": nil} {
+		ifc := iface{name: "eth0", prefixes: []netip.Prefix{netip.MustParsePrefix("10.0.0.1/8"), netip.MustParsePrefix(prefix)}}
+		if got := z.addresses(ifc); !slices.Equal(got, want) {
+			t.Errorf("on %s: got %v, want %v", prefix, got, want)
 		}
 	}
 }

@@ -127,7 +127,7 @@ func (l *listener) update(e endpoint, reg *registry, revoked []revocation) {
 	l.stopAnnouncing()
 	l.announced = addrs
 	if len(addrs) > 0 {
-		service := discovery.Service{Type: serviceType, Name: "Hearth for phones", ID: l.id, Port: int(l.port), Addresses: addrs}
+		service := discovery.Service{Type: serviceType, Name: "Hearth for phones", ID: l.id, Port: int(l.port), Only: addrs}
 		l.announcer = discovery.Announce(service, e.Discovery)
 	}
 }
