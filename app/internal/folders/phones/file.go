@@ -23,6 +23,7 @@ const (
 	editLock   = "phones.lock"
 	serverLock = "phones-server.lock"
 	statusFile = "phones-status.json"
+	seenFile   = "phones-seen.json"
 	certFile   = "phones-tls.pem"
 
 	thumbnailsDir = "thumbnails"

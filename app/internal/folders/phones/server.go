@@ -39,6 +39,7 @@ type Server struct {
 	*Store
 	stop func()
 	page atomic.Pointer[page] // of the latest listener
+	seen *seenStore           // set before the first listener starts
 
 	// Used only by run.
 	listener  *listener // nil unless listening
@@ -64,8 +65,6 @@ type grant struct {
 	phone *phone
 	ctx   context.Context
 	end   context.CancelFunc
-
-	seen map[string]*foldersync.Seen // by password digest; lasts until the phone is revoked; guarded by Server.mu
 }
 
 // Start starts a server in the background. onProblem receives each new problem once, and
@@ -110,6 +109,8 @@ func (s *Server) run(ctx context.Context, onProblem func(Problem)) {
 	saved := s.status()
 	maps.Copy(s.lastRequests, saved.LastRequests)
 	maps.Copy(s.failures, saved.Failures)
+	s.seen = openSeenStore(s.data)
+	defer s.seen.save()
 	defer s.publish()
 	defer s.stopListening()
 
@@ -117,6 +118,7 @@ func (s *Server) run(ctx context.Context, onProblem func(Problem)) {
 		before := s.current.Problem
 		refreshed := s.step(ctx)
 		st := s.publish()
+		s.seen.saveIfDue(time.Now())
 
 		switch problem := s.current.Problem; {
 		case problem != "" && problem != before:
@@ -149,6 +151,10 @@ func (s *Server) sleep(ctx context.Context, interval time.Duration) bool {
 // has read the settings and the networks.
 func (s *Server) step(ctx context.Context) (refreshed bool) {
 	reg, err := s.reload()
+	if err == nil {
+		s.seen.dropRevoked(reg)
+	}
+
 	revoked := s.recentRevocations()
 	switch {
 	case err != nil || len(reg.Phones)+len(revoked) == 0:
@@ -240,9 +246,6 @@ func (s *Server) reload() (*registry, error) {
 		} else {
 			g.ctx, g.end = context.WithCancel(context.Background())
 		}
-		if !ok {
-			g.seen = make(map[string]*foldersync.Seen)
-		}
 		g.phone = p
 		s.grants[p.ID] = g
 	}
@@ -275,15 +278,7 @@ func (s *Server) seenBy(g grant, r *http.Request) *foldersync.Seen {
 	if !ok {
 		return nil
 	}
-
-	s.mu.Lock()
-	defer s.mu.Unlock()
-
-	sum := passwordDigest(password)
-	if g.seen[sum] == nil {
-		g.seen[sum] = new(foldersync.Seen)
-	}
-	return g.seen[sum]
+	return s.seen.of(g.phone.ID, passwordDigest(password))
 }
 
 // snapshot returns the current status.
