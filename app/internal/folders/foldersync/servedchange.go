@@ -42,7 +42,7 @@ func (s *Served) Mkdir(name string) error {
 }
 
 // Remove deletes a file or a whole directory. Content that the history lacks stays as a conflict
-// copy, and so does its directory. A single file also stays if seen has another version of it,
+// copy, and so does its directory. A file also stays if seen has another version of it,
 // because some apps delete a file before they save it.
 func (s *Served) Remove(ctx context.Context, name string, c Condition, seen *Seen) error {
 	return s.withView(name, func(v *view, name string) error {

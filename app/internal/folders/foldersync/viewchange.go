@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"maps"
 	"os"
 	"path"
 	"slices"
@@ -107,18 +108,31 @@ func (v *view) isDisposable(l local) bool {
 	return l.Kind != kindFile || l.info.Size() == 0 || v.isScratch(l.Path)
 }
 
-// findKept returns the files, by path, that a change must keep as conflict copies: a single file of
-// which the app has another version, or else the files that the history lacks.
+// findKept returns the files, by path, that a change must keep as conflict copies: the files of
+// which the app has another version, and the files that the history lacks.
 func (v *view) findKept(ctx context.Context, seen *Seen, files ...local) (map[string]local, error) {
-	l := files[0]
-	isSingle := len(files) == 1 && !v.isDisposable(l)
-	if !isSingle || !seen.isOutdated(v.tree.root.Name(), l.Path, v.describe(l, l.info)) {
-		return v.awaitHistory(ctx, files...)
+	unseen := make(map[string]local)
+	var others []local
+	for _, l := range files {
+		if v.isDisposable(l) || !seen.isOutdated(v.tree.root.Name(), l.Path, v.describe(l, l.info)) {
+			others = append(others, l)
+			continue
+		}
+
+		l, err := v.hash(ctx, l)
+		if err != nil {
+			return nil, err
+		}
+		l.Computer = Options{}.computer()
+		unseen[l.Path] = l
 	}
 
-	l, err := v.hash(ctx, l)
-	l.Computer = Options{}.computer()
-	return map[string]local{l.Path: l}, err
+	kept, err := v.awaitHistory(ctx, others...)
+	if err != nil {
+		return nil, err
+	}
+	maps.Copy(kept, unseen)
+	return kept, nil
 }
 
 // awaitHistory returns the files, by path, that the history still lacks after historyWait. It leaves

@@ -32,6 +32,7 @@ func TestSaveKeepsUnseenVersion(t *testing.T) {
 		"head":         {[]string{"HEAD d/f", "PROPFIND d/f Depth 0", put}, kept},
 		"range":        {[]string{"GET d/f Range bytes=0-1", put}, kept},
 		"match-any":    {[]string{"PUT d/f If-Match *"}, kept},
+		"delete-dir":   {[]string{"DELETE d"}, []string{"theirs"}},
 
 		"get":          {[]string{"GET d/f", put}, replaced},
 		"ranges":       {[]string{"GET d/f Range bytes=0-1", "GET d/f Range bytes=2-", put}, replaced},
@@ -39,7 +40,7 @@ func TestSaveKeepsUnseenVersion(t *testing.T) {
 		"match":        {[]string{"PUT d/f If-Match ETAG"}, replaced},
 		"get-rename":   {[]string{"GET d/f", "MOVE d/f Destination d/g", "PUT d/g"}, replaced},
 		"get-delete":   {[]string{"GET d/f", "DELETE d/f"}, nil},
-		"delete-dir":   {[]string{"DELETE d"}, nil},
+		"get-dir":      {[]string{"GET d/f", "DELETE d"}, nil},
 	}
 
 	h := newHome(t)
