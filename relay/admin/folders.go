@@ -162,6 +162,7 @@ type Folder struct {
 	Warning     string   // about a name that Windows forbids, or ""; untrusted text
 	Dropped     string   // about files that neither the restored relay nor this computer has, or ""; untrusted text
 	NeedsSpace  bool     // the last failure was a full disk or quota, here or on the relay
+	ProxyLimit  bool     // the last failure was a request that a proxy found too large
 	PausedByAll bool     // ResumeAll would resume the folder
 
 	// If the directory was replaced by an incomplete or outdated copy.

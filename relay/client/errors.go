@@ -98,11 +98,21 @@ type refusalError struct {
 	retry   time.Duration
 	epoch   uint32 // of the stream, with ErrNewerEpoch
 	kind    error  // an exported error, or nil
+
+	isProxyLimit bool
 }
+
+// proxyLimitAdvice explains a status 413 without a problem code, which the relay always sends.
+const proxyLimitAdvice = "a proxy in front of the relay limits the size of requests (HTTP 413); " +
+	"raise its limit to 16 MiB, in nginx with client_max_body_size 16m"
 
 func newRefusal(status int, body []byte) *refusalError {
 	var p protocol.Problem
 	if decoder.Unmarshal(body, &p) != nil || p.Code == "" {
+		if status == http.StatusRequestEntityTooLarge {
+			return &refusalError{status: status, message: proxyLimitAdvice, isProxyLimit: true}
+		}
+
 		p = protocol.Problem{Message: fmt.Sprintf("HTTP %d %s", status, http.StatusText(status))}
 		if status == http.StatusNotFound || status == http.StatusMethodNotAllowed {
 			p.Message += "; check that the address is a relay's"
@@ -134,6 +144,9 @@ func isTemporary(status int, p protocol.Problem) bool {
 }
 
 func (e *refusalError) Error() string {
+	if e.isProxyLimit {
+		return e.message
+	}
 	if e.kind == nil {
 		return "the relay refused the request: " + e.message
 	}
@@ -142,7 +155,12 @@ func (e *refusalError) Error() string {
 
 func (e *refusalError) Unwrap() error { return e.kind }
 
-func (e *refusalError) CauseCode() cause.Code { return cause.OfMessage(e.message) }
+func (e *refusalError) CauseCode() cause.Code {
+	if e.isProxyLimit {
+		return cause.ProxyLimit
+	}
+	return cause.OfMessage(e.message)
+}
 
 func corruptEntry(seq uint64, err error) error {
 	return fmt.Errorf("%w: entry %d: %w", ErrCorrupt, seq, err)

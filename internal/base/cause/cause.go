@@ -21,6 +21,7 @@ const (
 	Erased      Code = "erased"
 	NotAdmin    Code = "not_admin"
 	PairingName Code = "pairing_name"
+	ProxyLimit  Code = "proxy_limit" // a proxy has refused the size of the body
 	ReadOnly    Code = "read_only"
 	Revoked     Code = "revoked"
 	UnknownHook Code = "unknown_hook"

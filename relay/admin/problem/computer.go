@@ -37,6 +37,9 @@ func OfFolder(f admin.Folder) (l List) {
 		if f.NeedsSpace {
 			p.Hint = "A running sync continues when there is space. Otherwise, run hearth sync DIR --once after you have made room."
 		}
+		if f.ProxyLimit {
+			p.Hint = "A running sync continues when the proxy accepts larger requests. Otherwise, run hearth sync DIR --once after you have raised the limit."
+		}
 		return l
 	}
 

@@ -323,7 +323,10 @@ func (f *folder) reportWeekly(_ int64, err error) {
 
 func (f *folder) fail(err error) {
 	f.endTransfer()
-	f.update(func(d *admin.Folder) { d.NeedsSpace = needsSpace(err) })
+	f.update(func(d *admin.Folder) {
+		d.NeedsSpace = needsSpace(err)
+		d.ProxyLimit = cause.Of(err) == cause.ProxyLimit
+	})
 
 	state, message := admin.FolderFailed, reword(err).Error()
 	switch moved, isMoved := errors.AsType[*foldersync.MovedError](err); {

@@ -13,6 +13,7 @@ import (
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/folders/localrelay"
 	"hearth/app/internal/server"
+	"hearth/internal/base/cause"
 	"hearth/internal/data/appstate"
 	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
@@ -157,6 +158,20 @@ func TestFolderThatNeedsSpaceGetsNoAdviceToStartOver(t *testing.T) {
 		}
 		if strings.Contains(shown.Advice, "start over") != want {
 			t.Errorf("%v: got the advice %q", err, shown.Advice)
+		}
+	}
+}
+
+func TestProxyLimitGetsNoAdviceToForget(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	check(t, f.Pause(f.dir))
+
+	folder := f.folders[0]
+	folder.report(foldersync.Status{Phase: foldersync.Retrying, Err: cause.With(cause.ProxyLimit, errors.New("too large"))})
+	for _, p := range []problem.Problem{savedProblems(folder.state)[0], problem.OfFolder(folder.snapshot())[0]} {
+		if strings.Contains(p.Hint, "--forget") || !strings.Contains(p.Hint, "proxy") {
+			t.Errorf("got the hint %q", p.Hint)
 		}
 	}
 }

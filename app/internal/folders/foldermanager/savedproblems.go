@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"hearth/app/internal/folders/foldersync"
+	"hearth/internal/base/cause"
 	"hearth/internal/data/appstate"
 	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
@@ -83,6 +84,7 @@ func RecordFailure(state, dir string, s foldersync.Status) {
 	f := admin.Folder{
 		Dir: dir, State: admin.FolderFailed, Message: s.Err.Error(),
 		MassChanges: s.MassChanges, Dropped: s.Dropped, NeedsSpace: needsSpace(s.Err),
+		ProxyLimit: cause.Of(s.Err) == cause.ProxyLimit,
 	}
 	list := problem.OfFolder(f)
 
