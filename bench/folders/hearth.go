@@ -43,7 +43,7 @@ func (h hearth) sync(ctx context.Context, t *trial, side string, flags ...string
 }
 
 func (h hearth) startRelay(ctx context.Context, t *trial) error {
-	if err := os.WriteFile(t.path("passphrase"), []byte("benchmark"), 0o600); err != nil {
+	if err := os.WriteFile(t.path("passphrase"), []byte("a passphrase for the benchmark"), 0o600); err != nil {
 		return err
 	}
 

@@ -1,8 +1,11 @@
 package input
 
 import (
+	"fmt"
 	"strings"
 	"unicode/utf8"
+
+	"golang.org/x/text/unicode/norm"
 )
 
 // minPassphrase is the length, in characters, of three short words. Anyone with a copy of
@@ -16,4 +19,13 @@ func PassphraseWarning(text string) string {
 		return ""
 	}
 	return "a short passphrase can be guessed from a copy of the relay's data; four or more random words are safer"
+}
+
+// CheckPassphrase refuses a folder's new passphrase if it is too short. Like the key derivation,
+// it ignores surrounding spaces and the Unicode form.
+func CheckPassphrase(text string) error {
+	if utf8.RuneCountInString(norm.NFC.String(strings.TrimSpace(text))) >= minPassphrase {
+		return nil
+	}
+	return fmt.Errorf("a new passphrase needs at least %d characters, because a shorter one can be guessed; use four or more random words", minPassphrase)
 }

@@ -9,3 +9,11 @@ func TestPassphraseWarning(t *testing.T) {
 		}
 	}
 }
+
+func TestCheckPassphrase(t *testing.T) {
+	for text, want := range map[string]bool{"": false, "elf Zeichen": false, "1234        ": false, "cafe\u0301 au lai": false, "twelve chars": true} {
+		if err := CheckPassphrase(text); (err == nil) != want {
+			t.Errorf("%q: got error %v", text, err)
+		}
+	}
+}

@@ -163,7 +163,7 @@ func TestMoveAsksAboutRecoveryFile(t *testing.T) {
 	uitest.WantText(t, s.Dialog(), "My recovery file was lost or stolen, and not replaced since")
 	uitest.WantText(t, s.Dialog(), "the current file, with the key ayskey,")
 	for _, entry := range uitest.FindAll[*widgets.Entry](s.Dialog()) {
-		entry.SetText("new")
+		entry.SetText("new passphrase")
 	}
 	test.Tap(uitest.FindAll[*widget.Check](s.Dialog())[0])
 
@@ -173,6 +173,6 @@ func TestMoveAsksAboutRecoveryFile(t *testing.T) {
 
 	m.Err = nil
 	s.TapDialog("Move folder")
-	s.wantCalls("lost", "lost", "move  new")
+	s.wantCalls("lost", "lost", "move  new passphrase")
 	uitest.WantText(t, s.Dialog(), "Make a new one under Backups")
 }

@@ -75,10 +75,16 @@ func TestMove(t *testing.T) {
 	s, m := openManaged(t, admin.Folder{Dir: "/photos", Stream: "photos"})
 	s.chooseMore("Move to a new passphrase…")
 	s.Submit("short")
-	uitest.WantText(t, s.Dialog(), "can be guessed", "same passphrase twice")
+	uitest.WantText(t, s.Dialog(), "at least 12 characters", "same passphrase twice")
 
 	entries := uitest.FindAll[*widgets.Entry](s.Dialog())
 	entries[1].SetText("short")
+	s.TapDialog("Move folder")
+	s.wantCalls()
+
+	for _, entry := range entries {
+		entry.SetText("twelve chars")
+	}
 	m.Err = errors.New("the relay is full")
 	s.TapDialog("Move folder")
 	uitest.WantText(t, s.Dialog(), "The relay is full.")
@@ -86,7 +92,7 @@ func TestMove(t *testing.T) {
 	m.Err = nil
 	s.TapDialog("Move folder")
 	uitest.WantText(t, s.Dialog(), "until you erase “photos”")
-	s.wantCalls("move  short", "move  short")
+	s.wantCalls("move  twelve chars", "move  twelve chars")
 }
 
 func TestJoinProposesUnusedDirectory(t *testing.T) {

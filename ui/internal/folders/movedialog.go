@@ -28,6 +28,10 @@ func (v *Screen) openMoveDialog(f admin.Folder) {
 			d.showError(errors.New("enter the same passphrase twice"))
 			return
 		}
+		if err := input.CheckPassphrase(passphrase.Text); err != nil { // before a lost file is reported
+			d.showError(err)
+			return
+		}
 
 		secret := passphrase.Text
 		fileLost := lost.Checked
@@ -98,12 +102,17 @@ func coveringKey(c admin.Coverage, f admin.Folder) string {
 	return ""
 }
 
-// passphraseNote returns a note that gains a warning while a new passphrase is short.
+// passphraseNote returns a note that gains a warning while a new passphrase is too short.
 func passphraseNote(passphrase *widgets.Entry, text string, onResize func()) *widgets.Paragraph {
 	note := widgets.NewParagraph(text, theme.ColorNameWarning)
 	var shown string
 	passphrase.OnChanged = widgets.GuardArg(func(typed string) {
-		if warning := input.PassphraseWarning(typed); warning != shown {
+		var warning string
+		if err := input.CheckPassphrase(typed); err != nil && typed != "" {
+			warning = err.Error()
+		}
+
+		if warning != shown {
 			shown = warning
 			note.Set(text + " " + wording.Sentence(warning))
 			onResize()

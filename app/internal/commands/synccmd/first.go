@@ -14,6 +14,7 @@ import (
 
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/input"
 	"hearth/internal/base/wording"
 	"hearth/relay/client"
 )
@@ -58,6 +59,9 @@ func (c *Sync) openFirst(ctx context.Context, s *session, out io.Writer) (*folde
 		if len(names) > 0 {
 			fmt.Fprintf(out, "To join a folder that the relay already has, use --stream with one of: %s.\n", formatNames(names))
 		}
+	}
+	if err := input.CheckPassphrase(s.Passphrase); err != nil {
+		return nil, err
 	}
 	if err := c.confirm(ctx, "Create it?"); err != nil {
 		return nil, err

@@ -10,7 +10,6 @@ import (
 	"hearth/app/internal/folders/folderkey"
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/terminal"
-	"hearth/internal/base/input"
 	"hearth/relay/client"
 )
 
@@ -65,11 +64,8 @@ func (s *session) openFolder(ctx context.Context, known bool) (*foldersync.Folde
 	return foldersync.Open(ctx, s.Options)
 }
 
-// confirmPassphrase warns if a new passphrase is short, and asks to repeat a typed one.
+// confirmPassphrase asks to repeat a new passphrase that was typed.
 func (s *session) confirmPassphrase(ctx context.Context, passphrase string) error {
-	if warning := input.PassphraseWarning(passphrase); warning != "" {
-		s.printer.warn("warning: " + warning)
-	}
 	if s.filePassphrase != "" {
 		return nil
 	}

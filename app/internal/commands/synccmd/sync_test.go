@@ -39,7 +39,7 @@ func TestFailedFirstPassRemembersRelay(t *testing.T) {
 	}))
 	defer server.Close()
 	c := Sync{Dir: dir, Once: true, Relay: server.URL, PassphraseFile: filepath.Join(data, "passphrase")}
-	if err := os.WriteFile(c.PassphraseFile, []byte("secret"), 0o600); err != nil {
+	if err := os.WriteFile(c.PassphraseFile, []byte("correct horse"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	if err := c.sync(t.Context(), data, newPrinter(io.Discard, os.Stderr)); !errors.Is(err, client.ErrUnavailable) {

@@ -160,6 +160,11 @@ func (f *folder) setUp(ctx context.Context, r admin.FolderRequest, wrapped *fold
 			return errors.New("enter a passphrase")
 		}
 	}
+	if o.Create && !known && wrapped == nil {
+		if err := input.CheckPassphrase(r.Passphrase); err != nil {
+			return err
+		}
+	}
 	if !known {
 		if err := errors.Join(durable.MakeFolder(f.state), localrelay.UnpinRelay(f.state)); err != nil {
 			return err

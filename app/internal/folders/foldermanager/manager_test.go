@@ -150,6 +150,7 @@ func TestRefusedAddLeavesNothing(t *testing.T) {
 		"wrong passphrase":   {Dir: dir, Stream: "notes", Passphrase: "other", Join: true},
 		`no folder "new"`:    {Dir: dir, Passphrase: passphrase, Join: true},
 		"enter a passphrase": {Dir: dir, Passphrase: " "},
+		"12 characters":      {Dir: dir, Passphrase: "elf Zeichen"},
 		"name":               {Dir: dir, Stream: "a/b", Passphrase: passphrase},
 		"already synced":     {Dir: filepath.Join(f.dir, "inner"), Passphrase: passphrase},
 		"data folder":        {Dir: filepath.Join(f.data, "inner"), Passphrase: passphrase},

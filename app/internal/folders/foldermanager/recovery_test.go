@@ -74,7 +74,7 @@ func TestMoveAfterLosingTheRecoveryFile(t *testing.T) {
 	f := newFixture(t)
 	path := f.protect()
 	check(t, f.ReportRecoveryFileLost(t.Context()))
-	f.moveTo("", "new horse")
+	f.moveTo("", "another horse")
 	f.waitFor(admin.FolderUpToDate)
 
 	if c, err := f.Coverage(t.Context()); err != nil || c.Folders[0].State != admin.CoverageLost {

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"hearth/internal/base/input"
 	"hearth/relay/admin"
 	"hearth/relay/client"
 	"hearth/relay/protocol"
@@ -150,7 +151,8 @@ func (f *Folder) openTarget(ctx context.Context, from []string, name, passphrase
 	}
 
 	o := Options{Passphrase: passphrase, KDF: f.options.KDF}.clientOptions(f.relay, name, nil)
-	if create {
+	tooShort := input.CheckPassphrase(passphrase) // still resumes a move that an earlier release has begun
+	if create && tooShort == nil {
 		e, err := f.nextStart(ctx)
 		if err != nil {
 			return nil, err
@@ -160,6 +162,9 @@ func (f *Folder) openTarget(ctx context.Context, from []string, name, passphrase
 	}
 
 	target, err := client.Open(ctx, o)
+	if create && tooShort != nil && isAny(err, client.ErrNotFound, client.ErrWrongPassphrase) {
+		return nil, tooShort
+	}
 	if create && errors.Is(err, client.ErrWrongPassphrase) {
 		return nil, fmt.Errorf("the stream %q %w", name, ErrNameTaken)
 	}

@@ -101,12 +101,12 @@ func TestAbandonedMoveCannotSplitTheFolder(t *testing.T) {
 	needtest.Long(t, "derives a key for each move")
 	t.Parallel()
 	w, a, b := pair(t, files{"f": "0"})
-	abandoned, err := b.openTarget(t.Context(), []string{"notes"}, "abandoned", "new secret", true)
+	abandoned, err := b.openTarget(t.Context(), []string{"notes"}, "abandoned", "a new passphrase", true)
 	check(t, errors.Join(err, abandoned.Close()))
 	a.move(w, "first")
 	a.move(w, "second")
 
-	if _, moved := errors.AsType[*MovedError](b.Move(t.Context(), "abandoned", "new secret")); !moved {
+	if _, moved := errors.AsType[*MovedError](b.Move(t.Context(), "abandoned", "a new passphrase")); !moved {
 		t.Error("the folder has split")
 	}
 	b.apply(files{"f": "1"})
@@ -120,13 +120,36 @@ func TestMoveRefusals(t *testing.T) {
 	t.Parallel()
 	w, a, _ := pair(t, files{"f": "0"})
 	w.stream, w.key = "unrelated", nil
-	check(t, w.computer("b").Move(t.Context(), "other", "its own"))
+	check(t, w.computer("b").Move(t.Context(), "other", "its own secret"))
 	for _, test := range []struct{ stream, passphrase, want string }{
-		{"notes", "x", "already uses"}, {"No Name", "x", "name"}, {"new", " ", "empty"}, {"new", "secret", "current passphrase"}, {"other", "its own", "another folder"}, {"other", "x", "another passphrase"},
+		{"notes", "x", "already uses"}, {"No Name", "x", "name"}, {"new", " ", "empty"}, {"new", "secret", "current passphrase"}, {"other", "its own secret", "another folder"},
+		{"other", "a wrong secret", "another passphrase"}, {"other", "x", "12 characters"}, {"new", "elf Zeichen", "12 characters"},
 	} {
 		if err := a.Move(t.Context(), test.stream, test.passphrase); err == nil || !strings.Contains(err.Error(), test.want) {
 			t.Errorf("%+v: got error %v", test, err)
 		}
 	}
 	syncAll(a)
+}
+
+func TestShortPassphraseOnlyContinuesMove(t *testing.T) {
+	t.Parallel()
+	_, a, b := pair(t, files{"f": "0"})
+	if err := a.Move(t.Context(), "moved", "1234"); err == nil || !strings.Contains(err.Error(), "12 characters") {
+		t.Fatalf("got error %v", err)
+	}
+
+	// An earlier release has begun the move.
+	first, err := a.nextStart(t.Context())
+	check(t, err)
+	o := Options{Passphrase: "1234", KDF: a.o.KDF}.clientOptions(a.relay, "moved", nil)
+	o.Create = true
+	o.Exclusive = true
+	o.Initial = [][]byte{encodeEntry(first)}
+	begun, err := client.Open(t.Context(), o)
+	check(t, err)
+	check(t, begun.Close())
+
+	check(t, a.Move(t.Context(), "moved", "1234"))
+	check(t, b.Move(t.Context(), "moved", "1234"))
 }
