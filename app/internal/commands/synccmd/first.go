@@ -38,7 +38,7 @@ func (c *Sync) openFirst(ctx context.Context, s *session, out io.Writer) (*folde
 		return c.joinWrapped(ctx, s, out)
 	}
 
-	s.Confirm = func(p foldersync.Preview) error { return c.confirmJoin(ctx, s, p, out) }
+	s.Confirm = func(p foldersync.Preview) error { return c.confirmJoin(ctx, s, p, size.Files, out) }
 	folder, err := s.openFolder(ctx, false)
 	s.Confirm = nil
 	if moved, ok := errors.AsType[*foldersync.MovedError](err); ok {
@@ -73,11 +73,24 @@ func (c *Sync) openFirst(ctx context.Context, s *session, out io.Writer) (*folde
 	return foldersync.Open(ctx, s.Options)
 }
 
-func (c *Sync) confirmJoin(ctx context.Context, s *session, p foldersync.Preview, out io.Writer) error {
+// confirmJoin asks before a join of a directory with the given number of files. A script must
+// confirm the merge of files that look unrelated, because only the directory's name has chosen the stream.
+func (c *Sync) confirmJoin(ctx context.Context, s *session, p foldersync.Preview, files int, out io.Writer) error {
 	if err := c.describeJoin(s, p, out); err != nil {
 		return err
 	}
-	return c.confirm(ctx, mergeQuestion)
+
+	looksUnrelated := files > 0 && p.Files > 0 && p.Shared == 0
+	if !looksUnrelated || c.Yes || c.Stream != "" {
+		return c.confirm(ctx, mergeQuestion)
+	}
+
+	err := askYes(ctx, mergeQuestion)
+	if errors.Is(err, terminal.ErrNoTerminal) {
+		unrelated := fmt.Errorf("%s and the stream %q have no file in common, so nothing was merged", c.Dir, s.Stream)
+		return terminal.WithHint(unrelated, "keep them apart with --stream NEW_NAME, or merge them with --yes or --stream "+s.Stream)
+	}
+	return err
 }
 
 // describeJoin says what a join merges. It refuses a default stream that another folder syncs.

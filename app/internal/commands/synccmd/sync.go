@@ -50,7 +50,7 @@ type Sync struct {
 func (*Sync) Help() string {
 	return `Run it on each computer with the same stream and passphrase. Names and contents are encrypted before they leave the computer. List files to leave out in .hearthignore, in gitignore syntax.
 
-Without a terminal, --leave-off and a missing directory need --yes. --leave-off is applied before --bring-back, so --bring-back Videos --leave-off Videos/2023 downloads a part of Videos.
+Without a terminal, --leave-off and a missing directory need --yes. So does a join without --stream if both sides have files and share none. --leave-off is applied before --bring-back, so --bring-back Videos --leave-off Videos/2023 downloads a part of Videos.
 
 The exit code of --once is 1 if the sync or a file fails. Conflicts and skipped files, such as symbolic links and oversized files, only cause a warning.
 
