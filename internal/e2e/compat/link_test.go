@@ -47,7 +47,7 @@ func TestReleasedLink(t *testing.T) {
 	laptop = current.on(laptop.data)
 	laptop.start(t, "link", "--relay", relay.address(), "--listen", "127.0.0.1:0")
 	laptop.await(t, `"connected"`, 1, "status", "--json")
-	compareJSON(t, "status", status, laptop.run(t, "status", "--json"), "address", "url", "time")
+	compareJSON(t, "status", status, laptop.run(t, "status", "--json"), "address", "url", "time", "revision")
 	if got := laptop.upstream(t); upstream != "" && got != upstream {
 		t.Errorf("the link names its relay %q, want %q", got, upstream)
 	}

@@ -16,7 +16,6 @@ import (
 	"time"
 
 	"hearth/internal/testutil/needtest"
-	"hearth/relay/adminhttp"
 )
 
 const (
@@ -55,6 +54,10 @@ const (
 
 	// tenthRelease does not record when a folder has found its relay restored or wiped.
 	tenthRelease = "7879fb6c"
+
+	// eleventhRelease has no lasting refusals, kept ignore rules, dated markers or mount points. It
+	// does not record that backups are encrypted, or that a recovery key was replaced.
+	eleventhRelease = "9c6f88b7"
 )
 
 // program is one build of Hearth with its own data folder.
@@ -65,6 +68,7 @@ type program struct {
 	data       string
 	pid        int    // set by start
 	url, token string // set by start and serve
+	revision   string // of the owner's routes; set by serve, and empty before release 0.12
 }
 
 // programs returns the released and the current program, each with an empty data folder.
@@ -194,6 +198,16 @@ func programsAfterTenthRelease(t *testing.T) (released, current *program) {
 	return released, current
 }
 
+// programsAfterEleventhRelease is like programs, but skips the test for the first eleven releases.
+func programsAfterEleventhRelease(t *testing.T) (released, current *program) {
+	t.Helper()
+	released, current = programs(t)
+	if !released.isAfterEleventhRelease() {
+		t.Skip("the first eleven releases lack this feature")
+	}
+	return released, current
+}
+
 // programsOfSecondRelease is like programs, but skips the test for every other release.
 func programsOfSecondRelease(t *testing.T) (released, current *program) {
 	t.Helper()
@@ -225,6 +239,10 @@ func (p *program) isFirstRelease() bool { return filepath.Base(p.build) == first
 func (p *program) isSecondRelease() bool { return filepath.Base(p.build) == secondRelease }
 
 func (p *program) hasBlobs() bool { return !p.isFirstRelease() && !p.isSecondRelease() }
+
+func (p *program) isAfterEleventhRelease() bool {
+	return p.isAfterTenthRelease() && filepath.Base(p.build) != eleventhRelease
+}
 
 func (p *program) isAfterTenthRelease() bool {
 	return p.isAfterNinthRelease() && filepath.Base(p.build) != tenthRelease
@@ -321,6 +339,19 @@ func (p *program) run(t *testing.T, args ...string) string {
 	return string(out)
 }
 
+// wantFailure runs a command that must fail, with each of texts in its output.
+func (p *program) wantFailure(t *testing.T, texts []string, args ...string) {
+	t.Helper()
+	cmd := p.command(t, args...)
+	cmd.Stderr = nil
+	out, err := cmd.CombinedOutput()
+
+	isMissing := func(text string) bool { return !strings.Contains(string(out), text) }
+	if err == nil || slices.ContainsFunc(texts, isMissing) {
+		t.Errorf("%q: got %v and %q, want a failure with %q", args, err, out, texts)
+	}
+}
+
 // await repeats a command until its output contains want n times, and returns that output.
 func (p *program) await(t *testing.T, want string, n int, args ...string) string {
 	t.Helper()
@@ -374,16 +405,24 @@ func (p *program) serve(t *testing.T, flags ...string) (stop func()) {
 	run := readFile(t, p.data, "run.json")
 	p.url = field(t, run, "url")
 	p.token = field(t, run, "token")
+
+	overview := p.send(t, p.token, http.MethodGet, overviewPath, "")
+	p.revision = overview.Header.Get("Hearth-Revision")
 	return stop
 }
+
+// overviewPath is a route of the owner that takes no revision.
+const overviewPath = "/admin/overview"
 
 // send sends a request with an optional token. The response is closed when the test ends.
 func (p *program) send(t *testing.T, token, method, path, body string) *http.Response {
 	t.Helper()
 	req, err := http.NewRequest(method, p.url+path, strings.NewReader(body))
 	check(t, err)
-	if p.build == os.Getenv("HEARTH_CURRENT") {
-		adminhttp.SetRevision(req)
+
+	if p.revision != "" && strings.HasPrefix(path, "/admin/") && path != overviewPath {
+		// The relay expects the revision as the first parameter.
+		req.URL.RawQuery = strings.TrimSuffix("revision="+p.revision+"&"+req.URL.RawQuery, "&")
 	}
 	if token != "" {
 		req.Header.Set("Authorization", "Bearer "+token)
