@@ -18,9 +18,6 @@ var variable = regexp.MustCompile(`\.(told|message|error|quiet|trouble|backed_up
 	`|^(/admin/)?backup.*\.(name|file|path|made|bytes|last)$` +
 	`|^rules test.*\.(summary\[\d+\]|test)$`)
 
-// unordered matches the paths of lists that are sets.
-var unordered = regexp.MustCompile(`^/admin/events.*\]\.(types|actors)$`)
-
 // sentences matches the paths of lists of sentences for people, which may grow.
 var sentences = regexp.MustCompile(`^rules test.*\.summary$`)
 
@@ -70,11 +67,6 @@ func compareValue(t *testing.T, path string, want, got any, varying []string) {
 		if len(list) != len(want) {
 			t.Errorf("%s = %v, want %v", path, list, want)
 			return
-		}
-		if unordered.MatchString(path) {
-			byText := func(a, b any) int { return strings.Compare(fmt.Sprint(a), fmt.Sprint(b)) }
-			slices.SortFunc(want, byText)
-			slices.SortFunc(list, byText)
 		}
 		for i := range want {
 			compareValue(t, fmt.Sprintf("%s[%d]", path, i), want[i], list[i], varying)
