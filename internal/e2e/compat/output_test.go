@@ -15,7 +15,7 @@ func TestCommandsAndFlags(t *testing.T) {
 	released, current := programsOfNewestRelease(t)
 	const commands = "window,serve,streams,publish,follow,append,read,mcp,status,refusals,verify,version," +
 		"backup,restore,export,import,erase,takeover,find,pair,ca,link,sync,history,cleanup," +
-		"keys list,keys add,keys admin,keys alert,keys revoke,hooks list,hooks add,hooks delete," +
+		"keys list,keys add,keys admin,keys alert,keys dismiss,keys revoke,hooks list,hooks add,hooks delete," +
 		"types list,types show,types add,types delete,schedules apply,schedules list,schedules delete," +
 		"rules apply,rules list,rules show,rules test,rules explain,rules enable,rules disable," +
 		"rules archive,rules replay,rules dead-letters,rules acknowledge," +
@@ -134,6 +134,34 @@ func stateOutput(t *testing.T, p *program) map[string]string {
 	output["rules apply"] = p.run(t, "rules", "apply", "testdata/state.json", "--json")
 	output["schedules apply"] = p.run(t, "schedules", "apply", "testdata/rules.yaml", "--json")
 	return output
+}
+
+// TestApplyOutput covers the defaults that a new rule gets, and the backlog that an enabled rule skips.
+func TestApplyOutput(t *testing.T) {
+	t.Parallel()
+	released, current := programsOfNewestRelease(t)
+	dir := t.TempDir()
+	writeFile(t, dir, "enabled.yaml", readFile(t, "testdata", "alert.yaml")+"enabled: true\n")
+
+	apply := func(p *program) (created, enabled string) {
+		p.serve(t)
+		created = p.run(t, "rules", "apply", "testdata/rules.yaml", "--json") // its absence gets a default
+
+		p.run(t, "rules", "apply", "testdata/alert.yaml")
+		p.run(t, "rules", "disable", "ring")
+		p.run(t, "publish", "porch", `{"type":"bell.rang"}`)
+		enabled = p.run(t, "rules", "apply", filepath.Join(dir, "enabled.yaml"), "--json")
+		return created, enabled
+	}
+
+	wantCreated, wantEnabled := apply(released)
+	if !strings.Contains(wantCreated, `"defaults"`) || !strings.Contains(wantEnabled, `"skips_waiting"`) {
+		t.Fatalf("got %s and %s, want defaults and a skipped backlog", wantCreated, wantEnabled)
+	}
+
+	created, enabled := apply(current)
+	wantMembers(t, "rules apply of a new rule", wantCreated, created)
+	wantMembers(t, "rules apply of an enabled rule", wantEnabled, enabled)
 }
 
 // TestDryRunOutput covers the counts of a dry run, with a test that no event passes.
