@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"hearth/internal/bucket/buckettest"
@@ -103,6 +104,32 @@ func TestReleasedBlobStore(t *testing.T) {
 			laptop.newestOr(current).run(t, "sync", laptopDir, "--once", "--relay", current.url)
 			wantTree(t, laptopDir, want)
 		})
+	}
+}
+
+// A weekly clean-up keeps the release's period. Before release 0.12, minutes may have been meant as months.
+func TestReleasedWeeklyCleanup(t *testing.T) {
+	t.Parallel()
+	released, current := programsWithBlobs(t)
+	current.data = released.data
+	dir := t.TempDir()
+
+	period := "90 days"
+	keep := "90d"
+	if released.isAfterEleventhRelease() {
+		period = "6 minutes"
+		keep = "6min"
+	}
+
+	stop := released.serve(t)
+	released.join(t, dir)
+	released.run(t, "cleanup", dir, "--keep", keep, "--weekly", "--yes")
+	stop()
+
+	current.serve(t)
+	out := current.run(t, "cleanup", dir, "--dry-run")
+	if !strings.Contains(out, "Weekly clean-up: keeps earlier versions for "+period) {
+		t.Errorf("got %s, want a weekly clean-up that keeps versions for %s", out, period)
 	}
 }
 

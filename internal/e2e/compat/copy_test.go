@@ -2,9 +2,13 @@ package compat
 
 import (
 	"os"
+	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
+
+	"hearth/internal/testutil/needtest"
 )
 
 // A copy of a running release's data folder is a stopped relay.
@@ -86,4 +90,63 @@ func TestReleasedFingerprint(t *testing.T) {
 			current.wantJoin(t, test.want)
 		})
 	}
+}
+
+// The marker's date that the release has recorded shows that a backup was put back in place.
+// The file that the backup lacks is therefore no deletion.
+func TestReleasedMarkerDate(t *testing.T) {
+	t.Parallel()
+	released, current := programsAfterEleventhRelease(t)
+	current.data = released.data
+	dir := t.TempDir()
+	marker := filepath.Join(dir, ".hearth-sync")
+	all := map[string]string{"todo.md": "in the backup", "new.md": "after the backup"}
+
+	stop := released.serve(t)
+	writeFile(t, dir, "todo.md", all["todo.md"])
+	released.join(t, dir)
+	backedUp, err := os.Stat(marker)
+	check(t, err)
+
+	writeFile(t, dir, "new.md", all["new.md"])
+	released.run(t, "sync", dir, "--once")
+	stop()
+
+	check(t, os.Remove(filepath.Join(dir, "new.md")))
+	check(t, os.Chtimes(marker, backedUp.ModTime(), backedUp.ModTime()))
+
+	current.serve(t)
+	current.run(t, "sync", dir, "--once")
+	wantTree(t, dir, all)
+	current.wantJoin(t, all)
+}
+
+// The files of a bind mount that the release has synced stay while nothing is mounted there.
+func TestReleasedMountPoint(t *testing.T) {
+	t.Parallel()
+	released, current := programsAfterEleventhRelease(t)
+	current.data = released.data
+	dir := t.TempDir()
+	photos := t.TempDir()
+	mountPoint := filepath.Join(dir, "Photos")
+	writeFile(t, dir, "todo.md", "kept")
+	writeFile(t, photos, "Rome.jpg", "mounted")
+	check(t, os.Mkdir(mountPoint, 0o700))
+
+	// The mount exists only for the wrapped command.
+	const script = `mount --bind "$1" "$2"; shift 2; exec "$@"`
+	mount := []string{"unshare", "--map-root-user", "--mount", "sh", "-ec", script, "sh", photos, mountPoint}
+	out, err := exec.Command(mount[0], slices.Concat(mount[1:], []string{"true"})...).CombinedOutput()
+	if err != nil {
+		needtest.Missing(t, "needs user namespaces: %v: %s", err, out)
+	}
+
+	stop := released.serve(t)
+	released.wrapper = mount
+	released.join(t, dir)
+	stop()
+
+	current.serve(t)
+	current.run(t, "sync", dir, "--once")
+	current.wantJoin(t, map[string]string{"todo.md": "kept", "Photos/Rome.jpg": "mounted"})
 }

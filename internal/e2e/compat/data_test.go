@@ -2,6 +2,8 @@ package compat
 
 import (
 	"encoding/json"
+	"fmt"
+	"maps"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -232,6 +234,60 @@ then: {action: worker}`)
 	current.run(t, "rules", "enable", "door", "--from-now")
 	current.await(t, `"lag": 0`, 1, "rules", "list", "--json")
 	current.await(t, `"active": true`, 1, "runs", "list", "--json")
+}
+
+// The rules keep each value, member and firing that the release has remembered, also through a backup.
+// Since release 0.12, the older items of such a list are stored in pages of 64.
+func TestReleasedRememberedValues(t *testing.T) {
+	t.Parallel()
+	released, current := programs(t)
+	const remembered = 150 // two pages and a rest
+
+	stop := released.serve(t)
+	released.run(t, "rules", "apply", "testdata/remembering.yaml")
+	released.publishNumbers(t, remembered)
+	released.wantFirings(t, map[string]int{"dedupe": remembered, "throttle": remembered})
+	stop()
+
+	restored := current.on(t.TempDir())
+	restored.run(t, "restore", backUp(t, released))
+
+	for _, p := range []*program{current.on(released.data), restored} {
+		p.serve(t)
+		p.publishNumbers(t, remembered+1)
+		p.wantFirings(t, map[string]int{"dedupe": remembered + 1, "throttle": remembered + 1, "count": 1})
+	}
+}
+
+// publishNumbers publishes events with the numbers from 0 to n-1 to the stream "house".
+func (p *program) publishNumbers(t *testing.T, n int) {
+	t.Helper()
+	var events strings.Builder
+	for i := range n {
+		fmt.Fprintf(&events, `{"type":"number","n":%d}`+"\n", i)
+	}
+
+	publish := p.command(t, "publish", "house", "-")
+	publish.Stdin = strings.NewReader(events.String())
+	check(t, publish.Run())
+}
+
+// wantFirings waits for the rules of testdata/remembering.yaml, and checks how often each has fired.
+func (p *program) wantFirings(t *testing.T, want map[string]int) {
+	t.Helper()
+	p.await(t, `"lag": 0`, 3, "rules", "list", "--json")
+
+	got := map[string]int{}
+	for line := range strings.Lines(p.run(t, "follow", "house", "--once")) {
+		var envelope struct{ Event struct{ Type, Rule string } }
+		check(t, json.Unmarshal([]byte(line), &envelope))
+		if envelope.Event.Type == "rule_fired" {
+			got[envelope.Event.Rule]++
+		}
+	}
+	if !maps.Equal(got, want) {
+		t.Fatalf("got the firings %v, want %v", got, want)
+	}
 }
 
 // A device's last address and its refused request survive the upgrade.

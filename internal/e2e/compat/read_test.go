@@ -128,6 +128,43 @@ func TestReleasedFetchRecords(t *testing.T) {
 	compareJSON(t, "/admin/fetches", fetches, current.get(t, "/admin/fetches"))
 }
 
+// Devices that the release has refused stay refused, each until its own remedy.
+func TestReleasedDeviceStates(t *testing.T) {
+	t.Parallel()
+	released, current := programsAfterEleventhRelease(t)
+	current.data = released.data
+	const entries = "/v1/streams/list/entries"
+	list := []string{"keys", "list", "--json"}
+
+	stop := released.serve(t)
+	reader := field(t, released.run(t, "keys", "add", "reader", "--json"), "key")
+	writer := field(t, released.run(t, "keys", "add", "writer", "--json"), "key")
+	released.run(t, "append", "list", "milk", "--epoch", "2")
+
+	// The reader has the cursor of another stream, and the writer has epoch 1.
+	cursor := "1." + strings.Repeat("a", 32) + "." + strings.Repeat("b", 64)
+	released.send(t, reader, http.MethodGet, entries+"?after="+cursor, "")
+	released.send(t, writer, http.MethodPost, entries, "\xa2\x00\x01\x01\x81\x45hello")
+	released.await(t, `"refusal":`, 2, list...)
+	stream := released.run(t, "streams", "list", "--json")
+	stop()
+	keys := released.await(t, `"refusal":`, 2, list...)
+
+	compareJSON(t, "keys list", keys, current.run(t, list...))
+	current.serve(t)
+	compareJSON(t, "keys list", keys, current.run(t, list...))
+	compareJSON(t, "streams list", stream, current.run(t, "streams", "list", "--json"))
+
+	// A read ends only the reader's refusal.
+	current.send(t, writer, http.MethodGet, entries, "")
+	current.send(t, reader, http.MethodGet, entries, "")
+	current.await(t, `"stream_replaced"`, 0, list...)
+	current.await(t, `"epoch_behind"`, 1, list...)
+
+	current.run(t, "keys", "dismiss", "writer")
+	current.await(t, `"refusal":`, 0, list...)
+}
+
 // A job continues at the cursor that the other version has saved.
 func TestReleasedCursorFile(t *testing.T) {
 	t.Parallel()

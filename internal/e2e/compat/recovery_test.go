@@ -1,6 +1,7 @@
 package compat
 
 import (
+	"os"
 	"path/filepath"
 	"testing"
 )
@@ -56,4 +57,73 @@ func TestReleasedRecoveryFile(t *testing.T) {
 	restored.serve(t)
 	restored.wantRecovery(t, file, "notes", notes)
 	restored.wantRecovery(t, file, "later", later)
+}
+
+// wantNoBackup checks that a backup to an empty folder fails with reason, and writes no backup.
+func (p *program) wantNoBackup(t *testing.T, reason string) {
+	t.Helper()
+	dir := t.TempDir()
+	p.wantFailure(t, []string{reason}, "backup", dir)
+	if names := backupNames(folderSizes(t, dir)); len(names) > 0 {
+		t.Errorf("got the backups %q, want none", names)
+	}
+}
+
+// Without its settings, a relay makes no unencrypted backup after the release's encrypted backup.
+// The new destination is empty, so only the data folder shows the encryption.
+func TestReleasedEncryptionOutlastsSettings(t *testing.T) {
+	t.Parallel()
+	released, current := programsAfterEleventhRelease(t)
+	current.data = released.data
+
+	stop := released.serve(t)
+	released.run(t, "recovery", "create", filepath.Join(t.TempDir(), "recovery.txt"))
+	backUp(t, released)
+	stop()
+	check(t, os.Remove(filepath.Join(released.data, "settings.json")))
+
+	current.wantNoBackup(t, "earlier backups are encrypted")
+	backUp(t, current, "--recipient=")
+}
+
+// Encryption that the owner has turned off under the release stays off, also beside an encrypted backup.
+func TestReleasedEncryptionStaysOff(t *testing.T) {
+	t.Parallel()
+	released, current := programsAfterEleventhRelease(t)
+	current.data = released.data
+	dir := t.TempDir()
+
+	stop := released.serve(t)
+	released.run(t, "recovery", "create", filepath.Join(t.TempDir(), "recovery.txt"))
+	released.run(t, "backup", dir)
+	released.run(t, "backup", dir, "--recipient=")
+	stop()
+
+	current.run(t, "backup", dir)
+	plain, err := filepath.Glob(filepath.Join(dir, "*.backup"))
+	if err != nil || len(plain) != 2 {
+		t.Errorf("got the unencrypted backups %q (%v), want two", plain, err)
+	}
+}
+
+// A replaced recovery key that the release's restore has brought back gets no backup.
+func TestReleasedReplacedRecoveryKey(t *testing.T) {
+	t.Parallel()
+	released, current := programsAfterEleventhRelease(t)
+	backups := t.TempDir()
+	files := t.TempDir()
+	leaked := filepath.Join(files, "leaked.txt")
+
+	stop := released.serve(t)
+	released.run(t, "recovery", "create", leaked)
+	released.run(t, "backup", backups)
+	older := filepath.Join(backups, backupNames(folderSizes(t, backups))[0])
+	released.run(t, "recovery", "create", filepath.Join(files, "second.txt"))
+	released.run(t, "backup", backups)
+	stop()
+	released.on(current.data).run(t, "restore", older, "--recovery-file", leaked)
+
+	current.wantNoBackup(t, "recovery key that was replaced")
+	current.run(t, "recovery", "create", filepath.Join(files, "third.txt"))
+	backUp(t, current)
 }

@@ -360,13 +360,12 @@ func TestReleasedLeftOffDirectory(t *testing.T) {
 	current.data = released.data
 	dir, otherDir := t.TempDir(), t.TempDir()
 	all := map[string]string{"todo.md": "kept", "Videos/Küche.mp4": photo(), "Videos/2023/list.md": "nested"}
-	const rules = ".hearthignore.local" // records the directory, and does not sync
 
 	stop := released.serve(t)
 	writeTree(t, dir, all)
 	released.join(t, dir)
 	released.run(t, "sync", dir, "--once", "--leave-off", "Videos", "--yes")
-	here := map[string]string{"todo.md": "kept", rules: readFile(t, dir, rules)}
+	here := map[string]string{"todo.md": "kept", localRules: readFile(t, dir, localRules)} // the rules record the directory
 	wantTree(t, dir, here)
 	stop()
 
@@ -385,6 +384,6 @@ func TestReleasedLeftOffDirectory(t *testing.T) {
 	wantTree(t, dir, here)
 
 	current.run(t, "sync", dir, "--once", "--bring-back", "Videos")
-	all[rules] = readFile(t, dir, rules)
+	all[localRules] = readFile(t, dir, localRules)
 	wantTree(t, dir, all)
 }

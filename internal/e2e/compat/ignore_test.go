@@ -1,0 +1,101 @@
+package compat
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+)
+
+// The ignore files of a synced folder.
+const (
+	sharedRules = ".hearthignore"
+	localRules  = ".hearthignore.local"
+	formerRules = ".hearthignore.local.former"
+)
+
+// wantOnlyTodo adds todo.md to dir and syncs. It checks that the running relay p then has no other
+// file, except the shared rules.
+func (p *program) wantOnlyTodo(t *testing.T, dir string) {
+	t.Helper()
+	writeFile(t, dir, "todo.md", "after the upgrade")
+	p.run(t, "sync", dir, "--once")
+
+	other := t.TempDir()
+	p.on(t.TempDir()).join(t, other, "--relay", p.url)
+	check(t, os.RemoveAll(filepath.Join(other, sharedRules)))
+	wantTree(t, other, map[string]string{"todo.md": "after the upgrade"})
+}
+
+// The rules of the release's last sync still apply if their file has vanished since.
+func TestReleasedKeptRules(t *testing.T) {
+	t.Parallel()
+	for _, name := range []string{sharedRules, localRules} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			released, current := programsAfterEleventhRelease(t)
+			current.data = released.data
+			dir := t.TempDir()
+
+			stop := released.serve(t)
+			writeTree(t, dir, map[string]string{name: "*.private\n", "diary.private": "excluded"})
+			released.join(t, dir)
+			stop()
+			check(t, os.Remove(filepath.Join(dir, name)))
+
+			current.serve(t)
+			current.wantOnlyTodo(t, dir)
+		})
+	}
+}
+
+// If the release has found an ignore file missing, a new file with other rules does not lift the kept rules.
+func TestReleasedVanishedRules(t *testing.T) {
+	t.Parallel()
+	for _, name := range []string{sharedRules, localRules} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			released, current := programsAfterEleventhRelease(t)
+			current.data = released.data
+			dir := t.TempDir()
+
+			stop := released.serve(t)
+			writeTree(t, dir, map[string]string{name: "*.private\n", "diary.private": "excluded"})
+			released.join(t, dir)
+			check(t, os.Remove(filepath.Join(dir, name)))
+			released.run(t, "sync", dir, "--once")
+			stop()
+			writeFile(t, dir, name, "*.iso\n")
+
+			current.serve(t)
+			current.wantOnlyTodo(t, dir)
+		})
+	}
+}
+
+// The release holds a file back after another computer has lifted its rule. That lasts if the folder
+// is replaced by a copy without the former rules.
+func TestReleasedFormerRules(t *testing.T) {
+	t.Parallel()
+	released, current := programsAfterEleventhRelease(t)
+	current.data = released.data
+	dir := filepath.Join(t.TempDir(), "notes")
+	laptop := released.on(t.TempDir())
+	laptopDir := t.TempDir()
+
+	stop := released.serve(t)
+	writeTree(t, dir, map[string]string{sharedRules: "*.private\n", "diary.private": "excluded"})
+	released.join(t, dir)
+	laptop.join(t, laptopDir, "--relay", released.url)
+	writeFile(t, laptopDir, sharedRules, "#\n")
+	laptop.run(t, "sync", laptopDir, "--once")
+	released.run(t, "sync", dir, "--once")
+	stop()
+
+	// The original stays, so that the copy cannot get its inode.
+	check(t, os.Rename(dir, dir+"-original"))
+	check(t, os.CopyFS(dir, os.DirFS(dir+"-original")))
+	check(t, os.Remove(filepath.Join(dir, formerRules)))
+
+	current.serve(t)
+	current.wantOnlyTodo(t, dir)
+}
