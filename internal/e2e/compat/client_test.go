@@ -17,19 +17,55 @@ import (
 	"hearth/relay/client"
 )
 
+// A keyAdder returns the access key with which an app uses a running relay, or "" for none.
+type keyAdder func(t *testing.T, relay *program) string
+
+// withAndWithoutKey runs test twice: for an app without an access key, and for an app in its own space.
+func withAndWithoutKey(t *testing.T, test func(*testing.T, keyAdder)) {
+	t.Run("no access key", func(t *testing.T) {
+		t.Parallel()
+		test(t, func(*testing.T, *program) string { return "" })
+	})
+	t.Run("access key", func(t *testing.T) {
+		t.Parallel()
+		test(t, func(t *testing.T, relay *program) string {
+			return field(t, relay.run(t, "keys", "add", "app", "--space", "family", "--json"), "key")
+		})
+	})
+}
+
+// unavailableRelay returns a server that answers every request with status 503.
+func unavailableRelay(t *testing.T) *httptest.Server {
+	away := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.WriteHeader(http.StatusServiceUnavailable)
+	}))
+	t.Cleanup(away.Close)
+	return away
+}
+
 // The current library continues with the cursor, queue and device ID in a state file that
-// the release's example chat wrote.
+// the release's example chat wrote. Its first start needs no relay.
 func TestReleasedClientState(t *testing.T) {
 	t.Parallel()
+	withAndWithoutKey(t, testReleasedClientState)
+}
+
+func testReleasedClientState(t *testing.T, addKey keyAdder) {
 	released, current := programsAfterFirstRelease(t)
 	current.serve(t)
 	options := client.Options{
-		Relay:      client.Relay{URL: current.url},
+		Relay:      client.Relay{URL: current.url, AccessKey: addKey(t, current)},
 		Stream:     "chat",
 		State:      filepath.Join(t.TempDir(), "chat.db"),
 		Passphrase: "four or more random words",
 	}
 	runChat(t, released, options)
+
+	offline := options
+	offline.Relay.URL = unavailableRelay(t).URL
+	if got := countQueued(t, offline); got != 1 {
+		t.Errorf("got %d queued items without a relay, want 1", got)
+	}
 
 	stream, err := client.Open(t.Context(), options)
 	check(t, err)
@@ -46,13 +82,32 @@ func TestReleasedClientState(t *testing.T) {
 	}
 }
 
+// countQueued opens a stream, and returns the number of its queued items.
+func countQueued(t *testing.T, o client.Options) int {
+	t.Helper()
+	stream, err := client.Open(t.Context(), o)
+	check(t, err)
+	defer stream.Close()
+
+	items, _, err := stream.Queued()
+	check(t, err)
+	return items
+}
+
 // runChat runs the example chat of p until it has acknowledged the line "sent" and holds
 // the line "queued" in its queue.
 func runChat(t *testing.T, p *program, o client.Options) {
 	t.Helper()
 	target, err := url.Parse(o.Relay.URL)
 	check(t, err)
-	forward := &httputil.ReverseProxy{Rewrite: func(r *httputil.ProxyRequest) { r.SetURL(target) }}
+
+	// The chat has no flag for an access key, so the proxy adds the key.
+	forward := &httputil.ReverseProxy{Rewrite: func(r *httputil.ProxyRequest) {
+		r.SetURL(target)
+		if o.Relay.AccessKey != "" {
+			r.Out.Header.Set("Authorization", "Bearer "+o.Relay.AccessKey)
+		}
+	}}
 
 	// The chat exits at the first refused write. By then the line is in its queue.
 	var readOnly atomic.Bool

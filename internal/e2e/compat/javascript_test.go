@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"net/http"
 	"net/http/httptest"
 	"os"
 	"os/exec"
@@ -23,10 +22,11 @@ const jsClient = "client.mjs"
 
 // jsDevice runs testdata/device.mjs.
 type jsDevice struct {
-	build string // folder with the client
-	store string
-	key   string // in hex; empty for the passphrase
-	epoch string // empty for none
+	build     string // folder with the client
+	store     string
+	key       string // in hex; empty for the passphrase
+	accessKey string // empty for none
+	epoch     string // empty for none, which the current client refuses
 }
 
 // jsState is the output of testdata/device.mjs.
@@ -45,7 +45,7 @@ func (d jsDevice) run(t *testing.T, mode, url string, items ...string) jsState {
 
 	args := []string{"testdata/device.mjs", filepath.Join(d.build, jsClient), url, d.store, mode}
 	cmd := exec.CommandContext(ctx, "node", append(args, items...)...)
-	cmd.Env = append(os.Environ(), "KEY="+d.key, "EPOCH="+d.epoch, "PASSPHRASE="+passphrase)
+	cmd.Env = append(os.Environ(), "KEY="+d.key, "ACCESS_KEY="+d.accessKey, "EPOCH="+d.epoch, "PASSPHRASE="+passphrase)
 	cmd.Stderr = t.Output()
 	out, err := cmd.Output()
 	check(t, err)
@@ -60,12 +60,7 @@ func needJavaScript(t *testing.T, p *program) (away *httptest.Server) {
 	if _, err := os.Stat(filepath.Join(p.build, jsClient)); err != nil {
 		needtest.Missing(t, "needs Node: %v", err)
 	}
-
-	away = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		w.WriteHeader(http.StatusServiceUnavailable)
-	}))
-	t.Cleanup(away.Close)
-	return away
+	return unavailableRelay(t)
 }
 
 // itemsForSnapshot returns enough items to make a snapshot due.
@@ -79,15 +74,21 @@ func itemsForSnapshot() []string {
 
 // The current JavaScript client continues with the release's stored key, snapshot, later entries
 // and queue. A new device starts at the snapshot that the release uploaded.
+// The release's app has no epoch, so its items have epoch 0.
 func TestReleasedJavaScriptStore(t *testing.T) {
 	t.Parallel()
+	withAndWithoutKey(t, testReleasedJavaScriptStore)
+}
+
+func testReleasedJavaScriptStore(t *testing.T, addKey keyAdder) {
 	released, current := programsAfterThirdRelease(t)
 	current.data = released.data
 	away := needJavaScript(t, current)
 	saved := itemsForSnapshot()
 
 	stop := released.serve(t)
-	device := jsDevice{build: released.build, store: t.TempDir()}
+	accessKey := addKey(t, released)
+	device := jsDevice{build: released.build, store: t.TempDir(), accessKey: accessKey}
 	device.key = device.run(t, "online", released.url, saved...).Key
 	device.run(t, "online", released.url, "after the snapshot")
 	stop()
@@ -110,20 +111,22 @@ func TestReleasedJavaScriptStore(t *testing.T) {
 	}
 
 	device.build = current.build
+	device.epoch = "0"
 	wantState("offline", device.run(t, "offline", away.URL))
 
 	current.serve(t)
 	want.Queued = 0
 	wantState("online", device.run(t, "online", current.url))
 
-	newDevice := jsDevice{build: current.build, store: t.TempDir()}
+	newDevice := jsDevice{build: current.build, store: t.TempDir(), accessKey: accessKey, epoch: "0"}
 	wantState("new device", newDevice.run(t, "online", current.url))
 
-	newDevice = jsDevice{build: current.build, store: t.TempDir(), key: device.key, epoch: "1"}
-	wantState("new device with an epoch", newDevice.run(t, "online", current.url))
+	newDevice = jsDevice{build: current.build, store: t.TempDir(), key: device.key, accessKey: accessKey, epoch: "1"}
+	wantState("new device with a later epoch", newDevice.run(t, "online", current.url))
 
 	if released.isNewestRelease() {
 		device.build = released.build
+		device.epoch = ""
 		wantState("release again", device.run(t, "online", current.url))
 	}
 
@@ -131,7 +134,8 @@ func TestReleasedJavaScriptStore(t *testing.T) {
 	current.await(t, fmt.Sprintf(`"head": %d,`, 1+len(want.Items)), 1, "streams", "--json")
 }
 
-// An app with an epoch converts the release's queue and draft. An app without an epoch reads the result.
+// An app with an epoch converts the release's queue and draft. The newest release reads the result
+// without an epoch.
 func TestJavaScriptEpochsWithRelease(t *testing.T) {
 	t.Parallel()
 	released, current := programsAfterFourthRelease(t)
@@ -154,10 +158,46 @@ func TestJavaScriptEpochsWithRelease(t *testing.T) {
 		}
 	}
 
-	reader := jsDevice{build: released.newestOr(current).build, store: t.TempDir(), key: joined.key}
+	reader := jsDevice{build: current.build, store: t.TempDir(), key: joined.key, epoch: "1"}
+	if released.isNewestRelease() {
+		reader.build = released.build
+		reader.epoch = ""
+	}
 	want := jsState{Key: joined.key, Items: append(saved, "queued from 0", "draft from 0"), FromSnapshot: len(saved)}
 	if diff := cmp.Diff(want, reader.run(t, "online", current.url)); diff != "" {
 		t.Errorf("the reader's state (-want +got):\n%.2000s", diff)
+	}
+}
+
+// The release's app without an epoch has learned the stream's epoch 1, so its queued item has that
+// epoch. An app with epoch 1 sends the item unchanged, and a later app converts it from epoch 1.
+func TestReleasedJavaScriptQueueInStreamEpoch(t *testing.T) {
+	t.Parallel()
+	for epoch, sent := range map[string]string{"1": "queued", "2": "queued from 1"} {
+		t.Run("epoch "+epoch, func(t *testing.T) {
+			t.Parallel()
+			released, current := programsAfterThirdRelease(t)
+			away := needJavaScript(t, current)
+			current.serve(t)
+
+			other := jsDevice{build: current.build, store: t.TempDir(), epoch: "1"}
+			other.key = other.run(t, "online", current.url).Key
+			device := jsDevice{build: released.build, store: t.TempDir(), key: other.key}
+			device.run(t, "online", current.url, "sent")
+			device.run(t, "offline", away.URL, "queued")
+
+			other.epoch = epoch
+			other.run(t, "online", current.url, "updated")
+
+			device.build = current.build
+			device.epoch = epoch
+			device.run(t, "online", current.url)
+
+			want := jsState{Key: other.key, Items: []string{"sent", "updated", sent}}
+			if diff := cmp.Diff(want, other.run(t, "online", current.url)); diff != "" {
+				t.Errorf("the other device's state (-want +got):\n%s", diff)
+			}
+		})
 	}
 }
 

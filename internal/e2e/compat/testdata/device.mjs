@@ -2,17 +2,19 @@
 // state as JSON. With the mode "online", it first reads to the head, and waits for an empty queue.
 //
 // Usage: node device.mjs CLIENT URL STORE MODE [ITEM...]
-// The variable KEY holds a stream key in hex. If it is empty, the device uses PASSPHRASE. EPOCH is optional.
+// The variable KEY holds a stream key in hex. If it is empty, the device uses PASSPHRASE.
+// ACCESS_KEY is optional. EPOCH may be empty only for a client up to release 0.12.
 
 import { pathToFileURL } from 'node:url'
 
 const [client, url, store, mode, ...pushes] = process.argv.slice(2)
 const { fileStore, open } = await import(pathToFileURL(client))
 
-const { EPOCH, KEY, PASSPHRASE } = process.env
+const { ACCESS_KEY, EPOCH, KEY, PASSPHRASE } = process.env
 const secret = KEY ? { key: Buffer.from(KEY, 'hex') } : { passphrase: PASSPHRASE }
 const version = EPOCH && { epoch: Number(EPOCH), upgrade: (epoch, item) => Buffer.from(`${Buffer.from(item)} from ${epoch}`) }
-const stream = await open({ url, stream: 'list', create: true, store: fileStore(store), ...secret, ...version })
+const access = ACCESS_KEY && { accessKey: ACCESS_KEY }
+const stream = await open({ url, stream: 'list', create: true, store: fileStore(store), ...access, ...secret, ...version })
 
 const items = new Set()
 let fromSnapshot = 0
