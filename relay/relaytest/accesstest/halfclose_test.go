@@ -77,7 +77,9 @@ func TestHalfClosedWrites(t *testing.T) {
 	send := func(via fixture, w write, headers ...string) {
 		t.Helper()
 		pending = slices.DeleteFunc(pending, func(route string) bool { return route == w.route })
-		isStored := func() bool { return strings.Contains(f.do(token, "GET "+fill.Replace(w.read), "").body, w.text) != w.gone }
+		isStored := func() bool {
+			return strings.Contains(f.do(token, "GET "+fill.Replace(w.read), "").body, w.text) != w.gone
+		}
 		if isStored() {
 			t.Errorf("%s: %s proves nothing", w.route, w.read)
 		}

@@ -122,8 +122,14 @@ func TestMoveRefusals(t *testing.T) {
 	w.stream, w.key = "unrelated", nil
 	check(t, w.computer("b").Move(t.Context(), "other", "its own secret"))
 	for _, test := range []struct{ stream, passphrase, want string }{
-		{"notes", "x", "already uses"}, {"No Name", "x", "name"}, {"new", " ", "empty"}, {"new", "secret", "current passphrase"}, {"other", "its own secret", "another folder"},
-		{"other", "a wrong secret", "another passphrase"}, {"other", "x", "12 characters"}, {"new", "elf Zeichen", "12 characters"},
+		{"notes", "x", "already uses"},
+		{"No Name", "x", "name"},
+		{"new", " ", "empty"},
+		{"new", "secret", "current passphrase"},
+		{"other", "its own secret", "another folder"},
+		{"other", "a wrong secret", "another passphrase"},
+		{"other", "x", "12 characters"},
+		{"new", "elf Zeichen", "12 characters"},
 	} {
 		if err := a.Move(t.Context(), test.stream, test.passphrase); err == nil || !strings.Contains(err.Error(), test.want) {
 			t.Errorf("%+v: got error %v", test, err)

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"os"
+	"slices"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -170,7 +171,8 @@ func TestRemovalsWaitForAPause(t *testing.T) {
 		if remove(massRemovals-1, 0) || remove(massRemovals-1, quietTime+time.Second) {
 			t.Fatal("a few removals wait")
 		}
-		if !remove(1, stall) || !remove(1, stall) || !remove(0, stall) || remove(0, time.Second) {
+		waits := []bool{remove(1, stall), remove(1, stall), remove(0, stall), remove(0, time.Second)}
+		if !slices.Equal(waits, []bool{true, true, true, false}) {
 			t.Fatal("the wait does not end with the first pause")
 		}
 

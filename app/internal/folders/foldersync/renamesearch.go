@@ -269,8 +269,9 @@ func (s *renameSearch) searchDirectory(ctx context.Context, dir string) {
 			return nil //nolint:nilerr // the rest of the directory may have the files
 		}
 
-		switch info, err := entry.Info(); {
-		case err != nil:
+		info, _ := entry.Info() // the file may have gone
+		switch {
+		case info == nil:
 		case info.IsDir() && fileSystemID(info) != t.fileSystem:
 			return fs.SkipDir
 		case isRegular(info):
