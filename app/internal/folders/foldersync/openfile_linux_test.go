@@ -338,3 +338,19 @@ func TestOpenFileIsUnavailableToPhones(t *testing.T) {
 	finish("+")
 	wantFiles(files{"d/moved": "1+", "d/1": "2", "d/2": "3", "other": "4"}, a)
 }
+
+func TestDirectoryWithOpenDatabaseKeepsItsName(t *testing.T) {
+	t.Parallel()
+	const database = "SQLite format 3\x00"
+	w, a, _ := pair(t, files{"notes": "file"})
+	c := w.computer("c")
+	c.apply(files{"notes/d/notes.db": database})
+	finish := c.openToAppend("notes/d/notes.db")
+
+	c.wantProblems(map[string]string{"notes": openForWriting})
+	wantFiles(files{"notes/d/notes.db": database}, c)
+
+	finish("")
+	syncAll(c, a)
+	wantFiles(files{"notes": "file", "notes(c)/d/notes.db": database}, a, c)
+}

@@ -271,6 +271,9 @@ func (t *tree) moveAside(l local) (string, error) {
 	if err := t.checkClosed(l); err != nil { // its program would go on to save under the old name, or fail to save
 		return "", err
 	}
+	if err := t.checkAllMovable(l); err != nil {
+		return "", err
+	}
 
 	to, err := t.conflictCopy(t.widen(l))
 	if err != nil {

@@ -8,6 +8,8 @@ import (
 	"path"
 	"slices"
 	"strings"
+
+	"golang.org/x/text/unicode/norm"
 )
 
 // SQLite keeps recent changes in journals beside a database, and applies them to whatever file has
@@ -128,4 +130,20 @@ func (t *tree) checkMovable(l local) error {
 		return nil
 	}
 	return t.checkClosed(l)
+}
+
+// checkAllMovable is checkMovable for all files within l, if l is a directory.
+func (t *tree) checkAllMovable(l local) error {
+	if l.Kind != kindDir {
+		return nil
+	}
+
+	return fs.WalkDir(t.root.FS(), l.disk, func(disk string, entry fs.DirEntry, unreadable error) error {
+		if unreadable != nil {
+			return nil //nolint:nilerr // it hides its files, but can move
+		}
+
+		info, _ := entry.Info() // a file that is gone needs no name
+		return t.checkMovable(newLocal(norm.NFC.String(disk), location{disk: disk, info: info}))
+	})
 }
