@@ -205,3 +205,16 @@ func TestJoinSendsClosedOnlyWithChange(t *testing.T) {
 	wantModes(modes{"f": 0o644}, a)
 	wantModes(modes{"f": 0o640}, c, w.joined("d"))
 }
+
+func TestRenameIntoLeftOffDirectoryArrivesClosed(t *testing.T) {
+	t.Parallel()
+	w, a, _ := pair(t, files{"Videos/old": "0", "closed": "1", "open": "2"})
+	a.leaveOff(nil, "Videos")
+	a.chmod(modes{"closed": 0o640})
+	a.rewriteAsEarlierRelease()
+
+	a.rename("closed", "Videos/closed")
+	a.rename("open", "Videos/open")
+	a.mustSync()
+	wantModes(modes{"Videos/closed": 0o640, "Videos/open": 0o644}, w.joined("c"))
+}

@@ -160,6 +160,10 @@ func (s *renameSearch) send(ctx context.Context, name string, info fs.FileInfo) 
 	}
 	l.Executable = p.last.Executable
 	l.Privacy = p.last.Privacy
+	if m.disk.modes && l.access.exceeds(l.Privacy) { // no later scan sees the file's mode
+		l.Privacy = l.access
+	}
+
 	err = s.upload(ctx, l, f)
 	if _, failed := errors.AsType[*fileError](err); failed || isAny(err, errTransfer, errHeld) {
 		s.targets[p.name] = name
