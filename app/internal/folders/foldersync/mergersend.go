@@ -62,7 +62,7 @@ func (m *merger) readForUpload(ctx context.Context, l local, f fileState) (local
 
 // uploadChange uploads l as a new version.
 func (m *merger) uploadChange(ctx context.Context, l local, f fileState) error {
-	if l.closedEarlier && closed.exceeds(l.Privacy) {
+	if closed.exceeds(l.Privacy) && (l.closedEarlier || m.renames.wasClosed(l, f)) {
 		l.Privacy = closed
 	}
 

@@ -218,3 +218,16 @@ func TestRenameIntoLeftOffDirectoryArrivesClosed(t *testing.T) {
 	a.mustSync()
 	wantModes(modes{"Videos/closed": 0o640, "Videos/open": 0o644}, w.joined("c"))
 }
+
+func TestRenameOfOpenCopyStaysClosed(t *testing.T) {
+	t.Parallel()
+	w, a, b := pair(t, files{"d/closed": "1", "d/open": "2"})
+	a.chmod(modes{"d/closed": 0o640})
+	syncAll(a, b)
+
+	b.rename("d", "e")
+	syncAll(b, a)
+	wantModes(modes{"e/closed": 0o644}, b)
+	wantModes(modes{"e/closed": 0o640, "e/open": 0o644}, a, w.joined("c"))
+	wantSettled(a, b)
+}

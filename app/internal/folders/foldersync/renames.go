@@ -33,6 +33,7 @@ type renames struct {
 
 	deletes    bool              // the round has deletions that wait
 	sizes      map[int64]bool    // of the files that were deleted here
+	closed     map[hash]bool     // the content of those files, if their last versions are closed
 	sent       map[hash]int64    // the sync times of the content that the round has sent with such a size
 	deletions  []record          // the bases of the received deletions
 	displaced  []record          // the bases of the files that received directories replace
@@ -51,7 +52,7 @@ func newRenames(x *index, t *tree, q *queue) *renames {
 		index: x, tree: t, queue: q, sizes: make(map[int64]bool), sent: make(map[hash]int64),
 		edgeChunks: make(map[int64]bool), dirs: make(map[string]bool), similar: make(map[int64]string),
 		created: make(map[string]bool), sources: make(map[hash][]string), oldNames: make(map[string]string),
-		replacing: make(map[string]error), contents: make(map[hash]bool),
+		replacing: make(map[string]error), contents: make(map[hash]bool), closed: make(map[hash]bool),
 	}
 }
 
@@ -94,6 +95,12 @@ func (n *renames) newNameTime(base record) int64 {
 	return n.sent[base.contentID()]
 }
 
+// wasClosed reports whether l is the new name of a file whose last version is closed. Its copy on
+// this computer may be open, because a closed version changes no existing path.
+func (n *renames) wasClosed(l local, f fileState) bool {
+	return len(n.closed) > 0 && l.Kind == kindFile && f.base.Kind == kindNone && n.closed[l.contentID()]
+}
+
 // involves reports whether t may be the new name of a path that the round deletes. Both then
 // belong in one round.
 func (n *renames) involves(t task) bool {
@@ -130,6 +137,9 @@ func (n *renames) delay() error {
 				return err
 			}
 			n.sizes[f.base.size()] = true
+			if f.base.Privacy == closed && len(f.base.Chunks) > 0 {
+				n.closed[f.base.contentID()] = true
+			}
 		}
 
 		n.deletes = n.deletes || t.late
