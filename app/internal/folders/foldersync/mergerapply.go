@@ -87,6 +87,7 @@ func (m *merger) download(ctx context.Context, l local, f fileState) (err error)
 	}
 
 	m.renames.inheritDirectories(source.Path, l.Path)
+	l.closedEarlier = l.closedEarlier || source.closedEarlier
 	m.downloads.addMove(head, l, source)
 	m.batch.adopted = append(m.batch.adopted, head) // a program may have written the source again
 	return nil

@@ -231,3 +231,18 @@ func TestRenameOfOpenCopyStaysClosed(t *testing.T) {
 	wantModes(modes{"e/closed": 0o640, "e/open": 0o644}, a, w.joined("c"))
 	wantSettled(a, b)
 }
+
+func TestEditAfterReceivedRenameSendsClosed(t *testing.T) {
+	t.Parallel()
+	w, a, b := pair(t, files{"old": "1"})
+	a.chmod(modes{"old": 0o640})
+	a.rewriteAsEarlierRelease()
+
+	b.rename("old", "new")
+	syncAll(b, a)
+	wantSettled(a, b)
+
+	a.apply(files{"new": "edited"})
+	syncAll(a)
+	wantModes(modes{"new": 0o640}, a, w.joined("c"))
+}

@@ -200,6 +200,7 @@ func (n *renames) takeSource(ctx context.Context, head record) (*local, error) {
 
 		if err == nil && l.sameContent(head) && n.tree.checkMovable(l) == nil {
 			n.sources[content] = n.sources[content][i+1:]
+			l.closedEarlier = f.access == privacyUnknown && modePrivacy(l.info) == closed
 			return &l, nil
 		}
 	}
