@@ -12,6 +12,10 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
+// unscannedAdvice ends the notice of a deletion that waits for a name which cannot sync.
+const unscannedAdvice = "so the other computers keep the file. Move it to a directory that syncs, " +
+	"or ignore its new directory if the other computers should delete it"
+
 // fileKey is the size and the modification time of a file, which a rename keeps.
 type fileKey struct{ size, modified int64 }
 

@@ -49,7 +49,7 @@ func TestFileInALibraryStaysElsewhere(t *testing.T) {
 	a.apply(files{"deleted": gone})
 	a.rename("moved", library+"/originals/A")
 	a.pass("moved", "deleted")
-	a.wantNotices(map[string]string{library: "NOT protected", "moved": "originals/A"})
+	a.wantNotices(map[string]string{library: "NOT protected", "moved": `originals/A" is synced, so the other computers keep the file. Move it`})
 	syncAll(b)
 	wantFiles(files{"moved": "1"}, b)
 
