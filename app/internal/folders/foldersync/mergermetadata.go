@@ -57,7 +57,7 @@ func (m *merger) withModes(l local, f fileState) local {
 	case m.disk.modes:
 		l.Privacy = l.access
 	case l.Kind == kindDir:
-		l.Privacy = m.renames.lostPrivacy
+		l.Privacy = m.renames.lostDirs.privacy(l.Path)
 	}
 
 	if !m.disk.modes {

@@ -3,6 +3,7 @@ package foldersync
 import (
 	"cmp"
 	"io/fs"
+	"path"
 	"slices"
 )
 
@@ -46,6 +47,33 @@ func (p privacy) restrict(mode fs.FileMode) fs.FileMode {
 // exceeds reports whether p forbids more than other.
 func (p privacy) exceeds(other privacy) bool {
 	return p.restrict(fs.ModePerm) < other.restrict(fs.ModePerm)
+}
+
+// lostDirs has the privacy of a round's missing directories on a disk without modes, where any new
+// directory may be a new name.
+type lostDirs struct {
+	renamed privacy            // for every new directory
+	carried map[string]privacy // by the base name, which a closed directory keeps when its parent moves
+}
+
+func (d *lostDirs) add(name string, p privacy, isParentMissing bool) {
+	switch {
+	case p == closed && isParentMissing:
+		if d.carried == nil {
+			d.carried = make(map[string]privacy)
+		}
+		d.carried[path.Base(name)] = p
+	case p.exceeds(d.renamed):
+		d.renamed = p
+	}
+}
+
+// privacy returns the privacy of a new directory.
+func (d *lostDirs) privacy(name string) privacy {
+	if p := d.carried[path.Base(name)]; p.exceeds(d.renamed) {
+		return p
+	}
+	return d.renamed
 }
 
 // privacyOf returns the privacy with which the path of r is created. A conflict copy of a closed

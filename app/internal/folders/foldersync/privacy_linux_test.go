@@ -153,6 +153,28 @@ func TestPrivateDirectoryRenamedWithoutModes(t *testing.T) {
 	}
 }
 
+// A closed directory that moves with its parent stays closed, and does not close that parent.
+func TestClosedSubdirectoryMovedWithoutModes(t *testing.T) {
+	t.Parallel()
+	w, a, b := pair(t, nil)
+	b.disk = disk{probed: true, changeTimes: true}
+	a.apply(files{"site/admin/f": "1"})
+	check(t, os.Chmod(a.path("site/admin"), 0o750))
+	syncAll(a, b)
+	check(t, os.Rename(b.path("site"), b.path("www")))
+	syncAll(b, a)
+
+	c := w.computer("c")
+	syncAll(c)
+	for _, on := range []*computer{a, c} {
+		parent, _ := os.Stat(on.path("www"))
+		child, _ := os.Stat(on.path("www/admin"))
+		if modePrivacy(parent) != public || modePrivacy(child) != closed {
+			t.Error(parent.Mode(), child.Mode())
+		}
+	}
+}
+
 func TestPrivacyThatLosesRaceIsSentAgain(t *testing.T) {
 	t.Parallel()
 	for n := 1; n < 3; n++ {

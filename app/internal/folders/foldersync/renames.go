@@ -1,7 +1,6 @@
 package foldersync
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -29,7 +28,7 @@ type renames struct {
 	tree  *tree
 	queue *queue
 
-	lostPrivacy privacy // of the missing directories, on a disk without modes, where a new directory may be a new name
+	lostDirs lostDirs
 
 	deletes    bool              // the round has deletions that wait
 	sizes      map[int64]bool    // of the files that were deleted here
@@ -415,12 +414,14 @@ func (n *renames) checkRenamed(name string, s stuck) error {
 		return err
 	}
 
-	target := s.unscanned[name]
-	if target == "" && f.hasApplied() && n.newNameTime(f.base) != 0 {
+	if target := s.unscanned[name]; target != "" && f.hasApplied() {
+		return failFile(name, fmt.Errorf("%w %s is synced, %s", errRenaming, escape.Quote(target), unscannedAdvice))
+	}
+	if f.hasApplied() && n.newNameTime(f.base) != 0 {
 		return nil
 	}
 
-	target = cmp.Or(target, s.local[f.base.size()])
+	target := s.local[f.base.size()]
 	if !f.hasApplied() {
 		target = ""
 		for _, edge := range edgeChunks(f.base) {

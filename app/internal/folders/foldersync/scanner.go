@@ -126,9 +126,8 @@ func (s *scanner) addMissing(ctx context.Context, known map[string]stamp) error 
 			s.queue.addWork(name, task{deletion: true, late: true, dir: stamp.isDir()})
 			if stamp.isDir() && !s.disk.modes {
 				f, _ := s.log.index.file(name) // its merge reports a failure
-				if f.base.Privacy.exceeds(s.renames.lostPrivacy) {
-					s.renames.lostPrivacy = f.base.Privacy
-				}
+				parent, _ := s.tree.lookup(path.Dir(name))
+				s.renames.lostDirs.add(name, f.base.Privacy, parent.info == nil)
 			}
 		case err == nil && at.info == nil:
 			dropped = append(dropped, name)
