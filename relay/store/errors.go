@@ -129,6 +129,15 @@ func (*FullError) CauseCode() cause.Code { return cause.NoSpace }
 // ErasedError reports a write to the name of an erased stream.
 type ErasedError struct {
 	Ref
+	Named bool // the write has named the erased stream by its identity
+}
+
+// Unwrap returns a [*NotFoundError] if the write has named the stream, because that stream is gone.
+func (e *ErasedError) Unwrap() error {
+	if !e.Named {
+		return nil
+	}
+	return &NotFoundError{Ref: e.Ref}
 }
 
 func (e *ErasedError) Error() string {

@@ -130,7 +130,7 @@ func (a *appendOp) begin(t *transaction, s *txStream) (_ *txStream, v dedupResul
 	erased := t.checkErased(a.Ref)
 	switch {
 	case s == nil && !mayCreate && erased != nil:
-		return nil, dedupNew, fmt.Errorf("%w: %w", &store.NotFoundError{Ref: a.Ref}, erased)
+		return nil, dedupNew, &store.ErasedError{Ref: a.Ref, Named: true}
 	case s == nil && !mayCreate:
 		return nil, dedupNew, &store.NotFoundError{Ref: a.Ref}
 	case erased != nil:
