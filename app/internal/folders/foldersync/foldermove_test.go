@@ -14,7 +14,7 @@ import (
 // move moves or follows, and remembers the result as the commands do.
 func (c *computer) move(w *world, stream string) {
 	c.t.Helper()
-	check(c.t, c.Move(c.t.Context(), stream, "secret of "+stream))
+	check(c.t, c.Move(c.t.Context(), stream, "the secret of "+stream))
 	w.stream, w.key = c.Stream(), c.Key()
 	c.o.Stream, c.o.Key = w.stream, w.key
 }
@@ -84,7 +84,7 @@ func TestMoveSurvivesKillsAndRaces(t *testing.T) {
 		}
 		killed = runUntilKilled(func() { a.move(w, stream) })
 
-		a.o.Stream, a.o.Passphrase = "", "secret of "+stream // the key may not have been saved
+		a.o.Stream, a.o.Passphrase = "", "the secret of "+stream // the key may not have been saved
 		a.reopen()
 		if a.Stream() != stream {
 			a.move(w, stream)

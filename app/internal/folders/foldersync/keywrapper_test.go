@@ -355,10 +355,10 @@ func TestLostRecoveryFileGetsNoNewKey(t *testing.T) {
 	w, a, b := pair(t, files{"a": "1"})
 	lost := w.protect(b) // the computer that moves has chosen nothing
 
-	begun, err := a.openTarget(t.Context(), []string{"notes"}, "begun", "secret of begun", true)
+	begun, err := a.openTarget(t.Context(), []string{"notes"}, "begun", "the secret of begun", true)
 	check(t, errors.Join(err, begun.Close()))
 	check(t, ReportRecoveryFileLost(t.Context(), a.o.Data, a.address()))
-	wantError(t, a.Move(t.Context(), "begun", "secret of begun"), ErrStaleMove)
+	wantError(t, a.Move(t.Context(), "begun", "the secret of begun"), ErrStaleMove)
 
 	a.move(w, "moved")
 	b.move(w, "moved")

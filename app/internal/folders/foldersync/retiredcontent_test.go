@@ -40,7 +40,7 @@ func (c *computer) wantCopy(w admin.Rewind, want files) {
 // moveWithoutKeys moves as the releases did that put no keys into the start entry.
 func (c *computer) moveWithoutKeys(w *world, stream string) {
 	s := &start{From: append([]string{c.Stream()}, c.db.start.From...)}
-	o := Options{Passphrase: "secret of " + stream, KDF: c.o.KDF}.clientOptions(c.relay, stream, s)
+	o := Options{Passphrase: "the secret of " + stream, KDF: c.o.KDF}.clientOptions(c.relay, stream, s)
 	o.Create = true
 	created, err := client.Open(c.t.Context(), o)
 	check(c.t, err)
@@ -130,7 +130,7 @@ func TestOldPassphraseOpensEarlierMoves(t *testing.T) {
 	if err := UnlockEarlier(t.Context(), b.o, "wrong"); err == nil {
 		t.Error("accepted a wrong passphrase")
 	}
-	check(t, UnlockEarlier(t.Context(), b.o, "secret of second")) // whose start entry opens the first stream
+	check(t, UnlockEarlier(t.Context(), b.o, "the secret of second")) // whose start entry opens the first stream
 
 	b.move(w, "fourth") // which passes the key on
 	c := w.computer("c")
