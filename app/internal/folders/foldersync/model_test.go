@@ -223,15 +223,20 @@ func (m *model) notice() {
 	m.unnoticed = false
 }
 
+// releaseRewound ends the claim on rewound content that has returned to the history. Like any earlier
+// version, that content may expire, or go with the relay's data.
+func (m *model) releaseRewound(c *computer) {
+	stored := sync.OnceValue(c.stored)
+	maps.DeleteFunc(m.live, func(content string, _ bool) bool { return m.rewound[content] && stored()[content] })
+}
+
 // cleanUp runs a clean-up that may be killed, or may race with a sync.
 func (m *model) cleanUp() {
 	i := m.random.IntN(3)
 	c, other := m.computers[i], m.computers[(i+1)%3]
 	m.sync(c)
 
-	// Rewound content that has returned to the history may expire like any earlier version.
-	stored := sync.OnceValue(c.stored)
-	maps.DeleteFunc(m.live, func(content string, _ bool) bool { return m.rewound[content] && stored()[content] })
+	m.releaseRewound(c)
 
 	cleanup := m.openCleanup(c)
 	defer cleanup.Close()
@@ -430,6 +435,8 @@ func (m *model) backUpOrRestore() {
 		m.cutOffAt = m.cutOff
 		return
 	}
+
+	m.releaseRewound(m.computers[0])
 	if m.random.IntN(4) == 0 {
 		m.backup = m.t.TempDir() // wiped
 	} else {
