@@ -188,15 +188,27 @@ func (t *tree) replaceTarget(s *stagedFile) (fs.FileInfo, error) {
 
 	// Windows does not replace a read-only file.
 	readOnly := runtime.GOOS == "windows" && s.target.Kind == kindFile && s.target.info.Mode()&0o200 == 0
+	target := s.target
 	if readOnly {
-		_ = t.root.Chmod(s.target.disk, 0o666) // the rename reports a failure
+		target = t.makeWritable(target)
 	}
 
-	if err := t.replace(s.temp, s.target); err != nil {
+	if err := t.replace(s.temp, target); err != nil {
 		if readOnly {
 			_ = t.root.Chmod(s.target.disk, 0o444)
 		}
 		return nil, failFile(s.target.Path, t.explainName(err, s.temp))
 	}
 	return written, nil
+}
+
+// makeWritable returns l with its new mode, so that a later check does not take that mode for a save.
+func (t *tree) makeWritable(l local) local {
+	_ = t.root.Chmod(l.disk, 0o666) // the rename reports a failure
+
+	info, err := t.root.Lstat(l.disk)
+	if err == nil && keyOf(info) == keyOf(l.info) {
+		l.info = info
+	}
+	return l
 }
