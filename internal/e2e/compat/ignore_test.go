@@ -14,7 +14,7 @@ const (
 )
 
 // wantOnlyTodo adds todo.md to dir and syncs. It checks that the running relay p then has no other
-// file, except the shared rules.
+// file, except the shared rules. A joining computer may keep those as its former rules.
 func (p *program) wantOnlyTodo(t *testing.T, dir string) {
 	t.Helper()
 	writeFile(t, dir, "todo.md", "after the upgrade")
@@ -23,6 +23,7 @@ func (p *program) wantOnlyTodo(t *testing.T, dir string) {
 	other := t.TempDir()
 	p.on(t.TempDir()).join(t, other, "--relay", p.url)
 	check(t, os.RemoveAll(filepath.Join(other, sharedRules)))
+	check(t, os.RemoveAll(filepath.Join(other, formerRules)))
 	wantTree(t, other, map[string]string{"todo.md": "after the upgrade"})
 }
 
