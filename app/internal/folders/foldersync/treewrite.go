@@ -207,7 +207,7 @@ func (t *tree) makeWritable(l local) local {
 	_ = t.root.Chmod(l.disk, 0o666) // the rename reports a failure
 
 	info, err := t.root.Lstat(l.disk)
-	if err == nil && keyOf(info) == keyOf(l.info) {
+	if err == nil && info.Size() == l.info.Size() && info.ModTime().Equal(l.info.ModTime()) {
 		l.info = info
 	}
 	return l
