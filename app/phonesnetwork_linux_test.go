@@ -66,6 +66,8 @@ func TestPhoneNetworks(t *testing.T) {
 
 	apptest.IP(t, "link", "add", "eth9", "netns", home, "type", "veth", "peer", "name", "eth9", "netns", guest)
 	join("eth9", "192.168.9.1", "192.168.9.2")
+	apptest.AwaitLink(t, home, "eth9") // or the phone is added without that network
+	apptest.AwaitLink(t, guest, "eth9")
 
 	if answers(apptest.HomeAddr) {
 		t.Error("the port is open without a phone")

@@ -33,8 +33,8 @@ func NewNamespaces(t *testing.T) (home, guest string) {
 	IP(t, "-n", guest, "address", "add", "10.78.0.2/24", "dev", LANInterface)
 	IP(t, "-n", home, "link", "set", LANInterface, "up")
 	IP(t, "-n", guest, "link", "set", LANInterface, "up")
-	awaitLink(t, home, LANInterface)
-	awaitLink(t, guest, LANInterface)
+	AwaitLink(t, home, LANInterface)
+	AwaitLink(t, guest, LANInterface)
 	return home, guest
 }
 
@@ -69,8 +69,8 @@ func (s Switch) Connect(namespace, name, addr string) {
 	IP(s.t, "-n", s.Namespace, "link", "set", addr, "master", "switch", "up")
 	IP(s.t, "-n", namespace, "address", "add", addr+"/24", "dev", name)
 	IP(s.t, "-n", namespace, "link", "set", name, "up")
-	awaitLink(s.t, namespace, name)
-	awaitLink(s.t, s.Namespace, addr)
+	AwaitLink(s.t, namespace, name)
+	AwaitLink(s.t, s.Namespace, addr)
 }
 
 // newNamespace creates a network namespace, or skips the test if that is not possible.
@@ -91,8 +91,8 @@ func newNamespace(t *testing.T, role string) string {
 	return namespace
 }
 
-// awaitLink waits until an interface is up, which the kernel can take a second to report.
-func awaitLink(t *testing.T, namespace, name string) {
+// AwaitLink waits until an interface is up, which the kernel can take a second to report.
+func AwaitLink(t *testing.T, namespace, name string) {
 	t.Helper()
 	for deadline := time.Now().Add(Timeout); !strings.Contains(IP(t, "-n", namespace, "link", "show", name), "state UP"); {
 		if time.Now().After(deadline) {
