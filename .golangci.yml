@@ -259,11 +259,11 @@ linters:
           deny: [{pkg: github.com/invopop/jsonschema}]
         no-io:
           list-mode: lax
-          files: ["${config-path}/relay/protocol/**", "${config-path}/relay/admin/*.go", "${config-path}/relay/browse/**", "!$test", "!**/*test/**"]
+          files: ["${config-path}/relay/protocol/**", "${config-path}/relay/admin/*.go", "${config-path}/relay/admin/computer/**", "${config-path}/relay/browse/**", "!$test", "!**/*test/**"]
           deny: [{pkg: net$}, {pkg: os}, {pkg: syscall}]
         no-http:
           list-mode: lax
-          files: ["${config-path}/ui/**", "${config-path}/relay/store/**", "${config-path}/relay/admin/*.go", "${config-path}/relay/browse/**", "${config-path}/relay/automation/*.go", "${config-path}/relay/automation/engine/**", "!$test", "!**/*test/**"]
+          files: ["${config-path}/ui/**", "${config-path}/relay/store/**", "${config-path}/relay/admin/*.go", "${config-path}/relay/admin/computer/**", "${config-path}/relay/browse/**", "${config-path}/relay/automation/*.go", "${config-path}/relay/automation/engine/**", "!$test", "!**/*test/**"]
           deny: [{pkg: net/http}, {pkg: hearth/relay/automation/eventhttp}, {pkg: hearth/relay/automation/eventmcp}]
 
   exclusions:

@@ -12,6 +12,7 @@ import (
 
 	"hearth/internal/base/wording"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/admin/problem"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/platform"
@@ -243,12 +244,12 @@ func (di *desktopIntegration) onOverview(o admin.Overview, list problem.List) {
 
 // onLinkState updates the tray, and sends new alerts and a revocation. An unreachable relay is
 // normal for a laptop, so it causes no notification.
-func (di *desktopIntegration) onLinkState(s admin.LinkState, list problem.List) {
+func (di *desktopIntegration) onLinkState(s computer.LinkState, list problem.List) {
 	if di.tray != nil {
 		di.tray.UpdateLink(s)
 	}
 	alerts := alertsOf(list)
-	if s.Status == admin.LinkRevoked {
+	if s.Status == computer.LinkRevoked {
 		alerts = []alert{{key: "revoked", title: "Hearth has stopped syncing", text: wording.Sentence(s.Message)}}
 	}
 	di.sendAlerts(alerts)

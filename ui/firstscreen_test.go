@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/uitest/screentest"
 )
 
@@ -30,7 +30,7 @@ func TestFirstScreenOfLinkedWindow(t *testing.T) {
 		m, _ := newModesWithFolders(h, l, source)
 
 		c.before(m, l, h)
-		source.OnRelay = []admin.RelayFolder{{Name: "Photos", Stream: "Photos"}}
+		source.OnRelay = []computer.RelayFolder{{Name: "Photos", Stream: "Photos"}}
 		m.main.updateFolders()
 		if got := m.main.currentScreen().Title(); got != c.want {
 			t.Errorf("%s: got %s, want %s", name, got, c.want)
@@ -39,7 +39,7 @@ func TestFirstScreenOfLinkedWindow(t *testing.T) {
 }
 
 func TestLinkedWindowWithOwnFolderOpensOnFolders(t *testing.T) {
-	source := &screentest.FakeFolders{Folders: []admin.Folder{{Dir: "/notes"}}}
+	source := &screentest.FakeFolders{Folders: []computer.Folder{{Dir: "/notes"}}}
 	m, _ := newModesWithFolders(screentest.New(t), newFakeLink(), source)
 	if got := m.main.currentScreen().Title(); got != foldersTitle {
 		t.Errorf("got %s, want Folders", got)

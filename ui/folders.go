@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/admin/problem"
 	"hearth/ui/internal/folders"
 	"hearth/ui/internal/shell"
@@ -38,7 +38,7 @@ func (m *modeSwitcher) watchFolders(ctx context.Context) {
 }
 
 // phoneProblems reads the problems of this computer's phones, which signal no change.
-func phoneProblems(phones admin.Phones, source admin.Folders) problem.List {
+func phoneProblems(phones computer.Phones, source computer.Folders) problem.List {
 	if phones == nil {
 		return nil
 	}
@@ -48,7 +48,7 @@ func phoneProblems(phones admin.Phones, source admin.Folders) problem.List {
 }
 
 // onFolders updates the tray, and sends one notification for each mass change.
-func (di *desktopIntegration) onFolders(source admin.Folders) {
+func (di *desktopIntegration) onFolders(source computer.Folders) {
 	if di.tray != nil {
 		di.tray.UpdateFolders(trayFolders(source))
 	}
@@ -65,11 +65,11 @@ func (di *desktopIntegration) onFolders(source admin.Folders) {
 }
 
 // trayFolders describes the folders for the tray. It does not block.
-func trayFolders(source admin.Folders) tray.Folders {
+func trayFolders(source computer.Folders) tray.Folders {
 	state := tray.Folders{Summary: folders.Summary(source)}
 	list := source.List()
 	state.CanPause = folders.Active(list)
-	state.CanResume = slices.ContainsFunc(list, func(f admin.Folder) bool { return f.PausedByAll })
+	state.CanResume = slices.ContainsFunc(list, func(f computer.Folder) bool { return f.PausedByAll })
 	return state
 }
 

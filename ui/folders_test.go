@@ -12,6 +12,7 @@ import (
 	"fyne.io/fyne/v2/test"
 
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
@@ -19,7 +20,7 @@ import (
 
 func TestOverviewLeadsToFolders(t *testing.T) {
 	h := screentest.New(t)
-	h.Env.Folders = &screentest.FakeFolders{Folders: []admin.Folder{{Dir: "/notes", Conflicts: []admin.Conflict{{Copy: admin.FileVersion{Path: "copy.md"}}}}}}
+	h.Env.Folders = &screentest.FakeFolders{Folders: []computer.Folder{{Dir: "/notes", Conflicts: []computer.Conflict{{Copy: computer.FileVersion{Path: "copy.md"}}}}}}
 	h.Env.ConnectToRelay, h.Env.Restore = func() {}, func(string) {}
 	s := openWindow(t, h, Options{})
 	for _, button := range []string{"notes", "View folders"} {
@@ -76,9 +77,9 @@ func TestSystemEventsAreNotUserData(t *testing.T) {
 }
 
 func massChanged() *screentest.FakeFolders {
-	fake := screentest.NewFakeFolders(admin.Folder{Dir: "/photos", State: admin.FolderUpToDate})
-	fake.Folders[0].MassChanges = []admin.MassChange{{Number: 7, Computer: "Laptop", Changed: 1000, Deleted: 500}}
-	fake.Plan.Edits = admin.Edits{Added: 500, Changed: 1000, Files: make([]admin.Edit, 1500)}
+	fake := screentest.NewFakeFolders(computer.Folder{Dir: "/photos", State: computer.FolderUpToDate})
+	fake.Folders[0].MassChanges = []computer.MassChange{{Number: 7, Computer: "Laptop", Changed: 1000, Deleted: 500}}
+	fake.Plan.Edits = computer.Edits{Added: 500, Changed: 1000, Files: make([]computer.Edit, 1500)}
 	fake.Plan.Kept = []string{"fixed.jpg"}
 	fake.Plan.Later = []string{"todo.md"}
 	return fake
@@ -106,7 +107,7 @@ func TestMassChangeIsUndoneFromEachScreen(t *testing.T) {
 		h.TapDialog("Done")
 		uitest.TapText(t, content, "Dismiss")
 		h.Drain()
-		if want := []any{admin.Rewind{Path: ".", Undo: 7}, "dismiss /photos"}; !slices.Equal(fake.Calls, want) {
+		if want := []any{computer.Rewind{Path: ".", Undo: 7}, "dismiss /photos"}; !slices.Equal(fake.Calls, want) {
 			t.Errorf("%s: got calls %v, want %v", screen, fake.Calls, want)
 		}
 
@@ -155,7 +156,7 @@ func (unsavableFolders) PauseAll() error { return errors.New("the disk is full")
 
 func TestFailedPauseShowsWindow(t *testing.T) {
 	s, di := newDesktopFixture(t, screentest.DefaultSettings)
-	di.env.Folders = unsavableFolders{screentest.NewFakeFolders(admin.Folder{Dir: "/notes"})}
+	di.env.Folders = unsavableFolders{screentest.NewFakeFolders(computer.Folder{Dir: "/notes"})}
 	di.hide()
 
 	di.pauseFolders(true)

@@ -8,6 +8,7 @@ import (
 
 	"hearth/internal/base/wording"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"
@@ -21,15 +22,15 @@ const maxOffline = format.Day
 
 // linkState returns the link's state, in which a long outage counts as a fault. It saves the
 // start of an outage, so that a restart does not hide its length.
-func (v *mainWindow) linkState() admin.LinkState {
+func (v *mainWindow) linkState() computer.LinkState {
 	s := v.env.Link.State()
 	s.Device = cmp.Or(v.env.Link.DeviceStatus().Device, s.Device) // the report follows a renaming
 
 	since := v.env.State.OfflineSince
 	switch {
-	case s.Status == admin.LinkConnected:
+	case s.Status == computer.LinkConnected:
 		since = time.Time{}
-	case s.Status == admin.LinkUnreachable && (since.IsZero() || since.After(v.env.Now())):
+	case s.Status == computer.LinkUnreachable && (since.IsZero() || since.After(v.env.Now())):
 		since = v.env.Now()
 	case s.Offline && v.env.Now().Sub(since) >= maxOffline:
 		s.Offline = false
@@ -46,7 +47,7 @@ func (v *mainWindow) linkState() admin.LinkState {
 // watchLink reloads v when the link's state changes, and replaces it when this computer's
 // rights do, until ctx is done.
 func (m *modeSwitcher) watchLink(ctx context.Context, v *mainWindow, shown mode) {
-	var state admin.LinkState
+	var state computer.LinkState
 	var status admin.DeviceStatus
 	var reloaded time.Time
 	for tick := time.Tick(linkPollInterval); ; {

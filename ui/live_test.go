@@ -11,6 +11,7 @@ import (
 
 	"hearth/internal/base/wake"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 )
@@ -205,7 +206,7 @@ func TestStartSuspectsNothing(t *testing.T) {
 	w.showTitle(overviewTitle)
 	uitest.WantText(t, w.slot, "The last backup failed. Loading the details…")
 
-	l.Current.Status = admin.LinkConnecting
+	l.Current.Status = computer.LinkConnecting
 	w.showTitle(refusalsTitle)
 	uitest.WantText(t, w.slot, "Loading this screen…")
 }

@@ -8,6 +8,7 @@ import (
 
 	"hearth/internal/base/cause"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/backups"
 	"hearth/ui/internal/devices"
 	"hearth/ui/internal/shell"
@@ -28,7 +29,7 @@ type modeSwitcher struct {
 	erase   func(admin.Reader, admin.StreamRef) // nil without Options.Restorer
 	repair  func(identity bool)                 // nil without Options.Restorer
 
-	link admin.Link // nil without Options.Link
+	link computer.Link // nil without Options.Link
 
 	mode          mode
 	main          *mainWindow
@@ -83,7 +84,7 @@ func (m *modeSwitcher) suspend() {
 
 // loadSettings returns the settings of c, or only the desktop settings if c is nil or has another
 // revision. The window must open then too, because it syncs the folders.
-func loadSettings(ctx context.Context, c admin.Owner, l admin.Link) (admin.Values, error) {
+func loadSettings(ctx context.Context, c admin.Owner, l computer.Link) (admin.Values, error) {
 	if c != nil {
 		values, err := c.Settings(ctx)
 		if l == nil || !cause.Has[*admin.MismatchError](err) {

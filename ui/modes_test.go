@@ -12,6 +12,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
@@ -25,7 +26,7 @@ type fakeLink struct {
 }
 
 func newFakeLink() *fakeLink {
-	l := &screentest.FakeLink{Current: admin.LinkState{Status: admin.LinkConnected, Relay: "shelf", Device: "Laptop", URL: "http://127.0.0.1:2451"}}
+	l := &screentest.FakeLink{Current: computer.LinkState{Status: computer.LinkConnected, Relay: "shelf", Device: "Laptop", URL: "http://127.0.0.1:2451"}}
 	return &fakeLink{FakeLink: l, report: admin.DeviceStatus{Time: time.Now(), Relay: "shelf", Device: "Laptop"}}
 }
 
@@ -34,11 +35,11 @@ func (l *fakeLink) DeviceStatus() admin.DeviceStatus { return l.report }
 
 // newModes returns a switcher without background updates, because Fyne's test driver has no
 // UI thread, and a function that reloads its window.
-func newModes(h *screentest.Harness, l admin.Link) (m *modeSwitcher, reload func()) {
+func newModes(h *screentest.Harness, l computer.Link) (m *modeSwitcher, reload func()) {
 	return newModesWithFolders(h, l, &screentest.FakeFolders{})
 }
 
-func newModesWithFolders(h *screentest.Harness, l admin.Link, folders admin.Folders) (m *modeSwitcher, reload func()) {
+func newModesWithFolders(h *screentest.Harness, l computer.Link, folders computer.Folders) (m *modeSwitcher, reload func()) {
 	ctx, cancel := context.WithCancel(h.T.Context())
 	cancel()
 	runner := shell.NewTaskRunner(ctx)
@@ -119,7 +120,7 @@ func TestAdministratorKeepsScreenAndTheme(t *testing.T) {
 		t.Errorf("the relay's desktop settings apply: %+v", got)
 	}
 
-	l.Current.Status = admin.LinkUnreachable
+	l.Current.Status = computer.LinkUnreachable
 	m.main.addDevice()
 	reload()
 	uitest.WantText(t, h.Frame.Content(), "This screen needs the relay")
@@ -127,7 +128,7 @@ func TestAdministratorKeepsScreenAndTheme(t *testing.T) {
 	if h.Dialog() != nil {
 		t.Error("Add device opens without the relay")
 	}
-	l.Current.Status = admin.LinkConnected
+	l.Current.Status = computer.LinkConnected
 	reload()
 	uitest.WantText(t, h.Frame.Content(), "Phone")
 
@@ -147,8 +148,8 @@ func TestOfflineWarnsAfterADay(t *testing.T) {
 	m.main.env.Now = func() time.Time { return h.Now }
 	bar := m.main.statusBar.content
 	connected := l.Current
-	offline := admin.LinkState{Status: admin.LinkUnreachable, Offline: true, Message: "no answer at 192.0.2.20"}
-	show := func(s admin.LinkState, after time.Duration) {
+	offline := computer.LinkState{Status: computer.LinkUnreachable, Offline: true, Message: "no answer at 192.0.2.20"}
+	show := func(s computer.LinkState, after time.Duration) {
 		reload()
 		l.Current = s
 		h.Now = h.Now.Add(after)
@@ -164,7 +165,7 @@ func TestOfflineWarnsAfterADay(t *testing.T) {
 	uitest.WantText(t, bar, "1 issue needs attention")
 	l.report.Problems = nil
 
-	show(admin.LinkState{Status: admin.LinkConnecting}, 0) // as after a restart
+	show(computer.LinkState{Status: computer.LinkConnecting}, 0) // as after a restart
 	show(offline, time.Minute)
 	uitest.WantText(t, bar, "Cannot reach the relay", "Nothing has synced since", "No answer at 192.0.2.20.")
 
@@ -187,7 +188,7 @@ func TestLinkedStatus(t *testing.T) {
 	uitest.WantText(t, bar, "2 issues need attention")
 	uitest.WantText(t, h.Frame.Content(), l.report.Problems...)
 
-	for status, want := range map[admin.LinkStatus]string{admin.LinkUnreachable: "Cannot reach the relay", admin.LinkRevoked: "No access to the relay"} {
+	for status, want := range map[computer.LinkStatus]string{computer.LinkUnreachable: "Cannot reach the relay", computer.LinkRevoked: "No access to the relay"} {
 		l.Current.Status, l.Current.Message = status, "the cause"
 		reload()
 		uitest.WantText(t, bar, want, "The cause.", "Not connected to shelf")
@@ -245,15 +246,15 @@ func TestWelcomeWithFullDisk(t *testing.T) {
 func TestRevocationNotifiesOnce(t *testing.T) {
 	s, l := newDesktopFixture(t, screentest.DefaultSettings)
 	for _, step := range []struct {
-		status admin.LinkStatus
+		status computer.LinkStatus
 		want   *fyne.Notification
 	}{
-		{admin.LinkUnreachable, nil},
-		{admin.LinkRevoked, fyne.NewNotification("Hearth has stopped syncing", "Pair again.")},
-		{admin.LinkRevoked, nil},
+		{computer.LinkUnreachable, nil},
+		{computer.LinkRevoked, fyne.NewNotification("Hearth has stopped syncing", "Pair again.")},
+		{computer.LinkRevoked, nil},
 	} {
 		test.AssertNotificationSent(t, step.want, func() {
-			l.onLinkState(admin.LinkState{Status: step.status, Message: "pair again"}, nil)
+			l.onLinkState(computer.LinkState{Status: step.status, Message: "pair again"}, nil)
 			s.Drain()
 		})
 	}
@@ -285,7 +286,7 @@ func (c waitingOwner) Overview(context.Context) (admin.Overview, error) {
 func TestUnreachableRelayIsNotAsked(t *testing.T) {
 	h, l := screentest.New(t), newFakeLink()
 	l.remote = waitingOwner{h.Env.Owner, t}
-	l.Current.Status = admin.LinkUnreachable
+	l.Current.Status = computer.LinkUnreachable
 	_, reload := newModes(h, l)
 	reload()
 	uitest.WantText(t, h.Frame.Content(), "Cannot reach the relay")

@@ -9,6 +9,7 @@ import (
 	"fyne.io/fyne/v2"
 
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/ruleeditor"
 	"hearth/ui/internal/settings"
@@ -58,10 +59,10 @@ func newBusyHarness(t *testing.T) *screentest.Harness {
 		Found:     []admin.FoundRelay{{Name: longName, Host: longName + ".local", URLs: []string{"https://[" + longIPv6 + "]:2451"}, SeenAt: h.Now}},
 	}
 
-	folders := screentest.NewFakeFolders(admin.Folder{Dir: "/" + longName, State: admin.FolderUpToDate, Conflicts: []admin.Conflict{{Copy: admin.FileVersion{Path: longName + ".md"}}}})
-	edits := admin.Edits{Dir: longName, Deleted: 1, Files: []admin.Edit{{Path: longName + "/a.jpg", Action: admin.Deleted, Size: 3e6, Version: 4}}}
-	folders.Timeline = []admin.FolderChange{{Number: 1, Time: h.Now, Computer: longDevice, Edits: edits}}
-	folders.OnRelay = []admin.RelayFolder{{Name: longName, Stream: longName, Size: 3e9}}
+	folders := screentest.NewFakeFolders(computer.Folder{Dir: "/" + longName, State: computer.FolderUpToDate, Conflicts: []computer.Conflict{{Copy: computer.FileVersion{Path: longName + ".md"}}}})
+	edits := computer.Edits{Dir: longName, Deleted: 1, Files: []computer.Edit{{Path: longName + "/a.jpg", Action: computer.Deleted, Size: 3e6, Version: 4}}}
+	folders.Timeline = []computer.FolderChange{{Number: 1, Time: h.Now, Computer: longDevice, Edits: edits}}
+	folders.OnRelay = []computer.RelayFolder{{Name: longName, Stream: longName, Size: 3e9}}
 	h.Env.Folders = folders
 
 	h.Write(longName, `{"room":"attic","celsius":21.5}`)
@@ -140,7 +141,7 @@ func TestScreensFitSmallWindow(t *testing.T) {
 			s := openWindow(t, h, Options{})
 			s.visitScreens()
 
-			link.Current.Status = admin.LinkUnreachable
+			link.Current.Status = computer.LinkUnreachable
 			link.Current.Message = "no answer at " + lanAddress
 			s.visitScreens()
 		})

@@ -11,6 +11,7 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 )
@@ -25,12 +26,12 @@ func (stoppedService) Keys(context.Context) ([]admin.Key, error) {
 func TestPhonesNeedNoRelay(t *testing.T) {
 	for want, prepare := range map[string]func(*screentest.Harness){
 		"Not an administrator": func(h *screentest.Harness) { h.Link(false) },
-		"can be managed again": func(h *screentest.Harness) { h.Link(true).Current.Status = admin.LinkUnreachable },
+		"can be managed again": func(h *screentest.Harness) { h.Link(true).Current.Status = computer.LinkUnreachable },
 		"Cannot list devices":  func(h *screentest.Harness) { h.Env.Owner = stoppedService{h.Env.Owner} },
 	} {
 		h := screentest.New(t)
 		fake := h.ServePhones("/Photos")
-		fake.Added = []admin.Phone{{Name: "Anna"}}
+		fake.Added = []computer.Phone{{Name: "Anna"}}
 		prepare(h)
 
 		s := openWindow(t, h, Options{})
@@ -53,8 +54,8 @@ func TestPhonesFitSmallWindow(t *testing.T) {
 	for i := range 30 {
 		dirs = append(dirs, "/"+strings.Repeat("W", 200)+strconv.Itoa(i))
 	}
-	request := admin.PhoneRequest{Name: strings.Repeat("W", 64), Dirs: dirs, ReadOnly: true, HTTP: true}
-	h.ServePhones(dirs...).Added = []admin.Phone{{PhoneRequest: request, Problem: strings.Repeat("a long problem ", 20)}}
+	request := computer.PhoneRequest{Name: strings.Repeat("W", 64), Dirs: dirs, ReadOnly: true, HTTP: true}
+	h.ServePhones(dirs...).Added = []computer.Phone{{PhoneRequest: request, Problem: strings.Repeat("a long problem ", 20)}}
 
 	s := openWindow(t, h, Options{})
 	s.Frame.Resize(smallWindow)

@@ -8,6 +8,7 @@ import (
 
 	"hearth/internal/testutil/needtest"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 	"hearth/ui/internal/widgets"
@@ -65,7 +66,7 @@ func TestQuitAsksOnceIfSyncingStops(t *testing.T) {
 		{"service", func(di *desktopIntegration) { di.isService = true }, false},
 		{"service with an upload", func(di *desktopIntegration) { di.isService, di.env.Uploading = true, true }, true},
 		{"service with a folder", func(di *desktopIntegration) {
-			di.isService, di.env.Folders = true, &screentest.FakeFolders{Folders: []admin.Folder{{Dir: "/notes"}}}
+			di.isService, di.env.Folders = true, &screentest.FakeFolders{Folders: []computer.Folder{{Dir: "/notes"}}}
 		}, true},
 		{"failed relay", func(di *desktopIntegration) { di.showFailure(errors.New("disk error")) }, false},
 	} {

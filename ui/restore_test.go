@@ -6,7 +6,7 @@ import (
 
 	"fyne.io/fyne/v2"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
@@ -24,7 +24,7 @@ func TestRelayIsLost(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		cancel() // see newModes
 		runner := shell.NewTaskRunner(ctx)
-		m := newModeSwitcher(fyne.CurrentApp(), h.Frame, runner, screentest.DefaultSettings, Options{Link: l, Restorer: struct{ admin.Restorer }{}})
+		m := newModeSwitcher(fyne.CurrentApp(), h.Frame, runner, screentest.DefaultSettings, Options{Link: l, Restorer: struct{ computer.Restorer }{}})
 		m.enter(nil)
 		reload := func() {
 			runner.Group.Wait()
@@ -33,13 +33,13 @@ func TestRelayIsLost(t *testing.T) {
 
 		for _, link := range []shell.Link{{To: shell.ToBackups}, toConnection} {
 			runner.Group.Wait() // background work reads the status
-			l.Current.Status = admin.LinkConnected
+			l.Current.Status = computer.LinkConnected
 			m.main.navigate(link)
 			reload()
 			uitest.WantNoText(t, h.Frame.Content(), label)
 
 			runner.Group.Wait()
-			l.Current.Status = admin.LinkUnreachable
+			l.Current.Status = computer.LinkUnreachable
 			reload()
 			uitest.TapText(t, h.Frame.Content(), label)
 			uitest.WantText(t, h.Dialog(), "If “shelf” is only switched off", "Restore here…")

@@ -14,6 +14,7 @@ import (
 
 	"hearth/internal/base/wording"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/platform"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -48,16 +49,16 @@ type Options struct {
 	Hidden bool
 
 	// Link lets the user connect to another computer's relay. It may be nil.
-	Link admin.Link
+	Link computer.Link
 
 	// Restorer lets the user restore backups. It may be nil, and requires Link.
-	Restorer admin.Restorer
+	Restorer computer.Restorer
 
 	// Folders lets the user sync folders. It may be nil.
-	Folders admin.Folders
+	Folders computer.Folders
 
 	// Phones lets the user serve the folders to phones. It may be nil, and requires Folders.
-	Phones admin.Phones
+	Phones computer.Phones
 }
 
 // Run shows the window until the user quits or ctx is done. It must be called once, from
@@ -108,7 +109,7 @@ func runWindow(ctx context.Context, version string, theme admin.Theme, mayHide b
 	}
 
 	notify := func(title, text string) error { return tray.Notify(p.app, title, text, nil) }
-	return &admin.WindowPanic{Err: panicked, Notify: notify}
+	return &computer.WindowPanic{Err: panicked, Notify: notify}
 }
 
 // run runs the app until the user quits or ctx is done. cancel ends the work of p.runner.

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/backups"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/tray"
@@ -12,7 +13,7 @@ import (
 
 // RunAfterError is like [Run] after a failed start. The window explains the problem and
 // offers remedies. Once s has started, it continues with the results of started.
-func RunAfterError(ctx context.Context, s admin.Startup, version string, started func() (admin.Owner, Options)) error {
+func RunAfterError(ctx context.Context, s computer.Startup, version string, started func() (admin.Owner, Options)) error {
 	return runWindow(ctx, version, s.Problem().Theme, false, func(p *program) {
 		quit := p.quit
 		tray.Reserve(p.app, p.window, quit)

@@ -11,6 +11,7 @@ import (
 	"hearth/internal/base/wording"
 	"hearth/internal/connect/netkit"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/admin/problem"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
@@ -117,25 +118,25 @@ func (b *statusBar) show(o admin.Overview, list []shell.Issue) {
 }
 
 // showLink displays this computer and its link to a relay.
-func (b *statusBar) showLink(s admin.LinkState, list []shell.Issue) {
+func (b *statusBar) showLink(s computer.LinkState, list []shell.Issue) {
 	b.showIssues(list)
 
 	relay := format.ShortenMiddle(s.Relay, format.MaxTitleLen)
 	access := "Not connected to " + relay
 	switch s.Status {
-	case admin.LinkConnected:
+	case computer.LinkConnected:
 		access = "Connected to " + relay
-	case admin.LinkUnreachable:
+	case computer.LinkUnreachable:
 		if !s.Offline {
 			b.setState("Cannot reach the relay", theme.ColorNameWarning, wording.Sentence(s.Message))
 			b.setFix("Connection", toConnection)
 		} else if len(list) == 0 {
 			b.setState("Offline. Changes sync when you are back.", style.ColorMuted, "")
 		}
-	case admin.LinkRevoked:
+	case computer.LinkRevoked:
 		b.setState("No access to the relay", theme.ColorNameError, wording.Sentence(s.Message))
 		b.setFix("Connection", toConnection)
-	case admin.LinkConnecting, admin.LinkOff:
+	case computer.LinkConnecting, computer.LinkOff:
 		b.setState("Connecting", style.ColorMuted, "")
 	}
 	b.showComputer(s.Device, access, style.ColorMuted, s.URL)

@@ -10,6 +10,7 @@ import (
 	"fyne.io/fyne/v2/test"
 
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
@@ -17,7 +18,7 @@ import (
 )
 
 // startIn is like newModes for a window that keeps its state in dir.
-func startIn(h *screentest.Harness, dir string, l admin.Link) *modeSwitcher {
+func startIn(h *screentest.Harness, dir string, l computer.Link) *modeSwitcher {
 	ctx, cancel := context.WithCancel(h.T.Context())
 	cancel()
 	runner := shell.NewTaskRunner(ctx)

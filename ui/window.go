@@ -14,6 +14,7 @@ import (
 	"hearth/internal/base/cause"
 	"hearth/internal/base/wording"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/admin/problem"
 	"hearth/ui/internal/automations"
 	"hearth/ui/internal/devices"
@@ -183,7 +184,7 @@ func (v *mainWindow) fillSlot() {
 		content = v.blank // the screen would load for ever below the banner
 		usable = false
 	case usable:
-	case v.env.Link.State().Status == admin.LinkConnecting:
+	case v.env.Link.State().Status == computer.LinkConnecting:
 		content = v.connecting
 	default:
 		content = v.offline

@@ -3,10 +3,9 @@
 // [Reader] and [Editor] are the operations that also work on a stopped relay, and [Service] is
 // those that need neither the program's settings nor its listeners.
 //
-// The window also uses [Folders], [Phones], [Link] and [Restorer], which act on its own computer.
-//
-// CONTRIBUTING.md lists the steps that add an operation. The packages below this one compute what
-// the owner sees from the operations.
+// CONTRIBUTING.md lists the steps that add an operation. Package computer defines what the window
+// does on its own computer. The other packages below this one compute what the owner sees from the
+// operations.
 package admin
 
 import (

@@ -10,6 +10,7 @@ import (
 
 	"hearth/internal/base/escape"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/adminhttp"
 )
 
@@ -21,7 +22,7 @@ const UpstreamHeader = "Hearth-Upstream"
 
 // LinkState is the state of a link, with its relay's last report.
 type LinkState struct {
-	admin.LinkState
+	computer.LinkState
 	Report admin.DeviceStatus `json:"report,omitzero"`
 
 	// EveryAccount means that the link lends its key to all accounts, because its system cannot tell them apart.

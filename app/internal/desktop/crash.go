@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"hearth/internal/base/escape"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 const (
@@ -43,7 +43,7 @@ func takeCrash() (c crash) {
 }
 
 // followedBy returns the next crash.
-func (c crash) followedBy(panicked *admin.WindowPanic, now time.Time) crash {
+func (c crash) followedBy(panicked *computer.WindowPanic, now time.Time) crash {
 	return crash{
 		Cause:    escape.Truncate(panicked.Err.Error(), maxCause),
 		Time:     now,
@@ -52,7 +52,7 @@ func (c crash) followedBy(panicked *admin.WindowPanic, now time.Time) crash {
 }
 
 // announce notifies the owner of c. That can take seconds, so the relay should still run.
-func (c crash) announce(panicked *admin.WindowPanic) {
+func (c crash) announce(panicked *computer.WindowPanic) {
 	text := "Hearth restarts in the background, and keeps syncing. Open the window again when you need it."
 	if c.Repeated {
 		text = "Hearth keeps syncing, but without its window, its tray icon and its notifications. Start Hearth again to get them back."

@@ -7,11 +7,11 @@ import (
 	"testing"
 	"time"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 func TestOnlyCrashesInQuickSuccessionGiveUpTheWindow(t *testing.T) {
-	panicked := &admin.WindowPanic{Err: errors.New("planted")}
+	panicked := &computer.WindowPanic{Err: errors.New("planted")}
 	var c crash
 	now := time.Now()
 	for _, step := range []struct {

@@ -40,7 +40,7 @@ type Launcher struct {
 	Minimized bool // start without showing the window
 	Version   string
 
-	startEmpty bool   // see [admin.Remedy]
+	startEmpty bool   // see [computer.Remedy]
 	crash      crash  // of the process that this one replaces
 	port       uint16 // see replacePort; 0 if it has replaced none
 }

@@ -12,14 +12,15 @@ import (
 	"hearth/app/internal/terminal"
 	"hearth/discovery/locate"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 // State returns the state of the link.
-func (sw *switcher) State() admin.LinkState {
+func (sw *switcher) State() computer.LinkState {
 	if l := sw.current.Load().link; l != nil {
 		return l.State()
 	}
-	return admin.LinkState{}
+	return computer.LinkState{}
 }
 
 // Connect pairs with a relay and replaces the backend with a link to it.
@@ -77,7 +78,7 @@ func (sw *switcher) Desktop() (admin.Desktop, error) {
 // SetLogin enables or disables start at login.
 func (sw *switcher) SetLogin(enabled bool) error { return sw.options.Login.Set(enabled) }
 
-// ChangeDesktop implements [admin.Link].
+// ChangeDesktop implements [computer.Link].
 func (sw *switcher) ChangeDesktop(change admin.DesktopChange) error {
 	if change.Login != nil {
 		return sw.SetLogin(*change.Login)
@@ -93,7 +94,7 @@ func (sw *switcher) ChangeDesktop(change admin.DesktopChange) error {
 	return nil
 }
 
-// DeviceStatus implements [admin.Link].
+// DeviceStatus implements [computer.Link].
 func (sw *switcher) DeviceStatus() admin.DeviceStatus {
 	if l := sw.current.Load().link; l != nil {
 		return l.DeviceStatus()
@@ -101,19 +102,19 @@ func (sw *switcher) DeviceStatus() admin.DeviceStatus {
 	return admin.DeviceStatus{}
 }
 
-// Remote implements [admin.Link].
+// Remote implements [computer.Link].
 func (sw *switcher) Remote() admin.Owner {
 	b := sw.current.Load()
 	if b.link == nil || !b.link.DeviceStatus().Admin {
 		return nil
 	}
-	if s := b.link.State(); s.Status == admin.LinkRevoked || s.Mismatch != "" {
+	if s := b.link.State(); s.Status == computer.LinkRevoked || s.Mismatch != "" {
 		return nil
 	}
 	return b.remote
 }
 
-// Addresses implements [admin.Link].
+// Addresses implements [computer.Link].
 func (sw *switcher) Addresses() []string {
 	if l := sw.current.Load().link; l != nil {
 		return l.Addresses()
@@ -121,7 +122,7 @@ func (sw *switcher) Addresses() []string {
 	return nil
 }
 
-// SetAddresses implements [admin.Link].
+// SetAddresses implements [computer.Link].
 func (sw *switcher) SetAddresses(addresses []string) error {
 	if l := sw.current.Load().link; l != nil {
 		return l.SetAddresses(addresses)

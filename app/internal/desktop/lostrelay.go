@@ -8,7 +8,7 @@ import (
 	"fmt"
 
 	"hearth/app/internal/link"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 // errRelayIsBack prevents two running copies of one relay.
@@ -20,7 +20,7 @@ func (r restorer) linked() bool { return r.backend != nil && r.backend.LocalRela
 // relayLost reports whether the linked relay is out of reach. A restore then makes this computer
 // the relay.
 func (r restorer) relayLost() bool {
-	return r.linked() && r.backend.State().Status != admin.LinkConnected
+	return r.linked() && r.backend.State().Status != computer.LinkConnected
 }
 
 // whileLinkStopped calls read without the link's lock on the data folder.

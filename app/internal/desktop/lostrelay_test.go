@@ -13,6 +13,7 @@ import (
 	"hearth/app/internal/link"
 	"hearth/relay"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 // A linked computer replaces its relay only while that is out of reach. Its folder then syncs on
@@ -28,7 +29,7 @@ func TestLinkedComputerBecomesRelay(t *testing.T) {
 	check(t, err)
 	folders.Start()
 	defer folders.Close()
-	check(t, folders.Add(ctx, admin.FolderRequest{Dir: t.TempDir(), Passphrase: "correct horse"}))
+	check(t, folders.Add(ctx, computer.FolderRequest{Dir: t.TempDir(), Passphrase: "correct horse"}))
 	dir := folders.List()[0].Dir
 
 	recoveryFile, recipient := newRecoveryFile(t)
@@ -36,7 +37,7 @@ func TestLinkedComputerBecomesRelay(t *testing.T) {
 	check(t, err)
 	b, err := home.owner().BackUp(ctx, "", nil)
 	check(t, err)
-	request := admin.RestoreRequest{File: filepath.Join(relay.BackupFolder(home.folder), b.Name), RecoveryFile: recoveryFile}
+	request := computer.RestoreRequest{File: filepath.Join(relay.BackupFolder(home.folder), b.Name), RecoveryFile: recoveryFile}
 	if err := laptop.Restore(ctx, request, nil); !errors.Is(err, errRelayIsBack) {
 		t.Fatalf("restore beside the relay: got %v, want %v", err, errRelayIsBack)
 	}
@@ -49,7 +50,7 @@ func TestLinkedComputerBecomesRelay(t *testing.T) {
 	}
 	_, err = laptop.PreviewRestore(ctx, request, nil)
 	check(t, err)
-	if laptop.Restore(ctx, admin.RestoreRequest{File: request.File}, nil) == nil {
+	if laptop.Restore(ctx, computer.RestoreRequest{File: request.File}, nil) == nil {
 		t.Fatal("restored without the recovery file")
 	}
 	if _, err := link.Load(laptop.folder); err != nil || !laptop.linked() {
@@ -62,6 +63,6 @@ func TestLinkedComputerBecomesRelay(t *testing.T) {
 	}
 	apptest.Eventually(t, "the later file is uploaded", func() bool {
 		versions, _ := folders.History(dir, "later.txt")
-		return len(versions) == 1 && folders.List()[0].State == admin.FolderUpToDate
+		return len(versions) == 1 && folders.List()[0].State == computer.FolderUpToDate
 	})
 }

@@ -10,6 +10,7 @@ import (
 	"hearth/internal/base/cause"
 	"hearth/relay"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/backup"
 	"hearth/relay/datafolder"
 )
@@ -71,7 +72,7 @@ func (r restorer) repair(ctx context.Context, recoveryFile string, do func(ident
 func markEncrypted(unread []admin.UnreadBackup) {
 	for i, b := range unread {
 		if cause.Has[*backup.DecryptError](b.Err) {
-			unread[i].Err = admin.ErrRecoveryFileNeeded
+			unread[i].Err = computer.ErrRecoveryFileNeeded
 		}
 	}
 }

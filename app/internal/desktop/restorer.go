@@ -19,9 +19,10 @@ import (
 	"hearth/internal/bucket"
 	"hearth/relay"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
-// restorer implements [admin.Restorer].
+// restorer implements [computer.Restorer].
 type restorer struct {
 	*restore.Reader
 	folder  string
@@ -35,11 +36,11 @@ func (r restorer) owner() admin.Owner {
 	return r.backend.LocalRelay()
 }
 
-// PreviewRestore implements [admin.Restorer].
-func (r restorer) PreviewRestore(ctx context.Context, request admin.RestoreRequest, progress func(done, total uint64)) (admin.RestorePreview, error) {
+// PreviewRestore implements [computer.Restorer].
+func (r restorer) PreviewRestore(ctx context.Context, request computer.RestoreRequest, progress func(done, total uint64)) (computer.RestorePreview, error) {
 	source, job, err := r.open(ctx, request, progress)
 	if err != nil {
-		return admin.RestorePreview{}, err
+		return computer.RestorePreview{}, err
 	}
 	defer job.Source.Close()
 
@@ -65,7 +66,7 @@ func (r restorer) PreviewRestore(ctx context.Context, request admin.RestoreReque
 
 	explained := restore.ExplainKey(request, err)
 	if older, found := source.NewestOpenable(ctx, r.folder, err); found {
-		return preview, &admin.ChoiceError{Err: explained, Choices: []admin.BackupChoice{older}}
+		return preview, &computer.ChoiceError{Err: explained, Choices: []computer.BackupChoice{older}}
 	}
 	if source.OtherMayHelp(err) {
 		explained = fmt.Errorf("%w; %s", explained, describeOther(source))
@@ -84,7 +85,7 @@ func describeOther(source restore.Source) string {
 }
 
 // open finds and opens the backup of a request. The caller must close the job's Source.
-func (r restorer) open(ctx context.Context, request admin.RestoreRequest, progress func(done, total uint64)) (restore.Source, relay.Restore, error) {
+func (r restorer) open(ctx context.Context, request computer.RestoreRequest, progress func(done, total uint64)) (restore.Source, relay.Restore, error) {
 	source, err := restore.Locate(ctx, r.folder, request)
 	if err != nil {
 		return source, relay.Restore{}, err
@@ -110,8 +111,8 @@ func (r restorer) preview(ctx context.Context, job relay.Restore) (result relay.
 	return result, err
 }
 
-// Restore implements [admin.Restorer].
-func (r restorer) Restore(ctx context.Context, request admin.RestoreRequest, progress func(done, total uint64)) error {
+// Restore implements [computer.Restorer].
+func (r restorer) Restore(ctx context.Context, request computer.RestoreRequest, progress func(done, total uint64)) error {
 	source, job, err := r.open(ctx, request, progress)
 	if err != nil {
 		return err
@@ -165,8 +166,8 @@ func (r restorer) whileStopped(ctx context.Context, done string, change func() e
 	})
 }
 
-// RestoreCommand implements [admin.Restorer].
-func (r restorer) RestoreCommand(request admin.RestoreRequest) (string, error) {
+// RestoreCommand implements [computer.Restorer].
+func (r restorer) RestoreCommand(request computer.RestoreRequest) (string, error) {
 	if r.relayLost() {
 		return "", nil
 	}
@@ -203,8 +204,8 @@ func (r restorer) service() (*restore.Service, error) {
 	return &service, nil
 }
 
-// LastRestore implements [admin.Restorer].
-func (r restorer) LastRestore() admin.RestoreSummary { return restore.Last(r.folder) }
+// LastRestore implements [computer.Restorer].
+func (r restorer) LastRestore() computer.RestoreSummary { return restore.Last(r.folder) }
 
-// DismissRestore implements [admin.Restorer].
+// DismissRestore implements [computer.Restorer].
 func (r restorer) DismissRestore() error { return restore.Dismiss(r.folder) }

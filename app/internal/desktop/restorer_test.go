@@ -19,6 +19,7 @@ import (
 	"hearth/internal/bucket/buckettest"
 	"hearth/relay"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/backup/recovery"
 	"hearth/relay/protocol"
 )
@@ -46,12 +47,12 @@ func wantAppendAt(t *testing.T, sw *switcher, head uint64) {
 }
 
 // backUp appends the first entry and makes a backup.
-func backUp(t *testing.T, sw *switcher) admin.RestoreRequest {
+func backUp(t *testing.T, sw *switcher) computer.RestoreRequest {
 	t.Helper()
 	wantAppendAt(t, sw, 1)
 	b, err := sw.LocalRelay().BackUp(t.Context(), "", nil)
 	check(t, err)
-	return admin.RestoreRequest{File: filepath.Join(relay.BackupFolder(sw.overrides.Folder.Value), b.Name)}
+	return computer.RestoreRequest{File: filepath.Join(relay.BackupFolder(sw.overrides.Folder.Value), b.Name)}
 }
 
 func startRestorer(t *testing.T) restorer {
@@ -70,7 +71,7 @@ func TestRestoreRunningRelay(t *testing.T) {
 
 	p, err := r.PreviewRestore(t.Context(), request, nil)
 	check(t, err)
-	want := admin.StreamChange{StreamRef: notes, Before: 2, After: 1, Result: "ends earlier", Affected: true}
+	want := computer.StreamChange{StreamRef: notes, Before: 2, After: 1, Result: "ends earlier", Affected: true}
 	if p.Streams[0] != want || !slices.Equal(p.LostKeys, []string{"Phone"}) || r.owner() != srv {
 		t.Errorf("preview = %+v, want %+v and a lost key, without a restart", p, want)
 	}
@@ -183,7 +184,7 @@ func TestDamagedBackupNamesOtherPlace(t *testing.T) {
 	data[len(data)-1] ^= 1
 	check(t, os.WriteFile(file, data, 0o600))
 
-	request := admin.RestoreRequest{RecoveryFile: path, Bucket: admin.Bucket{KeyID: b.KeyID, Secret: b.Secret}}
+	request := computer.RestoreRequest{RecoveryFile: path, Bucket: admin.Bucket{KeyID: b.KeyID, Secret: b.Secret}}
 	p, err := r.PreviewRestore(t.Context(), request, nil)
 	if err == nil || !strings.Contains(err.Error(), file) {
 		t.Errorf("got %v, want the damaged file's name", err)

@@ -23,6 +23,7 @@ import (
 	"hearth/internal/base/cause"
 	"hearth/relay/access"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/backup"
 	"hearth/relay/store/sqlite"
 )
@@ -34,7 +35,7 @@ const portSearchRange = 500
 // errDatabaseMissing keeps the window from silently replacing a lost database.
 var errDatabaseMissing = errors.New("the database is missing")
 
-// startup starts a session, again after each failure. It implements [admin.Startup].
+// startup starts a session, again after each failure. It implements [computer.Startup].
 // Calls must not overlap.
 type startup struct {
 	restorer
@@ -44,7 +45,7 @@ type startup struct {
 
 	session atomic.Pointer[session] // nil until a start succeeds
 	err     error                   // of the latest start
-	problem admin.StartupProblem
+	problem computer.StartupProblem
 }
 
 func newStartup(l Launcher, command *kong.Context, quit func()) *startup {
@@ -75,11 +76,11 @@ func (sess *session) logPhoneProblem(p phones.Problem) {
 	sess.log.Warn("a phone has a problem; see Devices", "kind", p.Kind)
 }
 
-// Problem implements [admin.Startup].
-func (s *startup) Problem() admin.StartupProblem { return s.problem }
+// Problem implements [computer.Startup].
+func (s *startup) Problem() computer.StartupProblem { return s.problem }
 
-// Retry implements [admin.Startup].
-func (s *startup) Retry(ctx context.Context, r admin.Remedy) (started bool, err error) {
+// Retry implements [computer.Startup].
+func (s *startup) Retry(ctx context.Context, r computer.Remedy) (started bool, err error) {
 	switch {
 	case r.Port != 0:
 		err = s.usePort(ctx, r.Port)
@@ -124,12 +125,12 @@ func (l *Launcher) replacePort(port uint16) bool {
 
 // diagnose classifies the latest error. For known causes, it replaces the command line's
 // hint with one that fits the window's buttons.
-func (s *startup) diagnose(ctx context.Context) admin.StartupProblem {
-	p := admin.StartupProblem{Message: s.err.Error(), Hint: terminal.Hint(s.err), Folder: s.folder}
+func (s *startup) diagnose(ctx context.Context) computer.StartupProblem {
+	p := computer.StartupProblem{Message: s.err.Error(), Hint: terminal.Hint(s.err), Folder: s.folder}
 	settings, err := s.launcher.Flags.Settings(s.command)
 	if err != nil {
 		if _, err := config.Load(config.ForFolder(s.folder)); err != nil {
-			p.Cause, p.Hint = admin.CauseSettings, "Correct "+config.FileName+" in the data folder and try again, or start with the default settings."
+			p.Cause, p.Hint = computer.CauseSettings, "Correct "+config.FileName+" in the data folder and try again, or start with the default settings."
 		}
 		return p
 	}
@@ -137,7 +138,7 @@ func (s *startup) diagnose(ctx context.Context) admin.StartupProblem {
 	if op, ok := errors.AsType[*net.OpError](s.err); ok && op.Op == "listen" && op.Net != "unix" {
 		p.FreePort = nextFreePort(ctx, settings.ListenAddr(), settings.Saved.PhoneAddr().Port)
 		if p.FreePort != 0 {
-			p.Cause, p.Hint = admin.CausePort, "Free the port and try again, or choose a different one. Apps that have the old address will need the new one."
+			p.Cause, p.Hint = computer.CausePort, "Free the port and try again, or choose a different one. Apps that have the old address will need the new one."
 			if port := settings.Values().Port; port.Fixed() {
 				p.Hint += fmt.Sprintf(" The %s sets the port, so the change lasts until you quit.", port.Origin)
 			}
@@ -147,12 +148,12 @@ func (s *startup) diagnose(ctx context.Context) admin.StartupProblem {
 	p.LatestBackup = backup.Newest(settings.BackupPlan().Folder)
 	switch {
 	case errors.Is(s.err, errDatabaseMissing):
-		p.Cause, p.Hint = admin.CauseMissingDatabase, "If you moved hearth.db, put it back and try again. Otherwise, a backup brings your data back."
+		p.Cause, p.Hint = computer.CauseMissingDatabase, "If you moved hearth.db, put it back and try again. Otherwise, a backup brings your data back."
 	case cause.Has[*access.IdentityError](s.err):
-		p.Cause = admin.CauseCorruptIdentity
+		p.Cause = computer.CauseCorruptIdentity
 		p.Hint = "A repair takes only the key from an encrypted backup."
 	case sqlite.NeedsRepair(s.err):
-		p.Cause = admin.CauseCorruptDatabase
+		p.Cause = computer.CauseCorruptDatabase
 		p.Message = "The file hearth.db is corrupt, or is not a Hearth database. It was not modified."
 		p.Hint = "Try a repair first, because a restore loses the changes since the backup. Both keep the corrupt file. " +
 			"If neither helps, move all files whose names begin with hearth.db out of the data folder and try again."

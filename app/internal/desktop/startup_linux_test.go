@@ -20,11 +20,11 @@ import (
 	"hearth/app/internal/attach"
 	"hearth/app/internal/config"
 	"hearth/app/internal/folders/phones"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 // failStart starts on a folder and checks the cause of the failure.
-func failStart(t *testing.T, folder string, port uint16, want admin.StartupCause) *startup {
+func failStart(t *testing.T, folder string, port uint16, want computer.StartupCause) *startup {
 	t.Helper()
 	t.Cleanup(xdg.Reload)
 	t.Setenv("XDG_CONFIG_HOME", t.TempDir()) // a start repairs the login entry
@@ -44,7 +44,7 @@ func failStart(t *testing.T, folder string, port uint16, want admin.StartupCause
 	return s
 }
 
-func wantStarted(t *testing.T, s *startup, r admin.Remedy) *switcher {
+func wantStarted(t *testing.T, s *startup, r computer.Remedy) *switcher {
 	t.Helper()
 	if started, err := s.Retry(t.Context(), r); !started {
 		t.Fatalf("Retry: %v; problem: %+v", err, s.Problem())
@@ -57,11 +57,11 @@ func TestTakenPortIsRefused(t *testing.T) {
 	check(t, err)
 	defer l.Close()
 	port := config.ListenerAddr(l).Port
-	s := failStart(t, t.TempDir(), port, admin.CausePort)
+	s := failStart(t, t.TempDir(), port, computer.CausePort)
 	if s.Problem().FreePort == int(port) {
 		t.Error("the taken port is suggested")
 	}
-	if _, err := s.Retry(t.Context(), admin.Remedy{Port: port}); err == nil {
+	if _, err := s.Retry(t.Context(), computer.Remedy{Port: port}); err == nil {
 		t.Error("the taken port is accepted")
 	}
 }
@@ -88,11 +88,11 @@ func TestSuggestedPortSkipsPhones(t *testing.T) {
 	taken := config.ListenerAddr(l).Port
 	folder := t.TempDir()
 
-	phonePort := failStart(t, folder, taken, admin.CausePort).Problem().FreePort
+	phonePort := failStart(t, folder, taken, computer.CausePort).Problem().FreePort
 	saved := fmt.Sprintf(`{"phone_listen": "0.0.0.0:%d"}`, phonePort)
 	check(t, os.WriteFile(filepath.Join(folder, config.FileName), []byte(saved), 0o600))
 
-	if got := failStart(t, folder, taken, admin.CausePort).Problem().FreePort; got == phonePort {
+	if got := failStart(t, folder, taken, computer.CausePort).Problem().FreePort; got == phonePort {
 		t.Errorf("the phones' port %d is suggested", got)
 	}
 }
@@ -102,7 +102,7 @@ func TestResetKeepsInvalidSettings(t *testing.T) {
 		folder := t.TempDir()
 		path := filepath.Join(folder, config.FileName)
 		check(t, os.WriteFile(path, []byte(text), 0o600))
-		wantStarted(t, failStart(t, folder, 0, admin.CauseSettings), admin.Remedy{ResetSettings: true})
+		wantStarted(t, failStart(t, folder, 0, computer.CauseSettings), computer.Remedy{ResetSettings: true})
 		if kept, _ := filepath.Glob(path + ".invalid-*"); len(kept) != 1 {
 			t.Errorf("%s: kept files = %q, want one", text, kept)
 		}
@@ -117,17 +117,17 @@ func TestStartWithLostDatabase(t *testing.T) {
 
 	t.Run("missing", func(t *testing.T) {
 		check(t, os.Remove(database))
-		s := failStart(t, r.folder, 0, admin.CauseMissingDatabase)
-		wantAppendAt(t, wantStarted(t, s, admin.Remedy{StartEmpty: true}), 1)
+		s := failStart(t, r.folder, 0, computer.CauseMissingDatabase)
+		wantAppendAt(t, wantStarted(t, s, computer.Remedy{StartEmpty: true}), 1)
 	})
 	t.Run("corrupt", func(t *testing.T) {
 		check(t, os.WriteFile(database, []byte("corrupt"), 0o600))
-		s := failStart(t, r.folder, 0, admin.CauseCorruptDatabase)
+		s := failStart(t, r.folder, 0, computer.CauseCorruptDatabase)
 		if p, err := s.PreviewRestore(t.Context(), request, nil); err != nil || !p.Unreadable || s.Problem().LatestBackup != request.File {
 			t.Errorf("preview = %+v, %v; problem = %+v", p, err, s.Problem())
 		}
 		check(t, s.Restore(t.Context(), request, nil))
-		wantAppendAt(t, wantStarted(t, s, admin.Remedy{}), 2)
+		wantAppendAt(t, wantStarted(t, s, computer.Remedy{}), 2)
 	})
 }
 
@@ -135,8 +135,8 @@ func TestStartWithLostDatabase(t *testing.T) {
 func TestRelayClosesWhilePhonesHang(t *testing.T) {
 	folder := t.TempDir()
 	check(t, os.WriteFile(filepath.Join(folder, config.FileName), []byte("invalid"), 0o600))
-	s := failStart(t, folder, 0, admin.CauseSettings)
-	wantStarted(t, s, admin.Remedy{ResetSettings: true})
+	s := failStart(t, folder, 0, computer.CauseSettings)
+	wantStarted(t, s, computer.Remedy{ResetSettings: true})
 
 	sess := s.session.Swap(nil) // the test closes it
 	sess.phones.Close()
@@ -169,8 +169,8 @@ func TestRelayClosesWhilePhonesHang(t *testing.T) {
 func TestLogNamesNoFileOfPhone(t *testing.T) {
 	var log strings.Builder
 	sess := &session{log: slog.New(slog.NewTextHandler(&log, nil))}
-	sess.logPhoneProblem(phones.Problem{Kind: admin.PhoneNoSpace, Phone: "private", Text: "private.jpg does not fit."})
-	if got := log.String(); strings.Contains(got, "private") || !strings.Contains(got, string(admin.PhoneNoSpace)) {
+	sess.logPhoneProblem(phones.Problem{Kind: computer.PhoneNoSpace, Phone: "private", Text: "private.jpg does not fit."})
+	if got := log.String(); strings.Contains(got, "private") || !strings.Contains(got, string(computer.PhoneNoSpace)) {
 		t.Errorf("got %q, want only the kind", got)
 	}
 }

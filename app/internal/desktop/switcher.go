@@ -17,7 +17,7 @@ import (
 )
 
 // switcher runs the window's backend, and switches between a local relay and a link. It
-// implements [admin.Link].
+// implements [computer.Link].
 type switcher struct {
 	overrides config.Overrides
 	options   server.Options

@@ -17,6 +17,7 @@ import (
 	"hearth/app/internal/link"
 	"hearth/app/internal/server"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 // startSwitcher starts the backend of a data folder. Its relay is shared, on loopback only.
@@ -94,7 +95,7 @@ func TestSwitchToLinkAndBack(t *testing.T) {
 	if err := guest.Disconnect(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	if got := relayID(t, guest); got != id || guest.State().Status != admin.LinkOff {
+	if got := relayID(t, guest); got != id || guest.State().Status != computer.LinkOff {
 		t.Errorf("relay %s, state %+v; want relay %s and no link", got, guest.State(), id)
 	}
 	if _, err := link.Load(folder); !errors.Is(err, link.ErrNotLinked) {
@@ -155,7 +156,7 @@ func TestAdministrator(t *testing.T) {
 		t.Errorf("Overview = %+v, %v; want the linked relay", o, err)
 	}
 
-	command, err := restorer{backend: guest}.RestoreCommand(admin.RestoreRequest{File: "/disk/a b.backup"})
+	command, err := restorer{backend: guest}.RestoreCommand(computer.RestoreRequest{File: "/disk/a b.backup"})
 	if want := "hearth restore --data " + homeFolder + " '/disk/a b.backup'"; err != nil || command != want {
 		t.Errorf("RestoreCommand = %q, %v; want %q", command, err, want)
 	}

@@ -14,6 +14,7 @@ import (
 
 	"hearth/app/internal/terminal"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui"
 )
 
@@ -83,7 +84,7 @@ func (l Launcher) runSession(ctx context.Context, command *kong.Context, quit fu
 		return nil, err // nil if another window is open
 	}
 
-	if panicked, ok := errors.AsType[*admin.WindowPanic](err); ok {
+	if panicked, ok := errors.AsType[*computer.WindowPanic](err); ok {
 		next = new(l.crash.followedBy(panicked, time.Now()))
 		next.Port = s.launcher.port
 		next.announce(panicked)

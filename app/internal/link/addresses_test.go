@@ -17,13 +17,14 @@ import (
 	"hearth/app/internal/config"
 	"hearth/discovery/locate"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 func TestReportIsRemembered(t *testing.T) {
 	t.Parallel()
 	ctx, srv := t.Context(), startRelay(t, t.TempDir(), 0)
 	l := startLink(t, pairWith(t, srv), config.File{})
-	waitFor(t, l, admin.LinkConnected)
+	waitFor(t, l, computer.LinkConnected)
 	s := l.DeviceStatus()
 	if s.Time.IsZero() || s.Admin || s.Relay != "Shelf" || len(s.Addresses) > 0 {
 		t.Fatalf("first report = %+v", s)
@@ -67,7 +68,7 @@ func TestOlderRelayIsNotAskedForReport(t *testing.T) {
 			t.Errorf("request for %s", r.URL.Path)
 		}
 	}), config.File{})
-	waitFor(t, l, admin.LinkConnected)
+	waitFor(t, l, computer.LinkConnected)
 	if s := l.DeviceStatus(); !s.Time.IsZero() {
 		t.Errorf("report = %+v, want none", s)
 	}
@@ -79,7 +80,7 @@ func TestReportedAddressesAreLimited(t *testing.T) {
 		w.Header().Set(admin.DeviceHeader, admin.DevicePath)
 		json.NewEncoder(w).Encode(admin.DeviceStatus{Time: time.Now(), Addresses: slices.Repeat([]string{"127.0.0.1:1"}, 1000)})
 	}), config.File{})
-	waitFor(t, l, admin.LinkConnected)
+	waitFor(t, l, computer.LinkConnected)
 	if got := len(l.saved.Load().Reported); got != maxReported {
 		t.Errorf("the link keeps %d addresses, want %d", got, maxReported)
 	}
@@ -102,7 +103,7 @@ func TestRevoke(t *testing.T) {
 	do(t, l, "/v1/limits", "").want(t, http.StatusOK, "")
 
 	check(t, l.Revoke(ctx))
-	waitFor(t, l, admin.LinkRevoked)
+	waitFor(t, l, computer.LinkRevoked)
 	check(t, l.Revoke(ctx))
 	do(t, other, "/v1/limits", "").want(t, http.StatusOK, "")
 

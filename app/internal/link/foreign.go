@@ -13,7 +13,7 @@ import (
 	"hearth/internal/connect/certs"
 	"hearth/internal/connect/netkit"
 	"hearth/relay/access"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/automation"
 	"hearth/relay/automation/eventhttp"
 	"hearth/relay/protocol"
@@ -65,9 +65,9 @@ func (l *Link) admitForeign(key string) (*status, *protocol.Problem) {
 
 	<-l.checked
 	switch s := l.status.Load(); {
-	case s.Status == admin.LinkRevoked:
+	case s.Status == computer.LinkRevoked:
 		return nil, &protocol.Problem{Code: protocol.Unauthorized, Message: "the relay refuses this computer's link: pair it again"}
-	case s.Status != admin.LinkConnected:
+	case s.Status != computer.LinkConnected:
 		l.recheckIfUnreachable()
 		return nil, &protocol.Problem{Code: protocol.Busy, Message: unreachableForPage}
 	case !s.report.ServesPages:

@@ -27,6 +27,7 @@ import (
 	"hearth/internal/connect/netkit"
 	"hearth/relay"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/guard"
 )
 
@@ -172,7 +173,7 @@ func (l *Link) Start(c Credentials) error {
 	l.run = &run
 	l.saved.Store(&c)
 	l.status.Store(&status{
-		Status: admin.LinkConnecting, Relay: c.RelayName, Address: c.Address, URL: url,
+		Status: computer.LinkConnecting, Relay: c.RelayName, Address: c.Address, URL: url,
 		Device: c.Name, Space: c.Space, Access: admin.Access(c.Access),
 		report: admin.DeviceStatus{Device: c.Name, Admin: c.Admin, Relay: c.RelayName, Addresses: c.Reported},
 	})
@@ -190,7 +191,7 @@ func (l *Link) Start(c Credentials) error {
 }
 
 // State returns the state of the connection to the relay.
-func (l *Link) State() admin.LinkState { return l.status.Load().LinkState }
+func (l *Link) State() computer.LinkState { return l.status.Load().LinkState }
 
 // DeviceStatus returns what the relay last told this computer. Before its first answer, the
 // result has a zero Time and holds only what the link remembers.

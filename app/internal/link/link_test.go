@@ -20,6 +20,7 @@ import (
 	"hearth/internal/testutil/needtest"
 	"hearth/internal/testutil/porttest"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/automation"
 	"hearth/relay/client"
 )
@@ -67,7 +68,7 @@ func TestSyncUntilRevoked(t *testing.T) {
 	if websocket.CloseStatus(err) != 4401 {
 		t.Errorf("socket: got %v, want close code 4401", err)
 	}
-	waitFor(t, l, admin.LinkRevoked)
+	waitFor(t, l, computer.LinkRevoked)
 	do(t, l, "/v1/limits", "").want(t, http.StatusUnauthorized, `access to "Shelf" was revoked`)
 }
 
@@ -97,17 +98,17 @@ func TestRelayRestart(t *testing.T) {
 	folder, port := t.TempDir(), porttest.Reserve(t)
 	srv := startRelay(t, folder, port)
 	l := startLink(t, pairWith(t, srv), config.File{})
-	waitFor(t, l, admin.LinkConnected)
+	waitFor(t, l, computer.LinkConnected)
 	check(t, srv.Close())
 	do(t, l, "/v1/limits", "").want(t, http.StatusServiceUnavailable, `"Shelf" is unreachable`)
-	waitFor(t, l, admin.LinkUnreachable)
+	waitFor(t, l, computer.LinkUnreachable)
 	resp := do(t, l, eventsPath, event)
 	resp.want(t, http.StatusServiceUnavailable, `"type":"busy"`)
 	if got := resp.header.Get("Retry-After"); got != "2" {
 		t.Errorf("Retry-After = %q, want 2", got)
 	}
 	startRelay(t, folder, port)
-	waitFor(t, l, admin.LinkConnected)
+	waitFor(t, l, computer.LinkConnected)
 	do(t, l, eventsPath, event).want(t, http.StatusOK, `"seq":1`)
 }
 
@@ -121,11 +122,11 @@ func TestSilentRelay(t *testing.T) {
 			<-r.Context().Done()
 		}
 	}), config.File{})
-	waitFor(t, l, admin.LinkConnected)
+	waitFor(t, l, computer.LinkConnected)
 	asleep.Store(true)
 	do(t, l, "/v1/wait", "").want(t, http.StatusServiceUnavailable, "no response")
 	asleep.Store(false)
-	waitFor(t, l, admin.LinkConnected)
+	waitFor(t, l, computer.LinkConnected)
 }
 
 func TestImpostorGetsNoRequest(t *testing.T) {

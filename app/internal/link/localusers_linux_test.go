@@ -10,6 +10,7 @@ import (
 	"hearth/app/internal/config"
 	"hearth/internal/testutil/porttest"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/admin/refusal"
 )
 
@@ -54,7 +55,7 @@ func TestRelayListsTheUserThatALinkRefuses(t *testing.T) {
 	defer client.CloseIdleConnections()
 	srv := startRelay(t, t.TempDir(), 0)
 	l := startLink(t, pairWith(t, srv), config.File{})
-	waitFor(t, l, admin.LinkConnected)
+	waitFor(t, l, computer.LinkConnected)
 
 	req, err := http.NewRequestWithContext(t.Context(), http.MethodGet, l.State().URL+"/v1/limits", http.NoBody)
 	check(t, err)
@@ -72,7 +73,7 @@ func TestRelayListsTheUserThatALinkRefuses(t *testing.T) {
 	if !strings.Contains(e.What, `user "4242" of the linked computer`) || !strings.Contains(e.Advice, "local_users") || refusals[0].Key == "" {
 		t.Errorf("%+v is explained as %+v", refusals[0], e)
 	}
-	if status := l.State().Status; status != admin.LinkConnected {
+	if status := l.State().Status; status != computer.LinkConnected {
 		t.Errorf("the link is %s", status)
 	}
 }

@@ -20,6 +20,7 @@ import (
 	"hearth/internal/connect/certs"
 	"hearth/internal/testutil/fasttest"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 func init() {
@@ -86,7 +87,7 @@ func startLink(t *testing.T, c Credentials, saved config.File) *Link {
 	return l
 }
 
-func waitFor(t *testing.T, l *Link, want admin.LinkStatus) {
+func waitFor(t *testing.T, l *Link, want computer.LinkStatus) {
 	t.Helper()
 	apptest.Eventually(t, "the link is "+string(want), func() bool { return l.State().Status == want })
 }

@@ -12,6 +12,7 @@ import (
 	"hearth/internal/base/wake"
 	"hearth/internal/connect/certs"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/adminhttp"
 )
 
@@ -27,7 +28,7 @@ const (
 
 // status is an immutable snapshot of the link's state.
 type status struct {
-	admin.LinkState
+	computer.LinkState
 	upstream *upstream // nil while connecting or unreachable
 	report   admin.DeviceStatus
 }
@@ -73,7 +74,7 @@ func (l *Link) check(ctx context.Context) error {
 	switch {
 	case ctx.Err() != nil: // Close drains and closes the upstream
 	case err == nil:
-		next.Status, next.Message, next.Address = admin.LinkConnected, "", u.addr
+		next.Status, next.Message, next.Address = computer.LinkConnected, "", u.addr
 		if !u.report.Time.IsZero() {
 			next.report = u.report
 			next.Relay = u.report.Relay
@@ -83,13 +84,13 @@ func (l *Link) check(ctx context.Context) error {
 		l.remember(next)
 	case errors.Is(err, errKeyRefused):
 		// The upstream stays open, so that apps receive the relay's own refusals.
-		next.Status = admin.LinkRevoked
+		next.Status = computer.LinkRevoked
 		next.Message = fmt.Sprintf("this computer's access to %s was revoked: pair again with a new code", escape.Quote(next.Relay))
 	default:
 		defer u.close()
-		next.Status, next.Message, next.upstream = admin.LinkUnreachable, unreachable(runtime.GOOS, next.LinkState, err), nil
+		next.Status, next.Message, next.upstream = computer.LinkUnreachable, unreachable(runtime.GOOS, next.LinkState, err), nil
 	}
-	next.Offline = next.Status == admin.LinkUnreachable && !needsUser(runtime.GOOS, err)
+	next.Offline = next.Status == computer.LinkUnreachable && !needsUser(runtime.GOOS, err)
 	previous := l.status.Swap(&next)
 	if next.Address != previous.Address {
 		l.log.Info("the relay answers at a new address", "from", previous.Address, "to", next.Address)
@@ -99,7 +100,7 @@ func (l *Link) check(ctx context.Context) error {
 	newCause := needsUser(runtime.GOOS, err) && next.Message != previous.Message
 	switch {
 	case next.Status == previous.Status && !newCause:
-	case next.Status == admin.LinkConnected:
+	case next.Status == computer.LinkConnected:
 		l.log.Info("connected", "relay", next.Relay, "address", next.Address)
 	default:
 		l.log.Warn("not connected", "reason", next.Message)
@@ -107,7 +108,7 @@ func (l *Link) check(ctx context.Context) error {
 	return err
 }
 
-// describeMismatch returns the [admin.LinkState.Mismatch] for a report.
+// describeMismatch returns the [computer.LinkState.Mismatch] for a report.
 func describeMismatch(report admin.DeviceStatus) string {
 	if !report.Admin || report.Revision == adminhttp.Revision {
 		return ""

@@ -9,7 +9,7 @@ import (
 	"hearth/app/internal/apptest"
 	"hearth/app/internal/config"
 	"hearth/internal/testutil/needtest"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 // A router forgets all connections. An app then keeps a new connection busy, from before the next probe.
@@ -35,7 +35,7 @@ func TestForgottenConnections(t *testing.T) {
 			<-r.Context().Done()
 		}
 	}), config.File{})
-	waitFor(t, l, admin.LinkConnected)
+	waitFor(t, l, computer.LinkConnected)
 
 	ended := make(chan response, 1)
 	go func() { ended <- do(t, l, "/v1/wait", "") }()

@@ -22,6 +22,7 @@ import (
 	"hearth/internal/connect/localuser"
 	"hearth/relay/access"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/adminhttp"
 	"hearth/relay/automation/eventhttp"
 	"hearth/relay/guard"
@@ -92,12 +93,12 @@ func (l *Link) serveHTTP(w http.ResponseWriter, r *http.Request) {
 
 	<-l.checked
 	switch s := l.status.Load(); {
-	case s.Status == admin.LinkConnected:
+	case s.Status == computer.LinkConnected:
 		l.forward(w, r, s, authorization)
-	case s.Status == admin.LinkRevoked && (command || asAdmin):
+	case s.Status == computer.LinkRevoked && (command || asAdmin):
 		// Commands take unauthorized to mean a restart, and would retry forever.
 		refuse(w, r, protocol.Forbidden, s.Message)
-	case s.Status == admin.LinkRevoked:
+	case s.Status == computer.LinkRevoked:
 		refuse(w, r, protocol.Unauthorized, s.Message)
 	default:
 		l.recheckIfUnreachable()
@@ -136,7 +137,7 @@ func isHookSender(r *http.Request) bool {
 }
 
 func (l *Link) recheckIfUnreachable() {
-	if l.State().Status == admin.LinkUnreachable {
+	if l.State().Status == computer.LinkUnreachable {
 		wake.Signal(l.recheck)
 	}
 }

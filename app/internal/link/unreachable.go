@@ -19,7 +19,7 @@ import (
 	"hearth/internal/connect/certs"
 	"hearth/internal/connect/netkit"
 	"hearth/internal/connect/pairing"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 const (
@@ -65,7 +65,7 @@ func needsUser(goos string, err error) bool {
 }
 
 // unreachable returns the message for a connection error on the operating system goos.
-func unreachable(goos string, state admin.LinkState, err error) string {
+func unreachable(goos string, state computer.LinkState, err error) string {
 	reason := err.Error()
 	abandoned := errors.Is(err, context.Canceled) || errors.Is(err, net.ErrClosed)
 	if e, ok := errors.AsType[net.Error](err); ok && e.Timeout() || abandoned {

@@ -20,7 +20,7 @@ import (
 	"hearth/internal/connect/certs"
 	"hearth/internal/connect/pairing"
 	"hearth/internal/testutil/porttest"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 func TestLocalNetworkAdvice(t *testing.T) {
@@ -40,7 +40,7 @@ func TestLocalNetworkAdvice(t *testing.T) {
 		{"linux", notFound, false, false},
 	} {
 		const permission = "Privacy & Security, Local Network"
-		if got := unreachable(test.goos, admin.LinkState{}, test.err); strings.Contains(got, permission) != test.link {
+		if got := unreachable(test.goos, computer.LinkState{}, test.err); strings.Contains(got, permission) != test.link {
 			t.Errorf("%s, %v: link says %q", test.goos, test.err, got)
 		}
 		if needsUser(test.goos, test.err) != test.link {
@@ -59,7 +59,7 @@ func TestOutage(t *testing.T) {
 		}
 	}
 
-	refusal := unreachable("linux", admin.LinkState{Relay: "Shelf"}, syscall.ENETUNREACH)
+	refusal := unreachable("linux", computer.LinkState{Relay: "Shelf"}, syscall.ENETUNREACH)
 	if cause.OfMessage(refusal) != cause.Unreachable || cause.OfMessage("the bucket is unreachable at its address") != "" {
 		t.Error("OfMessage does not recognize the link's message alone")
 	}

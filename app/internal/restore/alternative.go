@@ -8,7 +8,7 @@ import (
 
 	"hearth/app/internal/runas"
 	"hearth/internal/bucket"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/backup"
 	"hearth/relay/store"
 )
@@ -33,7 +33,7 @@ func (s Source) Named() bool { return s.choice.Name == "" }
 // Alternative returns the best backup to use instead of the damaged or incomplete backup of s, or nil. That is
 // the most complete backup in its places whose file verifies, and the newest of several such backups. It calls
 // onSearch, unless that is nil, before it reads any file.
-func (s Source) Alternative(ctx context.Context, folder string, onSearch func()) *admin.BackupChoice {
+func (s Source) Alternative(ctx context.Context, folder string, onSearch func()) *computer.BackupChoice {
 	candidates := s.candidates(ctx, folder)
 	if len(candidates) == 0 {
 		return nil
@@ -47,7 +47,7 @@ func (s Source) Alternative(ctx context.Context, folder string, onSearch func())
 	lacksBlobs := err == nil && !lacksStreams
 	omitted := func(stream store.Stream) bool { return slices.Contains(own.Lacking, stream.Name) }
 
-	var best *admin.BackupChoice
+	var best *computer.BackupChoice
 	var fewest int
 	for _, c := range candidates {
 		// The incremental backups of a place share their copies, and so any damage to them.
@@ -74,7 +74,7 @@ func (s Source) Alternative(ctx context.Context, folder string, onSearch func())
 
 // candidate is a backup that may be an alternative.
 type candidate struct {
-	admin.BackupChoice
+	computer.BackupChoice
 	record    backup.Kept
 	samePlace bool
 }
@@ -102,7 +102,7 @@ func (s Source) candidates(ctx context.Context, folder string) (list []candidate
 }
 
 // prove verifies the file of a backup, but not the blobs beside it.
-func (s Source) prove(ctx context.Context, folder string, request admin.RestoreRequest) (c backup.Contents, err error) {
+func (s Source) prove(ctx context.Context, folder string, request computer.RestoreRequest) (c backup.Contents, err error) {
 	err = s.readFile(ctx, folder, request, func(r *backup.Reader) (err error) {
 		c, err = r.Prove(ctx, nil)
 		return err
@@ -111,7 +111,7 @@ func (s Source) prove(ctx context.Context, folder string, request admin.RestoreR
 }
 
 // readFile opens the file of a backup with the recovery file of s, and calls read.
-func (s Source) readFile(ctx context.Context, folder string, request admin.RestoreRequest, read func(*backup.Reader) error) error {
+func (s Source) readFile(ctx context.Context, folder string, request computer.RestoreRequest, read func(*backup.Reader) error) error {
 	s.Request = request
 	job, err := Open(folder, s, nil)
 	if err != nil {

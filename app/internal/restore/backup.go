@@ -14,7 +14,7 @@ import (
 	"hearth/internal/base/durable"
 	"hearth/internal/bucket"
 	"hearth/relay"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/backup"
 	"hearth/relay/client"
 )
@@ -72,8 +72,8 @@ func (b *Backup) Close() (err error) {
 }
 
 // Describe is like [Backup.List] without the folders.
-func (b *Backup) Describe() admin.BackupContents {
-	return admin.BackupContents{
+func (b *Backup) Describe() computer.BackupContents {
+	return computer.BackupContents{
 		Source: b.view.Source, Unreachable: b.source.Unreachable, NewerDamaged: b.source.Damaged, Moved: b.source.Moved, Guests: b.source.Guests,
 		Made: b.view.Made, Encrypted: b.view.Encrypted, Streams: b.view.Streams, Entries: b.view.Entries,
 		Omitted: b.view.Lacking, DamagedFile: b.view.DamagedFile,
@@ -95,7 +95,7 @@ func (b *Backup) LacksBlobFolder() bool {
 }
 
 // List describes the backup. It tries the passphrase, if any, on the folders that are not covered.
-func (b *Backup) List(ctx context.Context, passphrase string) (admin.BackupContents, error) {
+func (b *Backup) List(ctx context.Context, passphrase string) (computer.BackupContents, error) {
 	c := b.Describe()
 	folders, err := b.openAll(ctx, passphrase)
 	for _, f := range folders {
@@ -105,25 +105,25 @@ func (b *Backup) List(ctx context.Context, passphrase string) (admin.BackupConte
 		c.LostBlobs += f.LostBlobs
 	}
 
-	slices.SortStableFunc(c.Folders, func(a, b admin.BackupFolder) int {
+	slices.SortStableFunc(c.Folders, func(a, b computer.BackupFolder) int {
 		return cmp.Compare(strings.ToLower(a.Name), strings.ToLower(b.Name))
 	})
 	return c, err
 }
 
 // Check is like List, but verifies all blobs first. Folders that List has opened stay open.
-func (b *Backup) Check(ctx context.Context, progress func(done, total uint64)) (admin.BackupContents, error) {
+func (b *Backup) Check(ctx context.Context, progress func(done, total uint64)) (computer.BackupContents, error) {
 	if _, err := b.openAll(ctx, ""); err != nil {
-		return admin.BackupContents{}, err
+		return computer.BackupContents{}, err
 	}
 
 	if err := b.view.VerifyBlobs(ctx, progress); err != nil {
-		return admin.BackupContents{}, fmt.Errorf("reading the backup's blobs: %w", err)
+		return computer.BackupContents{}, fmt.Errorf("reading the backup's blobs: %w", err)
 	}
 
 	streams, err := b.view.List(ctx)
 	if err != nil {
-		return admin.BackupContents{}, err
+		return computer.BackupContents{}, err
 	}
 
 	for _, s := range streams {
@@ -137,7 +137,7 @@ func (b *Backup) Check(ctx context.Context, progress func(done, total uint64)) (
 			continue
 		}
 		if f.LostFiles, err = f.reader.Lost(ctx); err != nil {
-			return admin.BackupContents{}, b.explain(err)
+			return computer.BackupContents{}, b.explain(err)
 		}
 	}
 

@@ -21,7 +21,7 @@ import (
 	"hearth/internal/bucket"
 	"hearth/internal/bucket/buckettest"
 	"hearth/internal/testutil/needtest"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/backup"
 	"hearth/relay/backup/recovery"
 	"hearth/relay/client"
@@ -38,7 +38,7 @@ func TestGetFilesFromEachKindOfBackup(t *testing.T) {
 	h.covered("guests/notes", "Guests", files{"c": "guest"})
 	want := files{"My Notes/a/b.txt": "newer", "My Notes/empty": "", "My Notes/large": large, "Old/large": large, "Guests/c": "guest"}
 
-	for _, r := range []admin.RestoreRequest{
+	for _, r := range []computer.RestoreRequest{
 		h.backUp(backup.Plan{}),
 		h.backUp(backup.Plan{Recipient: h.publicKey}),
 		h.backUp(backup.Plan{Incremental: true}),
@@ -60,7 +60,7 @@ func TestGetFilesFromEachKindOfBackup(t *testing.T) {
 		}
 
 		dir := filepath.Join(t.TempDir(), "new")
-		if e := h.get(r, admin.BackupSelection{}, dir); !e.Complete() {
+		if e := h.get(r, computer.BackupSelection{}, dir); !e.Complete() {
 			t.Errorf("%s: got %+v", c.Source, e)
 		}
 		h.wantFiles(dir, want)
@@ -82,7 +82,7 @@ func TestWrongRecoveryFile(t *testing.T) {
 	otherPath := filepath.Join(t.TempDir(), "other.txt")
 	h.must(other.Create(otherPath))
 
-	for path, want := range map[string]error{"": admin.ErrRecoveryFileNeeded, otherPath: admin.ErrWrongRecoveryFile} {
+	for path, want := range map[string]error{"": computer.ErrRecoveryFileNeeded, otherPath: computer.ErrWrongRecoveryFile} {
 		r.RecoveryFile = path
 		if _, err := h.reader.ListBackup(t.Context(), r, nil); !errors.Is(err, want) {
 			t.Errorf("got %v, want %v", err, want)
@@ -108,7 +108,7 @@ func TestOutageKeepsItsCause(t *testing.T) {
 	h.must(err)
 
 	server.Intercept(buckettest.Down)
-	if _, err := h.reader.GetFiles(ctx, r, admin.BackupSelection{}, t.TempDir(), nil); !errors.Is(err, context.Canceled) {
+	if _, err := h.reader.GetFiles(ctx, r, computer.BackupSelection{}, t.TempDir(), nil); !errors.Is(err, context.Canceled) {
 		t.Fatalf("got %v, want the outage to be reported", err)
 	}
 	if err := <-explained; !errors.Is(err, bucket.ErrUnreachable) {
@@ -135,9 +135,9 @@ func TestDamageCostsOnlyItsFiles(t *testing.T) {
 	remains := h.backUp(backup.Plan{Incremental: true, Recipient: h.publicKey})
 	remainsInFull := h.backUp(backup.Plan{Recipient: h.publicKey})
 
-	for r, want := range map[admin.RestoreRequest]files{full: want, beside: want, remains: want, remainsInFull: want, alone: {}} {
+	for r, want := range map[computer.RestoreRequest]files{full: want, beside: want, remains: want, remainsInFull: want, alone: {}} {
 		dir := t.TempDir()
-		e := h.get(r, admin.BackupSelection{Stream: stream("notes")}, dir)
+		e := h.get(r, computer.BackupSelection{Stream: stream("notes")}, dir)
 		h.wantFiles(dir, want)
 		failed := e.Folders[0].Failed
 		if e.Complete() || len(failed) != len(all)-len(want) || !strings.Contains(failed[0].Reason, "missing or damaged") {
@@ -155,7 +155,7 @@ func TestDamageCostsOnlyItsFiles(t *testing.T) {
 
 	encrypted := h.glob(remainsInFull.File, "*.age")[0]
 	h.damage(encrypted)
-	_, err := h.reader.CheckBackup(t.Context(), admin.RestoreRequest{File: encrypted, RecoveryFile: h.key}, nil)
+	_, err := h.reader.CheckBackup(t.Context(), computer.RestoreRequest{File: encrypted, RecoveryFile: h.key}, nil)
 	h.wantError(err, "corrupt")
 }
 
@@ -195,7 +195,7 @@ func TestOneFileDownloadsLittle(t *testing.T) {
 	_, err := h.reader.ListBackup(t.Context(), r, nil)
 	h.must(err)
 	opening := served.Load()
-	s := admin.BackupSelection{Stream: stream("notes"), Paths: []string{"small"}}
+	s := computer.BackupSelection{Stream: stream("notes"), Paths: []string{"small"}}
 	_, err = h.reader.ListBackupFiles(t.Context(), r, s)
 	h.must(err)
 	dir := t.TempDir()

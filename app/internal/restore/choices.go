@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/backup"
 	"hearth/relay/backup/recovery"
 )
@@ -18,11 +18,11 @@ const listTimeout = 20 * time.Second
 
 // Newer describes the later backups in the place of a restored or previewed one. omitted lists the
 // backup's settings that do not apply. The result is zero if the place's list is unreadable.
-func (s Source) Newer(ctx context.Context, folder string, omitted []string) admin.NewerBackups {
+func (s Source) Newer(ctx context.Context, folder string, omitted []string) computer.NewerBackups {
 	listed := s.place(ctx, folder).choice.Listed
 	at := slices.IndexFunc(listed, func(k backup.Kept) bool { return k.Name == filepath.Base(s.Location()) })
 	if at < 0 || at == len(listed)-1 {
-		return admin.NewerBackups{}
+		return computer.NewerBackups{}
 	}
 
 	own := listed[at]
@@ -33,7 +33,7 @@ func (s Source) Newer(ctx context.Context, folder string, omitted []string) admi
 	}
 
 	damaged := slices.DeleteFunc(slices.Clone(listed[at+1:]), func(k backup.Kept) bool { return !k.Damaged })
-	return admin.NewerBackups{
+	return computer.NewerBackups{
 		Damaged: len(damaged),
 		Count:   len(listed) - 1 - at,
 		Newest:  newest.Made,
@@ -50,7 +50,7 @@ func (s Source) WithList(ctx context.Context, folder string) Source {
 }
 
 // Choices returns the backups that [Locate] or [Source.WithList] has listed, newest first.
-func (s Source) Choices() (choices []admin.BackupChoice) {
+func (s Source) Choices() (choices []computer.BackupChoice) {
 	for _, k := range slices.Backward(s.choice.Listed) {
 		choices = append(choices, s.choose(k))
 	}
@@ -59,7 +59,7 @@ func (s Source) Choices() (choices []admin.BackupChoice) {
 
 // NewestOpenable returns the newest backup in the places of s that the recovery file opens, if err
 // means that it does not open the backup of s.
-func (s Source) NewestOpenable(ctx context.Context, folder string, err error) (newest admin.BackupChoice, found bool) {
+func (s Source) NewestOpenable(ctx context.Context, folder string, err error) (newest computer.BackupChoice, found bool) {
 	if _, locked := errors.AsType[*backup.DecryptError](err); !locked {
 		return newest, false
 	}
@@ -111,17 +111,17 @@ func (s Source) place(ctx context.Context, folder string) Source {
 }
 
 // choose returns the choice of a backup in the place of s.
-func (s Source) choose(k backup.Kept) admin.BackupChoice {
+func (s Source) choose(k backup.Kept) computer.BackupChoice {
 	r := s.Request
 	if r.Bucket.URL != "" {
 		r.Bucket.URL = s.choice.Place + "/" + k.Name
 	} else {
 		r.File = filepath.Join(s.choice.Place, k.Name)
 	}
-	return admin.BackupChoice{Request: r, Made: k.Made, Entries: k.Entries, Flaw: describeFlaw(k)}
+	return computer.BackupChoice{Request: r, Made: k.Made, Entries: k.Entries, Flaw: describeFlaw(k)}
 }
 
-// describeFlaw returns [admin.BackupChoice.Flaw].
+// describeFlaw returns [computer.BackupChoice.Flaw].
 func describeFlaw(k backup.Kept) string {
 	switch {
 	case k.Damaged:
@@ -137,7 +137,7 @@ func describeFlaw(k backup.Kept) string {
 }
 
 // PassedOver returns the newest backup in s.Damaged, if there is one.
-func (s Source) PassedOver() (c admin.BackupChoice, found bool) {
+func (s Source) PassedOver() (c computer.BackupChoice, found bool) {
 	switch {
 	case len(s.choice.Damaged) > 0:
 		return s.choose(backup.Kept{Name: s.choice.Damaged[len(s.choice.Damaged)-1]}), true
@@ -154,7 +154,7 @@ func offerDatabases(err error, places ...Source) error {
 		return err
 	}
 
-	offer := &admin.ChoiceError{Err: err}
+	offer := &computer.ChoiceError{Err: err}
 	for _, place := range places {
 		for _, k := range place.choice.Latest {
 			offer.Choices = append(offer.Choices, place.choose(k))

@@ -7,6 +7,7 @@ import (
 	"hearth/internal/bucket/buckettest"
 	"hearth/relay"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/backup"
 	"hearth/relay/backup/recovery"
 )
@@ -19,10 +20,10 @@ func TestOldRecoveryFile(t *testing.T) {
 
 	folder := h.TempDir()
 	var old [2]Source // in the folder and in the bucket
-	var requests [2]admin.RestoreRequest
+	var requests [2]computer.RestoreRequest
 	for _, key := range []string{h.publicKey, h.publicKey, next.PublicKey("")} {
 		h.must(h.relay.PlanOffsite(backup.Plan{Recipient: key}, true))
-		requests = [2]admin.RestoreRequest{h.backUp(backup.Plan{Folder: folder, Recipient: key}), h.backUpOffsite(server)}
+		requests = [2]computer.RestoreRequest{h.backUp(backup.Plan{Folder: folder, Recipient: key}), h.backUpOffsite(server)}
 		for i, r := range requests {
 			if key == h.publicKey {
 				old[i], err = h.locate(r)
@@ -81,7 +82,7 @@ func TestPreviewAdmitsUnreadBlobs(t *testing.T) {
 		server.Put(prefix+key, make([]byte, len(data)))
 	}
 
-	open := func(r admin.RestoreRequest) relay.Restore {
+	open := func(r computer.RestoreRequest) relay.Restore {
 		source, err := h.locate(r)
 		h.must(err)
 		job, err := Open(h.reader.folder, source, nil)
@@ -89,7 +90,7 @@ func TestPreviewAdmitsUnreadBlobs(t *testing.T) {
 		t.Cleanup(func() { job.Source.Close() })
 		return job
 	}
-	wantUnread := func(r admin.RestoreRequest, dir string, want bool) {
+	wantUnread := func(r computer.RestoreRequest, dir string, want bool) {
 		t.Helper()
 		result, err := open(r).Preview(t.Context(), dir)
 		if p := Describe(result); err != nil || p.UnreadBlobs != want || len(p.LackingBlobs) > 0 {

@@ -7,6 +7,7 @@ import (
 	"hearth/internal/base/escape"
 	"hearth/internal/base/lazyregexp"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 // Service describes a relay that runs in another process.
@@ -32,7 +33,7 @@ var unitPattern = lazyregexp.New(`(?m)/(hearth[\w@.-]*\.service)$`)
 
 // Command returns the command that restores a backup, for PowerShell on Windows and for a
 // POSIX shell elsewhere. Under systemd, further lines stop and start the unit.
-func (s Service) Command(r admin.RestoreRequest) string {
+func (s Service) Command(r computer.RestoreRequest) string {
 	command := s.quote(s.Program) + " restore --data " + s.quote(s.Folder)
 	if r.RecoveryFile != "" {
 		command += " --recovery-file " + s.quote(r.RecoveryFile)

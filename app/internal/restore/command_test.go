@@ -7,6 +7,7 @@ import (
 
 	"hearth/internal/testutil/needtest"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 func TestCommand(t *testing.T) {
@@ -18,7 +19,7 @@ func TestCommand(t *testing.T) {
 		"0::/system.slice/hearth.service\n":                             "sudo systemctl stop hearth.service\nsudo " + plain + "\nsudo systemctl start hearth.service",
 	} {
 		s := Service{GOOS: "linux", Program: "/bin/hearth", Folder: "/data", Cgroup: cgroup}
-		if got := s.Command(admin.RestoreRequest{File: "/my disk/a.backup"}); got != want {
+		if got := s.Command(computer.RestoreRequest{File: "/my disk/a.backup"}); got != want {
 			t.Errorf("cgroup %q: got %q, want %q", cgroup, got, want)
 		}
 	}
@@ -29,14 +30,14 @@ func TestCommandForBucketOmitsKey(t *testing.T) {
 	b := admin.Bucket{URL: "s3://home/a b", Endpoint: "http://127.0.0.1:9000", Region: "r", KeyID: "id", Secret: "hidden"}
 	const want = "sudo --preserve-env=AWS_ACCESS_KEY_ID,AWS_SECRET_ACCESS_KEY /bin/hearth restore --data /data --recovery-file /key " +
 		"--endpoint 'http://127.0.0.1:9000' --region r 's3://home/a b'"
-	if got := strings.Split(s.Command(admin.RestoreRequest{Bucket: b, RecoveryFile: "/key"}), "\n")[1]; got != want {
+	if got := strings.Split(s.Command(computer.RestoreRequest{Bucket: b, RecoveryFile: "/key"}), "\n")[1]; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
 
 func TestCommandForPowerShell(t *testing.T) {
 	s := Service{GOOS: "windows", Program: `C:\My Apps\hearth.exe`, Folder: `C:\$data`}
-	got := s.Command(admin.RestoreRequest{File: `D:\it's.age`, RecoveryFile: `E:\it’s.txt`})
+	got := s.Command(computer.RestoreRequest{File: `D:\it's.age`, RecoveryFile: `E:\it’s.txt`})
 	if want := `& 'C:\My Apps\hearth.exe' restore --data 'C:\$data' --recovery-file 'E:\it’’s.txt' 'D:\it''s.age'`; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}

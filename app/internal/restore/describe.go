@@ -3,6 +3,7 @@ package restore
 import (
 	"hearth/relay"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 var fateLabels = map[relay.Fate]string{
@@ -16,10 +17,10 @@ var fateLabels = map[relay.Fate]string{
 }
 
 // Describe converts the result of a restore or a preview for the window.
-func Describe(r relay.Restored) admin.RestorePreview {
-	var affected, others []admin.StreamChange
+func Describe(r relay.Restored) computer.RestorePreview {
+	var affected, others []computer.StreamChange
 	for _, s := range r.Streams {
-		c := admin.StreamChange{StreamRef: s.StreamRef, Before: s.Before, After: s.Head, Result: fateLabels[s.Fate], Affected: s.Lost()}
+		c := computer.StreamChange{StreamRef: s.StreamRef, Before: s.Before, After: s.Head, Result: fateLabels[s.Fate], Affected: s.Lost()}
 		if c.Affected {
 			affected = append(affected, c)
 		} else {
@@ -30,7 +31,7 @@ func Describe(r relay.Restored) admin.RestorePreview {
 	for _, ref := range r.LackingBlobs {
 		lacking = append(lacking, ref.Name)
 	}
-	return admin.RestorePreview{
+	return computer.RestorePreview{
 		Made: r.Made, Aside: r.Aside, Affected: len(affected), PairAgain: r.PairAgain,
 		LostKeys: keyNames(r.LostKeys), ActivatedKeys: keyNames(r.ActivatedKeys), Lacking: r.Lacking,
 		LostHooks: hookNames(r.LostHooks), ActivatedHooks: hookNames(r.ActivatedHooks), LackingBlobs: lacking,

@@ -18,13 +18,14 @@ import (
 	"hearth/app/internal/folders/foldersync"
 	"hearth/internal/base/escape"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 // maxNamed limits the streams that an error lists.
 const maxNamed = 20
 
 // Files returns the files that s selects in its stream, sorted by path.
-func (b *Backup) Files(ctx context.Context, s admin.BackupSelection) ([]admin.BackupFile, error) {
+func (b *Backup) Files(ctx context.Context, s computer.BackupSelection) ([]computer.BackupFile, error) {
 	paths, err := cleanPaths(s.Paths)
 	if err != nil {
 		return nil, err
@@ -41,7 +42,7 @@ func (b *Backup) Files(ctx context.Context, s admin.BackupSelection) ([]admin.Ba
 
 // openOne opens the stream that s names, and then reads no other log. Without such a stream, s may
 // have the name of a folder.
-func (b *Backup) openOne(ctx context.Context, s admin.BackupSelection) (f *folder, err error) {
+func (b *Backup) openOne(ctx context.Context, s computer.BackupSelection) (f *folder, err error) {
 	if f = b.find(s.Stream); f == nil {
 		if f, err = b.findByName(ctx, s); err != nil {
 			return nil, err
@@ -59,13 +60,13 @@ func (b *Backup) openOne(ctx context.Context, s admin.BackupSelection) (f *folde
 	case f.Problem != "":
 		return nil, fmt.Errorf("cannot read the stream %q: %s", f.Stream.Name, f.Problem)
 	case s.Passphrase != "":
-		return nil, fmt.Errorf("the passphrase is wrong for %s: %w", escape.Quote(f.Name), admin.ErrFolderLocked)
+		return nil, fmt.Errorf("the passphrase is wrong for %s: %w", escape.Quote(f.Name), computer.ErrFolderLocked)
 	}
-	return nil, fmt.Errorf("no recovery file opens %s: %w", escape.Quote(f.Name), admin.ErrFolderLocked)
+	return nil, fmt.Errorf("no recovery file opens %s: %w", escape.Quote(f.Name), computer.ErrFolderLocked)
 }
 
 // findByName returns the only current folder that has the name in s.Stream.
-func (b *Backup) findByName(ctx context.Context, s admin.BackupSelection) (*folder, error) {
+func (b *Backup) findByName(ctx context.Context, s computer.BackupSelection) (*folder, error) {
 	name := s.Stream.Name
 	if slices.Contains(b.view.Lacking, name) {
 		return nil, omittedError{fmt.Errorf("the stream %q was corrupt when this backup was made: choose an earlier backup", name)}
@@ -125,9 +126,9 @@ func cleanPaths(typed []string) (paths []string, err error) {
 	return paths, nil
 }
 
-// Extract writes the files that s selects into dir, as [admin.BackupReader] describes. The result
+// Extract writes the files that s selects into dir, as [computer.BackupReader] describes. The result
 // is valid after an error too.
-func (b *Backup) Extract(ctx context.Context, s admin.BackupSelection, dir string, progress func(done, total uint64)) (e admin.Extraction, err error) {
+func (b *Backup) Extract(ctx context.Context, s computer.BackupSelection, dir string, progress func(done, total uint64)) (e computer.Extraction, err error) {
 	paths, err := cleanPaths(s.Paths)
 	if err != nil {
 		return e, err
@@ -162,7 +163,7 @@ func (b *Backup) Extract(ctx context.Context, s admin.BackupSelection, dir strin
 
 	names := dirNames(all)
 	for _, f := range folders {
-		var result admin.ExtractedFolder
+		var result computer.ExtractedFolder
 		if whole {
 			result, err = f.extractBelow(ctx, paths, filepath.Join(dir, names[f]), advance)
 		} else {
@@ -177,13 +178,13 @@ func (b *Backup) Extract(ctx context.Context, s admin.BackupSelection, dir strin
 		}
 	}
 
-	if slices.ContainsFunc(e.Folders, func(f admin.ExtractedFolder) bool { return f.Damaged }) {
+	if slices.ContainsFunc(e.Folders, func(f computer.ExtractedFolder) bool { return f.Damaged }) {
 		e.LostIDs, err = b.view.LostBlobs(ctx)
 	}
 	return e, err
 }
 
-func (b *Backup) selectFolders(ctx context.Context, s admin.BackupSelection) ([]*folder, error) {
+func (b *Backup) selectFolders(ctx context.Context, s computer.BackupSelection) ([]*folder, error) {
 	if s.Stream != (admin.StreamRef{}) {
 		f, err := b.openOne(ctx, s)
 		return []*folder{f}, err
@@ -231,14 +232,14 @@ func withPaths(all []*folder, paths []string) (folders []*folder, size uint64, e
 }
 
 // extractBelow writes to a directory whose name comes from the backup, so it follows no link there.
-func (f *folder) extractBelow(ctx context.Context, paths []string, dir string, advance func(int64)) (admin.ExtractedFolder, error) {
+func (f *folder) extractBelow(ctx context.Context, paths []string, dir string, advance func(int64)) (computer.ExtractedFolder, error) {
 	problem := f.Problem
 	if info, err := os.Lstat(dir); err == nil && info.Mode().Type() != fs.ModeDir {
 		problem = dir + " exists and is not a directory"
 	}
 
 	if problem != "" {
-		return admin.ExtractedFolder{Dir: dir, Damaged: f.Problem != "", Failed: []admin.FileFailure{{Path: ".", Reason: problem}}}, nil
+		return computer.ExtractedFolder{Dir: dir, Damaged: f.Problem != "", Failed: []computer.FileFailure{{Path: ".", Reason: problem}}}, nil
 	}
 	return f.reader.Extract(ctx, paths, dir, advance)
 }

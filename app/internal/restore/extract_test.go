@@ -15,6 +15,7 @@ import (
 	"hearth/app/internal/folders/foldersync"
 	"hearth/internal/testutil/needtest"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/backup"
 	"hearth/relay/backup/recovery"
 	"hearth/relay/client"
@@ -31,12 +32,12 @@ func TestSelectionAndPassphrase(t *testing.T) {
 	r := h.backUp(backup.Plan{Incremental: true})
 
 	dir := t.TempDir()
-	e := h.get(r, admin.BackupSelection{}, dir)
+	e := h.get(r, computer.BackupSelection{}, dir)
 	if e.Complete() || len(e.Locked) != 3 || e.Locked[0].Name != "photos" || e.Locked[0].Unlisted || !e.Locked[1].Unlisted {
 		t.Errorf("got %+v, want three locked streams", e)
 	}
 
-	for text, s := range map[string]admin.BackupSelection{
+	for text, s := range map[string]computer.BackupSelection{
 		"opens none":                 {Passphrase: "wrong"},
 		"the passphrase is wrong":    {Stream: stream("photos"), Passphrase: "wrong"},
 		"needs its passphrase":       {Stream: stream("photos")},
@@ -53,18 +54,18 @@ func TestSelectionAndPassphrase(t *testing.T) {
 		}
 	}
 
-	e = h.get(r, admin.BackupSelection{Passphrase: " " + passphrase}, dir)
+	e = h.get(r, computer.BackupSelection{Passphrase: " " + passphrase}, dir)
 	if !e.Complete() || e.Folders[0].Present != 3 || e.Folders[0].Written != 0 {
 		t.Errorf("got %+v, want the rest", e)
 	}
 	h.wantFiles(dir, files{"Notes/a/1": "1", "Notes/ab": "2", "Notes/é/3": "3", "photos/a/4": "4", "old/5": "5"})
 
 	dir = t.TempDir()
-	h.get(r, admin.BackupSelection{Paths: []string{"./a/"}}, dir)
-	h.get(r, admin.BackupSelection{Stream: stream("notes"), Paths: []string{"e\u0301/3", "ab"}}, dir)
+	h.get(r, computer.BackupSelection{Paths: []string{"./a/"}}, dir)
+	h.get(r, computer.BackupSelection{Stream: stream("notes"), Paths: []string{"e\u0301/3", "ab"}}, dir)
 	h.wantFiles(dir, files{"Notes/a/1": "1", "photos/a/4": "4", "é/3": "3", "ab": "2"})
 
-	list, err := h.reader.ListBackupFiles(t.Context(), r, admin.BackupSelection{Stream: stream("notes")})
+	list, err := h.reader.ListBackupFiles(t.Context(), r, computer.BackupSelection{Stream: stream("notes")})
 	if err != nil || len(list) != 3 || list[1].Path != "ab" || list[1].Size != 1 || !list[1].Modified.Equal(modified) {
 		t.Errorf("got %+v, %v", list, err)
 	}
@@ -88,7 +89,7 @@ func TestSnapshotsAreNoLockedFolder(t *testing.T) {
 
 	putSnapshot("app")
 	for _, incremental := range []bool{false, true} {
-		e := h.get(h.backUp(backup.Plan{Incremental: incremental}), admin.BackupSelection{}, t.TempDir())
+		e := h.get(h.backUp(backup.Plan{Incremental: incremental}), computer.BackupSelection{}, t.TempDir())
 		if !e.Complete() || len(e.Locked) != 1 {
 			t.Errorf("incremental %t: got %+v, want all files, and the app named", incremental, e)
 		}
@@ -96,7 +97,7 @@ func TestSnapshotsAreNoLockedFolder(t *testing.T) {
 
 	h.sync(foldersync.Options{Stream: "photos"}, files{"b": random(1, 100_000)})
 	putSnapshot("photos")
-	if e := h.get(h.backUp(backup.Plan{Incremental: true}), admin.BackupSelection{}, t.TempDir()); e.Complete() {
+	if e := h.get(h.backUp(backup.Plan{Incremental: true}), computer.BackupSelection{}, t.TempDir()); e.Complete() {
 		t.Errorf("a snapshot has hidden a locked folder: %+v", e)
 	}
 }
@@ -118,8 +119,8 @@ func TestFolderNamesStayInsideAndApart(t *testing.T) {
 		needtest.Missing(t, "needs symbolic links: %v", err)
 	}
 
-	h.get(r, admin.BackupSelection{}, dir)
-	e := h.get(r, admin.BackupSelection{Passphrase: passphrase}, dir)
+	h.get(r, computer.BackupSelection{}, dir)
+	e := h.get(r, computer.BackupSelection{Passphrase: passphrase}, dir)
 	h.wantFiles(top, files{
 		"to/notes/f": "first", "to/NOTES (2)/f": "NOTES", "to/_outside/f": "../outside", "to/folder/f": "..", "to/C__x/f": `C:\x`,
 		"to/folder con/f": "con", "to/hearth-sync/f": ".hearth-sync", "to/Notes (3)/f": "guest",
@@ -137,7 +138,7 @@ func TestGetFilesReplacesNothing(t *testing.T) {
 	dir := t.TempDir()
 	want := files{"edited": "mine!!", "same": "same", "dir/mine": "mine", "file": "mine"}
 	h.write(dir, want)
-	got := h.get(r, admin.BackupSelection{Stream: stream("notes")}, dir).Folders[0]
+	got := h.get(r, computer.BackupSelection{Stream: stream("notes")}, dir).Folders[0]
 
 	want["new"] = "new"
 	h.wantFiles(dir, want)
@@ -163,7 +164,7 @@ func TestInterruptedRunIsRepeated(t *testing.T) {
 	var crashed files
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	s := admin.BackupSelection{Stream: stream("notes")}
+	s := computer.BackupSelection{Stream: stream("notes")}
 	_, err := h.reader.GetFiles(ctx, r, s, dir, func(done, total uint64) {
 		if done > total/4 && crashed == nil {
 			crashed = h.read(dir)
@@ -191,13 +192,13 @@ func TestMovedFolderIsWrittenOnce(t *testing.T) {
 	h.change(notes, files{"a": "newer"})
 
 	dir := t.TempDir()
-	e := h.get(h.backUp(backup.Plan{}), admin.BackupSelection{}, dir)
+	e := h.get(h.backUp(backup.Plan{}), computer.BackupSelection{}, dir)
 	if e.Complete() || e.Folders[0].MovedTo != "notes-2" || e.Locked[0].Name != "notes-2" {
 		t.Errorf("while only the old stream is covered: got %+v", e)
 	}
 
 	dir = t.TempDir()
-	e = h.get(h.backUp(backup.Plan{}), admin.BackupSelection{Passphrase: "another passphrase"}, dir)
+	e = h.get(h.backUp(backup.Plan{}), computer.BackupSelection{Passphrase: "another passphrase"}, dir)
 	h.wantFiles(dir, files{"notes-2/a": "newer"})
 	if !e.Complete() {
 		t.Errorf("with the new passphrase: got %+v", e)
@@ -205,7 +206,7 @@ func TestMovedFolderIsWrittenOnce(t *testing.T) {
 
 	h.cover(notes, "Notes")
 	dir = t.TempDir()
-	h.get(h.backUp(backup.Plan{}), admin.BackupSelection{}, dir)
+	h.get(h.backUp(backup.Plan{}), computer.BackupSelection{}, dir)
 	h.wantFiles(dir, files{"Notes/a": "newer"})
 }
 
@@ -215,7 +216,7 @@ func TestStreamByFolderName(t *testing.T) {
 	h.must(notes.Move(t.Context(), "notes-2", "another passphrase"))
 	h.change(notes, files{"a": "newer"})
 	list := func(name string) error {
-		_, err := h.reader.ListBackupFiles(t.Context(), h.backUp(backup.Plan{}), admin.BackupSelection{Stream: stream(name)})
+		_, err := h.reader.ListBackupFiles(t.Context(), h.backUp(backup.Plan{}), computer.BackupSelection{Stream: stream(name)})
 		return err
 	}
 	h.wantError(list("missing"), "it has: notes (outdated: moved to notes-2), notes-2")
@@ -223,7 +224,7 @@ func TestStreamByFolderName(t *testing.T) {
 	h.cover(notes, "Notes")
 	h.wantError(list("missing"), "it has: notes-2 (Notes)")
 	dir := t.TempDir()
-	h.get(h.backUp(backup.Plan{}), admin.BackupSelection{Stream: stream("Notes")}, dir)
+	h.get(h.backUp(backup.Plan{}), computer.BackupSelection{Stream: stream("Notes")}, dir)
 	h.wantFiles(dir, files{"a": "newer"})
 
 	h.sync(foldersync.Options{Stream: "photos"}, files{"b": "1"})
@@ -251,7 +252,7 @@ func TestUnfinishedMoveHidesNoFile(t *testing.T) {
 	}
 
 	dir := t.TempDir()
-	e := h.get(h.backUp(backup.Plan{}), admin.BackupSelection{Passphrase: "another passphrase"}, dir)
+	e := h.get(h.backUp(backup.Plan{}), computer.BackupSelection{Passphrase: "another passphrase"}, dir)
 	h.wantFiles(dir, files{"Notes/a": "1"})
 	if len(e.Folders) != 1 || !e.Complete() {
 		t.Errorf("got %+v", e)
@@ -277,16 +278,16 @@ func TestLockedFolderOfFormat1(t *testing.T) {
 	for _, name := range []string{"old", "erased", "../old"} {
 		h.must(entries.Append(t.Context(), recovery.Entry{Name: "Old", Stream: name}.Encode()))
 	}
-	if e := h.get(h.backUp(backup.Plan{}), admin.BackupSelection{}, t.TempDir()); !e.Complete() {
+	if e := h.get(h.backUp(backup.Plan{}), computer.BackupSelection{}, t.TempDir()); !e.Complete() {
 		t.Errorf("got %+v, want no locked folder", e)
 	}
 
 	h.must(entries.Append(t.Context(), recovery.Entry{Name: "Old", Stream: "old", Identity: *head.ID}.Encode()))
 	r := h.backUp(backup.Plan{})
-	if e := h.get(r, admin.BackupSelection{}, t.TempDir()); e.Complete() {
+	if e := h.get(r, computer.BackupSelection{}, t.TempDir()); e.Complete() {
 		t.Errorf("got %+v, want a locked folder", e)
 	}
-	if e := h.get(r, admin.BackupSelection{Passphrase: passphrase}, t.TempDir()); !e.Complete() {
+	if e := h.get(r, computer.BackupSelection{Passphrase: passphrase}, t.TempDir()); !e.Complete() {
 		t.Errorf("got %+v, want all files", e)
 	}
 }

@@ -10,13 +10,14 @@ import (
 	"hearth/app/internal/folders/foldersync"
 	"hearth/relay"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/backup/recovery"
 	"hearth/relay/client"
 )
 
 // folder is a stream of a backup that holds a synced folder, or may hold one.
 type folder struct {
-	admin.BackupFolder
+	computer.BackupFolder
 	key     []byte             // nil while it is unknown
 	reader  *foldersync.Reader // nil until the folder is open
 	foreign bool               // the stream has turned out to hold other data
@@ -29,7 +30,7 @@ type folder struct {
 type wrongPassphraseError struct{}
 
 func (wrongPassphraseError) Error() string { return "the passphrase opens none of the locked folders" }
-func (wrongPassphraseError) Unwrap() error { return admin.ErrFolderLocked }
+func (wrongPassphraseError) Unwrap() error { return computer.ErrFolderLocked }
 
 func (b *Backup) relay(space string) client.Relay {
 	return client.Relay{URL: b.view.URL, AccessKey: b.view.Keys[space]}

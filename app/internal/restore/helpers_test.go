@@ -18,6 +18,7 @@ import (
 	"hearth/internal/testutil/fasttest"
 	"hearth/relay"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/backup"
 	"hearth/relay/backup/recovery"
 	"hearth/relay/client"
@@ -169,7 +170,7 @@ func (h *home) covered(stream, name string, content files) synced {
 }
 
 // backUp backs up to the plan's folder, or to a new one, and returns a request for that folder.
-func (h *home) backUp(p backup.Plan) admin.RestoreRequest {
+func (h *home) backUp(p backup.Plan) computer.RestoreRequest {
 	h.Helper()
 	if p.Folder == "" {
 		p.Folder = h.TempDir()
@@ -178,25 +179,25 @@ func (h *home) backUp(p backup.Plan) admin.RestoreRequest {
 	h.must(h.relay.PlanBackups(p, true))
 	_, err := h.relay.Owner().BackUp(h.Context(), "", nil)
 	h.must(err)
-	return admin.RestoreRequest{File: p.Folder, RecoveryFile: h.key}
+	return computer.RestoreRequest{File: p.Folder, RecoveryFile: h.key}
 }
 
-func (h *home) backUpOffsite(server *buckettest.Server) admin.RestoreRequest {
+func (h *home) backUpOffsite(server *buckettest.Server) computer.RestoreRequest {
 	h.Helper()
 	b := admin.Bucket(server.Config("hearth"))
 	_, err := h.relay.Owner().BackUpOffsite(h.Context(), b)
 	h.must(err)
-	return admin.RestoreRequest{Bucket: b, RecoveryFile: h.key}
+	return computer.RestoreRequest{Bucket: b, RecoveryFile: h.key}
 }
 
-func (h *home) get(r admin.RestoreRequest, s admin.BackupSelection, dir string) admin.Extraction {
+func (h *home) get(r computer.RestoreRequest, s computer.BackupSelection, dir string) computer.Extraction {
 	h.Helper()
 	e, err := h.reader.GetFiles(h.Context(), r, s, dir, nil)
 	h.must(err)
 	return e
 }
 
-func (h *home) check(r admin.RestoreRequest) admin.BackupContents {
+func (h *home) check(r computer.RestoreRequest) computer.BackupContents {
 	h.Helper()
 	c, err := h.reader.CheckBackup(h.Context(), r, nil)
 	h.must(err)

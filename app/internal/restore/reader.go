@@ -9,17 +9,17 @@ import (
 
 	"golang.org/x/sync/semaphore"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/backup"
 	"hearth/relay/backup/recovery"
 )
 
-// Reader implements [admin.BackupReader].
+// Reader implements [computer.BackupReader].
 type Reader struct {
 	folder string
 	turn   *semaphore.Weighted // guards the rest
 
-	request admin.RestoreRequest
+	request computer.RestoreRequest
 	backup  *Backup // of request, or nil
 }
 
@@ -30,7 +30,7 @@ func NewReader(folder string) *Reader {
 }
 
 // with calls do with the backup of a request, and keeps it open.
-func with[T any](ctx context.Context, r *Reader, request admin.RestoreRequest, progress func(done, total uint64), do func(*Backup) (T, error)) (result T, err error) {
+func with[T any](ctx context.Context, r *Reader, request computer.RestoreRequest, progress func(done, total uint64), do func(*Backup) (T, error)) (result T, err error) {
 	if err := r.turn.Acquire(ctx, 1); err != nil {
 		return result, err
 	}
@@ -46,7 +46,7 @@ func with[T any](ctx context.Context, r *Reader, request admin.RestoreRequest, p
 	return do(r.backup)
 }
 
-func (r *Reader) open(ctx context.Context, request admin.RestoreRequest, progress func(done, total uint64)) (*Backup, error) {
+func (r *Reader) open(ctx context.Context, request computer.RestoreRequest, progress func(done, total uint64)) (*Backup, error) {
 	source, err := Locate(ctx, r.folder, request)
 	if err != nil {
 		return nil, err
@@ -70,42 +70,42 @@ func (r *Reader) open(ctx context.Context, request admin.RestoreRequest, progres
 }
 
 // ExplainKey rewords an error about the key of an encrypted backup for the window.
-func ExplainKey(request admin.RestoreRequest, err error) error {
+func ExplainKey(request computer.RestoreRequest, err error) error {
 	locked, ok := errors.AsType[*backup.DecryptError](err)
 	switch {
 	case !ok:
 		return err
 	case request.RecoveryFile == "":
-		return admin.ErrRecoveryFileNeeded
+		return computer.ErrRecoveryFileNeeded
 	case locked.Recipient == "":
-		return fmt.Errorf("%w: choose the one that was in use when the backup was made", admin.ErrWrongRecoveryFile)
+		return fmt.Errorf("%w: choose the one that was in use when the backup was made", computer.ErrWrongRecoveryFile)
 	}
-	return fmt.Errorf("%w: choose the one of key %[2]s, which Hearth named hearth-recovery-%[2]s.txt", admin.ErrWrongRecoveryFile, recovery.KeyID(locked.Recipient))
+	return fmt.Errorf("%w: choose the one of key %[2]s, which Hearth named hearth-recovery-%[2]s.txt", computer.ErrWrongRecoveryFile, recovery.KeyID(locked.Recipient))
 }
 
-// ListBackup implements [admin.BackupReader].
-func (r *Reader) ListBackup(ctx context.Context, request admin.RestoreRequest, progress func(done, total uint64)) (admin.BackupContents, error) {
-	return with(ctx, r, request, progress, func(b *Backup) (admin.BackupContents, error) { return b.List(ctx, "") })
+// ListBackup implements [computer.BackupReader].
+func (r *Reader) ListBackup(ctx context.Context, request computer.RestoreRequest, progress func(done, total uint64)) (computer.BackupContents, error) {
+	return with(ctx, r, request, progress, func(b *Backup) (computer.BackupContents, error) { return b.List(ctx, "") })
 }
 
-// CheckBackup implements [admin.BackupReader].
-func (r *Reader) CheckBackup(ctx context.Context, request admin.RestoreRequest, progress func(done, total uint64)) (admin.BackupContents, error) {
+// CheckBackup implements [computer.BackupReader].
+func (r *Reader) CheckBackup(ctx context.Context, request computer.RestoreRequest, progress func(done, total uint64)) (computer.BackupContents, error) {
 	r.Close(ctx) // the result must hold now
-	return with(ctx, r, request, progress, func(b *Backup) (admin.BackupContents, error) {
+	return with(ctx, r, request, progress, func(b *Backup) (computer.BackupContents, error) {
 		c, err := b.Check(ctx, orIgnore(progress))
 		b.source.ReportCheck(ctx, r.folder, &c)
 		return c, err
 	})
 }
 
-// ListBackupFiles implements [admin.BackupReader].
-func (r *Reader) ListBackupFiles(ctx context.Context, request admin.RestoreRequest, s admin.BackupSelection) ([]admin.BackupFile, error) {
-	return with(ctx, r, request, nil, func(b *Backup) ([]admin.BackupFile, error) { return b.Files(ctx, s) })
+// ListBackupFiles implements [computer.BackupReader].
+func (r *Reader) ListBackupFiles(ctx context.Context, request computer.RestoreRequest, s computer.BackupSelection) ([]computer.BackupFile, error) {
+	return with(ctx, r, request, nil, func(b *Backup) ([]computer.BackupFile, error) { return b.Files(ctx, s) })
 }
 
-// GetFiles implements [admin.BackupReader].
-func (r *Reader) GetFiles(ctx context.Context, request admin.RestoreRequest, s admin.BackupSelection, dir string, progress func(done, total uint64)) (admin.Extraction, error) {
-	return with(ctx, r, request, progress, func(b *Backup) (admin.Extraction, error) {
+// GetFiles implements [computer.BackupReader].
+func (r *Reader) GetFiles(ctx context.Context, request computer.RestoreRequest, s computer.BackupSelection, dir string, progress func(done, total uint64)) (computer.Extraction, error) {
+	return with(ctx, r, request, progress, func(b *Backup) (computer.Extraction, error) {
 		e, err := b.Extract(ctx, s, dir, orIgnore(progress))
 		b.source.ReportExtraction(ctx, r.folder, &e)
 		return e, err
@@ -119,7 +119,7 @@ func orIgnore(progress func(done, total uint64)) func(done, total uint64) {
 	return progress
 }
 
-// CloseBackup implements [admin.BackupReader].
+// CloseBackup implements [computer.BackupReader].
 func (r *Reader) CloseBackup() { go r.Close(context.Background()) }
 
 // Close is like CloseBackup, but waits until ctx ends. The reader stays usable.

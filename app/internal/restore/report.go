@@ -11,6 +11,7 @@ import (
 	"hearth/app/internal/attach"
 	"hearth/relay"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/backup"
 	"hearth/relay/protocol"
 	"hearth/relay/store/archive"
@@ -21,7 +22,7 @@ const reportTimeout = 10 * time.Second
 
 // ReportCheck reports any damage in c, the result of a check of s, to the relay of a data folder.
 // It sets c.Replacing (see [admin.Protector.ReportDamage]) and c.MissingPlaces.
-func (s Source) ReportCheck(ctx context.Context, folder string, c *admin.BackupContents) {
+func (s Source) ReportCheck(ctx context.Context, folder string, c *computer.BackupContents) {
 	if c.LostBlobs > 0 || c.DamagedFile {
 		c.Replacing = s.report(ctx, folder, c.LostIDs)
 	}
@@ -29,7 +30,7 @@ func (s Source) ReportCheck(ctx context.Context, folder string, c *admin.BackupC
 }
 
 // ReportExtraction is like ReportCheck for the result of [Backup.Extract]. It sets e.Replacing.
-func (s Source) ReportExtraction(ctx context.Context, folder string, e *admin.Extraction) {
+func (s Source) ReportExtraction(ctx context.Context, folder string, e *computer.Extraction) {
 	if e.FoundDamage() {
 		e.Replacing = s.report(ctx, folder, e.LostIDs)
 	}
@@ -43,7 +44,7 @@ func (s Source) ReportFailure(ctx context.Context, folder string, err error) err
 
 	replacing := s.report(ctx, folder, nil)
 	if replacing {
-		return fmt.Errorf("%w. %s", err, admin.ReplacingAdvice)
+		return fmt.Errorf("%w. %s", err, computer.ReplacingAdvice)
 	}
 	if s.record.Name != "" && !s.record.Unrecorded {
 		return fmt.Errorf(`%w. If the relay still exists, run "hearth backup --reread" there, with this folder or bucket`, err)

@@ -16,6 +16,7 @@ import (
 	"hearth/internal/data/appstate"
 	"hearth/relay"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/backup"
 	"hearth/relay/backup/recovery"
 	"hearth/relay/datafolder"
@@ -74,7 +75,7 @@ func Run(ctx context.Context, r relay.Restore, folder string) (relay.Restored, e
 
 // RefuseOldKey keeps new backups from using the recovery file of s, if a restore has brought its
 // key back although newer says that it was replaced. Call it before the relay starts.
-func (s Source) RefuseOldKey(folder string, newer admin.NewerBackups) {
+func (s Source) RefuseOldKey(folder string, newer computer.NewerBackups) {
 	if !newer.OldKey {
 		return
 	}
@@ -90,7 +91,7 @@ func (s Source) RefuseOldKey(folder string, newer admin.NewerBackups) {
 }
 
 // Summarize describes a restore that has just finished.
-func Summarize(result relay.Restored, folder string) admin.RestoreSummary {
+func Summarize(result relay.Restored, folder string) computer.RestoreSummary {
 	preview := Describe(result)
 	summary := preview.RestoreSummary
 	summary.Restored = time.Now()
@@ -116,8 +117,8 @@ func hasOtherCA(folder, other string) bool {
 }
 
 // Last returns the summary of the latest restore, or the zero value if none can be read.
-func Last(folder string) admin.RestoreSummary {
-	return appstate.ReadOptional[admin.RestoreSummary](folder, summaryName, nil)
+func Last(folder string) computer.RestoreSummary {
+	return appstate.ReadOptional[computer.RestoreSummary](folder, summaryName, nil)
 }
 
 // Dismiss deletes the summary of the latest restore.

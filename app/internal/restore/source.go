@@ -18,6 +18,7 @@ import (
 	"hearth/internal/base/escape"
 	"hearth/internal/bucket"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/backup"
 	"hearth/relay/backup/recovery"
 )
@@ -28,7 +29,7 @@ const folderTimeout = time.Minute
 
 // Source is the backup that a request stands for.
 type Source struct {
-	Request admin.RestoreRequest // names that backup
+	Request computer.RestoreRequest // names that backup
 
 	// Unreachable has a sentence for each other place of the recovery file that could not be read.
 	Unreachable []string
@@ -72,7 +73,7 @@ func (s Source) Notes() []string {
 // Locate finds the backup of a request: the one that it names, the newest in its folder or bucket,
 // or else the newest in the places that its recovery file names. The data folder may supply the
 // bucket's key. Only Locate reads the recovery file, which may be a pipe.
-func Locate(ctx context.Context, folder string, r admin.RestoreRequest) (Source, error) {
+func Locate(ctx context.Context, folder string, r computer.RestoreRequest) (Source, error) {
 	identities, places, err := readRecoveryFile(r.RecoveryFile)
 	if err != nil {
 		return Source{}, err
@@ -87,13 +88,13 @@ func Locate(ctx context.Context, folder string, r admin.RestoreRequest) (Source,
 	}
 
 	s.identities = identities
-	if _, offered := errors.AsType[*admin.ChoiceError](err); !offered {
+	if _, offered := errors.AsType[*computer.ChoiceError](err); !offered {
 		err = offerDatabases(err, s)
 	}
 	return s, err
 }
 
-func locate(ctx context.Context, folder string, r admin.RestoreRequest, places recovery.Places) (Source, error) {
+func locate(ctx context.Context, folder string, r computer.RestoreRequest, places recovery.Places) (Source, error) {
 	switch {
 	case r.Bucket.URL != "":
 		r.Bucket = completeBucket(r.Bucket, places)
@@ -142,7 +143,7 @@ func completeBucket(b admin.Bucket, p recovery.Places) admin.Bucket {
 	return b
 }
 
-func locateInPath(ctx context.Context, r admin.RestoreRequest) (Source, error) {
+func locateInPath(ctx context.Context, r computer.RestoreRequest) (Source, error) {
 	return asCaller(ctx, func() (Source, error) {
 		if info, err := os.Stat(r.File); err != nil || !info.IsDir() {
 			return Source{Request: r}, nil //nolint:nilerr // opening it reports the error
@@ -151,7 +152,7 @@ func locateInPath(ctx context.Context, r admin.RestoreRequest) (Source, error) {
 	})
 }
 
-func locateInPlaces(ctx context.Context, folder string, r admin.RestoreRequest, p recovery.Places) (Source, error) {
+func locateInPlaces(ctx context.Context, folder string, r computer.RestoreRequest, p recovery.Places) (Source, error) {
 	var found, all []Source
 	var failures []error
 	add := func(place string, s Source, err error) {
@@ -167,7 +168,7 @@ func locateInPlaces(ctx context.Context, folder string, r admin.RestoreRequest, 
 	}
 
 	if p.Folder != "" {
-		s, err := newestInNamedFolder(ctx, admin.RestoreRequest{File: p.Folder, RecoveryFile: r.RecoveryFile})
+		s, err := newestInNamedFolder(ctx, computer.RestoreRequest{File: p.Folder, RecoveryFile: r.RecoveryFile})
 		add(p.Folder, s, err)
 	}
 	if p.Bucket != "" {
@@ -194,7 +195,7 @@ func locateInPlaces(ctx context.Context, folder string, r admin.RestoreRequest, 
 	s := found[0]
 	for _, err := range failures {
 		s.Unreachable = append(s.Unreachable, err.Error())
-		s.LacksKey = errors.Is(err, admin.ErrNoBucketKey)
+		s.LacksKey = errors.Is(err, computer.ErrNoBucketKey)
 	}
 	return s, nil
 }
@@ -228,7 +229,7 @@ func newer(a, b Source) (Source, error) {
 }
 
 // newestInNamedFolder is like newestInFolder for a path that may be of another computer.
-func newestInNamedFolder(ctx context.Context, r admin.RestoreRequest) (Source, error) {
+func newestInNamedFolder(ctx context.Context, r computer.RestoreRequest) (Source, error) {
 	missing := fmt.Errorf("%s does not exist on this computer", r.File)
 	if !filepath.IsAbs(r.File) {
 		return Source{}, missing
@@ -247,14 +248,14 @@ func newestInNamedFolder(ctx context.Context, r admin.RestoreRequest) (Source, e
 	return s, err
 }
 
-func newestInFolder(r admin.RestoreRequest) (Source, error) {
+func newestInFolder(r computer.RestoreRequest) (Source, error) {
 	place := r.File
 	choice, err := backup.ChooseInFolder(place)
 	r.File = filepath.Join(place, choice.Name)
 	return newSource(r, place, choice, err)
 }
 
-func newestInBucket(ctx context.Context, folder string, r admin.RestoreRequest) (Source, error) {
+func newestInBucket(ctx context.Context, folder string, r computer.RestoreRequest) (Source, error) {
 	c, err := withKey(folder, r.Bucket)
 	if err != nil {
 		return Source{}, err
@@ -267,7 +268,7 @@ func newestInBucket(ctx context.Context, folder string, r admin.RestoreRequest) 
 
 // newSource converts the result of a choice in a place. The address in the place's note becomes
 // text here, and never a request: a forged one would receive the bucket's credentials.
-func newSource(r admin.RestoreRequest, place string, choice backup.Choice, err error) (Source, error) {
+func newSource(r computer.RestoreRequest, place string, choice backup.Choice, err error) (Source, error) {
 	s := Source{Request: r, Damaged: choice.Damaged, choice: choice}
 	s.record = findRecord(choice, choice.Name)
 	s.Mismatches = describeUnrecorded(place, choice)
@@ -374,7 +375,7 @@ func withKey(folder string, b admin.Bucket) (bucket.Config, error) {
 	case c.HasKey():
 		return c, nil
 	case saved.HasKey():
-		return c, fmt.Errorf("%s: %w: the stored bucket key is for another endpoint", c.URL, admin.ErrNoBucketKey)
+		return c, fmt.Errorf("%s: %w: the stored bucket key is for another endpoint", c.URL, computer.ErrNoBucketKey)
 	}
-	return c, fmt.Errorf("%s: %w", c.URL, admin.ErrNoBucketKey)
+	return c, fmt.Errorf("%s: %w", c.URL, computer.ErrNoBucketKey)
 }

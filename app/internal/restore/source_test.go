@@ -13,15 +13,16 @@ import (
 
 	"hearth/internal/bucket/buckettest"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/backup"
 	"hearth/relay/backup/recovery"
 )
 
-func (h *home) locate(r admin.RestoreRequest) (Source, error) {
+func (h *home) locate(r computer.RestoreRequest) (Source, error) {
 	return Locate(h.Context(), h.reader.folder, r)
 }
 
-func (h *home) wantSource(r admin.RestoreRequest, prefix string, notes ...string) {
+func (h *home) wantSource(r computer.RestoreRequest, prefix string, notes ...string) {
 	h.Helper()
 	s, err := h.locate(r)
 	if err != nil || !strings.HasPrefix(s.Location(), prefix) || !backup.HasBackupSuffix(s.Location()) || len(s.Notes()) != len(notes) {
@@ -53,7 +54,7 @@ func TestFolderMeansItsNewestBackup(t *testing.T) {
 	_, err := h.reader.CheckBackup(t.Context(), r, nil)
 	h.wantError(err, "The best other backup is "+first)
 
-	_, err = h.locate(admin.RestoreRequest{File: t.TempDir()})
+	_, err = h.locate(computer.RestoreRequest{File: t.TempDir()})
 	h.wantError(err, "has no backups")
 }
 
@@ -69,13 +70,13 @@ func TestCopyOfBucketIsBackupFolder(t *testing.T) {
 	}
 
 	dir := t.TempDir()
-	h.get(admin.RestoreRequest{File: copied, RecoveryFile: h.key}, admin.BackupSelection{}, dir)
+	h.get(computer.RestoreRequest{File: copied, RecoveryFile: h.key}, computer.BackupSelection{}, dir)
 	h.wantFiles(dir, files{"Notes/a": "1"})
 }
 
 func TestPlacesOfRecoveryFile(t *testing.T) {
 	h := newHome(t)
-	r := admin.RestoreRequest{RecoveryFile: h.key}
+	r := computer.RestoreRequest{RecoveryFile: h.key}
 	_, err := h.locate(r)
 	h.wantError(err, "does not say where the backups are")
 
@@ -101,7 +102,7 @@ func TestPlacesOfRecoveryFile(t *testing.T) {
 
 	h.must(os.RemoveAll(folder))
 	h.wantSource(r, address, "does not exist on this computer")
-	if _, err := h.locate(admin.RestoreRequest{RecoveryFile: h.key}); !errors.Is(err, admin.ErrNoBucketKey) {
+	if _, err := h.locate(computer.RestoreRequest{RecoveryFile: h.key}); !errors.Is(err, computer.ErrNoBucketKey) {
 		t.Errorf("got %v, want the missing key", err)
 	}
 
@@ -111,7 +112,7 @@ func TestPlacesOfRecoveryFile(t *testing.T) {
 	h.must(os.Mkdir(folder, 0o700))
 	h.backUp(backup.Plan{Folder: folder})
 	_, err = h.locate(r)
-	offer, ok := errors.AsType[*admin.ChoiceError](err)
+	offer, ok := errors.AsType[*computer.ChoiceError](err)
 	if !ok || !errors.Is(err, backup.ErrSeveralDatabases) || len(offer.Choices) != 2 {
 		t.Fatalf("got %v, want a choice of two", err)
 	}
@@ -125,8 +126,8 @@ func TestOnlyPlaceGivesItsCause(t *testing.T) {
 	_, err := recovery.Update(h.key, recovery.Places{Bucket: address, Endpoint: buckettest.Start(t).URL})
 	h.must(err)
 
-	_, err = h.locate(admin.RestoreRequest{RecoveryFile: h.key})
-	if !errors.Is(err, admin.ErrNoBucketKey) || strings.Contains(err.Error(), h.key) {
+	_, err = h.locate(computer.RestoreRequest{RecoveryFile: h.key})
+	if !errors.Is(err, computer.ErrNoBucketKey) || strings.Contains(err.Error(), h.key) {
 		t.Errorf("got %v, want only the missing key", err)
 	}
 }
@@ -151,7 +152,7 @@ func TestStoredKeyStaysWithItsEndpoint(t *testing.T) {
 	h.wantSource(r, r.Bucket.URL)
 
 	for _, b := range []admin.Bucket{{}, {URL: r.Bucket.URL, Endpoint: other.URL}, {URL: r.Bucket.URL + "/x.backup", Endpoint: other.URL}} {
-		_, err := h.reader.ListBackup(t.Context(), admin.RestoreRequest{RecoveryFile: h.key, Bucket: b}, nil)
+		_, err := h.reader.ListBackup(t.Context(), computer.RestoreRequest{RecoveryFile: h.key, Bucket: b}, nil)
 		h.wantError(err, "the stored bucket key is for another endpoint")
 	}
 	if n := requests.Load(); n > 0 {

@@ -8,7 +8,7 @@ import (
 	"github.com/dustin/go-humanize"
 	"github.com/dustin/go-humanize/english"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/admin/render"
 )
 
@@ -16,11 +16,11 @@ import (
 var ComputerCodes = []string{MassChange, FolderStopped, FilesDropped, FilesFailed, FolderNoSpace, FilesOnlyHere, Conflicts, PhoneRefused, PhoneUnserved}
 
 // OfFolder returns the problems of a synced folder. An unreachable relay is not one of them.
-func OfFolder(f admin.Folder) (l List) {
+func OfFolder(f computer.Folder) (l List) {
 	for _, m := range slices.Backward(f.MassChanges) {
 		l = append(l, OfMassChange(f, m))
 	}
-	if f.State == admin.FolderPaused {
+	if f.State == computer.FolderPaused {
 		return l
 	}
 
@@ -29,7 +29,7 @@ func OfFolder(f admin.Folder) (l List) {
 		l.add(FilesDropped, "A restore has dropped files of "+name+".", sentence(f.Dropped))
 	}
 	switch f.State {
-	case admin.FolderLocked, admin.FolderOtherRelay, admin.FolderFailed:
+	case computer.FolderLocked, computer.FolderOtherRelay, computer.FolderFailed:
 		p := l.add(FolderStopped, name+" is not syncing.", sentence(f.Message))
 		p.Hint = "Try again with hearth sync DIR --once, at its new path if it has moved. " +
 			"If it is lost, and you have neither its passphrase nor a recovery file, first rescue the files with hearth history DIR --as-of now --to NEW_DIR. " +
@@ -84,10 +84,10 @@ func OfUnwritableData(data string) Problem {
 }
 
 // NeedsUser reports whether p lasts until the user acts, and keeps content from other computers.
-func NeedsUser(p admin.FileProblem) bool { return !p.Skipped || p.TooLarge }
+func NeedsUser(p computer.FileProblem) bool { return !p.Skipped || p.TooLarge }
 
 // OfMassChange describes a mass change of a folder.
-func OfMassChange(f admin.Folder, m admin.MassChange) Problem {
+func OfMassChange(f computer.Folder, m computer.MassChange) Problem {
 	what := "overwrote " + english.Plural(m.Changed, "file", "files")
 	if m.Changed == 0 {
 		what = "deleted " + english.Plural(m.Deleted, "file", "files")
@@ -103,16 +103,18 @@ func OfMassChange(f admin.Folder, m admin.MassChange) Problem {
 
 // OfPhones returns the problems of a computer's phones, and may block. On a computer that is away
 // from home, another network is no problem.
-func OfPhones(source interface{ Phones() ([]admin.Phone, error) }, away bool) (l List) {
+func OfPhones(source interface {
+	Phones() ([]computer.Phone, error)
+}, away bool) (l List) {
 	phones, err := source.Phones()
 	if err != nil {
 		l.add(PhoneUnserved, "Phones cannot connect.", sentence(err.Error()))
 	}
 
-	refusals := []admin.PhoneProblem{admin.PhoneNoSpace, admin.PhoneFileTooLarge, admin.PhoneFilesLeftOff, admin.PhoneFolderUnavailable}
+	refusals := []computer.PhoneProblem{computer.PhoneNoSpace, computer.PhoneFileTooLarge, computer.PhoneFilesLeftOff, computer.PhoneFolderUnavailable}
 	for _, p := range phones {
 		switch {
-		case p.Problem == "", away && p.ProblemKind == admin.PhoneOtherNetwork:
+		case p.Problem == "", away && p.ProblemKind == computer.PhoneOtherNetwork:
 		case slices.Contains(refusals, p.ProblemKind):
 			l.add(PhoneRefused, "The phone "+quote(p.Name)+" cannot upload or sync its files.", sentence(p.Problem))
 		default:

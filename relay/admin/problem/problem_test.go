@@ -8,6 +8,7 @@ import (
 
 	"hearth/internal/data/diskspace"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/admin/jobs"
 )
 
@@ -105,25 +106,25 @@ func TestBlobDisk(t *testing.T) {
 	}
 }
 
-type fakePhones []admin.Phone
+type fakePhones []computer.Phone
 
-func (f fakePhones) Phones() ([]admin.Phone, error) { return f, nil }
+func (f fakePhones) Phones() ([]computer.Phone, error) { return f, nil }
 
 func TestComputerProblems(t *testing.T) {
-	f := admin.Folder{Dir: "secret", Conflicts: []admin.Conflict{{Copy: admin.FileVersion{Path: "secret"}}}, Problems: []admin.FileProblem{
+	f := computer.Folder{Dir: "secret", Conflicts: []computer.Conflict{{Copy: computer.FileVersion{Path: "secret"}}}, Problems: []computer.FileProblem{
 		{}, {NoSpace: true}, {Skipped: true}, {Skipped: true, OnlyHere: true},
 	}}
 	damaged := f
 	damaged.Dropped = "secret"
-	damaged.MassChanges = make([]admin.MassChange, 1)
+	damaged.MassChanges = make([]computer.MassChange, 1)
 	list := OfFolder(damaged)
-	f.State = admin.FolderLocked
+	f.State = computer.FolderLocked
 	list = list.With(OfFolder(f))
 
 	phones := fakePhones{
 		{Note: "A stranger was refused."},
-		{Problem: "secret", ProblemKind: admin.PhoneNoSpace},
-		{Problem: "secret", ProblemKind: admin.PhoneOtherNetwork},
+		{Problem: "secret", ProblemKind: computer.PhoneNoSpace},
+		{Problem: "secret", ProblemKind: computer.PhoneOtherNetwork},
 	}
 	list = list.With(OfPhones(phones, false))
 

@@ -20,6 +20,7 @@ import (
 
 	"hearth/internal/testutil/needtest"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/admin/jobs"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
@@ -178,7 +179,7 @@ func TestJobCommands(t *testing.T) {
 
 func TestJobCommandsOfAdministrator(t *testing.T) {
 	f := newJobFixture(t)
-	f.Env.Link = struct{ admin.Link }{}
+	f.Env.Link = struct{ computer.Link }{}
 	f.open()
 	f.create("job")
 	uitest.WantText(t, f.Dialog(), "while Hearth runs here", "On the relay or another Linux computer")

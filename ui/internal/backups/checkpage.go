@@ -8,7 +8,7 @@ import (
 
 	"hearth/internal/base/wording"
 	"hearth/internal/data/foldername"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -24,13 +24,13 @@ var checkColumns = &widgets.Columns{List: []widgets.Column{
 
 const lockedLabel = "Needs its passphrase"
 
-func openCheckDialog(env *shell.Env, w fyne.Window, reader admin.BackupReader, b listedBackup) {
+func openCheckDialog(env *shell.Env, w fyne.Window, reader computer.BackupReader, b listedBackup) {
 	d := newReadDialog(env, w, "Check a backup", reader, b)
 	d.start = func() { d.read("Reading the whole backup…", reader.CheckBackup, d.showCheck) }
 	d.open()
 }
 
-func (d *readDialog) showCheck(c admin.BackupContents) {
+func (d *readDialog) showCheck(c computer.BackupContents) {
 	verdict := widgets.Bold("")
 	switch {
 	case !c.Sound():
@@ -71,13 +71,13 @@ func (d *readDialog) showCheck(c admin.BackupContents) {
 	update.Hidden = c.MissingPlaces == ""
 
 	choose := widgets.NewButton("Choose recovery file…", d.chooseRecoveryFile)
-	choose.Hidden = !slices.ContainsFunc(c.Folders, func(f admin.BackupFolder) bool { return !f.Covered })
+	choose.Hidden = !slices.ContainsFunc(c.Folders, func(f computer.BackupFolder) bool { return !f.Covered })
 	done := widgets.PrimaryButton("Done", d.Close)
 	page.Add(widgets.HBoxGrow(style.SmallGap, 2, update, choose, widgets.ButtonRow(done)))
 	d.Show(page, done)
 }
 
-func checkRow(f admin.BackupFolder) widgets.RowState {
+func checkRow(f computer.BackupFolder) widgets.RowState {
 	files := ""
 	if f.Open {
 		files = format.Number(f.Files)
@@ -108,7 +108,7 @@ func checkRow(f admin.BackupFolder) widgets.RowState {
 
 // folderName returns the name that Folders shows. Only the recovery file reveals the exact one.
 // A later generation also has its stream's name, because the backup may hold the earlier one too.
-func folderName(f admin.BackupFolder) string {
+func folderName(f computer.BackupFolder) string {
 	switch {
 	case f.Covered, f.Unlisted:
 		return f.Name
@@ -119,7 +119,7 @@ func folderName(f admin.BackupFolder) string {
 }
 
 // labelledSize marks the size of a locked folder, which is not that of its current files.
-func labelledSize(f admin.BackupFolder) string {
+func labelledSize(f computer.BackupFolder) string {
 	if f.Open {
 		return folderSize(f)
 	}
@@ -127,13 +127,13 @@ func labelledSize(f admin.BackupFolder) string {
 }
 
 // describeCoverage says how many folders the recovery file opens. hasFile reports that one was chosen.
-func describeCoverage(folders []admin.BackupFolder, locked int, hasFile bool) string {
+func describeCoverage(folders []computer.BackupFolder, locked int, hasFile bool) string {
 	switch {
 	case len(folders) == 0:
 		return "It has no synced folders."
 	case !hasFile:
 		return "Choose your recovery file to see which folders it opens."
-	case locked == 0 && slices.ContainsFunc(folders, func(f admin.BackupFolder) bool { return f.Unlisted }):
+	case locked == 0 && slices.ContainsFunc(folders, func(f computer.BackupFolder) bool { return f.Unlisted }):
 		return "The gray entries need a passphrase. They are folders of an earlier version of Hearth, or the data of other apps."
 	case locked == 0:
 		return "The recovery file opens every folder, without a passphrase."
@@ -144,7 +144,7 @@ func describeCoverage(folders []admin.BackupFolder, locked int, hasFile bool) st
 }
 
 // describeDamage returns what to do after a check, and a paragraph for each problem.
-func describeDamage(c admin.BackupContents) (paragraphs []string) {
+func describeDamage(c computer.BackupContents) (paragraphs []string) {
 	if c.Sound() {
 		return nil
 	}
@@ -171,10 +171,10 @@ func describeDamage(c admin.BackupContents) (paragraphs []string) {
 	return paragraphs
 }
 
-func damageAdvice(c admin.BackupContents) string {
+func damageAdvice(c computer.BackupContents) string {
 	switch {
 	case c.Replacing:
-		return admin.ReplacingAdvice
+		return computer.ReplacingAdvice
 	case c.LostBlobs > 0:
 		return "A new backup may reuse damaged copies. To replace them, run “hearth backup --reread” on the relay, with this folder or bucket."
 	}

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 // directoryItem is a file or a subdirectory in a backup.
@@ -18,7 +18,7 @@ type directoryItem struct {
 }
 
 // listDirectory returns the items of dir, which is "." for the top. Directories come first.
-func listDirectory(files []admin.BackupFile, dir string) []directoryItem {
+func listDirectory(files []computer.BackupFile, dir string) []directoryItem {
 	prefix := dir + "/"
 	if dir == "." {
 		prefix = ""

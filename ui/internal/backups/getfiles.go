@@ -13,6 +13,7 @@ import (
 
 	"hearth/internal/base/wording"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/platform"
 	"hearth/ui/internal/shell"
@@ -29,25 +30,25 @@ var itemColumns = &widgets.Columns{List: []widgets.Column{
 // getFilesDialog browses a backup, and writes the chosen files into a folder of this computer.
 type getFilesDialog struct {
 	*readDialog
-	contents admin.BackupContents
+	contents computer.BackupContents
 
 	passphrases    map[admin.StreamRef]string
 	lastPassphrase string // is tried on all folders
 
 	// The directory that is shown. folder is nil for the list of folders.
-	folder *admin.BackupFolder
-	files  []admin.BackupFile // of the whole folder
-	dir    string             // "." for the top
+	folder *computer.BackupFolder
+	files  []computer.BackupFile // of the whole folder
+	dir    string                // "." for the top
 }
 
-func openGetFilesDialog(env *shell.Env, w fyne.Window, reader admin.BackupReader, b listedBackup) {
+func openGetFilesDialog(env *shell.Env, w fyne.Window, reader computer.BackupReader, b listedBackup) {
 	d := &getFilesDialog{readDialog: newReadDialog(env, w, "Get files from a backup", reader, b), passphrases: map[admin.StreamRef]string{}}
 	d.start = d.load
 	d.open()
 }
 
 func (d *getFilesDialog) load() {
-	d.read("Opening the backup…", d.reader.ListBackup, func(contents admin.BackupContents) {
+	d.read("Opening the backup…", d.reader.ListBackup, func(contents computer.BackupContents) {
 		d.contents = contents
 		d.showFolders()
 	})
@@ -81,9 +82,9 @@ func (d *getFilesDialog) showFolders() {
 	get := func(i int) {
 		switch {
 		case i == 0:
-			d.chooseTarget(admin.BackupSelection{Passphrase: d.lastPassphrase})
+			d.chooseTarget(computer.BackupSelection{Passphrase: d.lastPassphrase})
 		case folders[i-1].Open:
-			d.chooseTarget(admin.BackupSelection{Stream: folders[i-1].Stream})
+			d.chooseTarget(computer.BackupSelection{Stream: folders[i-1].Stream})
 		default:
 			d.openFolder(&folders[i-1], func() {
 				d.showDirectory()
@@ -95,8 +96,8 @@ func (d *getFilesDialog) showFolders() {
 }
 
 // openFolder loads the files of f and calls next. It asks for the passphrase if necessary.
-func (d *getFilesDialog) openFolder(f *admin.BackupFolder, next func()) {
-	selection := admin.BackupSelection{Stream: f.Stream, Passphrase: d.passphrases[f.Stream]}
+func (d *getFilesDialog) openFolder(f *computer.BackupFolder, next func()) {
+	selection := computer.BackupSelection{Stream: f.Stream, Passphrase: d.passphrases[f.Stream]}
 	if !f.Open && f.Problem == "" && selection.Passphrase == "" {
 		d.askPassphrase(f, nil, next)
 		return
@@ -116,7 +117,7 @@ func (d *getFilesDialog) openFolder(f *admin.BackupFolder, next func()) {
 		switch {
 		case errors.Is(err, context.Canceled):
 			d.showFolders()
-		case errors.Is(err, admin.ErrFolderLocked):
+		case errors.Is(err, computer.ErrFolderLocked):
 			delete(d.passphrases, f.Stream)
 			d.askPassphrase(f, errors.New("wrong passphrase"), next)
 		default:
@@ -125,7 +126,7 @@ func (d *getFilesDialog) openFolder(f *admin.BackupFolder, next func()) {
 	})
 }
 
-func (d *getFilesDialog) askPassphrase(f *admin.BackupFolder, problem error, next func()) {
+func (d *getFilesDialog) askPassphrase(f *computer.BackupFolder, problem error, next func()) {
 	entry := widgets.NewEntry()
 	entry.Password = true
 	submit := func() {
@@ -178,8 +179,8 @@ func (d *getFilesDialog) showDirectory() {
 }
 
 // selection selects a file or directory of the open folder.
-func (d *getFilesDialog) selection(name string) admin.BackupSelection {
-	s := admin.BackupSelection{Stream: d.folder.Stream, Passphrase: d.passphrases[d.folder.Stream]}
+func (d *getFilesDialog) selection(name string) computer.BackupSelection {
+	s := computer.BackupSelection{Stream: d.folder.Stream, Passphrase: d.passphrases[d.folder.Stream]}
 	if name != "." {
 		s.Paths = []string{name}
 	}
@@ -237,12 +238,12 @@ func (d *getFilesDialog) goUp() {
 	d.showDirectory()
 }
 
-func (d *getFilesDialog) chooseTarget(s admin.BackupSelection) {
+func (d *getFilesDialog) chooseTarget(s computer.BackupSelection) {
 	proposal := "~/Backup " + format.Date(d.contents.Made)
 	widgets.FileDialog{Title: "Save the files in a folder", Path: proposal}.ChooseFolder(d.window, func(dir string) { d.extract(s, dir) })
 }
 
-func (d *getFilesDialog) extract(s admin.BackupSelection, dir string) {
+func (d *getFilesDialog) extract(s computer.BackupSelection, dir string) {
 	request := d.request
 	d.run("Getting the files…", func(ctx context.Context, progress func(done, total uint64)) (func(), error) {
 		e, err := d.reader.GetFiles(ctx, request, s, dir, progress)
@@ -256,8 +257,8 @@ func (d *getFilesDialog) extract(s admin.BackupSelection, dir string) {
 	})
 }
 
-func (d *getFilesDialog) showExtraction(e admin.Extraction, dir string) {
-	var sum admin.ExtractedFolder
+func (d *getFilesDialog) showExtraction(e computer.Extraction, dir string) {
+	var sum computer.ExtractedFolder
 	for _, f := range e.Folders {
 		sum.Written += f.Written
 		sum.Bytes += f.Bytes
@@ -281,7 +282,7 @@ func (d *getFilesDialog) showExtraction(e admin.Extraction, dir string) {
 	warnings := describeMissing(e)
 	switch {
 	case e.Replacing:
-		warnings = append(warnings, "The backup is damaged. "+admin.ExtractionAdvice)
+		warnings = append(warnings, "The backup is damaged. "+computer.ExtractionAdvice)
 	case e.FoundDamage():
 		warnings = append(warnings, "The backup is damaged. Keep your other backups. Check this backup to list its damaged files.")
 	}
@@ -289,7 +290,7 @@ func (d *getFilesDialog) showExtraction(e admin.Extraction, dir string) {
 }
 
 // describeMissing returns a paragraph for each reason why files were not written.
-func describeMissing(e admin.Extraction) (paragraphs []string) {
+func describeMissing(e computer.Extraction) (paragraphs []string) {
 	var locked []string
 	for _, f := range e.Locked {
 		locked = append(locked, folderName(f))

@@ -9,6 +9,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/backup/recovery"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
@@ -108,7 +109,7 @@ func (d *keyDialog) consent(publicKey string) fyne.CanvasObject {
 	check.Checked = !d.declined
 
 	folders := "the folders that you add"
-	if names := folderNames(d.state.coverage, func(admin.FolderCoverage) bool { return true }); len(names) > 0 {
+	if names := folderNames(d.state.coverage, func(computer.FolderCoverage) bool { return true }); len(names) > 0 {
 		folders = folderList(names) + " and later folders"
 	}
 	box := widgets.VBox(2, check, widgets.NewParagraph("Anyone who gets the file and a backup or an access key can then read "+

@@ -11,6 +11,7 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/backup"
 	"hearth/relay/backup/recovery"
 	"hearth/ui/internal/uitest"
@@ -24,16 +25,16 @@ type wrappingFolders struct {
 	recipient, chosen string
 }
 
-func (f *wrappingFolders) Coverage(context.Context) (admin.Coverage, error) {
-	notes := admin.FolderCoverage{Dir: "/home/Notes", Stream: "notes", State: admin.CoverageUnchosen}
+func (f *wrappingFolders) Coverage(context.Context) (computer.Coverage, error) {
+	notes := computer.FolderCoverage{Dir: "/home/Notes", Stream: "notes", State: computer.CoverageUnchosen}
 	if f.chosen != "" {
-		notes.State = admin.Covered
+		notes.State = computer.Covered
 	}
-	photos := admin.FolderCoverage{Dir: "/home/Photos", Stream: "photos", State: admin.CoverageLocked, Reason: "its key is missing"}
-	return admin.Coverage{Recipient: f.recipient, Chosen: f.chosen, Folders: []admin.FolderCoverage{notes, photos}}, nil
+	photos := computer.FolderCoverage{Dir: "/home/Photos", Stream: "photos", State: computer.CoverageLocked, Reason: "its key is missing"}
+	return computer.Coverage{Recipient: f.recipient, Chosen: f.chosen, Folders: []computer.FolderCoverage{notes, photos}}, nil
 }
 
-func (f *wrappingFolders) UseRecoveryKey(ctx context.Context, publicKey string) (admin.Coverage, error) {
+func (f *wrappingFolders) UseRecoveryKey(ctx context.Context, publicKey string) (computer.Coverage, error) {
 	f.chosen = publicKey
 	return f.Coverage(ctx)
 }
@@ -52,7 +53,7 @@ func newKeyFixture(t *testing.T) keyFixture {
 	h.Values.BackupKeepWeekly.Origin = admin.OriginDefault
 	h.Show(widgets.VBox(0), func() {})
 
-	folders := &wrappingFolders{FakeFolders: screentest.NewFakeFolders(admin.Folder{})}
+	folders := &wrappingFolders{FakeFolders: screentest.NewFakeFolders(computer.Folder{})}
 	h.Env.Folders = folders
 	return keyFixture{Harness: h, folders: folders, path: filepath.Join(t.TempDir(), "recovery.txt")}
 }

@@ -11,6 +11,7 @@ import (
 
 	"hearth/internal/base/wording"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/backup/recovery"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
@@ -65,7 +66,7 @@ func (r *keyResult) checkRelay(ctx context.Context, relay admin.Protector) {
 
 	var local []admin.UncoveredFolder
 	for _, u := range protection.Uncovered {
-		if slices.ContainsFunc(r.coverage.Folders, func(f admin.FolderCoverage) bool { return f.Stream == u.Name }) {
+		if slices.ContainsFunc(r.coverage.Folders, func(f computer.FolderCoverage) bool { return f.Stream == u.Name }) {
 			local = append(local, u)
 		} else {
 			r.elsewhere = append(r.elsewhere, u.Folder)
@@ -126,8 +127,8 @@ func (r keyResult) fileNote() string {
 
 // coverageNote names the folders that the file opens, and those whose passphrase is still needed.
 func (r keyResult) coverageNote() string {
-	covered := func(f admin.FolderCoverage) bool { return f.State == admin.Covered }
-	uncovered := func(f admin.FolderCoverage) bool { return !covered(f) }
+	covered := func(f computer.FolderCoverage) bool { return f.State == computer.Covered }
+	uncovered := func(f computer.FolderCoverage) bool { return !covered(f) }
 
 	var sentences []string
 	if names := folderNames(r.coverage, covered); len(names) > 0 {

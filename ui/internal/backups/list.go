@@ -14,6 +14,7 @@ import (
 	"hearth/internal/base/wording"
 	"hearth/internal/retention"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -30,7 +31,7 @@ var backupColumns = &widgets.Columns{List: []widgets.Column{
 // listedBackup is a backup and its location.
 type listedBackup struct {
 	admin.Backup
-	source   admin.RestoreRequest // without a recovery file
+	source   computer.RestoreRequest // without a recovery file
 	warnings []string
 }
 
@@ -43,19 +44,19 @@ func (b listedBackup) destination() string {
 
 // listBackups returns the backups of both destinations, newest first.
 func listBackups(home admin.Backups, offsite admin.Offsite, recipient string) (list []listedBackup) {
-	add := func(state admin.Backups, source func(name string) admin.RestoreRequest) {
+	add := func(state admin.Backups, source func(name string) computer.RestoreRequest) {
 		for i, b := range slices.Concat(state.Kept, state.Uncounted, state.Others) {
 			other := i >= len(state.Kept)+len(state.Uncounted)
 			list = append(list, listedBackup{Backup: b, source: source(b.Name), warnings: backupWarnings(b, other, recipient)})
 		}
 	}
-	add(home, func(name string) admin.RestoreRequest {
-		return admin.RestoreRequest{File: relayPath(home.Folder, name)}
+	add(home, func(name string) computer.RestoreRequest {
+		return computer.RestoreRequest{File: relayPath(home.Folder, name)}
 	})
-	add(offsite.Backups, func(name string) admin.RestoreRequest {
+	add(offsite.Backups, func(name string) computer.RestoreRequest {
 		b := offsite.Bucket
 		b.URL += "/" + name
-		return admin.RestoreRequest{Bucket: b}
+		return computer.RestoreRequest{Bucket: b}
 	})
 
 	slices.SortStableFunc(list, func(a, b listedBackup) int { return b.Made.Compare(a.Made) })

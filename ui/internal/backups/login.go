@@ -6,6 +6,7 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"
 )
@@ -20,7 +21,7 @@ func offersLogin(env *shell.Env, settings admin.Values) bool {
 		return true
 	}
 
-	command, err := env.Restorer.RestoreCommand(admin.RestoreRequest{}) // only a service has one
+	command, err := env.Restorer.RestoreCommand(computer.RestoreRequest{}) // only a service has one
 	return err == nil && command == ""
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"hearth/internal/base/wording"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/widgets"
 )
@@ -17,16 +18,16 @@ const foldersNote = "Files in synced folders do not change. To get earlier files
 
 // preview is what a restore would do.
 type preview struct {
-	admin.RestorePreview
-	folders  []admin.BackupFolder // empty if unknown
-	replaces string               // see [RestoreDialog]
-	database string               // the target of a linked database, or ""
+	computer.RestorePreview
+	folders  []computer.BackupFolder // empty if unknown
+	replaces string                  // see [RestoreDialog]
+	database string                  // the target of a linked database, or ""
 
 	hasRecoveryFile bool
 }
 
 // load verifies a backup and lists its folders. A restore does not depend on that list.
-func (p *preview) load(ctx context.Context, r admin.Restorer, request admin.RestoreRequest, progress func(done, total uint64)) (err error) {
+func (p *preview) load(ctx context.Context, r computer.Restorer, request computer.RestoreRequest, progress func(done, total uint64)) (err error) {
 	p.RestorePreview, err = r.PreviewRestore(ctx, request, progress)
 	p.database = r.LinkedDatabase()
 	if err != nil {
@@ -74,7 +75,7 @@ func (p preview) content(offer fyne.CanvasObject) fyne.CanvasObject {
 		page.Add(newChangeTable(p))
 	}
 	page.Add(text("This computer has no relay data to replace. It becomes the relay, with the backup's data, history, rules and devices. " + p.joinNote()))
-	note := admin.NotInBackups
+	note := computer.NotInBackups
 	if p.hasRecoveryFile {
 		note += " While backups use this recovery file, it also opens the folders that you add on this computer."
 	}
@@ -171,7 +172,7 @@ func (p preview) linkNote() string {
 
 // consequences describes what a restore means for devices, in words that hold before and
 // after it. It returns "" if they are unaffected.
-func consequences(s admin.RestoreSummary) string {
+func consequences(s computer.RestoreSummary) string {
 	var parts []string
 	if s.Affected > 0 {
 		parts = append(parts, "The backup lacks later changes of "+format.Plural(s.Affected, "folder or app", "folders or apps")+". Computers upload the files that they have, but not those that they have left off. Apps may have to sync again.")
@@ -202,17 +203,17 @@ func consequences(s admin.RestoreSummary) string {
 			"If none has, get them from a backup in another place or from an earlier one, with “Get files…” under Backups.")
 	}
 	if s.UnreadSettings != "" {
-		parts = append(parts, admin.UnreadSettingsAdvice(s.UnreadSettings))
+		parts = append(parts, computer.UnreadSettingsAdvice(s.UnreadSettings))
 	}
 	if len(s.OmittedSettings) > 0 {
 		parts = append(parts, "These settings of the backup are left out: "+oneLine(strings.Join(s.OmittedSettings, ", "))+". "+
-			admin.OmittedSettingsAdvice(s.OmittedSettings))
+			computer.OmittedSettingsAdvice(s.OmittedSettings))
 	}
 	return strings.TrimSpace(strings.Join(parts, " ") + "\n" + ruleConsequences(s))
 }
 
 // ruleConsequences names the rules whose devices the owner must check, or returns "".
-func ruleConsequences(s admin.RestoreSummary) string {
+func ruleConsequences(s computer.RestoreSummary) string {
 	var parts []string
 	if len(s.StateRules) > 0 {
 		parts = append(parts, "These rules can have a wrong state, so check their devices: "+quoteNames(s.StateRules, len(s.StateRules))+".")

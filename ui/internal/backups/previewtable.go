@@ -7,7 +7,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"github.com/dustin/go-humanize"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/widgets"
 )
@@ -33,7 +33,7 @@ func newChangeTable(p preview) fyne.CanvasObject {
 	var rows []widgets.RowState
 	for _, s := range p.Streams {
 		size := ""
-		if i := slices.IndexFunc(p.folders, func(f admin.BackupFolder) bool { return f.Stream == s.StreamRef }); i >= 0 {
+		if i := slices.IndexFunc(p.folders, func(f computer.BackupFolder) bool { return f.Stream == s.StreamRef }); i >= 0 {
 			size = folderSize(p.folders[i])
 		}
 
@@ -60,7 +60,7 @@ func newChangeTable(p preview) fyne.CanvasObject {
 }
 
 // newFolderTable lists the folders of a backup.
-func newFolderTable(folders []admin.BackupFolder) fyne.CanvasObject {
+func newFolderTable(folders []computer.BackupFolder) fyne.CanvasObject {
 	var rows []widgets.RowState
 	for _, f := range folders {
 		cells := []string{oneLine(folderName(f)), "locked", folderSize(f), "unknown", format.Date(f.Created)}
@@ -74,7 +74,7 @@ func newFolderTable(folders []admin.BackupFolder) fyne.CanvasObject {
 }
 
 // folderSize returns the size of the current files. For a locked folder, only that of all versions is known.
-func folderSize(f admin.BackupFolder) string {
+func folderSize(f computer.BackupFolder) string {
 	if f.Open {
 		return humanize.Bytes(uint64(f.Bytes))
 	}

@@ -10,7 +10,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/backup/recovery"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
@@ -24,17 +24,17 @@ type readDialog struct {
 	*widgets.PagedDialog
 	env    *shell.Env
 	window fyne.Window
-	reader admin.BackupReader
+	reader computer.BackupReader
 
 	backup  listedBackup
-	request admin.RestoreRequest
+	request computer.RestoreRequest
 	start   func() // reads the backup with the current request
 
 	task *shell.ProgressTask // nil before the first read
 }
 
 // newReadDialog returns a closed dialog. The caller sets start.
-func newReadDialog(env *shell.Env, w fyne.Window, title string, reader admin.BackupReader, b listedBackup) *readDialog {
+func newReadDialog(env *shell.Env, w fyne.Window, title string, reader computer.BackupReader, b listedBackup) *readDialog {
 	d := &readDialog{env: env, window: w, reader: reader, backup: b, request: b.source}
 	d.PagedDialog = widgets.NewPagedDialog(w, title, dialogWidth, func() {
 		if d.task != nil {
@@ -96,7 +96,7 @@ func (d *readDialog) run(status string, work func(context.Context, func(done, to
 type unreadableError struct{ error }
 
 // read reads the backup with the reader's ListBackup or CheckBackup, and shows the result.
-func (d *readDialog) read(status string, list listFunc, show func(admin.BackupContents)) {
+func (d *readDialog) read(status string, list listFunc, show func(computer.BackupContents)) {
 	request := d.request
 	d.run(status, func(ctx context.Context, progress func(done, total uint64)) (func(), error) {
 		contents, err := list(ctx, request, progress)
@@ -107,7 +107,7 @@ func (d *readDialog) read(status string, list listFunc, show func(admin.BackupCo
 	}, d.showProblem)
 }
 
-type listFunc func(context.Context, admin.RestoreRequest, func(done, total uint64)) (admin.BackupContents, error)
+type listFunc func(context.Context, computer.RestoreRequest, func(done, total uint64)) (computer.BackupContents, error)
 
 func canOpen(path string) bool {
 	f, err := os.Open(path)
@@ -121,10 +121,10 @@ func (d *readDialog) showProblem(err error) {
 	case errors.Is(err, context.Canceled):
 		d.Close()
 		return
-	case errors.Is(err, admin.ErrNoBucketKey):
+	case errors.Is(err, computer.ErrNoBucketKey):
 		d.askBucketKey()
 		return
-	case errors.Is(err, admin.ErrWrongRecoveryFile), errors.Is(err, admin.ErrRecoveryFileNeeded):
+	case errors.Is(err, computer.ErrWrongRecoveryFile), errors.Is(err, computer.ErrRecoveryFileNeeded):
 		d.askRecoveryFile(errorText(err))
 		return
 	}

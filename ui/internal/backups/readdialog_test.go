@@ -12,6 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 	"hearth/ui/internal/widgets"
@@ -19,41 +20,41 @@ import (
 
 // fakeReader has the covered folder Notes, and Photos with the passphrase "secret".
 type fakeReader struct {
-	admin.Restorer
-	contents admin.BackupContents
-	result   admin.Extraction
+	computer.Restorer
+	contents computer.BackupContents
+	result   computer.Extraction
 	err      error
 	during   func(context.Context) error // runs in GetFiles; may be nil
 
-	request   admin.RestoreRequest
-	selection admin.BackupSelection
+	request   computer.RestoreRequest
+	selection computer.BackupSelection
 	dir       string
 	closed    int
 }
 
 var notes, photos = admin.StreamRef{Name: "notes"}, admin.StreamRef{Name: "photos"}
 
-func (f *fakeReader) ListBackup(_ context.Context, r admin.RestoreRequest, _ func(done, total uint64)) (admin.BackupContents, error) {
+func (f *fakeReader) ListBackup(_ context.Context, r computer.RestoreRequest, _ func(done, total uint64)) (computer.BackupContents, error) {
 	f.request = r
 	return f.contents, f.err
 }
 
-func (f *fakeReader) CheckBackup(ctx context.Context, r admin.RestoreRequest, progress func(done, total uint64)) (admin.BackupContents, error) {
+func (f *fakeReader) CheckBackup(ctx context.Context, r computer.RestoreRequest, progress func(done, total uint64)) (computer.BackupContents, error) {
 	return f.ListBackup(ctx, r, progress)
 }
 
-func (*fakeReader) ListBackupFiles(_ context.Context, _ admin.RestoreRequest, s admin.BackupSelection) ([]admin.BackupFile, error) {
+func (*fakeReader) ListBackupFiles(_ context.Context, _ computer.RestoreRequest, s computer.BackupSelection) ([]computer.BackupFile, error) {
 	if s.Stream == photos && s.Passphrase != "secret" {
-		return nil, admin.ErrFolderLocked
+		return nil, computer.ErrFolderLocked
 	}
-	return []admin.BackupFile{{Path: "a\nb.txt", Size: 1000}, {Path: "tax.txt"}, {Path: "tax/2025/a.pdf", Size: 2000}, {Path: "tax/b.pdf", Size: 3000}}, nil
+	return []computer.BackupFile{{Path: "a\nb.txt", Size: 1000}, {Path: "tax.txt"}, {Path: "tax/2025/a.pdf", Size: 2000}, {Path: "tax/b.pdf", Size: 3000}}, nil
 }
 
-func (f *fakeReader) GetFiles(ctx context.Context, _ admin.RestoreRequest, s admin.BackupSelection, dir string, _ func(done, total uint64)) (admin.Extraction, error) {
+func (f *fakeReader) GetFiles(ctx context.Context, _ computer.RestoreRequest, s computer.BackupSelection, dir string, _ func(done, total uint64)) (computer.Extraction, error) {
 	f.selection = s
 	f.dir = dir
 	if f.during != nil {
-		return admin.Extraction{}, f.during(ctx)
+		return computer.Extraction{}, f.during(ctx)
 	}
 	return f.result, nil
 }
@@ -71,11 +72,11 @@ func openReader(t *testing.T) readFixture {
 	t.Helper()
 	h := screentest.New(t)
 	reader := &fakeReader{
-		contents: admin.BackupContents{Made: h.Now, Folders: []admin.BackupFolder{
+		contents: computer.BackupContents{Made: h.Now, Folders: []computer.BackupFolder{
 			{Stream: notes, Name: "Notes", Covered: true, Open: true, Files: 4, Bytes: 6000},
 			{Stream: photos, Name: "photos", Stored: 9e9},
 		}},
-		result: admin.Extraction{Folders: []admin.ExtractedFolder{{Written: 2, Bytes: 5000, Present: 1}}},
+		result: computer.Extraction{Folders: []computer.ExtractedFolder{{Written: 2, Bytes: 5000, Present: 1}}},
 	}
 	h.Env.Restorer = reader
 	h.Env.Restore = func(string) {}
@@ -107,7 +108,7 @@ func TestCheck(t *testing.T) {
 	s := openReader(t)
 	s.start("Check")
 	uitest.WantText(t, s.Dialog(), "is intact.", "Notes 4 6.0 kB The recovery file opens it", "Photos 9.0 GB stored Needs its passphrase", "does not open 1 folder")
-	want := admin.RestoreRequest{RecoveryFile: s.recoveryFile, Bucket: admin.Bucket{URL: "s3://home/x/" + s.View.list.backups[0].Name}}
+	want := computer.RestoreRequest{RecoveryFile: s.recoveryFile, Bucket: admin.Bucket{URL: "s3://home/x/" + s.View.list.backups[0].Name}}
 	if s.reader.request != want {
 		t.Errorf("request = %+v, want %+v", s.reader.request, want)
 	}
@@ -131,7 +132,7 @@ func TestCheck(t *testing.T) {
 }
 
 func TestFolderName(t *testing.T) {
-	for want, f := range map[string]admin.BackupFolder{
+	for want, f := range map[string]computer.BackupFolder{
 		"my notes":           {Name: "my notes", Covered: true},
 		"School":             {Name: "school"},
 		"Bücher":             {Name: "xn--bcher-kva"},
@@ -146,7 +147,7 @@ func TestFolderName(t *testing.T) {
 
 func TestCheckAsksForAnotherRecoveryFile(t *testing.T) {
 	s := openReader(t)
-	s.reader.err = admin.ErrWrongRecoveryFile
+	s.reader.err = computer.ErrWrongRecoveryFile
 	s.start("Check")
 	uitest.WantText(t, s.Dialog(), "does not have the backup's key")
 
@@ -157,13 +158,13 @@ func TestCheckAsksForAnotherRecoveryFile(t *testing.T) {
 }
 
 func TestCheckClaimsOnlyWhatOpens(t *testing.T) {
-	for want, f := range map[string]admin.BackupFolder{
+	for want, f := range map[string]computer.BackupFolder{
 		"opens every folder":        {Covered: true, Open: true},
 		"Opens only up to its move": {Covered: true, Open: true, MovedTo: "notes--2"},
 		"The gray entries":          {Unlisted: true},
 	} {
 		s := openReader(t)
-		s.reader.contents.Folders = []admin.BackupFolder{f}
+		s.reader.contents.Folders = []computer.BackupFolder{f}
 		s.start("Check")
 		uitest.WantText(t, s.Dialog(), want)
 		if want != "opens every folder" {
@@ -174,7 +175,7 @@ func TestCheckClaimsOnlyWhatOpens(t *testing.T) {
 
 func TestLinkedComputerReadsBucketWithKey(t *testing.T) {
 	s := openReader(t)
-	s.reader.err = admin.ErrNoBucketKey
+	s.reader.err = computer.ErrNoBucketKey
 	s.start("Check")
 	s.reader.err = errors.New("the key is wrong")
 	s.Submit("id")
@@ -193,7 +194,7 @@ func TestLinkedComputerReadsBucketWithKey(t *testing.T) {
 
 func TestLinkedComputerLocatesFolder(t *testing.T) {
 	s := openReader(t)
-	s.Env.Link = struct{ admin.Link }{}
+	s.Env.Link = struct{ computer.Link }{}
 	s.View.list.SelectRow(1)
 	s.reader.err = errors.New("the file does not exist on this computer")
 	s.start("Get files…")
@@ -213,13 +214,13 @@ func TestGetFilesByKeyboard(t *testing.T) {
 	const down, enter = fyne.KeyDown, fyne.KeyReturn
 	for name, c := range map[string]struct {
 		keys []fyne.KeyName
-		want admin.BackupSelection
+		want computer.BackupSelection
 	}{
-		"all":       {nil, admin.BackupSelection{}},
-		"folder":    {[]fyne.KeyName{down, enter}, admin.BackupSelection{Stream: notes}},
-		"directory": {[]fyne.KeyName{down, enter, down, enter}, admin.BackupSelection{Stream: notes, Paths: []string{"tax"}}},
-		"file":      {[]fyne.KeyName{down, enter, down, enter, down, down}, admin.BackupSelection{Stream: notes, Paths: []string{"tax/b.pdf"}}},
-		"odd name":  {[]fyne.KeyName{down, enter, down, down}, admin.BackupSelection{Stream: notes, Paths: []string{"a\nb.txt"}}},
+		"all":       {nil, computer.BackupSelection{}},
+		"folder":    {[]fyne.KeyName{down, enter}, computer.BackupSelection{Stream: notes}},
+		"directory": {[]fyne.KeyName{down, enter, down, enter}, computer.BackupSelection{Stream: notes, Paths: []string{"tax"}}},
+		"file":      {[]fyne.KeyName{down, enter, down, enter, down, down}, computer.BackupSelection{Stream: notes, Paths: []string{"tax/b.pdf"}}},
+		"odd name":  {[]fyne.KeyName{down, enter, down, down}, computer.BackupSelection{Stream: notes, Paths: []string{"a\nb.txt"}}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := openReader(t)
@@ -268,7 +269,7 @@ func TestGetFilesOfUncoveredFolder(t *testing.T) {
 	s := openReader(t)
 	complete := s.reader.result
 	s.reader.result.Locked = s.reader.contents.Folders[1:]
-	s.reader.result.Folders = []admin.ExtractedFolder{{Name: "Notes", Failed: []admin.FileFailure{{Path: "a.txt", Reason: "another file has this name"}}}}
+	s.reader.result.Folders = []computer.ExtractedFolder{{Name: "Notes", Failed: []computer.FileFailure{{Path: "a.txt", Reason: "another file has this name"}}}}
 	s.start("Get files…")
 	s.TapDialog("Save to…")
 	s.Submit(t.TempDir())
@@ -287,7 +288,7 @@ func TestGetFilesOfUncoveredFolder(t *testing.T) {
 	s.Submit("secret")
 	s.Submit(t.TempDir())
 	uitest.WantText(t, s.Dialog(), "The files are saved.")
-	if diff := cmp.Diff(admin.BackupSelection{Stream: photos, Passphrase: "secret"}, s.reader.selection); diff != "" {
+	if diff := cmp.Diff(computer.BackupSelection{Stream: photos, Passphrase: "secret"}, s.reader.selection); diff != "" {
 		t.Errorf("selection (-want +got):\n%s", diff)
 	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"hearth/internal/data/foldername"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/backup/recovery"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
@@ -30,7 +31,7 @@ type keyState struct {
 	dataFolder    string // on the relay's computer
 	places        recovery.Places
 	local, remote []admin.Backup // in the folder and in the bucket
-	coverage      admin.Coverage
+	coverage      computer.Coverage
 }
 
 func loadKeyState(ctx context.Context, env *shell.Env) (s keyState, err error) {
@@ -93,7 +94,7 @@ type keyChoice struct {
 }
 
 // folderNames returns the names of this computer's folders that match.
-func folderNames(c admin.Coverage, match func(admin.FolderCoverage) bool) (names []string) {
+func folderNames(c computer.Coverage, match func(computer.FolderCoverage) bool) (names []string) {
 	for _, f := range c.Folders {
 		switch {
 		case !match(f):

@@ -13,6 +13,7 @@ import (
 	"hearth/internal/base/escape"
 	"hearth/internal/base/wording"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"
@@ -117,7 +118,7 @@ func (r *repair) run(accepted admin.Report) {
 }
 
 func (r *repair) showDatabase(result admin.DatabaseRepair, err error) {
-	encrypted := slices.ContainsFunc(result.Unread, func(b admin.UnreadBackup) bool { return errors.Is(b.Err, admin.ErrRecoveryFileNeeded) })
+	encrypted := slices.ContainsFunc(result.Unread, func(b admin.UnreadBackup) bool { return errors.Is(b.Err, computer.ErrRecoveryFileNeeded) })
 	switch {
 	case err == nil && result.Intact:
 		r.showResult(admin.Report{{Text: "The database is intact, so nothing was changed. If the problem returns, check the disk and the log."}}, nil)

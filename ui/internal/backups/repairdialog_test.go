@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 )
@@ -97,7 +98,7 @@ func TestLinkedDatabaseIsNamedFirst(t *testing.T) {
 	uitest.WantText(t, h.Dialog(), "symbolic link to /mnt/ssd/hearth.db")
 
 	var p preview
-	if err := p.load(t.Context(), relay, admin.RestoreRequest{Bucket: sampleBucket}, nil); err != nil {
+	if err := p.load(t.Context(), relay, computer.RestoreRequest{Bucket: sampleBucket}, nil); err != nil {
 		t.Fatal(err)
 	}
 	h.Frame.SetContent(p.content(nil))

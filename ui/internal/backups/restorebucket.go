@@ -9,6 +9,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
 )
@@ -28,7 +29,7 @@ func (d *RestoreDialog) OpenRemoteBucket(b admin.Bucket) {
 	if b.URL == "" {
 		b = admin.Bucket{URL: "s3://BUCKET/PREFIX", Endpoint: "ENDPOINT"}
 	}
-	d.showRemoteCommand(admin.RestoreRequest{Bucket: b, RecoveryFile: "RECOVERY-FILE"})
+	d.showRemoteCommand(computer.RestoreRequest{Bucket: b, RecoveryFile: "RECOVERY-FILE"})
 }
 
 // fillBucket takes a missing address from the recovery file.
@@ -81,7 +82,7 @@ func (d *RestoreDialog) askBucket(problem error) {
 		var err error
 		d.request.Bucket, err = form.read()
 		if err == nil && d.request.RecoveryFile == "" {
-			err = admin.ErrRecoveryFileNeeded
+			err = computer.ErrRecoveryFileNeeded
 		}
 		if err != nil {
 			d.askBucket(err)

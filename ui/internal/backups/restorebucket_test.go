@@ -9,6 +9,7 @@ import (
 	"hearth/internal/bucket"
 	"hearth/internal/bucket/buckettest"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/backup/recovery"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
@@ -19,14 +20,14 @@ var sampleBucket = admin.Bucket{URL: "s3://home/x", Endpoint: "http://127.0.0.1:
 // bucketRestorer accepts only the key of sampleBucket.
 type bucketRestorer struct{ fakeRestorer }
 
-func (bucketRestorer) PreviewRestore(_ context.Context, r admin.RestoreRequest, _ func(done, total uint64)) (p admin.RestorePreview, err error) {
+func (bucketRestorer) PreviewRestore(_ context.Context, r computer.RestoreRequest, _ func(done, total uint64)) (p computer.RestorePreview, err error) {
 	if r.Bucket.Secret != sampleBucket.Secret {
 		err = errors.New("the key is wrong")
 	}
 	p.URL = sampleBucket.URL + "/newest.backup.age"
 	if r.Bucket.URL == "" { // the recovery file names the places
-		p = admin.RestorePreview{SourceNotes: []string{"a newer backup is damaged"}}
-		p.Request = admin.RestoreRequest{File: "/mnt/nas/newest.backup.age", RecoveryFile: r.RecoveryFile}
+		p = computer.RestorePreview{SourceNotes: []string{"a newer backup is damaged"}}
+		p.Request = computer.RestoreRequest{File: "/mnt/nas/newest.backup.age", RecoveryFile: r.RecoveryFile}
 	}
 	return p, err
 }
@@ -40,9 +41,9 @@ func chooseRecoveryFile(h *screentest.Harness) string {
 
 func TestRestoreFromBucketAfterFailedStart(t *testing.T) {
 	h := screentest.New(t)
-	var got admin.RestoreRequest
+	var got computer.RestoreRequest
 	restorer := bucketRestorer{fakeRestorer{request: &got, restore: func(context.Context) error { return nil }}}
-	ShowStartupProblem(h.Env, h.Frame, &fakeStartup{Restorer: restorer, cause: admin.CauseMissingDatabase}, nil, nil)
+	ShowStartupProblem(h.Env, h.Frame, &fakeStartup{Restorer: restorer, cause: computer.CauseMissingDatabase}, nil, nil)
 	uitest.TapText(t, h.Frame.Content(), "Restore a backup…")
 	h.TapDialog("Bucket…")
 
@@ -63,7 +64,7 @@ func TestRestoreFromBucketAfterFailedStart(t *testing.T) {
 	h.TapDialog("Restore")
 	previewed := sampleBucket
 	previewed.URL += "/newest.backup.age"
-	if want := (admin.RestoreRequest{Bucket: previewed, RecoveryFile: key}); got != want {
+	if want := (computer.RestoreRequest{Bucket: previewed, RecoveryFile: key}); got != want {
 		t.Errorf("request = %#v, want %#v", got, want)
 	}
 }
@@ -91,7 +92,7 @@ type workingRestorer struct {
 	work func(ctx context.Context, progress func(done, total uint64))
 }
 
-func (r workingRestorer) Restore(ctx context.Context, _ admin.RestoreRequest, progress func(done, total uint64)) error {
+func (r workingRestorer) Restore(ctx context.Context, _ computer.RestoreRequest, progress func(done, total uint64)) error {
 	r.work(ctx, progress)
 	return nil
 }

@@ -7,17 +7,17 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
 )
 
 // offerBackups explains a failure, with a button for each backup that avoids it.
-func (d *RestoreDialog) offerBackups(offer *admin.ChoiceError) {
+func (d *RestoreDialog) offerBackups(offer *computer.ChoiceError) {
 	page := widgets.Page()
 	action := widgets.PrimaryButton("Try again", d.check)
-	if errors.Is(offer, admin.ErrWrongRecoveryFile) {
+	if errors.Is(offer, computer.ErrWrongRecoveryFile) {
 		page.Add(errorText(offer))
 		page.Add(text("If you have lost that file, this is the newest backup that yours opens. It lacks the later changes."))
 		action = widgets.PrimaryButton("Choose recovery file…", d.chooseRecoveryFile)
@@ -33,11 +33,11 @@ func (d *RestoreDialog) offerBackups(offer *admin.ChoiceError) {
 }
 
 // alternative offers the best backup beside a damaged or incomplete backup.
-func (d *RestoreDialog) alternative(c admin.BackupChoice) fyne.CanvasObject {
+func (d *RestoreDialog) alternative(c computer.BackupChoice) fyne.CanvasObject {
 	return widgets.VBox(style.SmallGap, text("This is the best other backup. Its file is verified."), d.choiceRow(c))
 }
 
-func (d *RestoreDialog) choiceRow(c admin.BackupChoice) fyne.CanvasObject {
+func (d *RestoreDialog) choiceRow(c computer.BackupChoice) fyne.CanvasObject {
 	name := widgets.Mono(format.ShortenMiddle(oneLine(cmp.Or(c.Request.Bucket.URL, c.Request.File)), format.MaxLineLen))
 	name.Truncate, name.TruncateMiddle = true, true
 
@@ -78,7 +78,7 @@ func (d *RestoreDialog) askDate() {
 	), list)
 }
 
-func (d *RestoreDialog) useChoice(c admin.BackupChoice) {
-	d.request = d.pin(admin.RestorePreview{Request: c.Request})
+func (d *RestoreDialog) useChoice(c computer.BackupChoice) {
+	d.request = d.pin(computer.RestorePreview{Request: c.Request})
 	d.check()
 }

@@ -9,6 +9,7 @@ import (
 	"fyne.io/fyne/v2"
 
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/backup/recovery"
 	"hearth/ui/internal/uitest"
 )
@@ -16,25 +17,25 @@ import (
 // offeringRestorer fails unless a request names the backup that it offers.
 type offeringRestorer struct {
 	fakeRestorer
-	offer *admin.ChoiceError
+	offer *computer.ChoiceError
 }
 
-func (r offeringRestorer) PreviewRestore(_ context.Context, request admin.RestoreRequest, _ func(done, total uint64)) (admin.RestorePreview, error) {
+func (r offeringRestorer) PreviewRestore(_ context.Context, request computer.RestoreRequest, _ func(done, total uint64)) (computer.RestorePreview, error) {
 	if request.File != r.offer.Choices[0].Request.File {
-		return admin.RestorePreview{}, r.offer
+		return computer.RestorePreview{}, r.offer
 	}
-	return admin.RestorePreview{Request: request, Newer: admin.NewerBackups{Count: 2, Newest: time.Now(), OldKey: true}}, nil
+	return computer.RestorePreview{Request: request, Newer: computer.NewerBackups{Count: 2, Newest: time.Now(), OldKey: true}}, nil
 }
 
 func TestUseOfferedBackup(t *testing.T) {
 	path := newRecoveryFile(t, recovery.Places{Folder: "/mnt/nas", Bucket: sampleBucket.URL})
-	older := admin.BackupChoice{
-		Request: admin.RestoreRequest{File: "/mnt/nas/older.backup.age", RecoveryFile: path},
+	older := computer.BackupChoice{
+		Request: computer.RestoreRequest{File: "/mnt/nas/older.backup.age", RecoveryFile: path},
 		Made:    time.Date(2020, 2, 3, 4, 5, 0, 0, time.Local), Entries: 7,
 	}
-	for want, cause := range map[string]error{"newest backup that yours opens": admin.ErrWrongRecoveryFile, "several databases": errors.New("name one")} {
-		f := newRestoreFixture(t, func(r fakeRestorer) admin.Restorer {
-			return offeringRestorer{r, &admin.ChoiceError{Err: cause, Choices: []admin.BackupChoice{older}}}
+	for want, cause := range map[string]error{"newest backup that yours opens": computer.ErrWrongRecoveryFile, "several databases": errors.New("name one")} {
+		f := newRestoreFixture(t, func(r fakeRestorer) computer.Restorer {
+			return offeringRestorer{r, &computer.ChoiceError{Err: cause, Choices: []computer.BackupChoice{older}}}
 		})
 		f.dialog.OpenRecoveryFile()
 		f.Submit(path)
@@ -53,28 +54,28 @@ func TestUseOfferedBackup(t *testing.T) {
 // datedRestorer previews the newest of its backups, unless a request names another.
 type datedRestorer struct {
 	fakeRestorer
-	choices   []admin.BackupChoice
+	choices   []computer.BackupChoice
 	newestErr error
 }
 
-func (r datedRestorer) PreviewRestore(_ context.Context, request admin.RestoreRequest, _ func(done, total uint64)) (admin.RestorePreview, error) {
+func (r datedRestorer) PreviewRestore(_ context.Context, request computer.RestoreRequest, _ func(done, total uint64)) (computer.RestorePreview, error) {
 	if request.Bucket.URL == "" {
-		return admin.RestorePreview{Choices: r.choices}, r.newestErr
+		return computer.RestorePreview{Choices: r.choices}, r.newestErr
 	}
-	return admin.RestorePreview{Request: request, Choices: r.choices}, nil
+	return computer.RestorePreview{Request: request, Choices: r.choices}, nil
 }
 
 func TestChooseBackupByDate(t *testing.T) {
 	path := newRecoveryFile(t, recovery.Places{Bucket: sampleBucket.URL})
-	var choices []admin.BackupChoice
+	var choices []computer.BackupChoice
 	for i := range 1000 {
 		made := time.Date(2026, 12, 27-i, 3, 0, 0, 0, time.Local)
-		request := admin.RestoreRequest{RecoveryFile: path, Bucket: admin.Bucket{URL: sampleBucket.URL + "/" + made.Format(time.DateOnly)}}
-		choices = append(choices, admin.BackupChoice{Request: request, Made: made, Entries: 7})
+		request := computer.RestoreRequest{RecoveryFile: path, Bucket: admin.Bucket{URL: sampleBucket.URL + "/" + made.Format(time.DateOnly)}}
+		choices = append(choices, computer.BackupChoice{Request: request, Made: made, Entries: 7})
 	}
 
 	for _, newestErr := range []error{nil, errors.New("corrupt")} {
-		f := newRestoreFixture(t, func(r fakeRestorer) admin.Restorer { return datedRestorer{r, choices, newestErr} })
+		f := newRestoreFixture(t, func(r fakeRestorer) computer.Restorer { return datedRestorer{r, choices, newestErr} })
 		f.dialog.OpenRecoveryFile()
 		f.Submit(path)
 		uitest.WantNoText(t, f.Dialog(), "Choose by date…")
@@ -93,7 +94,7 @@ func TestChooseBackupByDate(t *testing.T) {
 
 func TestWrongRecoveryFileOffersAnother(t *testing.T) {
 	path := newRecoveryFile(t, recovery.Places{Bucket: sampleBucket.URL})
-	f := newRestoreFixture(t, func(r fakeRestorer) admin.Restorer { return datedRestorer{r, nil, admin.ErrWrongRecoveryFile} })
+	f := newRestoreFixture(t, func(r fakeRestorer) computer.Restorer { return datedRestorer{r, nil, computer.ErrWrongRecoveryFile} })
 	f.dialog.OpenRecoveryFile()
 	f.Submit(path)
 	f.enterKey("id", "secret")
@@ -113,12 +114,12 @@ func TestWrongRecoveryFileOffersAnother(t *testing.T) {
 // flawedRestorer has one good backup. Every other backup omits a stream, or fails with err.
 type flawedRestorer struct {
 	fakeRestorer
-	good admin.BackupChoice
+	good computer.BackupChoice
 	err  error
 }
 
-func (r flawedRestorer) PreviewRestore(_ context.Context, request admin.RestoreRequest, _ func(done, total uint64)) (admin.RestorePreview, error) {
-	p := admin.RestorePreview{Request: request}
+func (r flawedRestorer) PreviewRestore(_ context.Context, request computer.RestoreRequest, _ func(done, total uint64)) (computer.RestorePreview, error) {
+	p := computer.RestorePreview{Request: request}
 	if request.File == r.good.Request.File {
 		return p, nil
 	}
@@ -128,9 +129,9 @@ func (r flawedRestorer) PreviewRestore(_ context.Context, request admin.RestoreR
 }
 
 func TestUseAlternative(t *testing.T) {
-	good := admin.BackupChoice{Request: admin.RestoreRequest{File: "older.backup"}, Entries: 7}
+	good := computer.BackupChoice{Request: computer.RestoreRequest{File: "older.backup"}, Entries: 7}
 	for want, err := range map[string]error{"it lacks “photos”": nil, "is corrupt": errors.New("the file is corrupt")} {
-		f := newRestoreFixture(t, func(r fakeRestorer) admin.Restorer { return flawedRestorer{r, good, err} })
+		f := newRestoreFixture(t, func(r fakeRestorer) computer.Restorer { return flawedRestorer{r, good, err} })
 		f.dialog.Open("newest.backup")
 		f.Drain()
 		uitest.WantText(t, f.Dialog(), want, "best other backup", "older.backup")

@@ -12,7 +12,7 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/bucket"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/backup/recovery"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
@@ -34,20 +34,20 @@ type RestoreDialog struct {
 	onStart  func()
 	onFinish func(*Restored)
 
-	request   admin.RestoreRequest // as the user chose it
-	places    recovery.Places      // of its recovery file
+	request   computer.RestoreRequest // as the user chose it
+	places    recovery.Places         // of its recovery file
 	encrypted bool
 	replaces  string // the quoted name of the linked relay, if any
 
-	choices []admin.BackupChoice // in the place of the last preview
+	choices []computer.BackupChoice // in the place of the last preview
 }
 
 // Restored is what the steps after a restore need.
 type Restored struct {
-	File         string               // the backup; empty if it is in a bucket
-	RecoveryFile string               // empty if none was used
-	Folders      []admin.BackupFolder // empty if unknown
-	NewRelay     bool                 // the relay had no data
+	File         string                  // the backup; empty if it is in a bucket
+	RecoveryFile string                  // empty if none was used
+	Folders      []computer.BackupFolder // empty if unknown
+	NewRelay     bool                    // the relay had no data
 }
 
 // NewRestoreDialog returns a closed dialog for env.Restorer. It calls onStart before the relay
@@ -63,7 +63,7 @@ func (d *RestoreDialog) open() bool {
 	if !d.dialog.Open() {
 		return false
 	}
-	d.request = admin.RestoreRequest{}
+	d.request = computer.RestoreRequest{}
 	d.places = recovery.Places{}
 	d.encrypted = false
 	d.replaces = ""
@@ -84,14 +84,14 @@ func (d *RestoreDialog) Open(path string) {
 
 // OpenRemote is Open for a relay on another computer. It only shows the command to run there.
 func (d *RestoreDialog) OpenRemote(path string) {
-	request := admin.RestoreRequest{File: cmp.Or(path, "BACKUP-FILE")}
+	request := computer.RestoreRequest{File: cmp.Or(path, "BACKUP-FILE")}
 	if strings.HasSuffix(path, ".age") {
 		request.RecoveryFile = "RECOVERY-FILE"
 	}
 	d.showRemoteCommand(request)
 }
 
-func (d *RestoreDialog) showRemoteCommand(request admin.RestoreRequest) {
+func (d *RestoreDialog) showRemoteCommand(request computer.RestoreRequest) {
 	d.env.RunAsync(func(context.Context) (func(), error) {
 		command, err := d.env.Restorer.RestoreCommand(request)
 		return func() {
@@ -112,7 +112,7 @@ func (d *RestoreDialog) check() {
 	case command == "":
 		d.preview()
 	case strings.HasSuffix(d.request.File, ".age") && d.request.RecoveryFile == "":
-		d.showProblem(admin.ErrRecoveryFileNeeded)
+		d.showProblem(computer.ErrRecoveryFileNeeded)
 	default:
 		const intro = "The relay runs as a service, which must be stopped during a restore. Run this in a terminal (PowerShell on Windows):"
 		body, copyButton := explainCommand(intro, command, d.request.Bucket.URL != "" || d.usesPlaces() && d.places.Bucket != "")
@@ -160,7 +160,7 @@ func (d *RestoreDialog) confirm(p preview) {
 	d.showPage(request, p.content(offer), button)
 }
 
-func (d *RestoreDialog) restore(request admin.RestoreRequest, p preview) {
+func (d *RestoreDialog) restore(request computer.RestoreRequest, p preview) {
 	status := "Restoring… Devices cannot sync until this is finished."
 	if p.Unused() {
 		status = "Restoring… A large backup can take hours. If it is interrupted, restore it again."
@@ -238,8 +238,8 @@ func runInDialog(env *shell.Env, dialog *widgets.PagedDialog, status string, wor
 
 // showProblem explains why the chosen files cannot be used.
 func (d *RestoreDialog) showProblem(err error) {
-	offer, hasChoices := errors.AsType[*admin.ChoiceError](err)
-	wrongFile := errors.Is(err, admin.ErrWrongRecoveryFile)
+	offer, hasChoices := errors.AsType[*computer.ChoiceError](err)
+	wrongFile := errors.Is(err, computer.ErrWrongRecoveryFile)
 	switch {
 	case hasChoices:
 		d.offerBackups(offer)
@@ -253,7 +253,7 @@ func (d *RestoreDialog) showProblem(err error) {
 	}
 
 	var message fyne.CanvasObject = errorText(err)
-	if errors.Is(err, admin.ErrRecoveryFileNeeded) {
+	if errors.Is(err, computer.ErrRecoveryFileNeeded) {
 		d.encrypted = true
 		message = text("This backup is encrypted. It needs the recovery file that you saved when you turned on encryption.")
 	}
@@ -283,7 +283,7 @@ func explainCommand(intro, command string, needsKey bool) (body fyne.CanvasObjec
 }
 
 // showPage shows body between the name of r's backup and the buttons.
-func (d *RestoreDialog) showPage(r admin.RestoreRequest, body fyne.CanvasObject, action *widgets.Button) {
+func (d *RestoreDialog) showPage(r computer.RestoreRequest, body fyne.CanvasObject, action *widgets.Button) {
 	source := cmp.Or(r.Bucket.URL, r.File, d.places.Bucket, d.places.Folder)
 	name := widgets.Mono(format.ShortenMiddle(oneLine(source), format.MaxLineLen))
 	name.Truncate, name.TruncateMiddle = true, true

@@ -10,39 +10,39 @@ import (
 
 	"fyne.io/fyne/v2"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/backup/recovery"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 )
 
 type fakeRestorer struct {
-	admin.Restorer
+	computer.Restorer
 	service bool
-	preview admin.RestorePreview
+	preview computer.RestorePreview
 	restore func(context.Context) error
-	request *admin.RestoreRequest // if not nil, receives the restore's request
+	request *computer.RestoreRequest // if not nil, receives the restore's request
 }
 
 func (fakeRestorer) LinkedDatabase() string { return "" }
 func (fakeRestorer) CloseBackup()           {}
 
-func (fakeRestorer) ListBackup(context.Context, admin.RestoreRequest, func(done, total uint64)) (admin.BackupContents, error) {
-	return admin.BackupContents{}, nil
+func (fakeRestorer) ListBackup(context.Context, computer.RestoreRequest, func(done, total uint64)) (computer.BackupContents, error) {
+	return computer.BackupContents{}, nil
 }
 
-func (r fakeRestorer) PreviewRestore(context.Context, admin.RestoreRequest, func(done, total uint64)) (admin.RestorePreview, error) {
+func (r fakeRestorer) PreviewRestore(context.Context, computer.RestoreRequest, func(done, total uint64)) (computer.RestorePreview, error) {
 	return r.preview, nil
 }
 
-func (r fakeRestorer) Restore(ctx context.Context, request admin.RestoreRequest, _ func(done, total uint64)) error {
+func (r fakeRestorer) Restore(ctx context.Context, request computer.RestoreRequest, _ func(done, total uint64)) error {
 	if r.request != nil {
 		*r.request = request
 	}
 	return r.restore(ctx)
 }
 
-func (r fakeRestorer) RestoreCommand(request admin.RestoreRequest) (string, error) {
+func (r fakeRestorer) RestoreCommand(request computer.RestoreRequest) (string, error) {
 	if !r.service {
 		return "", nil
 	}
@@ -51,10 +51,10 @@ func (r fakeRestorer) RestoreCommand(request admin.RestoreRequest) (string, erro
 
 func TestPreviewText(t *testing.T) {
 	uitest.UseApp()
-	p := admin.RestorePreview{
+	p := computer.RestorePreview{
 		Affected: 1, LostKeys: []string{"a", "b", "c", "d", "e", "f"}, ActivatedKeys: []string{"Phone"}, Lacking: []string{"log"},
 		OmittedSettings: []string{"offsite_bucket", "share"},
-		Streams:         []admin.StreamChange{{Space: "work", Name: "notes", Before: 1200, After: 3, Result: "ends earlier", Affected: true}},
+		Streams:         []computer.StreamChange{{Space: "work", Name: "notes", Before: 1200, After: 3, Result: "ends earlier", Affected: true}},
 	}
 	w := uitest.NewWindow(t)
 	w.SetContent(preview{RestorePreview: p}.content(nil))
@@ -69,7 +69,7 @@ func TestPreviewText(t *testing.T) {
 
 func TestIncompleteBackupNeedsConsent(t *testing.T) {
 	h := screentest.New(t)
-	restorer := fakeRestorer{request: new(admin.RestoreRequest), restore: func(context.Context) error { return nil }}
+	restorer := fakeRestorer{request: new(computer.RestoreRequest), restore: func(context.Context) error { return nil }}
 	restorer.preview.LackingBlobs = []string{"photos"}
 	restorer.preview.OtherBackup = "the bucket has a backup from 2026-12-25 03:00:00: choose “Other backup…”, then “Bucket…”"
 	h.Env.Restorer = restorer
@@ -84,15 +84,15 @@ func TestIncompleteBackupNeedsConsent(t *testing.T) {
 }
 
 type summaryRestorer struct {
-	admin.Restorer
-	summary admin.RestoreSummary
+	computer.Restorer
+	summary computer.RestoreSummary
 }
 
-func (r summaryRestorer) LastRestore() admin.RestoreSummary { return r.summary }
+func (r summaryRestorer) LastRestore() computer.RestoreSummary { return r.summary }
 
 func TestNoteNamesSharingAndAdministrators(t *testing.T) {
 	h := screentest.New(t)
-	h.Env.Restorer = summaryRestorer{summary: admin.RestoreSummary{Restored: time.Now(), DemotedKeys: []string{"laptop"}, NotShared: true}}
+	h.Env.Restorer = summaryRestorer{summary: computer.RestoreSummary{Restored: time.Now(), DemotedKeys: []string{"laptop"}, NotShared: true}}
 	note := NewRestoreNote(h.Env)
 	note.Load()()
 
@@ -103,7 +103,7 @@ func TestNoteNamesSharingAndAdministrators(t *testing.T) {
 	uitest.WantNoText(t, w.Content(), "kept")
 	uitest.WantText(t, w.Content(), "left-off directories are not in backups")
 
-	h.Env.Restorer = summaryRestorer{summary: admin.RestoreSummary{Restored: time.Now(), Aside: "before-restore-1"}}
+	h.Env.Restorer = summaryRestorer{summary: computer.RestoreSummary{Restored: time.Now(), Aside: "before-restore-1"}}
 	note.Load()()
 	uitest.WantNoText(t, w.Content(), "not in backups")
 }

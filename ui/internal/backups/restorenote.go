@@ -8,7 +8,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/container"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -50,7 +50,7 @@ func (n *RestoreNote) Load() (show func()) {
 	if s.Aside != "" {
 		note += " The replaced data is kept in the data folder, in " + filepath.Base(s.Aside) + "."
 	} else { // a new relay
-		note += " " + admin.NotInBackups
+		note += " " + computer.NotInBackups
 	}
 	return func() {
 		if n.Content.Hidden = s.Restored.IsZero(); !n.Content.Hidden {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/admin/render"
 	"hearth/relay/backup/recovery"
 	"hearth/ui/internal/format"
@@ -144,9 +145,9 @@ func (d *RestoreDialog) isService() bool {
 
 // pin returns the request for the backup that a preview has shown, because a newer one may
 // appear meanwhile.
-func (d *RestoreDialog) pin(p admin.RestorePreview) admin.RestoreRequest {
+func (d *RestoreDialog) pin(p computer.RestorePreview) computer.RestoreRequest {
 	r := p.Request
-	if r == (admin.RestoreRequest{}) { // another program's restorer names only the URL
+	if r == (computer.RestoreRequest{}) { // another program's restorer names only the URL
 		r = d.request
 		r.Bucket.URL = cmp.Or(p.URL, r.Bucket.URL)
 	}

@@ -10,6 +10,7 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/backup/recovery"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
@@ -33,11 +34,11 @@ func newRecoveryFile(t testing.TB, places recovery.Places) string {
 
 // listingRestorer adds the folders of a backup to a restorer.
 type listingRestorer struct {
-	admin.Restorer
-	contents admin.BackupContents
+	computer.Restorer
+	contents computer.BackupContents
 }
 
-func (r listingRestorer) ListBackup(context.Context, admin.RestoreRequest, func(done, total uint64)) (admin.BackupContents, error) {
+func (r listingRestorer) ListBackup(context.Context, computer.RestoreRequest, func(done, total uint64)) (computer.BackupContents, error) {
 	return r.contents, nil
 }
 
@@ -47,11 +48,11 @@ func (listingRestorer) CloseBackup() {}
 type restoreFixture struct {
 	*screentest.Harness
 	dialog   *RestoreDialog
-	request  admin.RestoreRequest
+	request  computer.RestoreRequest
 	restored *Restored
 }
 
-func newRestoreFixture(t *testing.T, wrap func(fakeRestorer) admin.Restorer) *restoreFixture {
+func newRestoreFixture(t *testing.T, wrap func(fakeRestorer) computer.Restorer) *restoreFixture {
 	f := &restoreFixture{Harness: screentest.New(t)}
 	f.Env.Restorer = wrap(fakeRestorer{request: &f.request, restore: func(context.Context) error { return nil }})
 	f.dialog = NewRestoreDialog(f.Env, f.Frame, func() {}, func(r *Restored) { f.restored = r })
@@ -70,12 +71,12 @@ func (f *restoreFixture) enterKey(id, secret string) {
 }
 
 func TestRestoreFromRecoveryFile(t *testing.T) {
-	folders := []admin.BackupFolder{
+	folders := []computer.BackupFolder{
 		{Name: "Pictures", Covered: true, Open: true, Files: 20, Bytes: 60e6, Creator: "desk\ntop"},
 		{Name: "taxes", Stored: 2e6},
 	}
-	f := newRestoreFixture(t, func(r fakeRestorer) admin.Restorer {
-		return listingRestorer{Restorer: bucketRestorer{r}, contents: admin.BackupContents{Folders: folders}}
+	f := newRestoreFixture(t, func(r fakeRestorer) computer.Restorer {
+		return listingRestorer{Restorer: bucketRestorer{r}, contents: computer.BackupContents{Folders: folders}}
 	})
 	path := newRecoveryFile(t, recovery.Places{Folder: "/mnt/nas", Bucket: sampleBucket.URL, Endpoint: sampleBucket.Endpoint, Region: sampleBucket.Region})
 	f.dialog.OpenRecoveryFile()
@@ -94,19 +95,19 @@ func TestRestoreFromRecoveryFile(t *testing.T) {
 	}
 
 	f.TapDialog("Restore")
-	want := admin.RestoreRequest{File: "/mnt/nas/newest.backup.age", RecoveryFile: path, Bucket: admin.Bucket{KeyID: "id", Secret: sampleBucket.Secret}}
+	want := computer.RestoreRequest{File: "/mnt/nas/newest.backup.age", RecoveryFile: path, Bucket: admin.Bucket{KeyID: "id", Secret: sampleBucket.Secret}}
 	if f.request != want || f.restored.RecoveryFile != path || !f.restored.NewRelay || len(f.restored.Folders) != 2 {
 		t.Errorf("request = %#v, result %+v; want %#v", f.request, f.restored, want)
 	}
 }
 
 func TestRecoveryFileWithoutBucket(t *testing.T) {
-	f := newRestoreFixture(t, func(r fakeRestorer) admin.Restorer { return r })
+	f := newRestoreFixture(t, func(r fakeRestorer) computer.Restorer { return r })
 	named := newRecoveryFile(t, recovery.Places{Folder: "/mnt/nas"})
 	f.dialog.OpenRecoveryFile()
 	f.Submit(named)
 	f.TapDialog("Restore")
-	if want := (admin.RestoreRequest{RecoveryFile: named}); f.request != want {
+	if want := (computer.RestoreRequest{RecoveryFile: named}); f.request != want {
 		t.Errorf("request = %#v, want %#v", f.request, want)
 	}
 
@@ -128,15 +129,15 @@ type movedRestorer struct {
 	err error
 }
 
-func (r movedRestorer) PreviewRestore(_ context.Context, request admin.RestoreRequest, _ func(done, total uint64)) (admin.RestorePreview, error) {
+func (r movedRestorer) PreviewRestore(_ context.Context, request computer.RestoreRequest, _ func(done, total uint64)) (computer.RestorePreview, error) {
 	if request.File == "" {
-		return admin.RestorePreview{}, r.err
+		return computer.RestorePreview{}, r.err
 	}
 	return r.preview, nil
 }
 
 func TestBackupFolderHasMoved(t *testing.T) {
-	f := newRestoreFixture(t, func(r fakeRestorer) admin.Restorer { return movedRestorer{r, os.ErrNotExist} })
+	f := newRestoreFixture(t, func(r fakeRestorer) computer.Restorer { return movedRestorer{r, os.ErrNotExist} })
 	path := newRecoveryFile(t, recovery.Places{Folder: "/mnt/nas"})
 	f.dialog.OpenRecoveryFile()
 	f.Submit(path)
@@ -147,13 +148,13 @@ func TestBackupFolderHasMoved(t *testing.T) {
 	f.TapDialog("Backup folder…")
 	f.Submit(moved)
 	f.TapDialog("Restore")
-	if want := (admin.RestoreRequest{File: moved, RecoveryFile: path}); f.request != want {
+	if want := (computer.RestoreRequest{File: moved, RecoveryFile: path}); f.request != want {
 		t.Errorf("request = %#v, want %#v", f.request, want)
 	}
 }
 
 func TestWrongRecoveryFileOffersNoFolder(t *testing.T) {
-	f := newRestoreFixture(t, func(r fakeRestorer) admin.Restorer { return movedRestorer{r, admin.ErrWrongRecoveryFile} })
+	f := newRestoreFixture(t, func(r fakeRestorer) computer.Restorer { return movedRestorer{r, computer.ErrWrongRecoveryFile} })
 	f.dialog.OpenRecoveryFile()
 	f.Submit(newRecoveryFile(t, recovery.Places{Folder: "/mnt/nas"}))
 	uitest.WantText(t, f.Dialog(), "Choose recovery file…")
@@ -161,7 +162,7 @@ func TestWrongRecoveryFileOffersNoFolder(t *testing.T) {
 }
 
 func TestOtherFileThanRecoveryFile(t *testing.T) {
-	f := newRestoreFixture(t, func(r fakeRestorer) admin.Restorer { return r })
+	f := newRestoreFixture(t, func(r fakeRestorer) computer.Restorer { return r })
 	dir := t.TempDir()
 	for _, name := range []string{"letter.txt", "a.backup"} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte("Dear all"), 0o600); err != nil {
@@ -177,13 +178,13 @@ func TestOtherFileThanRecoveryFile(t *testing.T) {
 	f.TapDialog("Choose recovery file…")
 	f.Submit(filepath.Join(dir, "a.backup"))
 	f.TapDialog("Restore")
-	if want := (admin.RestoreRequest{File: filepath.Join(dir, "a.backup")}); f.request != want {
+	if want := (computer.RestoreRequest{File: filepath.Join(dir, "a.backup")}); f.request != want {
 		t.Errorf("request = %#v, want %#v", f.request, want)
 	}
 }
 
 func TestReplaceLostRelay(t *testing.T) {
-	f := newRestoreFixture(t, func(r fakeRestorer) admin.Restorer { return r })
+	f := newRestoreFixture(t, func(r fakeRestorer) computer.Restorer { return r })
 	f.dialog.OpenLost("shelf")
 	uitest.WantText(t, f.Dialog(), "“shelf” is only switched off", RecoverLabel)
 	f.TapDialog("Restore here…")

@@ -11,6 +11,7 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 )
@@ -188,7 +189,7 @@ func TestLaterTakeoverStartsAtLogin(t *testing.T) {
 		"unticked":   {prepare: func(*screentest.Harness) {}, offered: true, untick: true},
 		"already on": {prepare: func(h *screentest.Harness) { h.Values.Login.Value = true }},
 		"service":    {prepare: func(h *screentest.Harness) { h.Env.Restorer = fakeRestorer{service: true} }},
-		"linked":     {prepare: func(h *screentest.Harness) { h.Env.Link = struct{ admin.Link }{} }},
+		"linked":     {prepare: func(h *screentest.Harness) { h.Env.Link = struct{ computer.Link }{} }},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s, v := openBackups(t)

@@ -12,6 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/backup"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/uitest"
@@ -207,7 +208,7 @@ func TestBackupLabels(t *testing.T) {
 // The folder of a linked relay is typed, and is not created on this computer.
 func TestFolderOnLinkedRelay(t *testing.T) {
 	s, v := openSettings(t)
-	s.Env.Link = struct{ admin.Link }{}
+	s.Env.Link = struct{ computer.Link }{}
 	folder := filepath.Join(t.TempDir(), "new")
 	uitest.TapText(t, v.content, "Change folder…")
 	uitest.WantText(t, s.Dialog(), "on the relay's computer")

@@ -14,7 +14,7 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/base/wording"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/platform"
 	"hearth/ui/internal/shell"
@@ -33,7 +33,7 @@ const (
 type startupPage struct {
 	env       *shell.Env
 	window    fyne.Window
-	startup   admin.Startup
+	startup   computer.Startup
 	restore   *RestoreDialog
 	restored  *Restored // nil until a restore succeeds
 	onStarted func(*Restored)
@@ -42,13 +42,13 @@ type startupPage struct {
 
 // ShowStartupProblem fills the window with the problem of s. It calls onStarted when a
 // retry succeeds, with nil unless a backup was restored.
-func ShowStartupProblem(env *shell.Env, w fyne.Window, s admin.Startup, onStarted func(*Restored), quit func()) {
+func ShowStartupProblem(env *shell.Env, w fyne.Window, s computer.Startup, onStarted func(*Restored), quit func()) {
 	p := &startupPage{env: env, window: w, startup: s, onStarted: onStarted, quit: quit}
 	env.Restorer = s
 	p.restore = NewRestoreDialog(env, w, func() {}, func(restored *Restored) {
 		if restored != nil {
 			p.restored = restored
-			p.retry(admin.Remedy{}, "The backup is restored, but Hearth still cannot start.")
+			p.retry(computer.Remedy{}, "The backup is restored, but Hearth still cannot start.")
 		}
 	})
 	w.Canvas().SetOnTypedKey(widgets.GuardArg(func(e *fyne.KeyEvent) {
@@ -86,7 +86,7 @@ func (p *startupPage) show(outcome string) {
 	p.setContent(widgets.FixedWidth(startupPageWidth, widgets.VBox(style.Gap,
 		widgets.Card(widgets.Padded(widgets.Page(startupExplanation(problem.Message, problem.Hint), remedies, status), 24, 24)),
 		container.NewBorder(nil, nil, open, widgets.ButtonRow(
-			widgets.NewButton("Try again", func() { p.apply(admin.Remedy{}) }),
+			widgets.NewButton("Try again", func() { p.apply(computer.Remedy{}) }),
 			widgets.NewButton("Quit", p.quit),
 		)),
 	)))
@@ -101,28 +101,28 @@ func (p *startupPage) setContent(o fyne.CanvasObject) {
 }
 
 // remedies returns the controls that address the problem, and the one to focus.
-func (p *startupPage) remedies(problem admin.StartupProblem) (fyne.CanvasObject, fyne.Focusable) {
+func (p *startupPage) remedies(problem computer.StartupProblem) (fyne.CanvasObject, fyne.Focusable) {
 	openRestore := func() { p.restore.Open(problem.LatestBackup) }
 	restore := widgets.PrimaryButton("Restore a backup…", openRestore)
 
 	dialog := RepairDialog{Env: p.env, Window: p.window, Repairer: p.startup, Restore: openRestore, OnStart: func() {}, OnFinish: p.finishRepair}
-	repair := widgets.NewButton("Repair…", func() { dialog.Open(problem.Cause == admin.CauseCorruptIdentity) })
+	repair := widgets.NewButton("Repair…", func() { dialog.Open(problem.Cause == computer.CauseCorruptIdentity) })
 
 	switch problem.Cause {
-	case admin.CausePort:
+	case computer.CausePort:
 		port := widgets.NewEntry()
 		port.SetText(strconv.Itoa(problem.FreePort))
 		port.CursorColumn = len(port.Text)
 		port.OnSubmitted = widgets.GuardArg(p.usePort)
 		return widgets.HBoxLeft(widgets.FixedWidth(90, port), widgets.PrimaryButton("Use another port", func() { p.usePort(port.Text) })), port
-	case admin.CauseSettings:
-		reset := widgets.PrimaryButton("Use default settings…", p.confirmation(admin.Remedy{ResetSettings: true}, "Reset the settings?", "Reset",
+	case computer.CauseSettings:
+		reset := widgets.PrimaryButton("Use default settings…", p.confirmation(computer.Remedy{ResetSettings: true}, "Reset the settings?", "Reset",
 			"The file is kept under a new name. Sharing, automatic backups, encryption and key requirements are off until you set them again."))
 		return widgets.HBoxLeft(reset), reset
-	case admin.CauseMissingDatabase:
-		return widgets.HBoxLeft(restore, widgets.NewButton("Start empty…", p.confirmation(admin.Remedy{StartEmpty: true}, "Start with an empty database?", "Start empty",
+	case computer.CauseMissingDatabase:
+		return widgets.HBoxLeft(restore, widgets.NewButton("Start empty…", p.confirmation(computer.Remedy{StartEmpty: true}, "Start with an empty database?", "Start empty",
 			"Hearth starts without data, rules or devices. The earlier backups stay until you restore or delete them."))), restore
-	case admin.CauseCorruptDatabase, admin.CauseCorruptIdentity:
+	case computer.CauseCorruptDatabase, computer.CauseCorruptIdentity:
 		repair.Importance = widget.HighImportance
 		return widgets.HBoxLeft(repair, widgets.NewButton(restore.Text, openRestore)), repair
 	default:
@@ -136,12 +136,12 @@ func (p *startupPage) remedies(problem admin.StartupProblem) (fyne.CanvasObject,
 // finishRepair starts a repaired relay behind the dialog with the report.
 func (p *startupPage) finishRepair(repaired bool) {
 	if repaired {
-		p.retry(admin.Remedy{}, "The repair is finished, but Hearth still cannot start.")
+		p.retry(computer.Remedy{}, "The repair is finished, but Hearth still cannot start.")
 	}
 }
 
 // confirmation returns a function that applies r if the user confirms it.
-func (p *startupPage) confirmation(r admin.Remedy, title, action, text string) func() {
+func (p *startupPage) confirmation(r computer.Remedy, title, action, text string) func() {
 	return func() {
 		shell.Confirm(p.window, title, text, action, func() { p.apply(r) })
 	}
@@ -153,15 +153,15 @@ func (p *startupPage) usePort(typed string) {
 		p.show(fmt.Sprintf("Invalid port %q: enter a number from 1 to 65535.", format.Shorten(typed, format.MaxTitleLen)))
 		return
 	}
-	p.apply(admin.Remedy{Port: uint16(port)})
+	p.apply(computer.Remedy{Port: uint16(port)})
 }
 
-func (p *startupPage) apply(r admin.Remedy) {
+func (p *startupPage) apply(r computer.Remedy) {
 	p.retry(r, "Hearth still cannot start (last attempt: "+p.env.Now().Format("15:04:05")+").")
 }
 
 // retry removes the controls while it starts again, so that attempts cannot overlap.
-func (p *startupPage) retry(r admin.Remedy, ifFailed string) {
+func (p *startupPage) retry(r computer.Remedy, ifFailed string) {
 	p.setContent(widgets.NewLabel("Starting…", style.ColorMuted))
 	p.env.RunAsync(func(ctx context.Context) (func(), error) {
 		started, err := p.startup.Retry(ctx, r)

@@ -5,37 +5,37 @@ import (
 	"slices"
 	"testing"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 )
 
 // fakeStartup starts after any remedy but the empty one.
 type fakeStartup struct {
-	admin.Restorer
-	cause    admin.StartupCause
-	remedies []admin.Remedy
+	computer.Restorer
+	cause    computer.StartupCause
+	remedies []computer.Remedy
 }
 
-func (s *fakeStartup) Problem() admin.StartupProblem {
-	return admin.StartupProblem{Cause: s.cause, Message: "it broke", Folder: "/data", FreePort: 2452}
+func (s *fakeStartup) Problem() computer.StartupProblem {
+	return computer.StartupProblem{Cause: s.cause, Message: "it broke", Folder: "/data", FreePort: 2452}
 }
 
-func (s *fakeStartup) Retry(_ context.Context, r admin.Remedy) (bool, error) {
+func (s *fakeStartup) Retry(_ context.Context, r computer.Remedy) (bool, error) {
 	s.remedies = append(s.remedies, r)
-	return r != admin.Remedy{}, nil
+	return r != computer.Remedy{}, nil
 }
 
 func TestRemedies(t *testing.T) {
 	h := screentest.New(t)
 	for _, c := range []struct {
-		cause           admin.StartupCause
+		cause           computer.StartupCause
 		button, confirm string
-		want            admin.Remedy
+		want            computer.Remedy
 	}{
-		{admin.CausePort, "Use another port", "", admin.Remedy{Port: 2452}},
-		{admin.CauseSettings, "Use default settings…", "Reset", admin.Remedy{ResetSettings: true}},
-		{admin.CauseMissingDatabase, "Start empty…", "Start empty", admin.Remedy{StartEmpty: true}},
+		{computer.CausePort, "Use another port", "", computer.Remedy{Port: 2452}},
+		{computer.CauseSettings, "Use default settings…", "Reset", computer.Remedy{ResetSettings: true}},
+		{computer.CauseMissingDatabase, "Start empty…", "Start empty", computer.Remedy{StartEmpty: true}},
 	} {
 		s, started := &fakeStartup{cause: c.cause}, false
 		ShowStartupProblem(h.Env, h.Frame, s, func(*Restored) { started = true }, func() {})
@@ -48,7 +48,7 @@ func TestRemedies(t *testing.T) {
 			h.TapDialog(c.confirm)
 		}
 		h.Drain()
-		if !started || !slices.Equal(s.remedies, []admin.Remedy{{}, c.want}) {
+		if !started || !slices.Equal(s.remedies, []computer.Remedy{{}, c.want}) {
 			t.Errorf("%s: started = %v after %+v", c.button, started, s.remedies)
 		}
 	}
@@ -56,7 +56,7 @@ func TestRemedies(t *testing.T) {
 
 func TestInvalidPort(t *testing.T) {
 	h := screentest.New(t)
-	ShowStartupProblem(h.Env, h.Frame, &fakeStartup{cause: admin.CausePort}, nil, nil)
+	ShowStartupProblem(h.Env, h.Frame, &fakeStartup{cause: computer.CausePort}, nil, nil)
 	for _, typed := range []string{"", "0", "65536", "-1", "http"} {
 		h.Submit(typed)
 		uitest.WantText(t, h.Frame.Content(), `Invalid port "`+typed+`"`)

@@ -11,7 +11,7 @@ import (
 
 	"hearth/discovery/locate"
 	"hearth/internal/connect/pairing"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -28,7 +28,7 @@ const (
 // ConnectDialog asks for a pairing code and connects to the relay that issued it.
 type ConnectDialog struct {
 	env      *shell.Env
-	link     admin.Link
+	link     computer.Link
 	window   fyne.Window
 	onSwitch func()
 	cancel   context.CancelFunc // nil unless connecting
@@ -45,7 +45,7 @@ type ConnectDialog struct {
 
 // NewConnectDialog returns a closed dialog. It calls onSwitch after every attempt, because
 // even a failed one can replace the [admin.Owner]. env must outlive that switch.
-func NewConnectDialog(env *shell.Env, link admin.Link, w fyne.Window, onSwitch func()) *ConnectDialog {
+func NewConnectDialog(env *shell.Env, link computer.Link, w fyne.Window, onSwitch func()) *ConnectDialog {
 	d := &ConnectDialog{env: env, link: link, window: w, onSwitch: onSwitch}
 	d.dialog = widgets.NewPagedDialog(w, "Connect to my Hearth", 520, func() {
 		if d.cancel != nil {

@@ -12,6 +12,7 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
@@ -25,7 +26,7 @@ type phoneFixture struct {
 	fake *screentest.FakePhones
 }
 
-func openPhones(t *testing.T, phones ...admin.Phone) phoneFixture {
+func openPhones(t *testing.T, phones ...computer.Phone) phoneFixture {
 	h := screentest.New(t)
 	fake := h.ServePhones("/Photos", "/Notes")
 	fake.Added = phones
@@ -35,8 +36,8 @@ func openPhones(t *testing.T, phones ...admin.Phone) phoneFixture {
 	return s
 }
 
-func annasPhone() admin.Phone {
-	return admin.Phone{Name: "Anna", Dirs: []string{"/Photos"}, HTTP: true}
+func annasPhone() computer.Phone {
+	return computer.Phone{Name: "Anna", Dirs: []string{"/Photos"}, HTTP: true}
 }
 
 // choose taps controls of the open dialog or menu.
@@ -70,9 +71,9 @@ func (s phoneFixture) addAnna(choices ...string) {
 	s.step()
 }
 
-func (s phoneFixture) wantRequests(want ...admin.PhoneRequest) {
+func (s phoneFixture) wantRequests(want ...computer.PhoneRequest) {
 	s.t.Helper()
-	var got []admin.PhoneRequest
+	var got []computer.PhoneRequest
 	for _, p := range s.fake.Added {
 		got = append(got, p.PhoneRequest)
 	}
@@ -84,9 +85,9 @@ func (s phoneFixture) wantRequests(want ...admin.PhoneRequest) {
 func TestAddPhone(t *testing.T) {
 	s := openPhones(t)
 	s.addAnna("/Notes", "Read-only", plainLabel, encryptedLabel)
-	s.wantRequests(admin.PhoneRequest{Name: "Anna", Dirs: []string{"/Notes"}, ReadOnly: true})
+	s.wantRequests(computer.PhoneRequest{Name: "Anna", Dirs: []string{"/Notes"}, ReadOnly: true})
 	uitest.WantText(t, s.Dialog(), "scan the code", "certificate", "Valid once")
-	uitest.WantNoText(t, s.Dialog(), admin.PlainHTTPWarning)
+	uitest.WantNoText(t, s.Dialog(), computer.PlainHTTPWarning)
 	uitest.WantNoText(t, s.Dialog(), "Copy command")
 
 	s.fake.Added[0].Problem = "port 2452 is in use"
@@ -118,7 +119,7 @@ func TestPhoneCodeShowsFirewallCommand(t *testing.T) {
 func TestPhoneFormNamesWhatIsMissing(t *testing.T) {
 	s := openPhones(t, annasPhone())
 	uitest.TapText(t, s.View.content, addPhoneLabel)
-	uitest.WantText(t, s.Dialog(), admin.PlainHTTPWarning)
+	uitest.WantText(t, s.Dialog(), computer.PlainHTTPWarning)
 	want := func(name, message string) {
 		t.Helper()
 		s.Canvas.Focus(uitest.FindAll[*widgets.Entry](s.Dialog())[0])
@@ -140,13 +141,13 @@ func TestPhoneFormNamesWhatIsMissing(t *testing.T) {
 func TestPhoneCodeExpires(t *testing.T) {
 	s := openPhones(t)
 	s.addAnna("/Photos", encryptedLabel, plainLabel)
-	uitest.WantText(t, s.Dialog(), admin.PlainHTTPWarning)
+	uitest.WantText(t, s.Dialog(), computer.PlainHTTPWarning)
 
 	s.Now = s.fake.Code.Expires
 	s.step()
 	uitest.WantText(t, s.Dialog(), "The code has expired")
 
-	s.fake.Code = admin.PhoneCode{URL: "http://192.0.2.20:2452/#second", Expires: s.Now.Add(time.Minute)}
+	s.fake.Code = computer.PhoneCode{URL: "http://192.0.2.20:2452/#second", Expires: s.Now.Add(time.Minute)}
 	s.choose("New code…", "Save and show code")
 	s.step()
 	s.choose("Copy link")
@@ -179,7 +180,7 @@ func TestChangePhone(t *testing.T) {
 	s.choose("/Notes", "Save and show code")
 	s.step()
 
-	s.wantRequests(admin.PhoneRequest{Name: "Anna", Dirs: []string{"/Photos", "/Notes"}, HTTP: true})
+	s.wantRequests(computer.PhoneRequest{Name: "Anna", Dirs: []string{"/Photos", "/Notes"}, HTTP: true})
 	uitest.WantText(t, s.Dialog(), "scan the code")
 }
 
@@ -200,8 +201,8 @@ func TestPhonePassword(t *testing.T) {
 	s.choose("New password for apps")
 	s.Drain()
 
-	uitest.WantText(t, s.Dialog(), "Address https://192.0.2.20:2452", "User anna", "Password secret", admin.PlainHTTPWarning)
-	uitest.WantText(t, s.Dialog(), "By name https://hearth-0123abcd.local:2452", admin.LocalURLAdvice)
+	uitest.WantText(t, s.Dialog(), "Address https://192.0.2.20:2452", "User anna", "Password secret", computer.PlainHTTPWarning)
+	uitest.WantText(t, s.Dialog(), "By name https://hearth-0123abcd.local:2452", computer.LocalURLAdvice)
 	if !slices.Equal(s.fake.Calls, []any{"password Anna"}) {
 		t.Errorf("got the calls %v", s.fake.Calls)
 	}

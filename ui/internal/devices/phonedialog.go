@@ -10,7 +10,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 
 	"hearth/internal/base/wording"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -27,7 +27,7 @@ const firewallHelpHeight = 150
 type phoneDialog struct {
 	env    *shell.Env
 	window fyne.Window
-	phones admin.Phones
+	phones computer.Phones
 
 	dialog *widgets.PagedDialog
 	cancel func() // stops watching the code
@@ -57,11 +57,11 @@ func (d *phoneDialog) open(title string) bool {
 
 func (d *phoneDialog) add() {
 	if d.open("Add phone") {
-		d.showForm(admin.PhoneRequest{})
+		d.showForm(computer.PhoneRequest{})
 	}
 }
 
-func (d *phoneDialog) change(r admin.PhoneRequest) {
+func (d *phoneDialog) change(r computer.PhoneRequest) {
 	if d.open("Change phone") {
 		d.showForm(r)
 	}
@@ -85,13 +85,13 @@ func (d *phoneDialog) showResult(text fyne.CanvasObject, buttons ...fyne.CanvasO
 }
 
 // showCode shows a QR code with the phone's problem, if any, until the code is used or expires.
-func (d *phoneDialog) showCode(r admin.PhoneRequest, code admin.PhoneCode, problem string) {
+func (d *phoneDialog) showCode(r computer.PhoneRequest, code computer.PhoneCode, problem string) {
 	image := widgets.NewQRCode()
 	widgets.SetQRCode(image, code.URL)
 
 	steps := widgets.VBox(style.SmallGap, paragraph("On a phone in this network, scan the code with the camera and open its link."))
 	if r.HTTP {
-		steps.Add(widgets.NewParagraph(admin.PlainHTTPWarning, theme.ColorNameWarning))
+		steps.Add(widgets.NewParagraph(computer.PlainHTTPWarning, theme.ColorNameWarning))
 	} else {
 		steps.Add(paragraph("If the browser warns about the certificate, choose to continue."))
 	}
@@ -117,7 +117,7 @@ func (d *phoneDialog) showCode(r admin.PhoneRequest, code admin.PhoneCode, probl
 }
 
 // firewallHelp shows how to let a phone through this computer's firewall.
-func firewallHelp(code admin.PhoneCode) fyne.CanvasObject {
+func firewallHelp(code computer.PhoneCode) fyne.CanvasObject {
 	help := widgets.VBox(style.SmallGap, paragraph(code.FirewallTodo))
 	if code.FirewallCommand != "" {
 		help.Add(widgets.CommandCard(code.FirewallCommand))
@@ -126,7 +126,7 @@ func firewallHelp(code admin.PhoneCode) fyne.CanvasObject {
 }
 
 // watch updates the dialog when the code is used or expires, or the problem changes.
-func (d *phoneDialog) watch(r admin.PhoneRequest, code admin.PhoneCode, problem string) {
+func (d *phoneDialog) watch(r computer.PhoneRequest, code computer.PhoneCode, problem string) {
 	dialog := d.dialog
 	d.cancel = d.env.RunCancellable(func(ctx context.Context) (func(), error) {
 		p, err := d.awaitChange(ctx, r.Name, code.Expires, problem)
@@ -149,15 +149,15 @@ func (d *phoneDialog) watch(r admin.PhoneRequest, code admin.PhoneCode, problem 
 	})
 }
 
-func (d *phoneDialog) awaitChange(ctx context.Context, name string, expires time.Time, problem string) (admin.Phone, error) {
+func (d *phoneDialog) awaitChange(ctx context.Context, name string, expires time.Time, problem string) (computer.Phone, error) {
 	for {
 		phones, err := d.phones.Phones()
 		if err != nil {
-			return admin.Phone{}, err
+			return computer.Phone{}, err
 		}
-		i := slices.IndexFunc(phones, func(p admin.Phone) bool { return p.Name == name })
+		i := slices.IndexFunc(phones, func(p computer.Phone) bool { return p.Name == name })
 		if i < 0 {
-			return admin.Phone{}, fmt.Errorf("“%s” has been revoked", name)
+			return computer.Phone{}, fmt.Errorf("“%s” has been revoked", name)
 		}
 
 		p := phones[i]
@@ -174,7 +174,7 @@ func (d *phoneDialog) awaitChange(ctx context.Context, name string, expires time
 }
 
 // newPassword creates a password for apps, and shows it.
-func (d *phoneDialog) newPassword(p admin.Phone) {
+func (d *phoneDialog) newPassword(p computer.Phone) {
 	if d.open("Password for apps") {
 		d.run(func(context.Context) (func(), error) {
 			login, err := d.phones.NewPhonePassword(p.Name)
@@ -183,18 +183,18 @@ func (d *phoneDialog) newPassword(p admin.Phone) {
 	}
 }
 
-func (d *phoneDialog) showLogin(login admin.PhoneLogin, plain bool) {
+func (d *phoneDialog) showLogin(login computer.PhoneLogin, plain bool) {
 	fields := widgets.VBox(0, widgets.Field("Address", widgets.Copyable(widgets.Mono(login.URL))))
 	page := widgets.Page(paragraph("Choose WebDAV in the app, and enter these. The password is not shown again. Earlier ones stay valid."), fields)
 	if login.LocalURL != "" {
 		fields.Add(widgets.Field("By name", widgets.Copyable(widgets.Mono(login.LocalURL))))
-		page.Add(paragraph(admin.LocalURLAdvice))
+		page.Add(paragraph(computer.LocalURLAdvice))
 	}
 
 	fields.Add(widgets.Field("User", widgets.Copyable(widgets.Mono(login.User))))
 	fields.Add(widgets.Field("Password", widgets.Copyable(widgets.Mono(login.Password))))
 	if plain {
-		page.Add(widgets.NewParagraph(admin.PlainHTTPWarning+" Limit the app to your home Wi-Fi.", theme.ColorNameWarning))
+		page.Add(widgets.NewParagraph(computer.PlainHTTPWarning+" Limit the app to your home Wi-Fi.", theme.ColorNameWarning))
 	}
 	d.showResult(page)
 }

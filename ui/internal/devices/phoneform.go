@@ -12,7 +12,7 @@ import (
 	"fyne.io/fyne/v2/widget"
 	"golang.org/x/text/unicode/norm"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/admin/render"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
@@ -24,7 +24,7 @@ const (
 	encryptedLabel = "Encrypted (HTTPS)"
 	encryptedNote  = "The browser warns about the certificate. An iPhone may then play no video, and apps such as Obsidian may not connect."
 	plainLabel     = "Plain HTTP"
-	plainNote      = "For those phones and apps. " + admin.PlainHTTPWarning
+	plainNote      = "For those phones and apps. " + computer.PlainHTTPWarning
 
 	// folderListHeight fits three and a half folders, which shows that a longer list scrolls.
 	folderListHeight = 120
@@ -43,7 +43,7 @@ type phoneForm struct {
 }
 
 // showForm shows the form for an existing phone, or for a new one if old has no name.
-func (d *phoneDialog) showForm(old admin.PhoneRequest) {
+func (d *phoneDialog) showForm(old computer.PhoneRequest) {
 	f := &phoneForm{name: widgets.NewEntry(), readOnly: widgets.NewCheck("Read-only", func(bool) {})}
 	for _, folder := range d.env.Folders.List() {
 		f.dirs = append(f.dirs, folder.Dir)
@@ -86,22 +86,22 @@ func (d *phoneDialog) showForm(old admin.PhoneRequest) {
 }
 
 // save refuses a new phone with a name that is taken, because the other phone would get its folders.
-func (d *phoneDialog) save(r admin.PhoneRequest, isNew bool) (admin.PhoneCode, error) {
+func (d *phoneDialog) save(r computer.PhoneRequest, isNew bool) (computer.PhoneCode, error) {
 	phones, err := d.phones.Phones()
 	if err != nil {
-		return admin.PhoneCode{}, err
+		return computer.PhoneCode{}, err
 	}
 
-	taken := slices.ContainsFunc(phones, func(p admin.Phone) bool { return strings.EqualFold(p.Name, r.Name) })
+	taken := slices.ContainsFunc(phones, func(p computer.Phone) bool { return strings.EqualFold(p.Name, r.Name) })
 	if isNew && taken {
-		return admin.PhoneCode{}, fmt.Errorf("“%s” exists. If it is lost, revoke it first. For a new code, choose More in its row", r.Name)
+		return computer.PhoneCode{}, fmt.Errorf("“%s” exists. If it is lost, revoke it first. For a new code, choose More in its row", r.Name)
 	}
 	return d.phones.AddPhone(r)
 }
 
 // build returns the fields with the values of old. A new phone has no transport, because neither
 // suits everyone.
-func (f *phoneForm) build(old admin.PhoneRequest) fyne.CanvasObject {
+func (f *phoneForm) build(old computer.PhoneRequest) fyne.CanvasObject {
 	folders := widgets.VBox(0)
 	for _, dir := range f.dirs {
 		check := widgets.NewCheck(format.ShortenMiddle(render.Line(dir, len(dir)), maxFolderLen), func(bool) {})
@@ -148,9 +148,9 @@ func indented(o fyne.CanvasObject) fyne.CanvasObject {
 }
 
 // request returns the input, or an error that names what is missing.
-func (f *phoneForm) request() (admin.PhoneRequest, error) {
+func (f *phoneForm) request() (computer.PhoneRequest, error) {
 	name := norm.NFC.String(strings.TrimSpace(f.name.Text)) // as the list will have it
-	r := admin.PhoneRequest{Name: name, ReadOnly: f.readOnly.Checked, HTTP: f.plain.Selected != ""}
+	r := computer.PhoneRequest{Name: name, ReadOnly: f.readOnly.Checked, HTTP: f.plain.Selected != ""}
 	for i, check := range f.checks {
 		if check.Checked {
 			r.Dirs = append(r.Dirs, f.dirs[i])

@@ -11,7 +11,7 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/base/wording"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/admin/render"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
@@ -54,7 +54,7 @@ func (l *phoneList) prepare() func(context.Context) (func(), error) {
 	}
 }
 
-func (l *phoneList) show(phones []admin.Phone) {
+func (l *phoneList) show(phones []computer.Phone) {
 	for len(l.rows) < len(phones) {
 		row := l.newRow()
 		l.rows = append(l.rows, row)
@@ -70,7 +70,7 @@ func (l *phoneList) show(phones []admin.Phone) {
 
 // phoneRow shows one phone with its controls.
 type phoneRow struct {
-	phone             admin.Phone
+	phone             computer.Phone
 	name, access, use *widgets.Label
 	problem, note     *widgets.Paragraph
 	content           fyne.CanvasObject
@@ -105,7 +105,7 @@ func (l *phoneList) newRow() *phoneRow {
 	return r
 }
 
-func (r *phoneRow) set(p admin.Phone, now time.Time) {
+func (r *phoneRow) set(p computer.Phone, now time.Time) {
 	var names []string
 	for _, dir := range p.Dirs {
 		names = append(names, filepath.Base(dir))

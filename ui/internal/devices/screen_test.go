@@ -16,6 +16,7 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 	"hearth/ui/internal/widgets"
@@ -136,7 +137,7 @@ func TestAdministratorSwitch(t *testing.T) {
 
 // ownLink is the link of the computer with a key ID.
 type ownLink struct {
-	admin.Link
+	computer.Link
 	id string
 }
 

@@ -16,7 +16,7 @@ import (
 
 	"hearth/internal/base/input"
 	"hearth/internal/base/wording"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -29,7 +29,7 @@ type addDialog struct {
 	dialog *widgets.PagedDialog
 	job    shell.Job
 
-	request admin.FolderRequest
+	request computer.FolderRequest
 	listed  int64 // the bytes on the relay of the folder to join; 0 if the relay does not list it
 
 	renamed, taken string // the proposed directory with a number, and the one without; or empty
@@ -83,13 +83,13 @@ func (v *Screen) openAddDialog() {
 }
 
 // openJoinDialog joins f into dir, or proposes a new directory if dir is empty.
-func (v *Screen) openJoinDialog(f admin.RelayFolder, dir string) {
+func (v *Screen) openJoinDialog(f computer.RelayFolder, dir string) {
 	d := v.newAddDialog("Join “" + format.ShortenMiddle(printable(f.Name), format.MaxTitleLen) + "”")
 	if d == nil {
 		return
 	}
 
-	d.request = admin.FolderRequest{Stream: f.Stream, Join: true}
+	d.request = computer.FolderRequest{Stream: f.Stream, Join: true}
 	d.listed = f.Size
 	if dir == "" {
 		dir = unusedDir(f.Name)
@@ -109,7 +109,7 @@ func (v *Screen) askName() {
 
 	var name *widgets.Entry
 	next := func() {
-		folder, err := admin.ParseRelayFolder(name.Text)
+		folder, err := computer.ParseRelayFolder(name.Text)
 		if err != nil {
 			d.showError(err)
 			return
@@ -169,7 +169,7 @@ func (d *addDialog) measure(dir string) {
 	}, func() {})
 }
 
-func (d *addDialog) showForm(p admin.FolderPreview) {
+func (d *addDialog) showForm(p computer.FolderPreview) {
 	join := d.request.Join
 	color := theme.ColorNameForeground
 	if join && p.Files > 0 {
@@ -179,7 +179,7 @@ func (d *addDialog) showForm(p admin.FolderPreview) {
 	warnings.SetOrHide(describeWarnings(p.Warnings))
 	place := widgets.HBoxGrow(style.SmallGap, 0, pathLabel(shortPath(d.request.Dir), theme.ColorNameForeground), widgets.NewButton("Change…", d.choose))
 	text := describeUpload(p, join)
-	moved := !join && slices.ContainsFunc(List(d.screen.env.Folders), func(f admin.Folder) bool { return f.Stream == p.Stream })
+	moved := !join && slices.ContainsFunc(List(d.screen.env.Folders), func(f computer.Folder) bool { return f.Stream == p.Stream })
 	if moved {
 		text = "This computer already syncs this folder. Leave the passphrase empty to continue at this place."
 	}
@@ -231,7 +231,7 @@ func (d *addDialog) offerJoin(stream string) {
 	}
 }
 
-func describeUpload(p admin.FolderPreview, join bool) string {
+func describeUpload(p computer.FolderPreview, join bool) string {
 	size := size(p.Bytes) + " in " + format.Plural(p.Files, "file", "files")
 	text := "The first sync uploads up to " + size + "."
 	switch {
@@ -273,7 +273,7 @@ func (d *addDialog) submit() {
 
 	// The log of an unlisted folder holds all its content, so the dialog does not wait for it.
 	if d.listed > 0 {
-		d.join(func(ctx context.Context, choose admin.Chooser) error {
+		d.join(func(ctx context.Context, choose computer.Chooser) error {
 			return d.screen.env.Folders.Join(ctx, request, choose)
 		})
 		return

@@ -13,7 +13,7 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/base/wording"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/admin/problem"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/platform"
@@ -33,11 +33,11 @@ const maxNameLen = 20
 // card shows one folder.
 type card struct {
 	screen *Screen
-	folder admin.Folder
+	folder computer.Folder
 	limit  int
 	day    int // of the month on which the rows say "Today"
 
-	copyDismissed time.Time // see [admin.Folder.CopyFound]
+	copyDismissed time.Time // see [computer.Folder.CopyFound]
 
 	dot                                             *widgets.Panel
 	name, path, state, facts, bytes, left           *widgets.Label
@@ -67,7 +67,7 @@ func newCard(v *Screen) *card {
 	c.progress = widgets.VBox(6,
 		widgets.NewContainer(widgets.FixedHeight(style.ProgressBarHeight), c.bar), widgets.HBoxGrow(style.SmallGap, 0, c.bytes, c.left))
 
-	c.resume = widgets.NewButton("Resume", func() { v.resume(c.folder, admin.FolderResume{}) })
+	c.resume = widgets.NewButton("Resume", func() { v.resume(c.folder, computer.FolderResume{}) })
 	c.unlock = widgets.PrimaryButton("Enter passphrase…", func() { v.askPassphrase(c.folder) })
 	c.accept = widgets.PrimaryButton("Sync with this relay…", func() { v.confirmRelay(c.folder) })
 	c.retry = widgets.NewButton("Try again", c.resume.OnTapped)
@@ -94,7 +94,7 @@ func folderCard(icon fyne.Resource, body fyne.CanvasObject) fyne.CanvasObject {
 func (c *card) menu() (items []*fyne.MenuItem) {
 	v := c.screen
 	f := c.folder
-	if f.State != admin.FolderPaused {
+	if f.State != computer.FolderPaused {
 		items = append(items, widgets.NewMenuItem("Pause", func() { v.pause(f) }))
 	}
 	items = append(items,
@@ -107,13 +107,13 @@ func (c *card) menu() (items []*fyne.MenuItem) {
 }
 
 // set shows f and reports whether the card's height may have changed.
-func (c *card) set(f admin.Folder, now time.Time) (resized bool) {
+func (c *card) set(f computer.Folder, now time.Time) (resized bool) {
 	old := c.folder
 	c.folder = f
 	c.setHeader(now)
 	resized = c.message.SetOrHide(explain(f)) || f.State != old.State || f.Message != old.Message
 
-	transfers := f.State == admin.FolderSyncing && f.TotalBytes > 0
+	transfers := f.State == computer.FolderSyncing && f.TotalBytes > 0
 	resized = setVisible(c.progress, transfers) || resized
 	if transfers {
 		c.bar.SetValue(float64(f.DoneBytes) / float64(f.TotalBytes))
@@ -123,10 +123,10 @@ func (c *card) set(f admin.Folder, now time.Time) (resized bool) {
 	}
 
 	resized = setVisible(c.recovered, f.Recovered.After(c.screen.dismissed) && now.Sub(f.Recovered) < format.Day) || resized
-	c.resume.Hidden = f.State != admin.FolderPaused
-	c.unlock.Hidden = f.State != admin.FolderLocked
-	c.accept.Hidden = f.State != admin.FolderOtherRelay
-	c.retry.Hidden = c.unlock.Hidden && f.State != admin.FolderFailed
+	c.resume.Hidden = f.State != computer.FolderPaused
+	c.unlock.Hidden = f.State != computer.FolderLocked
+	c.accept.Hidden = f.State != computer.FolderOtherRelay
+	c.retry.Hidden = c.unlock.Hidden && f.State != computer.FolderFailed
 	c.fixes.Hidden = c.resume.Hidden && c.retry.Hidden && c.accept.Hidden
 
 	sameDetails := slices.Equal(f.Conflicts, old.Conflicts) && slices.Equal(f.MassChanges, old.MassChanges) &&
@@ -207,7 +207,7 @@ func (c *card) listFiles() {
 	}
 	rows = append(rows, c.screen.conflictRows(c.folder.Dir, conflicts[:min(len(conflicts), c.limit)])...)
 
-	var failures, onlyHere, skipped []admin.FileProblem
+	var failures, onlyHere, skipped []computer.FileProblem
 	for _, p := range c.folder.Problems {
 		switch {
 		case p.NoSpace:
@@ -237,7 +237,7 @@ func (c *card) listFiles() {
 	c.files.Objects, c.files.Hidden = rows, len(rows) == 0
 }
 
-func (c *card) problemRows(heading *widgets.Label, problems []admin.FileProblem) []fyne.CanvasObject {
+func (c *card) problemRows(heading *widgets.Label, problems []computer.FileProblem) []fyne.CanvasObject {
 	if len(problems) == 0 {
 		return nil
 	}
@@ -248,7 +248,7 @@ func (c *card) problemRows(heading *widgets.Label, problems []admin.FileProblem)
 	return rows
 }
 
-func problemRow(p admin.FileProblem, color fyne.ThemeColorName) fyne.CanvasObject {
+func problemRow(p computer.FileProblem, color fyne.ThemeColorName) fyne.CanvasObject {
 	return widgets.VBox(0, pathLabel(p.Path, color), widgets.SmallPrint(wording.Sentence(printable(p.Message))))
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"hearth/internal/base/input"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -46,7 +47,7 @@ type cleanupDialog struct {
 
 	saved   time.Duration // the weekly period
 	periods []time.Duration
-	plan    admin.CleanupPlan // as it is shown
+	plan    computer.CleanupPlan // as it is shown
 
 	intro, effect, caveats *widgets.Paragraph
 	warning                *widgets.Paragraph
@@ -59,7 +60,7 @@ type cleanupDialog struct {
 	weekly, unfinished, marked, giveUp *widget.Check
 }
 
-func (v *Screen) openCleanupDialog(f admin.Folder) {
+func (v *Screen) openCleanupDialog(f computer.Folder) {
 	d := &cleanupDialog{screen: v, dir: f.Dir}
 	d.taskDialog = newTaskDialog(v, "Delete earlier versions of "+quotedName(f), "Save", d.run)
 	if !d.dialog.Open() {
@@ -78,12 +79,12 @@ func (v *Screen) openCleanupDialog(f admin.Folder) {
 		if err != nil {
 			return nil, err
 		}
-		plan, err := v.env.Folders.PlanCleanup(ctx, d.dir, admin.CleanupPolicy{Keep: keep})
+		plan, err := v.env.Folders.PlanCleanup(ctx, d.dir, computer.CleanupPolicy{Keep: keep})
 		return func() { d.showForm(keep, plan) }, err
 	}, d.showError, func() {})
 }
 
-func (d *cleanupDialog) showForm(keep *time.Duration, plan admin.CleanupPlan) {
+func (d *cleanupDialog) showForm(keep *time.Duration, plan computer.CleanupPlan) {
 	d.saved = forever
 	if keep != nil {
 		d.saved = *keep
@@ -150,8 +151,8 @@ func periodName(period time.Duration) string {
 
 func (d *cleanupDialog) keep() time.Duration { return d.periods[d.period.SelectedIndex()] }
 
-func (d *cleanupDialog) policy() admin.CleanupPolicy {
-	p := admin.CleanupPolicy{Purge: d.deleted.selection(), Unfinished: d.unfinished.Checked, Marked: d.marked.Checked, GiveUp: d.giveUp.Checked}
+func (d *cleanupDialog) policy() computer.CleanupPolicy {
+	p := computer.CleanupPolicy{Purge: d.deleted.selection(), Unfinished: d.unfinished.Checked, Marked: d.marked.Checked, GiveUp: d.giveUp.Checked}
 	if d.keep() != forever {
 		p.Keep = new(d.keep())
 	}
@@ -197,7 +198,7 @@ func (d *cleanupDialog) replanAfter(failure error) {
 	}, d.showError, func() {})
 }
 
-func (d *cleanupDialog) showPlan(plan admin.CleanupPlan) {
+func (d *cleanupDialog) showPlan(plan computer.CleanupPlan) {
 	d.plan = plan
 	if plan.Run == nil { // the next plan is on its way
 		return

@@ -9,7 +9,7 @@ import (
 
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/widgets"
@@ -21,9 +21,9 @@ func (m *fakeManager) SetWeeklyPeriod(_ string, keep *time.Duration) error {
 	return m.record("weekly %v", keep)
 }
 
-func (m *fakeManager) PlanCleanup(_ context.Context, _ string, p admin.CleanupPolicy) (admin.CleanupPlan, error) {
+func (m *fakeManager) PlanCleanup(_ context.Context, _ string, p computer.CleanupPolicy) (computer.CleanupPlan, error) {
 	now := time.Date(2026, 6, 30, 12, 0, 0, 0, time.Local)
-	plan := admin.CleanupPlan{
+	plan := computer.CleanupPlan{
 		Deleted: m.deleted, BackupExpiry: "Backups keep the data for up to 12 months.",
 		History: 11e9, Purged: len(p.Purge), Emptied: slices.Clone(p.Purge), Lost: m.lost, Marked: m.marked,
 	}
@@ -43,10 +43,10 @@ func (m *fakeManager) PlanCleanup(_ context.Context, _ string, p admin.CleanupPo
 		plan.Streams = []string{"photos-old"}
 	}
 	if p.GiveUp {
-		plan.GivenUp = []admin.LostFile{{Path: "a.jpg", Current: true}, {Path: "b.jpg", Current: true}, {Path: "c.jpg", Current: true}, {Path: "todo.md", Earlier: 2}}
+		plan.GivenUp = []computer.LostFile{{Path: "a.jpg", Current: true}, {Path: "b.jpg", Current: true}, {Path: "c.jpg", Current: true}, {Path: "todo.md", Earlier: 2}}
 	}
 	if m.mass {
-		plan.MassChanges = []admin.MassChangeLoss{{Time: now, Deleted: len(m.deleted), Removed: len(plan.Emptied)}}
+		plan.MassChanges = []computer.MassChangeLoss{{Time: now, Deleted: len(m.deleted), Removed: len(plan.Emptied)}}
 	}
 
 	plan.Frees = plan.FreesAge + 2e9*int64(len(p.Purge))
@@ -81,7 +81,7 @@ func (s fixture) tick(label string) {
 }
 
 func TestFreeUpSpace(t *testing.T) {
-	s, _ := openManaged(t, admin.Folder{Dir: "/photos"})
+	s, _ := openManaged(t, computer.Folder{Dir: "/photos"})
 	s.chooseMore("Delete earlier versions…")
 	uitest.WantText(t, s.Dialog(), "use 11 GB", "No version expires", "Backups keep the data for up to 12 months.")
 	s.TapDialog("Save") // disabled: nothing has changed
@@ -105,7 +105,7 @@ func TestFreeUpSpace(t *testing.T) {
 }
 
 func TestPeriodChecksAndLocksWhatItRemoves(t *testing.T) {
-	s, m := openManaged(t, admin.Folder{Dir: "/photos"})
+	s, m := openManaged(t, computer.Folder{Dir: "/photos"})
 	m.deleted = m.deleted[:12]
 	m.weekly = new(90 * format.Day)
 	m.mass = true
@@ -131,7 +131,7 @@ func TestPeriodChecksAndLocksWhatItRemoves(t *testing.T) {
 }
 
 func TestSelectAllFollowsTheFilter(t *testing.T) {
-	s, _ := openManaged(t, admin.Folder{Dir: "/photos"})
+	s, _ := openManaged(t, computer.Folder{Dir: "/photos"})
 	s.chooseMore("Delete earlier versions…")
 	s.tick("Select all")
 	uitest.WantText(t, s.Dialog(), "Remove 102 GB for good")
@@ -144,7 +144,7 @@ func TestSelectAllFollowsTheFilter(t *testing.T) {
 }
 
 func TestRemoveUnfinishedUploadsAndMarkedVersions(t *testing.T) {
-	s, m := openManaged(t, admin.Folder{Dir: "/photos"})
+	s, m := openManaged(t, computer.Folder{Dir: "/photos"})
 	m.spared = 7e9
 	m.marked = []string{"wedding.jpg"}
 	s.chooseMore("Delete earlier versions…")
@@ -156,7 +156,7 @@ func TestRemoveUnfinishedUploadsAndMarkedVersions(t *testing.T) {
 }
 
 func TestRemoveLostBlobsWithoutGivingUp(t *testing.T) {
-	s, m := openManaged(t, admin.Folder{Dir: "/photos"})
+	s, m := openManaged(t, computer.Folder{Dir: "/photos"})
 	m.lost = 1
 	s.chooseMore("Delete earlier versions…")
 	uitest.WantText(t, s.Dialog(), "so that backups succeed again")
@@ -165,7 +165,7 @@ func TestRemoveLostBlobsWithoutGivingUp(t *testing.T) {
 }
 
 func TestGiveUpLostContent(t *testing.T) {
-	s, m := openManaged(t, admin.Folder{Dir: "/photos"})
+	s, m := openManaged(t, computer.Folder{Dir: "/photos"})
 	m.lost = 2
 	s.chooseMore("Delete earlier versions…")
 	uitest.WantText(t, s.Dialog(), "has lost 2 blobs", "hearth verify --repair")
@@ -182,7 +182,7 @@ func TestGiveUpLostContent(t *testing.T) {
 }
 
 func TestWeeklyPeriodIsShownAndTurnedOff(t *testing.T) {
-	s, m := openManaged(t, admin.Folder{Dir: "/photos"})
+	s, m := openManaged(t, computer.Folder{Dir: "/photos"})
 	m.weekly = new(45 * format.Day)
 	s.chooseMore("Delete earlier versions…")
 	uitest.WantText(t, s.Dialog(), "45 days")
@@ -192,7 +192,7 @@ func TestWeeklyPeriodIsShownAndTurnedOff(t *testing.T) {
 }
 
 func TestCleanupIsRefused(t *testing.T) {
-	s, m := openManaged(t, admin.Folder{Dir: "/photos"})
+	s, m := openManaged(t, computer.Folder{Dir: "/photos"})
 	m.planErr = errors.New("not the relay's computer")
 	s.chooseMore("Delete earlier versions…")
 	uitest.WantText(t, s.Dialog(), "Not the relay's computer.")

@@ -5,6 +5,7 @@ import (
 
 	"hearth/internal/base/wording"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/format"
 )
 
@@ -26,7 +27,7 @@ func describeMarked(paths []string) string {
 	return "Another device or an interrupted clean-up has marked versions of " + listSome(paths, maxNamed) + "."
 }
 
-func describeLost(plan admin.CleanupEffect, giveUp bool) string {
+func describeLost(plan computer.CleanupEffect, giveUp bool) string {
 	const advice = "First run “hearth verify --repair” on the relay’s computer, and sync all devices."
 	switch {
 	case plan.Lost == 0 && len(plan.DamagedStreams) > 0:
@@ -62,7 +63,7 @@ func describeLost(plan admin.CleanupEffect, giveUp bool) string {
 }
 
 // describeMassChanges warns of the mass changes whose notice is still open.
-func describeMassChanges(changes []admin.MassChangeLoss) string {
+func describeMassChanges(changes []computer.MassChangeLoss) string {
 	if len(changes) == 0 {
 		return ""
 	}
@@ -81,7 +82,7 @@ func describeMassChanges(changes []admin.MassChangeLoss) string {
 }
 
 // describeCaveats says what a purge leaves, and what it removes besides the selected files.
-func describeCaveats(plan admin.CleanupPlan, unselected []string) string {
+func describeCaveats(plan computer.CleanupPlan, unselected []string) string {
 	text := plan.BackupExpiry
 	if plan.Protected > 0 {
 		text += " " + size(plan.Protected) + " stay until you delete the before-restore folders in the relay’s data folder."

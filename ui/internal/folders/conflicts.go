@@ -9,7 +9,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/platform"
 	"hearth/ui/internal/style"
@@ -17,9 +17,9 @@ import (
 )
 
 // conflictRows returns one block for each file, with a line for each of its versions.
-func (v *Screen) conflictRows(dir string, conflicts []admin.Conflict) (rows []fyne.CanvasObject) {
+func (v *Screen) conflictRows(dir string, conflicts []computer.Conflict) (rows []fyne.CanvasObject) {
 	for i, c := range conflicts {
-		sameFile := func(other admin.Conflict) bool { return other.Original.Path == c.Original.Path }
+		sameFile := func(other computer.Conflict) bool { return other.Original.Path == c.Original.Path }
 		if c.Original.Path == "" {
 			rows = append(rows, widgets.NewParagraph(printable(c.Copy.Path)+": rename or delete it yourself.", theme.ColorNameForeground))
 			continue
@@ -28,7 +28,7 @@ func (v *Screen) conflictRows(dir string, conflicts []admin.Conflict) (rows []fy
 			continue
 		}
 
-		versions := []admin.FileVersion{c.Original}
+		versions := []computer.FileVersion{c.Original}
 		for _, other := range conflicts[i:] {
 			if sameFile(other) {
 				versions = append(versions, other.Copy)
@@ -47,7 +47,7 @@ func (v *Screen) conflictRows(dir string, conflicts []admin.Conflict) (rows []fy
 }
 
 // versionRow describes versions[n]. The first version is the original, which isDir describes.
-func (v *Screen) versionRow(dir string, versions []admin.FileVersion, n int, isDir bool) fyne.CanvasObject {
+func (v *Screen) versionRow(dir string, versions []computer.FileVersion, n int, isDir bool) fyne.CanvasObject {
 	file := versions[n]
 	role := "Conflict copy"
 	if n == 0 { // a half-restored file can have the same size and computer, and a newer date
@@ -76,8 +76,8 @@ func (v *Screen) versionRow(dir string, versions []admin.FileVersion, n int, isD
 }
 
 // keepLabel names the computer of versions[n], if that tells it from the others.
-func keepLabel(versions []admin.FileVersion, n int) string {
-	shorten := func(v admin.FileVersion) string { return format.ShortenMiddle(printable(v.Computer), maxNameLen) }
+func keepLabel(versions []computer.FileVersion, n int) string {
+	shorten := func(v computer.FileVersion) string { return format.ShortenMiddle(printable(v.Computer), maxNameLen) }
 	name := shorten(versions[n])
 	for i, other := range versions {
 		if name == "" || i != n && strings.EqualFold(shorten(other), name) {
@@ -89,7 +89,7 @@ func keepLabel(versions []admin.FileVersion, n int) string {
 
 // keepVersion discards all versions but versions[n]. The original goes last, so that a failure
 // leaves a conflict with the same choice.
-func (v *Screen) keepVersion(dir string, versions []admin.FileVersion, n int) error {
+func (v *Screen) keepVersion(dir string, versions []computer.FileVersion, n int) error {
 	for i := 1; i < len(versions); i++ {
 		if i == n {
 			continue

@@ -11,17 +11,17 @@ import (
 
 	"fyne.io/fyne/v2"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/uitest"
 )
 
 // conflictsOf returns the conflicts of a.md, whose original is from the first computer.
-func conflictsOf(computers ...string) (list []admin.Conflict) {
+func conflictsOf(computers ...string) (list []computer.Conflict) {
 	at := time.Date(2020, 3, 14, 9, 26, 0, 0, time.Local)
 	for _, name := range computers[1:] {
-		list = append(list, admin.Conflict{
-			Original: admin.FileVersion{Path: "a.md", Computer: computers[0], Time: at, Size: 2000},
-			Copy:     admin.FileVersion{Path: name + ".md", Computer: name, Time: at.Add(time.Hour), Size: 3000},
+		list = append(list, computer.Conflict{
+			Original: computer.FileVersion{Path: "a.md", Computer: computers[0], Time: at, Size: 2000},
+			Copy:     computer.FileVersion{Path: name + ".md", Computer: name, Time: at.Add(time.Hour), Size: 3000},
 		})
 	}
 	return list
@@ -33,7 +33,7 @@ func TestKeepVersion(t *testing.T) {
 		"Keep laptop's":  {"resolve nas.md false", "resolve laptop.md true"},
 		"Keep nas's":     {"resolve laptop.md false", "resolve nas.md true"},
 	} {
-		s, m := openManaged(t, admin.Folder{Dir: "/notes"})
+		s, m := openManaged(t, computer.Folder{Dir: "/notes"})
 		m.Folders[0].Conflicts = conflictsOf("desktop", "laptop", "nas")
 		s.Reload()
 		uitest.WantText(t, s.View.content, "Current · 2.0 kB · 2020-03-14 09:26, desktop Keep desktop's Open Conflict copy · 3.0 kB · 2020-03-14 10:26, laptop Keep laptop's Open")
@@ -43,7 +43,7 @@ func TestKeepVersion(t *testing.T) {
 }
 
 func TestKeepVersionStopsAtARefusal(t *testing.T) {
-	s, m := openManaged(t, admin.Folder{Dir: "/notes"})
+	s, m := openManaged(t, computer.Folder{Dir: "/notes"})
 	m.Folders[0].Conflicts = conflictsOf("desktop", "laptop", "nas")
 	s.Reload()
 
@@ -62,7 +62,7 @@ func TestKeepLabels(t *testing.T) {
 		{[]string{long + "1" + long, long + "2" + long}, []string{plain, plain}},
 		{[]string{long + "1", long + "2"}, []string{"Keep WWWWWWWWWW…WWWWWWWWW1's", "Keep WWWWWWWWWW…WWWWWWWWW2's"}},
 	} {
-		s, m := openManaged(t, admin.Folder{Dir: "/notes"})
+		s, m := openManaged(t, computer.Folder{Dir: "/notes"})
 		m.Folders[0].Conflicts = conflictsOf(test.computers...)
 		s.Reload()
 
@@ -77,15 +77,15 @@ func TestKeepLabels(t *testing.T) {
 }
 
 func TestConflictWithoutOriginalFile(t *testing.T) {
-	s, m := openManaged(t, admin.Folder{Dir: "/notes"})
+	s, m := openManaged(t, computer.Folder{Dir: "/notes"})
 	c := conflictsOf("desktop", "laptop")[0]
 	c.Original.Deleted = true
-	m.Folders[0].Conflicts = []admin.Conflict{c}
+	m.Folders[0].Conflicts = []computer.Conflict{c}
 	s.Reload()
 	uitest.WantText(t, s.View.content, "Deleted Keep it deleted Conflict copy · 3.0 kB", "Keep laptop's")
 
 	c.IsDir = true
-	m.Folders[0].Conflicts = []admin.Conflict{c}
+	m.Folders[0].Conflicts = []computer.Conflict{c}
 	s.Reload()
 	uitest.WantNoText(t, s.View.content, "Keep laptop's")
 	s.tap("Keep the folder")
@@ -104,12 +104,12 @@ func (a *urlRecorder) OpenURL(u *url.URL) error {
 }
 
 func TestOpenVersion(t *testing.T) {
-	s, _ := openManaged(t, admin.Folder{Dir: "/notes"})
+	s, _ := openManaged(t, computer.Folder{Dir: "/notes"})
 	app := &urlRecorder{App: fyne.CurrentApp()}
 	fyne.SetCurrentApp(app)
 	defer fyne.SetCurrentApp(app.App)
 
-	versions := []admin.FileVersion{{Path: "a.md"}, {Path: "copy.md"}, {Path: "bin/run.sh"}}
+	versions := []computer.FileVersion{{Path: "a.md"}, {Path: "copy.md"}, {Path: "bin/run.sh"}}
 	for n := range versions {
 		uitest.TapText(t, s.View.versionRow("/notes", versions, n, false), "Open")
 		s.Drain()

@@ -10,6 +10,7 @@ import (
 
 	"hearth/internal/base/wording"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/backups"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -32,7 +33,7 @@ type coverageNotice struct {
 }
 
 type uncoveredFolder struct {
-	admin.FolderCoverage
+	computer.FolderCoverage
 	onRelay *admin.UncoveredFolder // nil unless this computer may decline for the relay
 }
 
@@ -46,7 +47,7 @@ func newCoverageNotice(v *Screen) *coverageNotice {
 }
 
 // update asks for the coverage in the background if the last answer is old.
-func (n *coverageNotice) update(folders []admin.Folder) {
+func (n *coverageNotice) update(folders []computer.Folder) {
 	v := n.screen
 	if len(folders) == 0 {
 		n.show(nil)
@@ -71,13 +72,13 @@ func (n *coverageNotice) update(folders []admin.Folder) {
 }
 
 // loadUncovered returns the folders that stay uncovered until the user acts. owner may be nil.
-func loadUncovered(ctx context.Context, manager admin.Folders, owner admin.Owner) (list []uncoveredFolder, err error) {
+func loadUncovered(ctx context.Context, manager computer.Folders, owner admin.Owner) (list []uncoveredFolder, err error) {
 	c, err := manager.Coverage(ctx)
 	if err != nil {
 		return nil, err
 	}
 	for _, f := range c.Folders {
-		if f.State == admin.CoverageUnchosen || f.State == admin.CoverageLost || f.State == admin.CoverageRefused {
+		if f.State == computer.CoverageUnchosen || f.State == computer.CoverageLost || f.State == computer.CoverageRefused {
 			list = append(list, uncoveredFolder{FolderCoverage: f})
 		}
 	}
@@ -96,14 +97,14 @@ func loadUncovered(ctx context.Context, manager admin.Folders, owner admin.Owner
 	}
 
 	// The owner has declined the others on the relay.
-	return slices.DeleteFunc(list, func(f uncoveredFolder) bool { return f.onRelay == nil && f.State != admin.CoverageLost }), nil
+	return slices.DeleteFunc(list, func(f uncoveredFolder) bool { return f.onRelay == nil && f.State != computer.CoverageLost }), nil
 }
 
 func (n *coverageNotice) show(list []uncoveredFolder) {
 	v := n.screen
 	synced := v.env.Folders.List()
 	n.uncovered = slices.DeleteFunc(list, func(u uncoveredFolder) bool {
-		listed := slices.ContainsFunc(synced, func(f admin.Folder) bool { return f.Dir == u.Dir })
+		listed := slices.ContainsFunc(synced, func(f computer.Folder) bool { return f.Dir == u.Dir })
 		return !listed || slices.Contains(v.env.State.RecoveryDeclined, u.Dir)
 	})
 
@@ -112,7 +113,7 @@ func (n *coverageNotice) show(list []uncoveredFolder) {
 		changed = true
 		about := "If you forget the passphrase, no backup can bring the files back. " +
 			"With the recovery file or its public key, this computer lets that file open its folders."
-		if first := n.uncovered[0]; first.State != admin.CoverageUnchosen {
+		if first := n.uncovered[0]; first.State != computer.CoverageUnchosen {
 			about = wording.Sentence(printable(first.Reason))
 		}
 		n.title.Set("The recovery file does not cover " + n.names() + ".")
@@ -124,7 +125,7 @@ func (n *coverageNotice) show(list []uncoveredFolder) {
 }
 
 func (n *coverageNotice) names() string {
-	return wording.ListFunc(n.uncovered, firstRows, func(f uncoveredFolder) string { return quotedName(admin.Folder{Dir: f.Dir}) })
+	return wording.ListFunc(n.uncovered, firstRows, func(f uncoveredFolder) string { return quotedName(computer.Folder{Dir: f.Dir}) })
 }
 
 func (n *coverageNotice) choose() {

@@ -12,6 +12,7 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/widgets"
 )
@@ -19,25 +20,25 @@ import (
 // wrappingManager is a manager whose recovery file opens the folders in wrapped.
 type wrappingManager struct {
 	*fakeManager
-	wrapped []admin.WrappedFolder
+	wrapped []computer.WrappedFolder
 }
 
-func (m *wrappingManager) WrappedFolders(context.Context, string) ([]admin.WrappedFolder, error) {
+func (m *wrappingManager) WrappedFolders(context.Context, string) ([]computer.WrappedFolder, error) {
 	return m.wrapped, nil
 }
 
-func (m *wrappingManager) JoinWrapped(_ context.Context, file string, f admin.WrappedFolder, dir string, _ admin.Chooser) error {
+func (m *wrappingManager) JoinWrapped(_ context.Context, file string, f computer.WrappedFolder, dir string, _ computer.Chooser) error {
 	return m.record("join %s %s %s", filepath.Base(file), f.Creator, filepath.Base(dir))
 }
 
 func (m *wrappingManager) ReportRecoveryFileLost(context.Context) error { return m.record("lost") }
 
-func openWrapping(t *testing.T, state admin.CoverageState) (fixture, *wrappingManager) {
-	s, fake := openManaged(t, admin.Folder{Dir: "/photos", Stream: "photos"})
+func openWrapping(t *testing.T, state computer.CoverageState) (fixture, *wrappingManager) {
+	s, fake := openManaged(t, computer.Folder{Dir: "/photos", Stream: "photos"})
 	m := &wrappingManager{fakeManager: fake}
-	m.Covers = admin.Coverage{
+	m.Covers = computer.Coverage{
 		Recipient: "age1relayskey",
-		Folders:   []admin.FolderCoverage{{Dir: "/photos", Stream: "photos", State: state, Reason: "the reason"}},
+		Folders:   []computer.FolderCoverage{{Dir: "/photos", Stream: "photos", State: state, Reason: "the reason"}},
 	}
 	s.Env.Folders = m
 	s.Env.Owner = nil // no administrator
@@ -51,14 +52,14 @@ func (s fixture) poll() {
 }
 
 func TestCoverageNotice(t *testing.T) {
-	for state, want := range map[admin.CoverageState]string{
-		admin.CoverageUnchosen: "If you forget the passphrase",
-		admin.CoverageLost:     "The reason.",
-		admin.CoverageRefused:  "The reason.",
-		admin.Covered:          "",
-		admin.CoverageNoKey:    "",
-		admin.CoveragePending:  "",
-		admin.CoverageUnknown:  "",
+	for state, want := range map[computer.CoverageState]string{
+		computer.CoverageUnchosen: "If you forget the passphrase",
+		computer.CoverageLost:     "The reason.",
+		computer.CoverageRefused:  "The reason.",
+		computer.Covered:          "",
+		computer.CoverageNoKey:    "",
+		computer.CoveragePending:  "",
+		computer.CoverageUnknown:  "",
 	} {
 		s, _ := openWrapping(t, state)
 		if want == "" {
@@ -70,11 +71,11 @@ func TestCoverageNotice(t *testing.T) {
 }
 
 func TestCoverageNoticeEndsWithDialog(t *testing.T) {
-	s, m := openWrapping(t, admin.CoverageUnchosen)
+	s, m := openWrapping(t, computer.CoverageUnchosen)
 	s.tap("Use the recovery file…")
 	uitest.WantNoText(t, s.Dialog(), "age1relayskey")
 
-	m.Covers.Folders[0].State = admin.Covered
+	m.Covers.Folders[0].State = computer.Covered
 	widgets.CloseTopDialog(s.Canvas)
 	s.Reload()
 	uitest.WantNoText(t, s.View.content, "does not cover")
@@ -96,7 +97,7 @@ func (r *decliningRelay) DeclineRecovery(_ context.Context, folders []admin.Unco
 }
 
 func TestDeclineLasts(t *testing.T) {
-	s, _ := openWrapping(t, admin.CoverageUnchosen)
+	s, _ := openWrapping(t, computer.CoverageUnchosen)
 	s.tap("No, thanks…")
 	s.TapDialog("Do not ask again")
 	uitest.WantNoText(t, s.View.content, "does not cover")
@@ -108,7 +109,7 @@ func TestDeclineLasts(t *testing.T) {
 }
 
 func TestAdministratorDeclinesOnRelay(t *testing.T) {
-	s, _ := openWrapping(t, admin.CoverageUnchosen)
+	s, _ := openWrapping(t, computer.CoverageUnchosen)
 	other := admin.UncoveredFolder{Name: "music"}
 	relay := &decliningRelay{uncovered: []admin.UncoveredFolder{other, {Name: "photos"}}}
 	s.Env.Owner = relay
@@ -126,9 +127,9 @@ func TestAdministratorDeclinesOnRelay(t *testing.T) {
 
 func TestJoinWithRecoveryFile(t *testing.T) {
 	file := filepath.Join(useHome(t, "recovery.txt"), "recovery.txt")
-	s, m := openWrapping(t, admin.Covered)
-	notes := admin.RelayFolder{Name: "Notes", Stream: "notes"}
-	m.OnRelay = []admin.RelayFolder{notes}
+	s, m := openWrapping(t, computer.Covered)
+	notes := computer.RelayFolder{Name: "Notes", Stream: "notes"}
+	m.OnRelay = []computer.RelayFolder{notes}
 	s.Reload()
 	s.tap("Join…")
 	useFile := func() {
@@ -138,11 +139,11 @@ func TestJoinWithRecoveryFile(t *testing.T) {
 
 	useFile()
 	uitest.WantText(t, s.Dialog(), "This recovery file does not open the folder.", "Passphrase")
-	m.wrapped = []admin.WrappedFolder{{RelayFolder: notes, MovedTo: "notes--2"}}
+	m.wrapped = []computer.WrappedFolder{{RelayFolder: notes, MovedTo: "notes--2"}}
 	useFile()
 	uitest.WantText(t, s.Dialog(), "has moved to a new passphrase")
 
-	m.wrapped = []admin.WrappedFolder{{RelayFolder: notes, Creator: "Laptop", Created: time.Date(2026, 3, 4, 12, 0, 0, 0, time.Local)}}
+	m.wrapped = []computer.WrappedFolder{{RelayFolder: notes, Creator: "Laptop", Created: time.Date(2026, 3, 4, 12, 0, 0, 0, time.Local)}}
 	useFile()
 	uitest.WantText(t, s.Dialog(), "Created by “Laptop” on 2026-03-04 12:00.")
 	s.wantCalls()
@@ -154,11 +155,11 @@ func TestJoinWithRecoveryFile(t *testing.T) {
 }
 
 func TestMoveAsksAboutRecoveryFile(t *testing.T) {
-	s, _ := openWrapping(t, admin.CoverageUnchosen)
+	s, _ := openWrapping(t, computer.CoverageUnchosen)
 	s.chooseMore("Move to a new passphrase…")
 	uitest.WantNoText(t, s.Dialog(), "recovery file")
 
-	s, m := openWrapping(t, admin.Covered)
+	s, m := openWrapping(t, computer.Covered)
 	s.chooseMore("Move to a new passphrase…")
 	uitest.WantText(t, s.Dialog(), "My recovery file was lost or stolen, and not replaced since")
 	uitest.WantText(t, s.Dialog(), "the current file, with the key ayskey,")

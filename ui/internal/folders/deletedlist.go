@@ -10,7 +10,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
@@ -21,9 +21,9 @@ const maxDeletedRows = 50
 
 // deletedList is a table of deleted files with a checkbox for each.
 type deletedList struct {
-	files    []admin.FileVersion // largest first
-	selected map[string]bool     // holds only true values
-	locked   map[string]bool     // removed whether or not they are selected
+	files    []computer.FileVersion // largest first
+	selected map[string]bool        // holds only true values
+	locked   map[string]bool        // removed whether or not they are selected
 	onChange func()
 
 	all     *widget.Check
@@ -48,9 +48,9 @@ func newDeletedList(onChange func()) *deletedList {
 }
 
 // matches returns the files that pass the filter.
-func (l *deletedList) matches() []admin.FileVersion {
+func (l *deletedList) matches() []computer.FileVersion {
 	query := strings.ToLower(strings.TrimSpace(l.filter.Text))
-	return slices.DeleteFunc(slices.Clone(l.files), func(v admin.FileVersion) bool { return !strings.Contains(strings.ToLower(v.Path), query) })
+	return slices.DeleteFunc(slices.Clone(l.files), func(v computer.FileVersion) bool { return !strings.Contains(strings.ToLower(v.Path), query) })
 }
 
 func (l *deletedList) showRows() {
@@ -68,7 +68,7 @@ func (l *deletedList) showRows() {
 	l.showAll()
 }
 
-func (l *deletedList) row(v admin.FileVersion) fyne.CanvasObject {
+func (l *deletedList) row(v computer.FileVersion) fyne.CanvasObject {
 	check := widgets.NewCheck("", func(on bool) {
 		l.set(v.Path, on)
 		l.showAll()
@@ -88,7 +88,7 @@ func (l *deletedList) row(v admin.FileVersion) fyne.CanvasObject {
 // showAll checks "Select all" if every file that passes the filter is removed.
 func (l *deletedList) showAll() {
 	files := l.matches()
-	l.all.Checked = len(files) > 0 && !slices.ContainsFunc(files, func(v admin.FileVersion) bool { return !l.removes(v.Path) })
+	l.all.Checked = len(files) > 0 && !slices.ContainsFunc(files, func(v computer.FileVersion) bool { return !l.removes(v.Path) })
 	l.all.Refresh()
 }
 
@@ -111,7 +111,7 @@ func (l *deletedList) set(path string, selected bool) {
 func (l *deletedList) removes(path string) bool { return l.selected[path] || l.locked[path] }
 
 // update shows the current files, and checks and locks those that other choices remove.
-func (l *deletedList) update(files []admin.FileVersion, removed []string) {
+func (l *deletedList) update(files []computer.FileVersion, removed []string) {
 	locked := make(map[string]bool)
 	for _, path := range removed {
 		locked[path] = true

@@ -12,7 +12,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/widgets"
 )
@@ -20,18 +20,18 @@ import (
 // smallDisk is a manager whose folders have the same directories.
 type smallDisk struct {
 	*fakeManager
-	dirs []admin.Directory
+	dirs []computer.Directory
 	room int64
 	slow bool  // LeaveOff lasts until it is canceled
 	part int64 // and has then freed these bytes
-	kept []admin.FileProblem
+	kept []computer.FileProblem
 
 	lacking   []string
 	planned   bool // LeaveOff can back up
 	backupErr error
 }
 
-func (m *smallDisk) Directories(string) (admin.Listing, error) {
+func (m *smallDisk) Directories(string) (computer.Listing, error) {
 	due := func(leaveOff []string) (bytes int64) {
 		for _, d := range m.dirs {
 			if !d.LeftOff && !strings.Contains(d.Path, "/") && !slices.Contains(leaveOff, d.Path) {
@@ -40,33 +40,33 @@ func (m *smallDisk) Directories(string) (admin.Listing, error) {
 		}
 		return bytes
 	}
-	return admin.Listing{Directories: m.dirs, Lacking: m.lacking, Room: m.room, Due: due}, nil
+	return computer.Listing{Directories: m.dirs, Lacking: m.lacking, Room: m.room, Due: due}, nil
 }
 
 func (m *smallDisk) DescribeBackup(context.Context, string, string) (string, bool, error) {
 	return "The relay has no backup yet.", m.planned, nil
 }
 
-func (m *smallDisk) LeaveOff(ctx context.Context, _ string, r admin.LeaveOffRequest, _ func(admin.LeaveOffProgress)) (admin.LeaveOffResult, error) {
+func (m *smallDisk) LeaveOff(ctx context.Context, _ string, r computer.LeaveOffRequest, _ func(computer.LeaveOffProgress)) (computer.LeaveOffResult, error) {
 	switch {
 	case m.slow:
 		<-ctx.Done()
-		return admin.LeaveOffResult{Freed: m.part}, ctx.Err()
+		return computer.LeaveOffResult{Freed: m.part}, ctx.Err()
 	case m.Err != nil:
-		return admin.LeaveOffResult{Kept: m.kept}, m.Err
+		return computer.LeaveOffResult{Kept: m.kept}, m.Err
 	case r.WithoutBackup:
-		return admin.LeaveOffResult{Freed: 8e9, Kept: m.kept}, m.record("leave off %s", r.Path)
+		return computer.LeaveOffResult{Freed: 8e9, Kept: m.kept}, m.record("leave off %s", r.Path)
 	case m.backupErr != nil:
-		return admin.LeaveOffResult{}, m.backupErr
+		return computer.LeaveOffResult{}, m.backupErr
 	}
-	return admin.LeaveOffResult{Freed: 8e9, Backup: "A backup has these files."}, m.record("back up and leave off %s", r.Path)
+	return computer.LeaveOffResult{Freed: 8e9, Backup: "A backup has these files."}, m.record("back up and leave off %s", r.Path)
 }
 
 func (m *smallDisk) BringBack(_ context.Context, _, path string) error {
 	return m.record("bring back %s", path)
 }
 
-func (m *smallDisk) Join(_ context.Context, r admin.FolderRequest, choose admin.Chooser) error {
+func (m *smallDisk) Join(_ context.Context, r computer.FolderRequest, choose computer.Chooser) error {
 	listing, _ := m.Directories("")
 	leaveOff, err := choose(listing)
 	if err != nil {
@@ -75,26 +75,26 @@ func (m *smallDisk) Join(_ context.Context, r admin.FolderRequest, choose admin.
 	return m.record("join %s without %v", r.Stream, leaveOff)
 }
 
-func (m *smallDisk) Preview(context.Context, string) (admin.FolderPreview, error) {
-	return admin.FolderPreview{}, nil
+func (m *smallDisk) Preview(context.Context, string) (computer.FolderPreview, error) {
+	return computer.FolderPreview{}, nil
 }
 
-func (m *smallDisk) WrappedFolders(context.Context, string) (list []admin.WrappedFolder, err error) {
+func (m *smallDisk) WrappedFolders(context.Context, string) (list []computer.WrappedFolder, err error) {
 	for _, f := range m.OnRelay {
-		list = append(list, admin.WrappedFolder{RelayFolder: f})
+		list = append(list, computer.WrappedFolder{RelayFolder: f})
 	}
 	return list, nil
 }
 
-func (m *smallDisk) JoinWrapped(ctx context.Context, _ string, f admin.WrappedFolder, _ string, choose admin.Chooser) error {
-	return m.Join(ctx, admin.FolderRequest{Stream: f.Stream}, choose)
+func (m *smallDisk) JoinWrapped(ctx context.Context, _ string, f computer.WrappedFolder, _ string, choose computer.Chooser) error {
+	return m.Join(ctx, computer.FolderRequest{Stream: f.Stream}, choose)
 }
 
-func openSmallDisk(t *testing.T, room int64, dirs ...admin.Directory) (fixture, *smallDisk) {
+func openSmallDisk(t *testing.T, room int64, dirs ...computer.Directory) (fixture, *smallDisk) {
 	useHome(t)
-	s, fake := openManaged(t, admin.Folder{Dir: "/photos", State: admin.FolderUpToDate})
+	s, fake := openManaged(t, computer.Folder{Dir: "/photos", State: computer.FolderUpToDate})
 	m := &smallDisk{fakeManager: fake, dirs: dirs, room: room}
-	m.OnRelay = []admin.RelayFolder{{Name: "Family", Stream: "family", Size: 12e9}}
+	m.OnRelay = []computer.RelayFolder{{Name: "Family", Stream: "family", Size: 12e9}}
 	s.Env.Folders = m
 	s.Frame.Resize(fyne.NewSize(800, 600))
 	s.Reload()
@@ -122,14 +122,14 @@ func (s fixture) wantDisabled(label string) {
 }
 
 func TestLeaveOffAsksAndNamesKeptFiles(t *testing.T) {
-	dirs := []admin.Directory{{Path: "Videos", Files: 5000, Bytes: 9e9, Present: true}}
+	dirs := []computer.Directory{{Path: "Videos", Files: 5000, Bytes: 9e9, Present: true}}
 	for i := range 5000 {
-		dirs = append(dirs, admin.Directory{Path: fmt.Sprintf("Videos/%04d", i), Files: 1, Bytes: 1e6, Present: true})
+		dirs = append(dirs, computer.Directory{Path: fmt.Sprintf("Videos/%04d", i), Files: 1, Bytes: 1e6, Present: true})
 	}
-	dirs = append(dirs, admin.Directory{Path: "Videos/**raw**\n", Bytes: 4e9, Present: true})
+	dirs = append(dirs, computer.Directory{Path: "Videos/**raw**\n", Bytes: 4e9, Present: true})
 	s, m := openSmallDisk(t, 1e9, dirs...)
 	for i := range maxKeptRows + 2 {
-		m.kept = append(m.kept, admin.FileProblem{Path: fmt.Sprintf("Videos/4999/%d.mov", i), Message: "the relay does not have this version"})
+		m.kept = append(m.kept, computer.FileProblem{Path: fmt.Sprintf("Videos/4999/%d.mov", i), Message: "the relay does not have this version"})
 	}
 
 	s.chooseMore(freeUpSpace)
@@ -153,7 +153,7 @@ func TestLeaveOffAsksAndNamesKeptFiles(t *testing.T) {
 }
 
 func TestUnfinishedLeaveOffSaysWhatIsTrue(t *testing.T) {
-	s, m := openSmallDisk(t, 1e9, admin.Directory{Path: "Videos", Bytes: 9e9, Absent: 9e9, Present: true})
+	s, m := openSmallDisk(t, 1e9, computer.Directory{Path: "Videos", Bytes: 9e9, Absent: 9e9, Present: true})
 	dir := t.TempDir()
 	s.fake.Folders[0].Dir = dir
 	s.Reload()
@@ -191,9 +191,9 @@ func TestUnfinishedLeaveOffSaysWhatIsTrue(t *testing.T) {
 }
 
 func TestLeaveOffAsksAgainIfTheBackupFails(t *testing.T) {
-	s, m := openSmallDisk(t, 1e9, admin.Directory{Path: "Videos", Bytes: 9e9, Present: true})
+	s, m := openSmallDisk(t, 1e9, computer.Directory{Path: "Videos", Bytes: 9e9, Present: true})
 	m.planned = true
-	m.backupErr = &admin.NoBackupError{Text: "The backup failed."}
+	m.backupErr = &computer.NoBackupError{Text: "The backup failed."}
 	s.chooseMore(freeUpSpace)
 	s.TapDialog("Leave off…")
 	s.TapDialog("Delete from this computer")
@@ -216,12 +216,12 @@ func TestQuestionsNameWhatThisComputerLacks(t *testing.T) {
 	s.TapDialog("Cancel")
 
 	m.lacking = []string{"Videos"}
-	m.dirs = []admin.Directory{{Path: "Music", Bytes: 2e9, Absent: 2e9}}
+	m.dirs = []computer.Directory{{Path: "Music", Bytes: 2e9, Absent: 2e9}}
 	s.chooseMore("Remove…")
 	uitest.WantText(t, s.Dialog(), "“Videos”", "2.0 GB", "only copy")
 	s.TapDialog("Cancel")
 
-	s.fake.Folders[0].State = admin.FolderOtherRelay
+	s.fake.Folders[0].State = computer.FolderOtherRelay
 	s.Reload()
 	s.tap("Sync with this relay…")
 	uitest.WantText(t, s.Dialog(), "“Videos”", "not uploaded")
@@ -230,8 +230,8 @@ func TestQuestionsNameWhatThisComputerLacks(t *testing.T) {
 
 func TestCardLeadsToBringBack(t *testing.T) {
 	s, m := openSmallDisk(t, 1e9,
-		admin.Directory{Path: "Videos", Bytes: 9e9, Absent: 9e9, LeftOff: true},
-		admin.Directory{Path: "Videos/2020", Bytes: 9e9, Absent: 9e9, LeftOff: true})
+		computer.Directory{Path: "Videos", Bytes: 9e9, Absent: 9e9, LeftOff: true},
+		computer.Directory{Path: "Videos/2020", Bytes: 9e9, Absent: 9e9, LeftOff: true})
 	m.Folders[0].LeftOff = []string{"Videos"}
 	s.Reload()
 	uitest.WantText(t, s.View.content, "Up to date", "Left off this computer: “Videos”.")
@@ -254,8 +254,8 @@ func TestCardLeadsToBringBack(t *testing.T) {
 }
 
 func TestNoSpaceNotice(t *testing.T) {
-	s, m := openSmallDisk(t, 0, admin.Directory{Path: "Videos", Bytes: 9e9, Absent: 9e9})
-	s.fake.Folders[0].Problems = []admin.FileProblem{{Path: ".", Message: "30 files do not fit", NoSpace: true}}
+	s, m := openSmallDisk(t, 0, computer.Directory{Path: "Videos", Bytes: 9e9, Absent: 9e9})
+	s.fake.Folders[0].Problems = []computer.FileProblem{{Path: ".", Message: "30 files do not fit", NoSpace: true}}
 	s.Reload()
 	uitest.WantText(t, s.View.content, "Needs attention", "Not enough space", "30 files do not fit.")
 	uitest.WantNoText(t, s.View.content, "not synced")
@@ -267,7 +267,7 @@ func TestNoSpaceNotice(t *testing.T) {
 	uitest.WantText(t, s.Dialog(), "9.0 GB to download")
 }
 
-var familyDirectories = []admin.Directory{
+var familyDirectories = []computer.Directory{
 	{Path: "Letters", Files: 20, Bytes: 1e9, Absent: 1e9, Present: true},
 	{Path: "Videos", Files: 30, Bytes: 9e9, Absent: 9e9},
 	{Path: "Videos/2020", Files: 3, Bytes: 2e9, Absent: 2e9},
@@ -311,7 +311,7 @@ func TestJoinListsDirectoriesOnRequest(t *testing.T) {
 // Each folder fits, but not both.
 func TestRestoredFoldersShareTheDisk(t *testing.T) {
 	s, m := openSmallDisk(t, 15e9, familyDirectories...)
-	m.OnRelay = append(m.OnRelay, admin.RelayFolder{Name: "Work", Stream: "work"})
+	m.OnRelay = append(m.OnRelay, computer.RelayFolder{Name: "Work", Stream: "work"})
 	s.View.JoinRestored("recovery.txt", backupFolders("family", "work"))
 	s.Drain()
 	s.TapDialog("Join")
@@ -331,7 +331,7 @@ func TestRestoredFoldersShareTheDisk(t *testing.T) {
 // lostDisk is a manager that cannot read its folder.
 type lostDisk struct{ *smallDisk }
 
-func (lostDisk) Directories(string) (admin.Listing, error) { return admin.Listing{}, lostError{} }
+func (lostDisk) Directories(string) (computer.Listing, error) { return computer.Listing{}, lostError{} }
 
 type lostError struct{}
 

@@ -11,7 +11,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -29,12 +29,12 @@ type directoryDialog struct {
 	name   string // quoted
 
 	list    *directoryList
-	spare   int64                 // bytes of room after the pending downloads
-	leaving admin.LeaveOffRequest // as the question shows it
+	spare   int64                    // bytes of room after the pending downloads
+	leaving computer.LeaveOffRequest // as the question shows it
 }
 
 // openDirectoryDialog opens the dialog under the label of the button that leads to it.
-func (v *Screen) openDirectoryDialog(f admin.Folder, label string) {
+func (v *Screen) openDirectoryDialog(f computer.Folder, label string) {
 	d := &directoryDialog{screen: v, dir: f.Dir, name: quotedName(f)}
 	d.taskDialog = newTaskDialog(v, strings.TrimSuffix(label, "…"), "", d.leaveOff)
 	if !d.dialog.Open() {
@@ -63,7 +63,7 @@ func (d *directoryDialog) load() {
 	})
 }
 
-func (d *directoryDialog) showList(listing admin.Listing) {
+func (d *directoryDialog) showList(listing computer.Listing) {
 	due := listing.Due(nil)
 	d.spare = listing.Room - due
 	d.list.set(listing.Directories)
@@ -75,7 +75,7 @@ func (d *directoryDialog) showList(listing admin.Listing) {
 	), d.list.rows)
 }
 
-func (d *directoryDialog) askLeaveOff(dir admin.Directory) {
+func (d *directoryDialog) askLeaveOff(dir computer.Directory) {
 	d.prepare("Checking the backups…", func(ctx context.Context) (func(), error) {
 		backup, protected, err := d.screen.env.Folders.DescribeBackup(ctx, d.dir, dir.Path)
 		used := diskUsage(ctx, filepath.Join(d.dir, filepath.FromSlash(dir.Path)))
@@ -94,7 +94,7 @@ func (d *directoryDialog) showQuestion(path, effect, backup string, protected bo
 		action = "Delete from this computer"
 	}
 
-	d.leaving = admin.LeaveOffRequest{Path: path, WithoutBackup: !protected}
+	d.leaving = computer.LeaveOffRequest{Path: path, WithoutBackup: !protected}
 	d.task.Button.SetText(action)
 	back := widgets.NewButton("Back", d.load)
 	d.form = widgets.Page(
@@ -121,7 +121,7 @@ func diskUsage(ctx context.Context, dir string) (bytes int64) {
 
 func (d *directoryDialog) leaveOff() {
 	request := d.leaving
-	var latest atomic.Pointer[admin.LeaveOffProgress] // the task drops reports, so its figures may be of the last step
+	var latest atomic.Pointer[computer.LeaveOffProgress] // the task drops reports, so its figures may be of the last step
 	d.task.OnProgress = func(uint64, uint64) {
 		p := latest.Load()
 		step := "Syncing first… "
@@ -141,7 +141,7 @@ func (d *directoryDialog) leaveOff() {
 	}
 
 	d.startTask(func(ctx context.Context, progress func(done, total uint64)) (func(), error) {
-		result, err := d.screen.env.Folders.LeaveOff(ctx, d.dir, request, func(p admin.LeaveOffProgress) {
+		result, err := d.screen.env.Folders.LeaveOff(ctx, d.dir, request, func(p computer.LeaveOffProgress) {
 			if p.Total > 0 {
 				latest.Store(&p)
 				progress(uint64(p.Done), uint64(p.Total))
@@ -154,8 +154,8 @@ func (d *directoryDialog) leaveOff() {
 	d.dialog.CancelOnEscape(d.task.Cancel)
 }
 
-func (d *directoryDialog) showOutcome(result admin.LeaveOffResult, err error) {
-	if missing, ok := errors.AsType[*admin.NoBackupError](err); ok {
+func (d *directoryDialog) showOutcome(result computer.LeaveOffResult, err error) {
+	if missing, ok := errors.AsType[*computer.NoBackupError](err); ok {
 		d.showQuestion(d.leaving.Path, "Nothing is deleted yet.", missing.Text, false)
 		return
 	}
@@ -200,7 +200,7 @@ func (d *directoryDialog) showOutcome(result admin.LeaveOffResult, err error) {
 }
 
 // askBringBack asks only if dir does not fit.
-func (d *directoryDialog) askBringBack(dir admin.Directory) {
+func (d *directoryDialog) askBringBack(dir computer.Directory) {
 	bringBack := func() {
 		d.prepare("Bringing it back…", func(ctx context.Context) (func(), error) {
 			return d.load, d.screen.env.Folders.BringBack(ctx, d.dir, dir.Path)

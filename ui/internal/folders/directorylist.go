@@ -9,7 +9,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
@@ -33,7 +33,7 @@ var directoryColumns = &widgets.Columns{List: []widgets.Column{
 type directoryList struct {
 	joining bool // a directory that exists here cannot be left off
 
-	children map[string][]admin.Directory // by the parent's path; "." is the folder
+	children map[string][]computer.Directory // by the parent's path; "." is the folder
 	leftOff  map[string]bool
 	partly   map[string]bool // contains a left-off directory
 	parent   string          // of the rows
@@ -46,7 +46,7 @@ type directoryList struct {
 	content                *fyne.Container
 }
 
-func newDirectoryList(joining bool, leave, bring func(admin.Directory)) *directoryList {
+func newDirectoryList(joining bool, leave, bring func(computer.Directory)) *directoryList {
 	l := &directoryList{joining: joining, parent: ".", location: pathLabel("", style.ColorMuted), hint: mutedLine("")}
 	l.header = widgets.NewSortHeader(directoryColumns, func(widgets.SortOrder) { l.refresh() })
 	l.rows = widgets.NewRowList(directoryColumns, style.DenseRowHeight, l)
@@ -70,8 +70,8 @@ func newDirectoryList(joining bool, leave, bring func(admin.Directory)) *directo
 }
 
 // set replaces the directories, and keeps the place in the list.
-func (l *directoryList) set(dirs []admin.Directory) {
-	l.children = make(map[string][]admin.Directory)
+func (l *directoryList) set(dirs []computer.Directory) {
+	l.children = make(map[string][]computer.Directory)
 	l.leftOff = make(map[string]bool)
 	l.partly = make(map[string]bool)
 	for _, d := range dirs {
@@ -101,7 +101,7 @@ func (l *directoryList) navigate(parent, selected string) {
 
 func (l *directoryList) refresh() {
 	order := l.header.Order
-	slices.SortStableFunc(l.children[l.parent], func(a, b admin.Directory) int {
+	slices.SortStableFunc(l.children[l.parent], func(a, b computer.Directory) int {
 		if order.Descending {
 			a, b = b, a
 		}
@@ -147,7 +147,7 @@ func (l *directoryList) showControls() {
 }
 
 // describe says whether this computer keeps d.
-func (l *directoryList) describe(d admin.Directory) string {
+func (l *directoryList) describe(d computer.Directory) string {
 	switch {
 	case d.LeftOff && d.Present:
 		return "Left off, files remain"
@@ -162,7 +162,7 @@ func (l *directoryList) describe(d admin.Directory) string {
 }
 
 // selection returns the selected directory, or the zero value.
-func (l *directoryList) selection() (d admin.Directory) {
+func (l *directoryList) selection() (d computer.Directory) {
 	if i := l.SelectedRow(); i >= 0 {
 		d = l.children[l.parent][i]
 	}
@@ -184,7 +184,7 @@ func (l *directoryList) Row(i int) widgets.RowState {
 
 // SelectedRow implements widgets.RowModel.
 func (l *directoryList) SelectedRow() int {
-	return slices.IndexFunc(l.children[l.parent], func(d admin.Directory) bool { return d.Path == l.selected })
+	return slices.IndexFunc(l.children[l.parent], func(d computer.Directory) bool { return d.Path == l.selected })
 }
 
 // SelectRow implements widgets.RowModel.

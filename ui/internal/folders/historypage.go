@@ -9,7 +9,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -25,14 +25,14 @@ var historyColumns = &widgets.Columns{
 // versions of the selected row. It implements [widgets.RowModel].
 type historyPage struct {
 	screen                *Screen
-	folder                admin.Folder
+	folder                computer.Folder
 	loader, versionLoader shell.Reloader
 
-	revision int                  // see admin.Folder
-	history  *history             // replaced when it is outdated
-	shown    historyQuery         // of the rows
-	changes  []admin.FolderChange // the rows without a search
-	files    []admin.FileVersion  // the rows of a search
+	revision int                     // see computer.Folder
+	history  *history                // replaced when it is outdated
+	shown    historyQuery            // of the rows
+	changes  []computer.FolderChange // the rows without a search
+	files    []computer.FileVersion  // the rows of a search
 	selected int
 	file     string // the path of the selected row of a search
 
@@ -45,8 +45,8 @@ type historyPage struct {
 
 // history caches what takes seconds to read in a large folder, newest first. Only the loader uses it.
 type history struct {
-	changes []admin.FolderChange
-	files   []admin.FileVersion
+	changes []computer.FolderChange
+	files   []computer.FileVersion
 }
 
 type historyQuery struct {
@@ -54,7 +54,7 @@ type historyQuery struct {
 	text                string // in lowercase
 }
 
-func (v *Screen) openHistory(f admin.Folder) {
+func (v *Screen) openHistory(f computer.Folder) {
 	p := &historyPage{screen: v, folder: f, revision: v.current(f).Revision, selected: -1}
 	p.loader = shell.Reloader{RunAsync: v.env.RunAsync, Prepare: p.prepare, OnDone: p.showError}
 	p.versionLoader = shell.Reloader{RunAsync: v.env.RunAsync, Prepare: p.prepareVersions, OnDone: p.showError}
@@ -113,9 +113,9 @@ func (p *historyPage) prepare() func(context.Context) (func(), error) {
 
 		if h.files == nil {
 			h.files, err = p.screen.env.Folders.Files(p.folder.Dir)
-			slices.SortStableFunc(h.files, func(a, b admin.FileVersion) int { return b.Time.Compare(a.Time) })
+			slices.SortStableFunc(h.files, func(a, b computer.FileVersion) int { return b.Time.Compare(a.Time) })
 		}
-		found := slices.DeleteFunc(slices.Clone(h.files), func(v admin.FileVersion) bool {
+		found := slices.DeleteFunc(slices.Clone(h.files), func(v computer.FileVersion) bool {
 			return q.deletedOnly && !v.Deleted || !strings.Contains(strings.ToLower(v.Path), q.text)
 		})
 		return func() { p.show(q, nil, found) }, err
@@ -123,15 +123,15 @@ func (p *historyPage) prepare() func(context.Context) (func(), error) {
 }
 
 // show replaces the rows. It keeps the selection unless the query has changed.
-func (p *historyPage) show(q historyQuery, changes []admin.FolderChange, files []admin.FileVersion) {
+func (p *historyPage) show(q historyQuery, changes []computer.FolderChange, files []computer.FileVersion) {
 	selected := 0
 	switch {
 	case q != p.shown || p.selected < 0:
 		p.rows.ScrollToOffset(0)
 	case q.byFile:
-		selected = slices.IndexFunc(files, func(v admin.FileVersion) bool { return v.Path == p.file })
+		selected = slices.IndexFunc(files, func(v computer.FileVersion) bool { return v.Path == p.file })
 	default:
-		selected = slices.IndexFunc(changes, func(c admin.FolderChange) bool { return c.Number == p.changes[p.selected].Number })
+		selected = slices.IndexFunc(changes, func(c computer.FolderChange) bool { return c.Number == p.changes[p.selected].Number })
 	}
 
 	p.shown = q
@@ -197,7 +197,7 @@ func (p *historyPage) prepareVersions() func(context.Context) (func(), error) {
 }
 
 // describeEdits returns a text such as "5 added, 1 deleted in Garden".
-func describeEdits(e admin.Edits) string {
+func describeEdits(e computer.Edits) string {
 	text := e.Summary(format.Number)
 	if e.Dir != "." && e.Dir != "" {
 		text += " in " + printable(e.Dir)

@@ -12,7 +12,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/backup/recovery"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
@@ -31,7 +31,7 @@ type joinAllDialog struct {
 	dialog       *widgets.PagedDialog
 	job          *shell.Job
 	recoveryFile string
-	expected     []admin.BackupFolder
+	expected     []computer.BackupFolder
 
 	choices []*joinChoice // not yet joined
 	locked  int           // folders that the file does not open
@@ -41,18 +41,18 @@ type joinAllDialog struct {
 
 // joinChoice is a folder and its place on this computer.
 type joinChoice struct {
-	admin.WrappedFolder
+	computer.WrappedFolder
 	selected bool
 	dir      string
-	renamed  bool                // the proposed directory has a number, because the name is taken
-	present  admin.FolderPreview // what dir holds, as shown
+	renamed  bool                   // the proposed directory has a number, because the name is taken
+	present  computer.FolderPreview // what dir holds, as shown
 	err      error
 }
 
 // JoinRestored continues after the restore of a backup with the given folders. If this computer
 // lacks some, it shows the screen, and offers to join those that the recovery file opens.
 // recoveryFile may be empty.
-func (v *Screen) JoinRestored(recoveryFile string, restored []admin.BackupFolder) {
+func (v *Screen) JoinRestored(recoveryFile string, restored []computer.BackupFolder) {
 	d := &joinAllDialog{screen: v, recoveryFile: recoveryFile, login: newLoginCheck()}
 	for _, f := range restored {
 		if f.Stream.Space == format.DefaultSpace && !v.syncs(f.Stream.Name) { // the relay's computer joins only in that space
@@ -92,7 +92,7 @@ func (v *Screen) UseRecoveryFile(path string) {
 
 // syncs reports whether a folder on this computer has a stream, or has moved from it.
 func (v *Screen) syncs(stream string) bool {
-	return slices.ContainsFunc(v.env.Folders.List(), func(f admin.Folder) bool {
+	return slices.ContainsFunc(v.env.Folders.List(), func(f computer.Folder) bool {
 		return f.Stream == stream || slices.Contains(f.Former, stream)
 	})
 }
@@ -201,7 +201,7 @@ func (d *joinAllDialog) newRow(c *joinChoice) fyne.CanvasObject {
 	check := widgets.NewCheck(format.ShortenMiddle(printable(c.Name), format.MaxTitleLen), func(on bool) { c.selected = on })
 	check.Checked = c.selected
 	amount := size(c.Size) + " on the relay."
-	if i := slices.IndexFunc(d.expected, func(f admin.BackupFolder) bool { return f.Open && f.Stream.Name == c.Stream }); i >= 0 {
+	if i := slices.IndexFunc(d.expected, func(f computer.BackupFolder) bool { return f.Open && f.Stream.Name == c.Stream }); i >= 0 {
 		amount = size(d.expected[i].Bytes) + " in " + format.Plural(d.expected[i].Files, "file.", "files.")
 	}
 	origin := widgets.NewParagraph(describeCreation(c.WrappedFolder)+" "+amount, style.ColorMuted)
@@ -241,7 +241,7 @@ func (d *joinAllDialog) change(c *joinChoice, dir string) {
 // chooseDirectories shows the directories of c, and joins it from there.
 func (d *joinAllDialog) chooseDirectories(c *joinChoice) {
 	pending := *c
-	join := func(ctx context.Context, choose admin.Chooser) error { return d.joinOne(ctx, &pending, choose) }
+	join := func(ctx context.Context, choose computer.Chooser) error { return d.joinOne(ctx, &pending, choose) }
 	joined := func() {
 		d.screen.applyLogin(d.login)
 		d.choices = slices.DeleteFunc(d.choices, func(other *joinChoice) bool { return other == c })
@@ -284,7 +284,7 @@ func (d *joinAllDialog) join() {
 		for _, c := range pending {
 			parent := filepath.Dir(c.dir)
 			var due int64
-			c.err = d.joinOne(ctx, &c, func(l admin.Listing) ([]string, error) {
+			c.err = d.joinOne(ctx, &c, func(l computer.Listing) ([]string, error) {
 				due = l.Due(nil)
 				l.Room = max(l.Room-promised[parent], 0)
 				return stopIfTooLarge(l)
@@ -308,7 +308,7 @@ func (d *joinAllDialog) join() {
 }
 
 // joinOne refuses to merge files that the dialog has not shown, and records them in c.
-func (d *joinAllDialog) joinOne(ctx context.Context, c *joinChoice, choose admin.Chooser) error {
+func (d *joinAllDialog) joinOne(ctx context.Context, c *joinChoice, choose computer.Chooser) error {
 	present, err := d.screen.env.Folders.Preview(ctx, c.dir)
 	if err != nil {
 		return err
@@ -320,7 +320,7 @@ func (d *joinAllDialog) joinOne(ctx context.Context, c *joinChoice, choose admin
 	return d.screen.env.Folders.JoinWrapped(ctx, d.recoveryFile, c.WrappedFolder, c.dir, choose)
 }
 
-func describeMerge(p admin.FolderPreview) string {
+func describeMerge(p computer.FolderPreview) string {
 	return "This folder already holds " + size(p.Bytes) + " in " + format.Plural(p.Files, "file", "files") +
 		". Its contents are merged and appear on the other computers."
 }

@@ -11,6 +11,7 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/backup/recovery"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/uitest"
@@ -20,32 +21,34 @@ import (
 // restoredFolders is the folders of a restored relay. It measures real directories.
 type restoredFolders struct {
 	*screentest.FakeFolders
-	wrapped          []admin.WrappedFolder
-	coverage         admin.Coverage
+	wrapped          []computer.WrappedFolder
+	coverage         computer.Coverage
 	listErr, joinErr error
 	joined           []string // directories
 	chosen           string
 }
 
-func (r *restoredFolders) Preview(_ context.Context, dir string) (admin.FolderPreview, error) {
+func (r *restoredFolders) Preview(_ context.Context, dir string) (computer.FolderPreview, error) {
 	entries, _ := os.ReadDir(dir) // it may be missing
-	return admin.FolderPreview{Files: len(entries)}, nil
+	return computer.FolderPreview{Files: len(entries)}, nil
 }
 
-func (r *restoredFolders) WrappedFolders(context.Context, string) ([]admin.WrappedFolder, error) {
+func (r *restoredFolders) WrappedFolders(context.Context, string) ([]computer.WrappedFolder, error) {
 	return r.wrapped, r.listErr
 }
 
-func (r *restoredFolders) JoinWrapped(_ context.Context, _ string, _ admin.WrappedFolder, dir string, _ admin.Chooser) error {
+func (r *restoredFolders) JoinWrapped(_ context.Context, _ string, _ computer.WrappedFolder, dir string, _ computer.Chooser) error {
 	if r.joinErr == nil {
 		r.joined = append(r.joined, filepath.Base(dir))
 	}
 	return r.joinErr
 }
 
-func (r *restoredFolders) Coverage(context.Context) (admin.Coverage, error) { return r.coverage, nil }
+func (r *restoredFolders) Coverage(context.Context) (computer.Coverage, error) {
+	return r.coverage, nil
+}
 
-func (r *restoredFolders) UseRecoveryKey(_ context.Context, key string) (admin.Coverage, error) {
+func (r *restoredFolders) UseRecoveryKey(_ context.Context, key string) (computer.Coverage, error) {
 	r.chosen = key
 	return r.coverage, nil
 }
@@ -56,18 +59,18 @@ func openRestored(t *testing.T, wrapped ...string) (s *screentest.Fixture[*Scree
 	t.Setenv("HOME", home)
 	t.Setenv("USERPROFILE", home)
 
-	r = &restoredFolders{FakeFolders: screentest.NewFakeFolders(admin.Folder{Dir: "/here", Stream: "here"})}
+	r = &restoredFolders{FakeFolders: screentest.NewFakeFolders(computer.Folder{Dir: "/here", Stream: "here"})}
 	for _, name := range wrapped {
-		r.wrapped = append(r.wrapped, admin.WrappedFolder{Name: name, Stream: name, Size: 3e6, Creator: "desktop"})
+		r.wrapped = append(r.wrapped, computer.WrappedFolder{Name: name, Stream: name, Size: 3e6, Creator: "desktop"})
 	}
 	h := screentest.New(t)
 	h.Env.Folders = r
 	return screentest.Open(h, New(h.Env, h.Frame)), r, home
 }
 
-func backupFolders(streams ...string) (list []admin.BackupFolder) {
+func backupFolders(streams ...string) (list []computer.BackupFolder) {
 	for _, name := range streams {
-		list = append(list, admin.BackupFolder{Stream: admin.StreamRef{Space: "default", Name: name}})
+		list = append(list, computer.BackupFolder{Stream: admin.StreamRef{Space: "default", Name: name}})
 	}
 	return list
 }
@@ -145,14 +148,14 @@ func TestUseRecoveryFile(t *testing.T) {
 	key := file.PublicKeys[0]
 	for _, c := range []struct {
 		recipient string
-		state     admin.CoverageState
+		state     computer.CoverageState
 		want      string
 	}{
-		{"age1other", admin.Covered, ""},
-		{key, admin.CoverageUnchosen, ""},
-		{key, admin.Covered, key},
+		{"age1other", computer.Covered, ""},
+		{key, computer.CoverageUnchosen, ""},
+		{key, computer.Covered, key},
 	} {
-		r.coverage = admin.Coverage{Recipient: c.recipient, Folders: []admin.FolderCoverage{{State: c.state}}}
+		r.coverage = computer.Coverage{Recipient: c.recipient, Folders: []computer.FolderCoverage{{State: c.state}}}
 		s.View.UseRecoveryFile(path)
 		s.Drain()
 		if r.chosen != c.want {

@@ -9,28 +9,28 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
 )
 
 // joinFunc joins one folder.
-type joinFunc func(context.Context, admin.Chooser) error
+type joinFunc func(context.Context, computer.Chooser) error
 
 // choiceError stops a join, so that the user can choose among its directories.
-type choiceError struct{ listing admin.Listing }
+type choiceError struct{ listing computer.Listing }
 
 func (e choiceError) Error() string {
 	text, _ := describeRoom(e.listing.Due(nil), e.listing.Room)
 	return text
 }
 
-// stopAlways is an [admin.Chooser] that returns a choiceError.
-func stopAlways(l admin.Listing) ([]string, error) { return nil, choiceError{l} }
+// stopAlways is an [computer.Chooser] that returns a choiceError.
+func stopAlways(l computer.Listing) ([]string, error) { return nil, choiceError{l} }
 
 // stopIfTooLarge is like stopAlways, but accepts a folder that fits.
-func stopIfTooLarge(l admin.Listing) ([]string, error) {
+func stopIfTooLarge(l computer.Listing) ([]string, error) {
 	if l.Due(nil) > l.Room {
 		return stopAlways(l)
 	}
@@ -42,7 +42,7 @@ type joinPage struct {
 	env     *shell.Env
 	dialog  *widgets.PagedDialog
 	job     *shell.Job // which closing the dialog cancels
-	listing admin.Listing
+	listing computer.Listing
 	join    joinFunc
 
 	onBack, onJoined func()
@@ -55,7 +55,7 @@ type joinPage struct {
 }
 
 func (p *joinPage) show() {
-	p.list = newDirectoryList(true, func(d admin.Directory) { p.setLeftOff(d.Path, true) }, func(d admin.Directory) { p.setLeftOff(d.Path, false) })
+	p.list = newDirectoryList(true, func(d computer.Directory) { p.setLeftOff(d.Path, true) }, func(d computer.Directory) { p.setLeftOff(d.Path, false) })
 	p.status = widgets.NewParagraph("", style.ColorMuted)
 	p.start = widgets.PrimaryButton("Join", p.submit)
 	back := widgets.NewButton("Back", func() {
@@ -107,6 +107,6 @@ func (p *joinPage) submit() {
 	p.start.Disable()
 	p.setStatus("Joining…", style.ColorMuted)
 	p.job.Start(p.env, func(ctx context.Context) (func(), error) {
-		return p.onJoined, p.join(ctx, func(admin.Listing) ([]string, error) { return leaveOff, nil })
+		return p.onJoined, p.join(ctx, func(computer.Listing) ([]string, error) { return leaveOff, nil })
 	}, func(err error) { p.setStatus(shortError(err), theme.ColorNameError) }, p.start.Enable)
 }

@@ -8,7 +8,7 @@ import (
 
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
@@ -34,7 +34,7 @@ func (d *addDialog) findWrapped(recoveryFile string) {
 	d.job.Start(d.screen.env, func(ctx context.Context) (func(), error) {
 		// An error may concern another folder.
 		list, err := d.screen.env.Folders.WrappedFolders(ctx, recoveryFile)
-		i := slices.IndexFunc(list, func(f admin.WrappedFolder) bool { return f.Stream == stream })
+		i := slices.IndexFunc(list, func(f computer.WrappedFolder) bool { return f.Stream == stream })
 		switch {
 		case i < 0:
 			return nil, cmp.Or(err, errNotWrapped)
@@ -46,11 +46,11 @@ func (d *addDialog) findWrapped(recoveryFile string) {
 }
 
 // confirmWrapped shows who created f, because any device that may write can wrap a folder's key.
-func (d *addDialog) confirmWrapped(recoveryFile string, f admin.WrappedFolder) {
+func (d *addDialog) confirmWrapped(recoveryFile string, f computer.WrappedFolder) {
 	dir := d.request.Dir
 	back := widgets.NewButton("Back", func() { d.showError(nil) })
 	join := widgets.PrimaryButton("Join", func() {
-		d.join(func(ctx context.Context, choose admin.Chooser) error {
+		d.join(func(ctx context.Context, choose computer.Chooser) error {
 			return d.screen.env.Folders.JoinWrapped(ctx, recoveryFile, f, dir, choose)
 		})
 	})
@@ -69,7 +69,7 @@ func (d *addDialog) confirmWrapped(recoveryFile string, f admin.WrappedFolder) {
 }
 
 // describeCreation returns a sentence about the creator and the age of f.
-func describeCreation(f admin.WrappedFolder) string {
+func describeCreation(f computer.WrappedFolder) string {
 	creator := "an unknown computer"
 	if f.Creator != "" {
 		creator = "“" + format.ShortenMiddle(printable(f.Creator), format.MaxTitleLen) + "”"

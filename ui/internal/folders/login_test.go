@@ -8,6 +8,7 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 	"hearth/ui/internal/widgets"
@@ -48,7 +49,7 @@ func TestJoinOffersLogin(t *testing.T) {
 		"first folder":  {prepare: func(fixture, *screentest.Linked) {}, offered: true},
 		"unticked":      {prepare: func(fixture, *screentest.Linked) {}, offered: true, untick: true},
 		"failure":       {prepare: func(_ fixture, l *screentest.Linked) { l.Err = errors.New("the disk is read-only") }, offered: true},
-		"second folder": {prepare: func(s fixture, _ *screentest.Linked) { s.fake.Folders = []admin.Folder{{Dir: "/notes"}} }},
+		"second folder": {prepare: func(s fixture, _ *screentest.Linked) { s.fake.Folders = []computer.Folder{{Dir: "/notes"}} }},
 		"already on": {prepare: func(_ fixture, l *screentest.Linked) {
 			l.Settings.Login = admin.Value[bool]{Value: true, Origin: admin.OriginFile}
 		}},
@@ -60,7 +61,7 @@ func TestJoinOffersLogin(t *testing.T) {
 			l := s.Link(false)
 			test.prepare(s, l)
 
-			s.View.openJoinDialog(admin.RelayFolder{Name: "Photos", Stream: "photos"}, "")
+			s.View.openJoinDialog(computer.RelayFolder{Name: "Photos", Stream: "photos"}, "")
 			s.Drain()
 			checks := uitest.FindAll[*widget.Check](s.Dialog())
 			if offered := slices.ContainsFunc(checks, isLogin); offered != test.offered {
@@ -86,7 +87,7 @@ func isLogin(c *widget.Check) bool { return c.Text == loginLabel && c.Checked }
 func TestJoinExplainsANumber(t *testing.T) {
 	useHome(t, "Documents/a")
 	s := open(t)
-	s.View.openJoinDialog(admin.RelayFolder{Name: "Documents", Stream: "documents"}, "")
+	s.View.openJoinDialog(computer.RelayFolder{Name: "Documents", Stream: "documents"}, "")
 	s.Drain()
 	uitest.WantText(t, s.Dialog(), "Documents 2", "Documents is not empty")
 

@@ -12,18 +12,18 @@ import (
 
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 	"hearth/ui/internal/widgets"
 )
 
-// fakeManager is an [admin.Folders]. A period frees 3 GB, and each purged file 2 GB.
+// fakeManager is an [computer.Folders]. A period frees 3 GB, and each purged file 2 GB.
 type fakeManager struct {
 	*screentest.FakeFolders
 	weekly  *time.Duration
-	deleted []admin.FileVersion
+	deleted []computer.FileVersion
 	spared  int64
 	lost    int
 	marked  []string
@@ -36,8 +36,8 @@ func (m *fakeManager) record(format string, args ...any) error {
 	return m.Err
 }
 
-func (m *fakeManager) Preview(context.Context, string) (admin.FolderPreview, error) {
-	return admin.FolderPreview{Stream: "notes-2", Existing: "notes", Files: 2}, nil
+func (m *fakeManager) Preview(context.Context, string) (computer.FolderPreview, error) {
+	return computer.FolderPreview{Stream: "notes-2", Existing: "notes", Files: 2}, nil
 }
 
 func (m *fakeManager) Move(_ context.Context, _, stream, passphrase string, _ func(done, total uint64)) (string, error) {
@@ -48,11 +48,11 @@ func (m *fakeManager) UploadPurged(_ string, paths []string) error {
 	return m.record("upload %v", paths)
 }
 
-func openManaged(t *testing.T, f admin.Folder) (fixture, *fakeManager) {
+func openManaged(t *testing.T, f computer.Folder) (fixture, *fakeManager) {
 	h := screentest.New(t)
 	m := &fakeManager{FakeFolders: screentest.NewFakeFolders(f)}
 	for i := range maxDeletedRows + 1 {
-		m.deleted = append(m.deleted, admin.FileVersion{Path: fmt.Sprintf("Videos/%d.mov", i), Size: 2e9, Time: h.Now})
+		m.deleted = append(m.deleted, computer.FileVersion{Path: fmt.Sprintf("Videos/%d.mov", i), Size: 2e9, Time: h.Now})
 	}
 	h.Env.Folders = m
 	s := fixture{screentest.Open(h, New(h.Env, h.Frame)), m.FakeFolders}
@@ -72,7 +72,7 @@ func (s fixture) chooseMore(label string) {
 }
 
 func TestMove(t *testing.T) {
-	s, m := openManaged(t, admin.Folder{Dir: "/photos", Stream: "photos"})
+	s, m := openManaged(t, computer.Folder{Dir: "/photos", Stream: "photos"})
 	s.chooseMore("Move to a new passphrase…")
 	s.Submit("short")
 	uitest.WantText(t, s.Dialog(), "at least 12 characters", "same passphrase twice")
@@ -97,9 +97,9 @@ func TestMove(t *testing.T) {
 
 func TestJoinProposesUnusedDirectory(t *testing.T) {
 	home := useHome(t, "Notes/a", "Notes 2")
-	s, m := openManaged(t, admin.Folder{Dir: filepath.Join(home, "Photos"), State: admin.FolderUpToDate})
-	m.OnRelay = []admin.RelayFolder{{Name: "Notes", Stream: "notes--2", Size: 9e9}}
-	m.Folders[0].FolderSummary = admin.FolderSummary{Size: 48e6, Current: 40e6, Earlier: 5e6, Changed: s.Now.Add(-5 * time.Minute), Computer: "Laptop"}
+	s, m := openManaged(t, computer.Folder{Dir: filepath.Join(home, "Photos"), State: computer.FolderUpToDate})
+	m.OnRelay = []computer.RelayFolder{{Name: "Notes", Stream: "notes--2", Size: 9e9}}
+	m.Folders[0].FolderSummary = computer.FolderSummary{Size: 48e6, Current: 40e6, Earlier: 5e6, Changed: s.Now.Add(-5 * time.Minute), Computer: "Laptop"}
 	s.Reload()
 	uitest.WantText(t, s.View.content, filepath.Join("~", "Photos"), "48 MB · Last change 5 min ago on Laptop", "Not on this computer · 9.0 GB")
 
@@ -113,12 +113,12 @@ func TestJoinProposesUnusedDirectory(t *testing.T) {
 
 	s.tap("Join…")
 	s.Submit("secret")
-	s.wantCalls(admin.FolderRequest{Dir: filepath.Join(home, "Notes 3"), Stream: "notes--2", Passphrase: "secret", Join: true})
+	s.wantCalls(computer.FolderRequest{Dir: filepath.Join(home, "Notes 3"), Stream: "notes--2", Passphrase: "secret", Join: true})
 }
 
 func TestAddPointsToJoin(t *testing.T) {
-	s, m := openManaged(t, admin.Folder{Dir: "/photos"})
-	m.OnRelay = []admin.RelayFolder{{Name: "Notes", Stream: "notes"}}
+	s, m := openManaged(t, computer.Folder{Dir: "/photos"})
+	m.OnRelay = []computer.RelayFolder{{Name: "Notes", Stream: "notes"}}
 	dir := t.TempDir()
 	uitest.TapText(t, s.View.MainAction(), "Add folder…")
 	s.TapDialog("Another folder…")
@@ -128,11 +128,11 @@ func TestAddPointsToJoin(t *testing.T) {
 	s.TapDialog("Join…")
 	uitest.WantText(t, s.Dialog(), "are merged")
 	s.Submit("secret")
-	s.wantCalls(admin.FolderRequest{Dir: dir, Stream: "notes", Passphrase: "secret", Join: true})
+	s.wantCalls(computer.FolderRequest{Dir: dir, Stream: "notes", Passphrase: "secret", Join: true})
 }
 
 func TestAddRecognizesMovedFolder(t *testing.T) {
-	s, _ := openManaged(t, admin.Folder{Dir: "/notes", Stream: "notes-2"})
+	s, _ := openManaged(t, computer.Folder{Dir: "/notes", Stream: "notes-2"})
 	uitest.TapText(t, s.View.MainAction(), "Add folder…")
 	s.TapDialog("Another folder…")
 	s.Submit(t.TempDir())
@@ -143,17 +143,17 @@ func TestAddRecognizesMovedFolder(t *testing.T) {
 }
 
 func TestCleanupNeedsAdministrator(t *testing.T) {
-	s, _ := openManaged(t, admin.Folder{Dir: "/photos"})
+	s, _ := openManaged(t, computer.Folder{Dir: "/photos"})
 	s.Env.Owner = nil
-	s.Env.Link = struct{ admin.Link }{}
+	s.Env.Link = struct{ computer.Link }{}
 	s.chooseMore("Delete earlier versions…")
 	uitest.WantText(t, s.Dialog(), "needs an administrator", freeUpSpace)
 }
 
 func TestCardShowsBytesAndUploadsPurged(t *testing.T) {
-	s, m := openManaged(t, admin.Folder{
-		Dir: "/photos", State: admin.FolderSyncing, Done: 18, Total: 61, DoneBytes: 1e9, TotalBytes: 3e9,
-		Problems: []admin.FileProblem{{Path: "link", Skipped: true}, {Path: "a.mov", Purged: true}},
+	s, m := openManaged(t, computer.Folder{
+		Dir: "/photos", State: computer.FolderSyncing, Done: 18, Total: 61, DoneBytes: 1e9, TotalBytes: 3e9,
+		Problems: []computer.FileProblem{{Path: "link", Skipped: true}, {Path: "a.mov", Purged: true}},
 	})
 	uitest.WantText(t, s.View.content, "Sending", "1.0 GB of 3.0 GB")
 	m.Folders[0].From = "Laptop"
@@ -171,7 +171,7 @@ func TestCardShowsBytesAndUploadsPurged(t *testing.T) {
 }
 
 func TestNoticeOfCopy(t *testing.T) {
-	s, m := openManaged(t, admin.Folder{Dir: "/notes", State: admin.FolderUpToDate})
+	s, m := openManaged(t, computer.Folder{Dir: "/notes", State: computer.FolderUpToDate})
 	for i := range 2 {
 		m.Folders[0].Copy = "20 files are missing"
 		m.Folders[0].CopyFound = s.Now.AddDate(0, 0, i)

@@ -11,7 +11,7 @@ import (
 	"hearth/internal/base/input"
 	"hearth/internal/base/wording"
 	"hearth/internal/data/foldername"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/backup/recovery"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
@@ -19,7 +19,7 @@ import (
 
 const newPassphraseNote = "Write the passphrase down: other computers need it to join."
 
-func (v *Screen) openMoveDialog(f admin.Folder) {
+func (v *Screen) openMoveDialog(f computer.Folder) {
 	var d *taskDialog
 	var passphrase, repeated *widgets.Entry
 	lost := widgets.NewCheck("My recovery file was lost or stolen, and not replaced since", func(bool) {})
@@ -92,9 +92,9 @@ func (v *Screen) openMoveDialog(f admin.Folder) {
 }
 
 // coveringKey returns the public key of the recovery file that opens f or may do so, or "".
-func coveringKey(c admin.Coverage, f admin.Folder) string {
+func coveringKey(c computer.Coverage, f computer.Folder) string {
 	for _, folder := range c.Folders {
-		mayOpen := folder.State == admin.Covered || folder.State == admin.CoveragePending || folder.State == admin.CoverageUnknown
+		mayOpen := folder.State == computer.Covered || folder.State == computer.CoveragePending || folder.State == computer.CoverageUnknown
 		if folder.Dir == f.Dir && mayOpen {
 			return cmp.Or(c.Recipient, c.Chosen)
 		}

@@ -6,14 +6,14 @@ import (
 	"strings"
 	"time"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/admin/problem"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 )
 
 // MassChanges returns an issue for each mass change of the given folders, newest first.
-func MassChanges(folders ...admin.Folder) (list []shell.Issue) {
+func MassChanges(folders ...computer.Folder) (list []shell.Issue) {
 	for _, f := range folders {
 		dismiss := "Dismiss"
 		if len(f.MassChanges) > 1 {
@@ -41,7 +41,7 @@ func (v *Screen) Follow(l shell.Link) {
 		return
 	}
 	if l.To == shell.UndoMassChange {
-		v.confirmRewind(admin.Folder{Dir: l.Folder}, admin.Rewind{Path: ".", Undo: l.Change})
+		v.confirmRewind(computer.Folder{Dir: l.Folder}, computer.Rewind{Path: ".", Undo: l.Change})
 		return
 	}
 	v.run("Cannot dismiss the notice", func(context.Context) error { return v.env.Folders.DismissMassChanges(l.Folder) })

@@ -11,14 +11,14 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/base/wording"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/platform"
 	"hearth/ui/internal/widgets"
 )
 
 // confirmRewind shows what undoing a change, or restoring a folder to before one, does, and then does it.
-func (v *Screen) confirmRewind(f admin.Folder, w admin.Rewind) {
+func (v *Screen) confirmRewind(f computer.Folder, w computer.Rewind) {
 	title := "Restore " + quotedName(f)
 	result := "The folder is restored. "
 	if w.Undo > 0 {
@@ -58,7 +58,7 @@ func (v *Screen) confirmRewind(f admin.Folder, w admin.Rewind) {
 	}, d.showError, func() {})
 }
 
-func describeRewind(w admin.Rewind, plan admin.RewindPlan) string {
+func describeRewind(w computer.Rewind, plan computer.RewindPlan) string {
 	switch {
 	case plan.MovedTo != "":
 		return "The folder has moved to a new passphrase, so the files are restored on this computer only, and none is deleted. " +
@@ -70,7 +70,7 @@ func describeRewind(w admin.Rewind, plan admin.RewindPlan) string {
 }
 
 // describePlan returns paragraphs.
-func describePlan(w admin.Rewind, plan admin.RewindPlan) []string {
+func describePlan(w computer.Rewind, plan computer.RewindPlan) []string {
 	text := "No file needs to change."
 	if len(plan.Files) > 0 {
 		text = "Files: " + describeEdits(plan.Edits) + "."
@@ -78,7 +78,7 @@ func describePlan(w admin.Rewind, plan admin.RewindPlan) []string {
 
 	var deleted []string
 	for _, e := range plan.Files {
-		if e.Action == admin.Deleted {
+		if e.Action == computer.Deleted {
 			deleted = append(deleted, e.Path)
 		}
 	}
@@ -108,7 +108,7 @@ func describePlan(w admin.Rewind, plan admin.RewindPlan) []string {
 	return append(paragraphs, wording.Sentence(printable(plan.Unread)))
 }
 
-func (v *Screen) restoreFile(f admin.Folder, version admin.FileVersion) {
+func (v *Screen) restoreFile(f computer.Folder, version computer.FileVersion) {
 	v.runTask("Restore a file", func(ctx context.Context, _ func(done, total uint64)) (string, error) {
 		kept, err := v.env.Folders.Restore(ctx, f.Dir, version)
 		text := fmt.Sprintf("Restored version %d of “%s”.", version.Number, path.Base(version.Path))
@@ -119,7 +119,7 @@ func (v *Screen) restoreFile(f admin.Folder, version admin.FileVersion) {
 	})
 }
 
-func (v *Screen) openCopy(f admin.Folder, version admin.FileVersion) {
+func (v *Screen) openCopy(f computer.Folder, version computer.FileVersion) {
 	v.runTask("Open a copy", func(ctx context.Context, progress func(done, total uint64)) (string, error) {
 		name, err := v.env.Folders.CopyVersion(ctx, f.Dir, version, progress)
 		if err != nil {

@@ -17,6 +17,7 @@ import (
 
 	"hearth/internal/data/foldername"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
@@ -29,7 +30,7 @@ type Screen struct {
 
 	cards     []*card
 	coverage  *coverageNotice
-	joinable  []admin.RelayFolder
+	joinable  []computer.RelayFolder
 	dismissed time.Time // when the notice of a restored relay was last dismissed
 
 	add                          *widgets.Button
@@ -89,11 +90,11 @@ func AwaitsList(env *shell.Env) bool {
 		return false
 	}
 	status := env.Link.State().Status
-	return status == admin.LinkConnected || status == admin.LinkConnecting
+	return status == computer.LinkConnected || status == computer.LinkConnecting
 }
 
 // current returns a new snapshot of f, or f if it has been removed. It does not block.
-func (v *Screen) current(f admin.Folder) admin.Folder {
+func (v *Screen) current(f computer.Folder) computer.Folder {
 	for _, listed := range v.env.Folders.List() {
 		if listed.Dir == f.Dir {
 			return listed
@@ -146,7 +147,7 @@ func (v *Screen) Update() {
 	}
 }
 
-func (v *Screen) listJoinable(list []admin.RelayFolder) {
+func (v *Screen) listJoinable(list []computer.RelayFolder) {
 	v.joinable = list
 	v.onRelay.Hidden = len(list) == 0
 	v.onRelay.Objects = []fyne.CanvasObject{widgets.Bold("On the relay")}
@@ -196,15 +197,15 @@ func (v *Screen) run(title string, work func(context.Context) error) {
 		func(err error) { widgets.ShowError(v.window, title, err) })
 }
 
-func (v *Screen) resume(f admin.Folder, o admin.FolderResume) {
+func (v *Screen) resume(f computer.Folder, o computer.FolderResume) {
 	v.run("Cannot resume syncing", func(context.Context) error { return v.env.Folders.Resume(f.Dir, o) })
 }
 
-func (v *Screen) pause(f admin.Folder) {
+func (v *Screen) pause(f computer.Folder) {
 	v.run("Cannot pause syncing", func(context.Context) error { return v.env.Folders.Pause(f.Dir) })
 }
 
-func (v *Screen) askPassphrase(f admin.Folder) {
+func (v *Screen) askPassphrase(f computer.Folder) {
 	d := widgets.NewPagedDialog(v.window, "Enter the passphrase of "+quotedName(f), 440, func() {})
 	if !d.Open() {
 		return
@@ -212,7 +213,7 @@ func (v *Screen) askPassphrase(f admin.Folder) {
 	var passphrase *widgets.Entry
 	submit := func() {
 		d.Close()
-		v.resume(f, admin.FolderResume{Passphrase: passphrase.Text})
+		v.resume(f, computer.FolderResume{Passphrase: passphrase.Text})
 	}
 	passphrase = newEntry(true, submit)
 	d.Show(widgets.Page(
@@ -222,7 +223,7 @@ func (v *Screen) askPassphrase(f admin.Folder) {
 	), passphrase)
 }
 
-func (v *Screen) confirmRelay(f admin.Folder) {
+func (v *Screen) confirmRelay(f computer.Folder) {
 	v.withLacking(f, func(lacking, _ string) {
 		text := quotedName(f) + " is uploaded to this relay, encrypted, and stops syncing with the previous one. Its history stays there."
 		if lacking != "" {
@@ -230,12 +231,12 @@ func (v *Screen) confirmRelay(f admin.Folder) {
 		}
 
 		shell.Confirm(v.window, "Sync with this relay?", text, "Upload folder", func() {
-			v.resume(f, admin.FolderResume{AcceptRelay: true})
+			v.resume(f, computer.FolderResume{AcceptRelay: true})
 		})
 	})
 }
 
-func (v *Screen) confirmUploadPurged(f admin.Folder) {
+func (v *Screen) confirmUploadPurged(f computer.Folder) {
 	paths := purgedPaths(f)
 	text := "Deleted on another computer or removed from the relay for good, but still on this computer: " + listPaths(paths) + "."
 	shell.Confirm(v.window, "Upload to all computers again?", text, "Upload again", func() {
@@ -243,7 +244,7 @@ func (v *Screen) confirmUploadPurged(f admin.Folder) {
 	})
 }
 
-func (v *Screen) confirmRemove(f admin.Folder) {
+func (v *Screen) confirmRemove(f computer.Folder) {
 	v.withLacking(f, func(lacking, rescue string) {
 		text := "This computer stops syncing " + quotedName(f) + ". The files on this computer and the folder on the relay are kept. " +
 			"This computer deletes its key for the folder. To join again, you need the passphrase, or a recovery file that covers it. " +
@@ -261,7 +262,7 @@ func (v *Screen) confirmRemove(f admin.Folder) {
 
 // withLacking calls show with sentences about the files of f that this computer lacks, or with "".
 // If the folder cannot be read, rescue says how to get its files from the relay.
-func (v *Screen) withLacking(f admin.Folder, show func(lacking, rescue string)) {
+func (v *Screen) withLacking(f computer.Folder, show func(lacking, rescue string)) {
 	v.env.RunAsync(func(context.Context) (func(), error) {
 		listing, err := v.env.Folders.Directories(f.Dir)
 		return func() { show(describeLacking(listing.Lacking, listing.Due(nil)), "") }, err

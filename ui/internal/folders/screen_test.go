@@ -11,6 +11,7 @@ import (
 	"github.com/adrg/xdg"
 
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 	"hearth/ui/internal/widgets"
@@ -21,7 +22,7 @@ type fixture struct {
 	fake *screentest.FakeFolders
 }
 
-func open(t *testing.T, folders ...admin.Folder) fixture {
+func open(t *testing.T, folders ...computer.Folder) fixture {
 	h, fake := screentest.New(t), &screentest.FakeFolders{Folders: folders}
 	h.Env.Owner, h.Env.Folders = nil, fake // as in link mode
 	s := fixture{screentest.Open(h, New(h.Env, h.Frame)), fake}
@@ -76,7 +77,7 @@ func TestAdd(t *testing.T) {
 	uitest.WantNoText(t, s.Dialog(), "secret")
 	uitest.FindAll[*widgets.Entry](s.Dialog())[1].SetText("secret")
 	s.TapDialog("Add")
-	s.wantCalls(admin.FolderRequest{Dir: filepath.Join(home, "Documents"), Passphrase: "secret"})
+	s.wantCalls(computer.FolderRequest{Dir: filepath.Join(home, "Documents"), Passphrase: "secret"})
 }
 
 func TestJoinByName(t *testing.T) {
@@ -93,12 +94,12 @@ func TestJoinByName(t *testing.T) {
 	s.Submit(dir)
 	s.Submit("typo")
 	uitest.WantText(t, s.Dialog(), "are merged", "Wrong passphrase.")
-	s.wantCalls(admin.FolderRequest{Dir: dir, Stream: "old", Passphrase: "typo", Join: true})
+	s.wantCalls(computer.FolderRequest{Dir: dir, Stream: "old", Passphrase: "typo", Join: true})
 }
 
 func TestActionsFollowState(t *testing.T) {
-	s := open(t, admin.Folder{Dir: "/notes"})
-	tapIn := func(state admin.FolderState, summary, label string) {
+	s := open(t, computer.Folder{Dir: "/notes"})
+	tapIn := func(state computer.FolderState, summary, label string) {
 		t.Helper()
 		s.fake.Folders[0].State = state
 		s.Reload()
@@ -111,28 +112,28 @@ func TestActionsFollowState(t *testing.T) {
 			s.tap(label)
 		}
 	}
-	tapIn(admin.FolderUpToDate, "up to date", "Pause")
-	tapIn(admin.FolderPaused, "paused", "Resume")
-	tapIn(admin.FolderLocked, "need attention", "Enter passphrase…")
+	tapIn(computer.FolderUpToDate, "up to date", "Pause")
+	tapIn(computer.FolderPaused, "paused", "Resume")
+	tapIn(computer.FolderLocked, "need attention", "Enter passphrase…")
 	s.Submit("secret")
 	for _, answer := range []string{"Cancel", "Upload folder"} {
-		tapIn(admin.FolderOtherRelay, "need attention", "Sync with this relay…")
+		tapIn(computer.FolderOtherRelay, "need attention", "Sync with this relay…")
 		s.TapDialog(answer)
 	}
-	tapIn(admin.FolderOffline, "waiting for the relay", "Remove…")
+	tapIn(computer.FolderOffline, "waiting for the relay", "Remove…")
 	s.TapDialog("Stop syncing")
-	s.wantCalls("pause /notes", admin.FolderResume{}, admin.FolderResume{Passphrase: "secret"}, admin.FolderResume{AcceptRelay: true}, "remove /notes")
+	s.wantCalls("pause /notes", computer.FolderResume{}, computer.FolderResume{Passphrase: "secret"}, computer.FolderResume{AcceptRelay: true}, "remove /notes")
 }
 
 func TestConflictsAndProblems(t *testing.T) {
 	long := strings.Repeat("long", 60)
-	var copies []admin.Conflict
+	var copies []computer.Conflict
 	for _, path := range []string{"a", "b", long, "fourth"} {
-		copies = append(copies, admin.Conflict{Copy: admin.FileVersion{Path: path}})
+		copies = append(copies, computer.Conflict{Copy: computer.FileVersion{Path: path}})
 	}
-	s := open(t, admin.Folder{
-		Dir: "/" + long, State: admin.FolderUpToDate, Conflicts: copies,
-		Problems: []admin.FileProblem{{Path: "link", Skipped: true}, {Path: "two\nlines", Message: "permission denied"}},
+	s := open(t, computer.Folder{
+		Dir: "/" + long, State: computer.FolderUpToDate, Conflicts: copies,
+		Problems: []computer.FileProblem{{Path: "link", Skipped: true}, {Path: "two\nlines", Message: "permission denied"}},
 	})
 	uitest.WantNoText(t, s.View.content, "fourth")
 	s.tap("Show more")
@@ -146,8 +147,8 @@ func TestConflictsAndProblems(t *testing.T) {
 }
 
 func TestOnlyLargeSkippedFilesNeedAttention(t *testing.T) {
-	for p, want := range map[admin.FileProblem]int{{Skipped: true}: 0, {Skipped: true, TooLarge: true}: 1, {}: 1} {
-		s := open(t, admin.Folder{Dir: "/notes", State: admin.FolderUpToDate, Problems: []admin.FileProblem{p}})
+	for p, want := range map[computer.FileProblem]int{{Skipped: true}: 0, {Skipped: true, TooLarge: true}: 1, {}: 1} {
+		s := open(t, computer.Folder{Dir: "/notes", State: computer.FolderUpToDate, Problems: []computer.FileProblem{p}})
 		if n, status := len(Problems(s.fake)), Rows(s.fake)[0].Status; n != want || status != []string{"Up to date", "Needs attention"}[want] {
 			t.Errorf("%+v: got %d issues and %q", p, n, status)
 		}
@@ -155,8 +156,8 @@ func TestOnlyLargeSkippedFilesNeedAttention(t *testing.T) {
 }
 
 func TestFilesOnlyHereNeedAttention(t *testing.T) {
-	problem := admin.FileProblem{Path: "Videos", Message: "only on this computer: new.mp4", Skipped: true, OnlyHere: true}
-	s := open(t, admin.Folder{Dir: "/notes", State: admin.FolderUpToDate, Problems: []admin.FileProblem{problem}})
+	problem := computer.FileProblem{Path: "Videos", Message: "only on this computer: new.mp4", Skipped: true, OnlyHere: true}
+	s := open(t, computer.Folder{Dir: "/notes", State: computer.FolderUpToDate, Problems: []computer.FileProblem{problem}})
 	uitest.WantText(t, s.View.content, "Needs attention", "Not protected", "Videos", "Only on this computer: new.mp4.")
 	if list := Problems(s.fake); len(list) != 1 || !strings.Contains(list[0].Title, "only on this computer") {
 		t.Errorf("issues = %+v", list)
@@ -164,7 +165,7 @@ func TestFilesOnlyHereNeedAttention(t *testing.T) {
 }
 
 func TestRestoredRelayIsDismissed(t *testing.T) {
-	s := open(t, admin.Folder{Dir: "/notes"})
+	s := open(t, computer.Folder{Dir: "/notes"})
 	s.fake.Folders[0].Recovered = s.Now
 	s.Reload()
 	s.tap("Dismiss")
@@ -172,7 +173,7 @@ func TestRestoredRelayIsDismissed(t *testing.T) {
 }
 
 func TestAddDeviceIsOfferedUntilThereIsOne(t *testing.T) {
-	s := open(t, admin.Folder{Dir: "/notes"})
+	s := open(t, computer.Folder{Dir: "/notes"})
 	opened := false
 	s.Env.AddDevice = func() { opened = true }
 	s.Env.Keys = []admin.Key{{Revoked: s.Now}}
@@ -188,8 +189,8 @@ func TestAddDeviceIsOfferedUntilThereIsOne(t *testing.T) {
 }
 
 func TestUsageOmitsAnotherRelay(t *testing.T) {
-	for state, want := range map[admin.FolderState]int64{admin.FolderPaused: 5, admin.FolderOtherRelay: 0} {
-		fake := screentest.NewFakeFolders(admin.Folder{Dir: "/notes", State: state})
+	for state, want := range map[computer.FolderState]int64{computer.FolderPaused: 5, computer.FolderOtherRelay: 0} {
+		fake := screentest.NewFakeFolders(computer.Folder{Dir: "/notes", State: state})
 		fake.Folders[0].Current, fake.Folders[0].Earlier = 5, 5
 		if current, earlier := Usage(fake); current != want || earlier != want {
 			t.Errorf("state %d: got %d and %d bytes, want %d", state, current, earlier, want)

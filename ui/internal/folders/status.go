@@ -11,7 +11,7 @@ import (
 
 	"hearth/internal/base/input"
 	"hearth/internal/base/wording"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/admin/problem"
 	"hearth/relay/admin/render"
 	"hearth/ui/internal/format"
@@ -22,7 +22,7 @@ import (
 const maxTextLen = 1000
 
 // List returns the folders of source, which may be nil.
-func List(source admin.Folders) []admin.Folder {
+func List(source computer.Folders) []computer.Folder {
 	if source == nil {
 		return nil
 	}
@@ -30,7 +30,7 @@ func List(source admin.Folders) []admin.Folder {
 }
 
 // Problems returns the problems of all folders. source may be nil.
-func Problems(source admin.Folders) (list problem.List) {
+func Problems(source computer.Folders) (list problem.List) {
 	for _, f := range List(source) {
 		list = append(list, problem.OfFolder(f)...)
 	}
@@ -47,7 +47,7 @@ type Row struct {
 
 // Rows returns this computer's folders, and then those that only the relay has. It does not
 // block. source may be nil.
-func Rows(source admin.Folders) (rows []Row) {
+func Rows(source computer.Folders) (rows []Row) {
 	if source == nil {
 		return nil
 	}
@@ -64,14 +64,14 @@ func Rows(source admin.Folders) (rows []Row) {
 
 // Usage returns the bytes on the relay that this computer's folders use for current files and for
 // earlier versions. It does not block. source may be nil.
-func Usage(source admin.Folders) (current, earlier int64) {
+func Usage(source computer.Folders) (current, earlier int64) {
 	if source == nil {
 		return 0, 0
 	}
 
 	counted := make(map[string]bool) // two directories can sync one stream
 	for _, f := range source.List() {
-		if !counted[f.Stream] && f.State != admin.FolderOtherRelay {
+		if !counted[f.Stream] && f.State != computer.FolderOtherRelay {
 			counted[f.Stream] = true
 			current += f.Current
 			earlier += f.Earlier
@@ -82,14 +82,14 @@ func Usage(source admin.Folders) (current, earlier int64) {
 
 // Unjoined returns the bytes on the relay of the folders that this computer lacks. It does not
 // block. source may be nil.
-func Unjoined(source admin.Folders) (bytes int64) {
+func Unjoined(source computer.Folders) (bytes int64) {
 	for _, f := range joinable(source) {
 		bytes += f.Size
 	}
 	return bytes
 }
 
-func joinable(source admin.Folders) []admin.RelayFolder {
+func joinable(source computer.Folders) []computer.RelayFolder {
 	if source == nil {
 		return nil
 	}
@@ -97,11 +97,11 @@ func joinable(source admin.Folders) []admin.RelayFolder {
 }
 
 // Any reports whether this computer has a folder, or can join one.
-func Any(source admin.Folders) bool {
+func Any(source computer.Folders) bool {
 	return len(source.List()) > 0 || len(joinable(source)) > 0
 }
 
-func describeUnjoined(f admin.RelayFolder) string {
+func describeUnjoined(f computer.RelayFolder) string {
 	if f.Dir != "" {
 		return "Managed by hearth sync"
 	}
@@ -109,17 +109,17 @@ func describeUnjoined(f admin.RelayFolder) string {
 }
 
 // Active reports whether any folder is not paused.
-func Active(folders []admin.Folder) bool {
-	return slices.ContainsFunc(folders, func(f admin.Folder) bool { return f.State != admin.FolderPaused })
+func Active(folders []computer.Folder) bool {
+	return slices.ContainsFunc(folders, func(f computer.Folder) bool { return f.State != computer.FolderPaused })
 }
 
 // Summary describes all folders in a few words. It is empty if there are none.
-func Summary(source admin.Folders) string {
+func Summary(source computer.Folders) string {
 	folders := source.List()
-	has := func(s admin.FolderState) bool {
-		return slices.ContainsFunc(folders, func(f admin.Folder) bool { return f.State == s })
+	has := func(s computer.FolderState) bool {
+		return slices.ContainsFunc(folders, func(f computer.Folder) bool { return f.State == s })
 	}
-	holds := func(f admin.Folder) bool { return f.State == admin.FolderUpToDate && f.Held != "" }
+	holds := func(f computer.Folder) bool { return f.State == computer.FolderUpToDate && f.Held != "" }
 	switch {
 	case len(folders) == 0:
 		return ""
@@ -127,25 +127,25 @@ func Summary(source admin.Folders) string {
 		return "Folders: many files deleted or overwritten"
 	case len(Problems(source)) > 0:
 		return "Folders: need attention"
-	case has(admin.FolderOffline):
+	case has(computer.FolderOffline):
 		return "Folders: waiting for the relay"
-	case has(admin.FolderStarting), has(admin.FolderSyncing):
+	case has(computer.FolderStarting), has(computer.FolderSyncing):
 		return "Folders: syncing"
 	case !Active(folders):
 		return "Folders: paused"
 	case slices.ContainsFunc(folders, holds):
 		return "Folders: large files wait for the home network"
-	case has(admin.FolderPaused):
+	case has(computer.FolderPaused):
 		return "Folders: some paused"
 	}
 	return "Folders: up to date"
 }
 
-func describeState(f admin.Folder) (string, fyne.ThemeColorName) {
+func describeState(f computer.Folder) (string, fyne.ThemeColorName) {
 	switch f.State {
-	case admin.FolderStarting:
+	case computer.FolderStarting:
 		return "Starting…", style.ColorMuted
-	case admin.FolderSyncing:
+	case computer.FolderSyncing:
 		if f.BothWays {
 			return "Sending and receiving", theme.ColorNamePrimary
 		}
@@ -156,7 +156,7 @@ func describeState(f admin.Folder) (string, fyne.ThemeColorName) {
 			return "Sending", theme.ColorNamePrimary
 		}
 		return "Syncing…", theme.ColorNamePrimary
-	case admin.FolderUpToDate:
+	case computer.FolderUpToDate:
 		if len(problem.OfFolder(f)) > 0 {
 			return "Needs attention", theme.ColorNameWarning
 		}
@@ -164,9 +164,9 @@ func describeState(f admin.Folder) (string, fyne.ThemeColorName) {
 			return "Large files wait", theme.ColorNameWarning
 		}
 		return "Up to date", theme.ColorNameSuccess
-	case admin.FolderPaused:
+	case computer.FolderPaused:
 		return "Paused", style.ColorMuted
-	case admin.FolderOffline:
+	case computer.FolderOffline:
 		if f.Message == "" { // the link is down, which the status bar explains
 			return "Waiting for the relay", style.ColorMuted
 		}
@@ -177,16 +177,16 @@ func describeState(f admin.Folder) (string, fyne.ThemeColorName) {
 }
 
 // describeFacts returns the text that follows the state.
-func describeFacts(f admin.Folder, now time.Time) (text string) {
+func describeFacts(f computer.Folder, now time.Time) (text string) {
 	switch {
-	case f.State == admin.FolderSyncing:
+	case f.State == computer.FolderSyncing:
 		if f.Total > 1 {
 			text = "· " + format.Number(f.Done) + " of " + format.Number(f.Total) + " files "
 		}
 		if f.From != "" && !f.BothWays {
 			text += "from " + printable(f.From)
 		}
-	case f.State == admin.FolderOffline && !f.LastSync.IsZero():
+	case f.State == computer.FolderOffline && !f.LastSync.IsZero():
 		text = "· Synced " + format.Ago(f.LastSync, now)
 	case !f.Changed.IsZero():
 		text = "· " + size(f.Size) + " · Last change " + format.Ago(f.Changed, now) + " on " + printable(f.Computer)
@@ -210,16 +210,16 @@ func describeLeft(left time.Duration) string {
 }
 
 // explain says why a folder is not syncing, or returns "".
-func explain(f admin.Folder) string {
+func explain(f computer.Folder) string {
 	text := wording.Sentence(printable(f.Message))
-	if f.State == admin.FolderOtherRelay {
+	if f.State == computer.FolderOtherRelay {
 		text += " Nothing was uploaded. Switch back, or sync the folder with this relay."
 	}
 	return text
 }
 
 // spaceNotice describes the files that do not fit on the disk, or returns "".
-func spaceNotice(f admin.Folder) string {
+func spaceNotice(f computer.Folder) string {
 	for _, p := range f.Problems {
 		if p.NoSpace {
 			return wording.Sentence(printable(p.Message))
@@ -228,7 +228,7 @@ func spaceNotice(f admin.Folder) string {
 	return ""
 }
 
-func purgedPaths(f admin.Folder) (paths []string) {
+func purgedPaths(f computer.Folder) (paths []string) {
 	for _, p := range f.Problems {
 		if p.Purged {
 			paths = append(paths, p.Path)
@@ -239,7 +239,7 @@ func purgedPaths(f admin.Folder) (paths []string) {
 
 func printable(text string) string { return render.Line(text, maxTextLen) }
 
-func quotedName(f admin.Folder) string {
+func quotedName(f computer.Folder) string {
 	return "“" + format.ShortenMiddle(printable(filepath.Base(f.Dir)), format.MaxTitleLen) + "”"
 }
 

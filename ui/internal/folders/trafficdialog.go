@@ -5,7 +5,7 @@ import (
 	"context"
 	"strings"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/widgets"
 )
@@ -16,7 +16,7 @@ const trafficTitle = "Limit traffic"
 var speedLimits = []int64{0, 50e3, 100e3, 250e3, 500e3, 1e6, 2e6, 5e6, 10e6}
 
 // describeTraffic returns the label that opens the dialog. It names the restrictions that are on.
-func describeTraffic(t admin.Traffic, away bool) string {
+func describeTraffic(t computer.Traffic, away bool) string {
 	var parts []string
 	if t.Limit > 0 {
 		parts = append(parts, "Limited to "+format.SpeedLimit(t.Limit))
@@ -30,11 +30,11 @@ func describeTraffic(t admin.Traffic, away bool) string {
 	return cmp.Or(strings.Join(parts, " · "), trafficTitle) + "…"
 }
 
-func describePlace(link admin.LinkStatus, away bool) string {
+func describePlace(link computer.LinkStatus, away bool) string {
 	switch {
-	case link == admin.LinkOff:
+	case link == computer.LinkOff:
 		return "The relay runs on this computer, so nothing is held back."
-	case link != admin.LinkConnected:
+	case link != computer.LinkConnected:
 		return "This computer cannot reach the relay now."
 	case away:
 		return "This computer is away from home now."
@@ -60,7 +60,7 @@ func (v *Screen) openTrafficDialog() {
 	hold := widgets.NewCheck("Hold back files above 10 MB away from home", func(on bool) { t.HoldLarge = on })
 	hold.Checked = t.HoldLarge
 
-	link := admin.LinkOff
+	link := computer.LinkOff
 	if v.env.Link != nil {
 		link = v.env.Link.State().Status
 	}

@@ -6,18 +6,18 @@ import (
 
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/widgets"
 )
 
 func TestTrafficDialog(t *testing.T) {
-	s, m := openManaged(t, admin.Folder{Dir: "/photos", State: admin.FolderUpToDate})
+	s, m := openManaged(t, computer.Folder{Dir: "/photos", State: computer.FolderUpToDate})
 	s.tap("Limit traffic…")
 	uitest.FindAll[*widgets.DropDown](s.Dialog())[0].SetSelected("500 kB/s")
 	uitest.FindAll[*widget.Check](s.Dialog())[0].SetChecked(true)
 	s.TapDialog("Save")
-	if want := (admin.Traffic{Limit: 500e3, HoldLarge: true}); m.Settings != want {
+	if want := (computer.Traffic{Limit: 500e3, HoldLarge: true}); m.Settings != want {
 		t.Errorf("saved %+v, want %+v", m.Settings, want)
 	}
 
@@ -37,7 +37,7 @@ func TestTrafficDialog(t *testing.T) {
 }
 
 func TestHeldFilesAreNotUpToDate(t *testing.T) {
-	s, m := openManaged(t, admin.Folder{Dir: "/photos", State: admin.FolderUpToDate})
+	s, m := openManaged(t, computer.Folder{Dir: "/photos", State: computer.FolderUpToDate})
 	m.Settings.HoldLarge = true
 	m.Away = true
 	m.Folders[0].Held = "2 large files wait"

@@ -8,7 +8,7 @@ import (
 	"fyne.io/fyne/v2/layout"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
@@ -18,7 +18,7 @@ import (
 type versionList struct {
 	page  *historyPage
 	count int
-	row   func(i int) (label, detail string, v admin.FileVersion)
+	row   func(i int) (label, detail string, v computer.FileVersion)
 
 	title   *widgets.Label
 	list    *widget.List
@@ -34,10 +34,10 @@ func newVersionList(p *historyPage) *versionList {
 	l := &versionList{page: p, title: widgets.Bold("Loading…"), note: widgets.SmallPrint("")}
 	l.title.Truncate = true
 	l.undo = widgets.PrimaryButton("Undo this change", func() {
-		p.screen.confirmRewind(p.folder, admin.Rewind{Path: ".", Undo: p.changes[p.selected].Number})
+		p.screen.confirmRewind(p.folder, computer.Rewind{Path: ".", Undo: p.changes[p.selected].Number})
 	})
 	l.rewind = widgets.NewButton("Restore folder to before this change", func() {
-		p.screen.confirmRewind(p.folder, admin.Rewind{Path: ".", Before: p.changes[p.selected].Number})
+		p.screen.confirmRewind(p.folder, computer.Rewind{Path: ".", Before: p.changes[p.selected].Number})
 	})
 	l.undo.Hide()
 	l.rewind.Hide()
@@ -69,14 +69,14 @@ func (l *versionList) setRow(i int, item *fyne.Container) {
 }
 
 // showChange lists the files of c, which has the given number of later changes.
-func (l *versionList) showChange(c admin.FolderChange, later int) {
-	l.row = func(i int) (string, string, admin.FileVersion) {
+func (l *versionList) showChange(c computer.FolderChange, later int) {
+	l.row = func(i int) (string, string, computer.FileVersion) {
 		e := c.Files[i]
 		detail := size(e.Size) + " · " + string(e.Action)
 		if e.From != "" {
 			detail += " from " + e.From
 		}
-		return e.Path, detail, admin.FileVersion{Path: e.Path, Number: e.Version, Size: e.Size}
+		return e.Path, detail, computer.FileVersion{Path: e.Path, Number: e.Version, Size: e.Size}
 	}
 
 	note := "You can undo the restore from History."
@@ -90,8 +90,8 @@ func (l *versionList) showChange(c admin.FolderChange, later int) {
 }
 
 // showVersions lists the versions of the file at path, including those under former names.
-func (l *versionList) showVersions(path string, versions []admin.FileVersion) {
-	l.row = func(i int) (string, string, admin.FileVersion) {
+func (l *versionList) showVersions(path string, versions []computer.FileVersion) {
+	l.row = func(i int) (string, string, computer.FileVersion) {
 		v := versions[i]
 		detail := size(v.Size)
 		switch {

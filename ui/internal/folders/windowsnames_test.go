@@ -3,12 +3,12 @@ package folders
 import (
 	"testing"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/uitest"
 )
 
 func TestWindowsNameIsNoIssue(t *testing.T) {
-	s, m := openManaged(t, admin.Folder{Dir: "/photos", State: admin.FolderUpToDate})
+	s, m := openManaged(t, computer.Folder{Dir: "/photos", State: computer.FolderUpToDate})
 	m.Folders[0].Warning = `names with ":" are synced, but never reach Windows. If you use Windows, rename "d/a:b" and any like it`
 	s.Reload()
 

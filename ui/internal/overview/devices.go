@@ -7,6 +7,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/admin/problem"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/settings"
@@ -89,18 +90,18 @@ func (v *Screen) linkLines() []line {
 	s, report := v.env.Link.State(), v.env.Link.DeviceStatus()
 	own, relay, color := "Online", "Online", theme.ColorNameSuccess
 	switch s.Status {
-	case admin.LinkConnected:
-	case admin.LinkUnreachable:
+	case computer.LinkConnected:
+	case computer.LinkUnreachable:
 		own, relay, color = "Not connected", "Not reachable", style.ColorMuted // the status bar warns of a fault
-	case admin.LinkRevoked:
+	case computer.LinkRevoked:
 		own, relay, color = "No access", "Unknown", theme.ColorNameError
-	case admin.LinkOff, admin.LinkConnecting:
+	case computer.LinkOff, computer.LinkConnecting:
 		own, relay, color = "Connecting…", "Unknown", style.ColorMuted
 	}
 
 	relayColor := color
 	switch {
-	case s.Status != admin.LinkConnected, report.Time.IsZero(), v.stale(report):
+	case s.Status != computer.LinkConnected, report.Time.IsZero(), v.stale(report):
 	case v.health.OnTrial && slices.Equal(report.Problems, []string{problem.Summary(problem.NoBackup).Title}):
 		// The backup is still a next step.
 	case len(report.Problems) > 0:

@@ -8,6 +8,7 @@ import (
 
 	"hearth/internal/base/wording"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/admin/jobs"
 	"hearth/relay/admin/jobs/jobrule"
 	"hearth/relay/admin/problem"
@@ -31,7 +32,7 @@ type Health struct {
 	Refusals []admin.Refusal // newest first
 	Fetches  []admin.Fetch
 	Inbox    Inbox
-	Folders  admin.Folders // may be nil
+	Folders  computer.Folders // may be nil
 	Network  admin.Neighbourhood
 
 	OnTrial bool // see [problem.TrialEnd]

@@ -17,6 +17,7 @@ import (
 
 	"hearth/internal/base/wording"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/backups"
 	"hearth/ui/internal/folders"
 	"hearth/ui/internal/format"
@@ -37,7 +38,7 @@ type Screen struct {
 	health      Health
 	plan        admin.Backups
 	offsite     admin.Offsite
-	phones      []admin.Phone // of this computer
+	phones      []computer.Phone // of this computer
 	listing     atomic.Pointer[listing]
 	loaded      bool
 	headsLoaded bool
@@ -103,7 +104,7 @@ func (v *Screen) NeedsPolling() bool {
 
 // Load implements shell.Screen.
 func (v *Screen) Load(ctx context.Context) (func(), error) {
-	var phones []admin.Phone
+	var phones []computer.Phone
 	if v.env.Phones != nil {
 		phones, _ = v.env.Phones.Phones() // an issue reports the error
 	}

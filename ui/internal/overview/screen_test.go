@@ -11,6 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/streams"
 	"hearth/ui/internal/style"
@@ -95,7 +96,7 @@ func wantOneLine(t *testing.T, cards ...*card) {
 
 func TestStorageShowsItsBarWithFolders(t *testing.T) {
 	h := screentest.New(t)
-	source := screentest.NewFakeFolders(admin.Folder{Dir: "/photos", State: admin.FolderUpToDate})
+	source := screentest.NewFakeFolders(computer.Folder{Dir: "/photos", State: computer.FolderUpToDate})
 	source.Folders[0].Current = 5000
 	h.Env.Folders = source
 	s := openOverview(t, h)
@@ -131,7 +132,7 @@ func TestDevices(t *testing.T) {
 
 	// Out of reach, the administrator keeps the last figures and claims nobody is online.
 	used := s.View.storage.note.Text
-	l.Current.Status = admin.LinkUnreachable
+	l.Current.Status = computer.LinkUnreachable
 	s.Reload()
 	uitest.WantNoText(t, card, "Online")
 	uitest.WantText(t, s.View.Content(), "Not reachable", "Phone Last seen 1 h ago", used, "Newest 1 h ago", "has not reported since", "bad_request")
@@ -168,7 +169,7 @@ func TestStreamsAndRefusalsAreAboveTheFold(t *testing.T) {
 	h := screentest.New(t)
 	source := &screentest.FakeFolders{}
 	for i := range 9 {
-		source.Folders = append(source.Folders, admin.Folder{Dir: fmt.Sprint("/folder ", i), State: admin.FolderUpToDate})
+		source.Folders = append(source.Folders, computer.Folder{Dir: fmt.Sprint("/folder ", i), State: computer.FolderUpToDate})
 		h.Write(fmt.Sprint("notes-", i), "one")
 		h.Post(fmt.Sprint("notes-", i), []byte("no CBOR"))
 	}
@@ -251,6 +252,6 @@ func TestReloadsOnceAMinute(t *testing.T) {
 
 func TestPhoneIsADevice(t *testing.T) {
 	h := screentest.New(t)
-	h.ServePhones().Added = []admin.Phone{{Name: "Tablet"}}
+	h.ServePhones().Added = []computer.Phone{{Name: "Tablet"}}
 	uitest.WantText(t, openOverview(t, h).View.Content(), "Tablet", "Never connected")
 }

@@ -9,6 +9,7 @@ import (
 
 	"hearth/internal/base/wording"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -21,7 +22,7 @@ const administratorAdvice = "To browse streams and refusals, and to manage devic
 
 // connectionPage is the Connection tab of a linked computer. It sends no request to the relay.
 type connectionPage struct {
-	link admin.Link
+	link computer.Link
 
 	dot                           *widgets.Panel
 	title, url                    *widgets.Label
@@ -75,14 +76,14 @@ func (p *connectionPage) show() {
 
 	title, color := "Connecting to "+relay, style.ColorMuted
 	switch s.Status {
-	case admin.LinkConnected:
+	case computer.LinkConnected:
 		title, color = "Connected to "+relay, theme.ColorNameSuccess
-	case admin.LinkUnreachable:
+	case computer.LinkUnreachable:
 		title, color = "Cannot reach "+relay, theme.ColorNameWarning
-	case admin.LinkRevoked:
+	case computer.LinkRevoked:
 		title, color = "No access to "+relay, theme.ColorNameError
 		access = "No access."
-	case admin.LinkOff, admin.LinkConnecting:
+	case computer.LinkOff, computer.LinkConnecting:
 	}
 	p.title.Set(title)
 	p.dot.SetFill(color)

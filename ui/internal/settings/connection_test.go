@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/network"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
@@ -41,7 +42,7 @@ func TestConnection(t *testing.T) {
 	uitest.WantText(t, v.body, "Read only.", "pair again with a code for an administrator")
 
 	l.Report = admin.DeviceStatus{Device: "Work laptop", Addresses: []string{"192.0.2.20:2451", "198.51.100.7:2451"}}
-	l.Current.Status, l.Current.Message = admin.LinkRevoked, "pair again"
+	l.Current.Status, l.Current.Message = computer.LinkRevoked, "pair again"
 	v.RefreshTimes()
 	uitest.WantText(t, v.body, "No access to “shelf”", "Pair again.", "Work laptop No access.", "198.51.100.7:2451")
 
@@ -114,7 +115,7 @@ func TestUnreachableRelay(t *testing.T) {
 	uitest.WantText(t, v.body, "connection refused")
 	uitest.WantNoText(t, v.body, "Open access")
 
-	l.Current.Status = admin.LinkUnreachable
+	l.Current.Status = computer.LinkUnreachable
 	s.Reload()
 	var applied admin.Theme
 	s.Env.OnSettingsChanged = func(values admin.Values) { applied = values.Theme.Value }
@@ -125,7 +126,7 @@ func TestUnreachableRelay(t *testing.T) {
 		t.Errorf("applied %q, saved %q, sent %+v", applied, l.Settings.Theme.Value, s.Applied)
 	}
 
-	s.Err, l.Current.Status = nil, admin.LinkConnected
+	s.Err, l.Current.Status = nil, computer.LinkConnected
 	v.ShowTab(AdvancedTab)
 	s.Reload()
 	uitest.WantText(t, v.body, "Open access")

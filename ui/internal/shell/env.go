@@ -11,6 +11,7 @@ import (
 	"fyne.io/fyne/v2"
 
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/admin/refusal"
 	"hearth/ui/internal/format"
 )
@@ -62,7 +63,7 @@ type Env struct {
 	AddDevice func()
 
 	// Link is nil unless the relay is on another computer. The relay's paths are then not local.
-	Link admin.Link
+	Link computer.Link
 
 	// Disconnect asks whether to end the link. It is nil if Link is.
 	Disconnect func()
@@ -77,7 +78,7 @@ type Env struct {
 	// Restore opens the "Restore a backup" dialog for a file, or asks for a source if path is
 	// empty. It and Restorer are nil if the program cannot restore.
 	Restore  func(path string)
-	Restorer admin.Restorer
+	Restorer computer.Restorer
 
 	// RestoreBucket is like Restore for a backup in a bucket.
 	RestoreBucket func(admin.Bucket)
@@ -93,10 +94,10 @@ type Env struct {
 	Repair func(identity bool)
 
 	// Folders is nil if the program syncs no folders.
-	Folders admin.Folders
+	Folders computer.Folders
 
 	// Phones is nil if the program serves no phones, and if Folders is.
-	Phones admin.Phones
+	Phones computer.Phones
 
 	// SampleCommand is a shell command that writes an entry to the relay. It may be empty.
 	SampleCommand string
@@ -127,7 +128,7 @@ func (e *Env) ActivityPeriod() string {
 
 // Connected reports whether the relay is on this computer or its link is up.
 func (e *Env) Connected() bool {
-	return e.Link == nil || e.Link.State().Status == admin.LinkConnected
+	return e.Link == nil || e.Link.State().Status == computer.LinkConnected
 }
 
 // AboutRelay adapts a text in which "this computer" runs the relay to the computer that shows it.

@@ -3,7 +3,7 @@ package shell
 import (
 	"fyne.io/fyne/v2"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/widgets"
 )
 
@@ -24,7 +24,7 @@ func NewRelayLostButton(env *Env) RelayLostButton {
 
 // Update shows the button only while the relay cannot be reached.
 func (b RelayLostButton) Update() {
-	if b.env.RelayLost != nil && b.env.Link.State().Status == admin.LinkUnreachable {
+	if b.env.RelayLost != nil && b.env.Link.State().Status == computer.LinkUnreachable {
 		b.Content.Show()
 	} else {
 		b.Content.Hide()

@@ -7,6 +7,7 @@ import (
 
 	"hearth/internal/data/foldername"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/browse"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
@@ -16,7 +17,7 @@ import (
 const folderProbe = 16
 
 // localFolders returns this computer's folders, or nil if none can be in a stream's space.
-func localFolders(env *shell.Env, s admin.Stream) admin.Folders {
+func localFolders(env *shell.Env, s admin.Stream) computer.Folders {
 	space := format.DefaultSpace
 	if env.Link != nil {
 		space = cmp.Or(env.Link.State().Space, space)
@@ -31,11 +32,11 @@ func localFolders(env *shell.Env, s admin.Stream) admin.Folders {
 // evidence of a folder, because apps store blobs too.
 func isSyncedHere(env *shell.Env, s admin.Stream) bool {
 	folders := localFolders(env, s)
-	return folders != nil && slices.ContainsFunc(folders.List(), func(f admin.Folder) bool { return f.Stream == s.Name })
+	return folders != nil && slices.ContainsFunc(folders.List(), func(f computer.Folder) bool { return f.Stream == s.Name })
 }
 
 // isSyncedByCommand reports whether "hearth sync" syncs a folder through a stream. It reads files.
-func isSyncedByCommand(folders admin.Folders, stream string) bool {
+func isSyncedByCommand(folders computer.Folders, stream string) bool {
 	return folders != nil && folders.CommandDirs()[stream] != ""
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/admin/refusal"
 	"hearth/relay/protocol"
 	"hearth/ui/internal/shell"
@@ -255,7 +256,7 @@ func TestReaderIsBehind(t *testing.T) {
 
 func TestFolderIsNotUnlocked(t *testing.T) {
 	s := newFixture(t)
-	s.Env.Folders = &screentest.FakeFolders{Folders: []admin.Folder{{Stream: "documents"}}}
+	s.Env.Folders = &screentest.FakeFolders{Folders: []computer.Folder{{Stream: "documents"}}}
 	s.WriteEncrypted("documents", "secret", "hearth-sync\x02")
 	s.WriteEncrypted("photos", "secret", "hearth-sync\x01")
 	d := openDetail(s)
@@ -278,8 +279,8 @@ func TestFolderIsNotUnlocked(t *testing.T) {
 
 func TestFolderOfTheCommandIsNotUnlocked(t *testing.T) {
 	s := newFixture(t)
-	folders := screentest.NewFakeFolders(admin.Folder{Stream: "documents"})
-	folders.OnRelay = []admin.RelayFolder{{Stream: "photos", Dir: "Photos"}}
+	folders := screentest.NewFakeFolders(computer.Folder{Stream: "documents"})
+	folders.OnRelay = []computer.RelayFolder{{Stream: "photos", Dir: "Photos"}}
 	s.Env.Folders = folders
 	s.WriteEncrypted("photos", "secret", "hearth-sync\x02")
 

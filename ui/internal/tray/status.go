@@ -12,6 +12,7 @@ import (
 
 	"hearth/assets"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/ui/internal/style"
 )
 
@@ -41,16 +42,16 @@ func statusOf(o admin.Overview) trayStatus {
 	}
 }
 
-func linkStatusOf(s admin.LinkState) trayStatus {
+func linkStatusOf(s computer.LinkState) trayStatus {
 	switch s.Status {
-	case admin.LinkConnected:
+	case computer.LinkConnected:
 		return statusConnected
-	case admin.LinkUnreachable:
+	case computer.LinkUnreachable:
 		if s.Offline {
 			return statusOffline
 		}
 		return statusUnreachable
-	case admin.LinkRevoked:
+	case computer.LinkRevoked:
 		return statusRevoked
 	default:
 		return statusConnecting

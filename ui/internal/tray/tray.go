@@ -10,6 +10,7 @@ import (
 	"fyne.io/fyne/v2/driver/desktop"
 
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/admin/render"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/widgets"
@@ -109,7 +110,7 @@ func (t *Tray) Update(o admin.Overview, fixed bool) {
 }
 
 // UpdateLink shows the state of the link to another computer's relay.
-func (t *Tray) UpdateLink(s admin.LinkState) {
+func (t *Tray) UpdateLink(s computer.LinkState) {
 	t.set(trayState{status: linkStatusOf(s), name: s.Relay, url: s.URL, linked: true, trayNotes: t.state.trayNotes})
 }
 

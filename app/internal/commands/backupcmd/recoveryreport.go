@@ -15,13 +15,14 @@ import (
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/backup/recovery"
 )
 
 // recoveryReport is the output of the recovery commands.
 type recoveryReport struct {
 	File string `json:"file,omitempty"`
-	admin.Coverage
+	computer.Coverage
 
 	// Only the relay's computer and administrators know these.
 	Elsewhere []admin.UncoveredFolder `json:"uncovered_elsewhere,omitempty"` // that this computer does not sync
@@ -84,7 +85,7 @@ func (r *recoveryReport) askOwner(ctx context.Context, f config.FolderFlag) erro
 		protection, _ := o.Protection(ctx, admin.ProtectionQuery{}) // the rest of the report does not need it
 		r.OnlyCopy = protection.OnlyCopy
 		r.Elsewhere = slices.DeleteFunc(protection.Uncovered, func(u admin.UncoveredFolder) bool {
-			return slices.ContainsFunc(r.Folders, func(f admin.FolderCoverage) bool { return f.Stream == u.Name })
+			return slices.ContainsFunc(r.Folders, func(f computer.FolderCoverage) bool { return f.Stream == u.Name })
 		})
 		return nil
 	})
@@ -208,14 +209,14 @@ func (r recoveryReport) print(out io.Writer, asJSON bool) error {
 	for _, f := range r.Folders {
 		name := cmp.Or(f.Dir, "the stream "+f.Stream)
 		switch f.State {
-		case admin.Covered:
+		case computer.Covered:
 			row("covered", name)
-		case admin.CoverageUnknown:
+		case computer.CoverageUnknown:
 			row("unknown", name+": "+f.Reason)
 		default:
 			row("NOT COVERED", name+": "+f.Reason)
 		}
-		unchosen = unchosen || f.State == admin.CoverageUnchosen
+		unchosen = unchosen || f.State == computer.CoverageUnchosen
 	}
 	for _, f := range r.Elsewhere {
 		row("NOT COVERED", f.Folder+": this computer does not sync it")

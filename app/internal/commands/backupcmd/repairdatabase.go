@@ -18,6 +18,7 @@ import (
 	"hearth/internal/bucket"
 	"hearth/relay"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/backup"
 	"hearth/relay/store/archive"
 )
@@ -164,7 +165,7 @@ func searchAdvice(unread []admin.UnreadBackup) string {
 
 // restoreCommand returns the command that restores the backup at location, which may be empty.
 func (s *stoppedRepair) restoreCommand(location string) string {
-	r := admin.RestoreRequest{File: location}
+	r := computer.RestoreRequest{File: location}
 	encrypted := strings.HasSuffix(location, ".age")
 	switch {
 	case location == "":

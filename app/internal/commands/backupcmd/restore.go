@@ -22,6 +22,7 @@ import (
 	"hearth/relay"
 	"hearth/relay/access"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/backup"
 )
 
@@ -196,14 +197,14 @@ func (c Restore) restore(ctx context.Context, out io.Writer, folder string, sour
 		fmt.Fprintln(t, "backups\tif another data folder owns the backup folder, the schedule waits for "+command("takeover")+"; do not take over if this restore is only a test")
 	}
 	if result.UnreadSettings != "" {
-		fmt.Fprintf(t, "settings\t%s\n", admin.UnreadSettingsAdvice(result.UnreadSettings))
+		fmt.Fprintf(t, "settings\t%s\n", computer.UnreadSettingsAdvice(result.UnreadSettings))
 	}
 	if len(result.OmittedSettings) > 0 {
 		fmt.Fprintf(t, "settings\tnot restored: %s\n", terminal.Printable(strings.Join(result.OmittedSettings, ", ")))
-		fmt.Fprintf(t, "\t%s\n", admin.OmittedSettingsAdvice(result.OmittedSettings))
+		fmt.Fprintf(t, "\t%s\n", computer.OmittedSettingsAdvice(result.OmittedSettings))
 	}
 	if result.ID != result.OldID || result.ID == "" {
-		fmt.Fprintf(t, "left out\t%s\n", admin.NotInBackups)
+		fmt.Fprintf(t, "left out\t%s\n", computer.NotInBackups)
 	}
 	if err == nil && saved.Automations != nil {
 		resources := saved.Automations.Resources()
@@ -274,7 +275,7 @@ func (c Restore) joinFlags(folder string, result relay.Restored) (flags string) 
 }
 
 // request returns what the arguments select.
-func (c Restore) request(folder string) (r admin.RestoreRequest, err error) {
+func (c Restore) request(folder string) (r computer.RestoreRequest, err error) {
 	r.RecoveryFile = c.RecoveryFile
 	switch {
 	case c.File == nil: // the recovery file has the address

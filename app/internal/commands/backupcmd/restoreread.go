@@ -18,6 +18,7 @@ import (
 	"hearth/internal/base/wording"
 	"hearth/relay/access"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 // maxListedFiles limits the lost files that a check lists for each folder.
@@ -77,7 +78,7 @@ func (c Restore) read(ctx context.Context, out io.Writer, folder string, source 
 
 	// This step does not use the data folder, and the files belong to the user.
 	var result checkResult
-	var extraction admin.Extraction
+	var extraction computer.Extraction
 	err = runas.Caller(func() (err error) {
 		b, err := restore.OpenBackup(ctx, source, job)
 		bar.Clear()
@@ -114,7 +115,7 @@ func (c Restore) read(ctx context.Context, out io.Writer, folder string, source 
 
 // checkResult is what --dry-run has found.
 type checkResult struct {
-	contents        admin.BackupContents
+	contents        computer.BackupContents
 	lacksBlobFolder bool
 	passphraseErr   error
 }
@@ -123,7 +124,7 @@ type checkResult struct {
 func checkBackup(ctx context.Context, b *restore.Backup, passphrase string, bar *terminal.ProgressBar) (r checkResult, err error) {
 	_, r.passphraseErr = b.List(ctx, passphrase)
 	switch {
-	case errors.Is(r.passphraseErr, admin.ErrFolderLocked): // the check may take hours
+	case errors.Is(r.passphraseErr, computer.ErrFolderLocked): // the check may take hours
 		terminal.PrintWarning(os.Stderr, r.passphraseErr.Error()+"; checking the backup without it")
 	case r.passphraseErr != nil:
 		return r, r.passphraseErr
@@ -135,8 +136,8 @@ func checkBackup(ctx context.Context, b *restore.Backup, passphrase string, bar 
 	return r, err
 }
 
-func (c Restore) extract(ctx context.Context, b *restore.Backup, passphrase string, bar *terminal.ProgressBar) (admin.Extraction, error) {
-	s := admin.BackupSelection{Passphrase: passphrase}
+func (c Restore) extract(ctx context.Context, b *restore.Backup, passphrase string, bar *terminal.ProgressBar) (computer.Extraction, error) {
+	s := computer.BackupSelection{Passphrase: passphrase}
 	if c.Stream != nil {
 		s.Stream = admin.StreamRef{Space: c.Space, Name: *c.Stream}
 	}
@@ -145,7 +146,7 @@ func (c Restore) extract(ctx context.Context, b *restore.Backup, passphrase stri
 	}
 
 	e, err := b.Extract(ctx, s, *c.To, bar.Show)
-	if errors.Is(err, admin.ErrFolderLocked) && passphrase == "" {
+	if errors.Is(err, computer.ErrFolderLocked) && passphrase == "" {
 		locked := err
 		s.Passphrase, err = terminal.AskSecret(ctx, "Passphrase: ")
 		if errors.Is(err, terminal.ErrNoTerminal) {
@@ -161,7 +162,7 @@ func (c Restore) extract(ctx context.Context, b *restore.Backup, passphrase stri
 }
 
 // finishExtraction prints the results of extract, and returns the command's error.
-func finishExtraction(ctx context.Context, out io.Writer, c admin.BackupContents, e admin.Extraction, err error) error {
+func finishExtraction(ctx context.Context, out io.Writer, c computer.BackupContents, e computer.Extraction, err error) error {
 	if err != nil && len(e.Folders)+len(e.Locked) == 0 {
 		return err
 	}
@@ -170,11 +171,11 @@ func finishExtraction(ctx context.Context, out io.Writer, c admin.BackupContents
 	switch {
 	case ctx.Err() != nil && err != nil:
 		return errInterrupted
-	case err != nil && slices.ContainsFunc(e.Folders, func(f admin.ExtractedFolder) bool { return f.Written+f.Present > 0 }):
+	case err != nil && slices.ContainsFunc(e.Folders, func(f computer.ExtractedFolder) bool { return f.Written+f.Present > 0 }):
 		return terminal.WithHint(err, "the files that were written stay; repeat the command to continue")
 	case err != nil:
 		return err
-	case len(e.Omitted) > 0 || slices.ContainsFunc(e.Folders, func(f admin.ExtractedFolder) bool { return f.Damaged }):
+	case len(e.Omitted) > 0 || slices.ContainsFunc(e.Folders, func(f computer.ExtractedFolder) bool { return f.Damaged }):
 		return fmt.Errorf("%w: %w", errFilesLeftOut, restore.ErrDamaged)
 	case printErr == nil && !e.Complete():
 		return errFilesLeftOut
@@ -186,7 +187,7 @@ func finishExtraction(ctx context.Context, out io.Writer, c admin.BackupContents
 func withDamageAdvice(err error, replacing bool) error {
 	advice := rereadAdvice
 	if replacing {
-		advice = admin.ExtractionAdvice
+		advice = computer.ExtractionAdvice
 	}
 	if errors.Is(err, restore.ErrDamaged) {
 		return terminal.WithHint(err, advice)
@@ -197,11 +198,11 @@ func withDamageAdvice(err error, replacing bool) error {
 }
 
 // printSource starts a table with the backup that was read.
-func printSource(t io.Writer, c admin.BackupContents) {
+func printSource(t io.Writer, c computer.BackupContents) {
 	fmt.Fprintf(t, "backup\t%s, created %s\n", terminal.Printable(c.Source), terminal.FormatTime(c.Made))
 }
 
-func printExtraction(out io.Writer, c admin.BackupContents, e admin.Extraction) error {
+func printExtraction(out io.Writer, c computer.BackupContents, e computer.Extraction) error {
 	t := terminal.NewTable(out)
 	printSource(t, c)
 	for _, f := range e.Folders {
@@ -243,7 +244,7 @@ func printOmitted(t io.Writer, streams []string) {
 	}
 }
 
-func (c Restore) printCheck(out io.Writer, b admin.BackupContents, lacksBlobFolder bool) error {
+func (c Restore) printCheck(out io.Writer, b computer.BackupContents, lacksBlobFolder bool) error {
 	t := terminal.NewTable(out)
 	printSource(t, b)
 	fmt.Fprintf(t, "checked\t%s, %s and all blobs\n", english.Plural(b.Streams, "stream", "streams"), english.Plural(int(b.Entries), "entry", "entries"))
@@ -256,7 +257,7 @@ func (c Restore) printCheck(out io.Writer, b admin.BackupContents, lacksBlobFold
 		fmt.Fprintln(t, "\trun \"hearth recovery add FILE\", and replace your other copies of the file")
 	}
 
-	locked := slices.ContainsFunc(b.Folders, func(f admin.BackupFolder) bool { return !f.Open && !f.Unlisted })
+	locked := slices.ContainsFunc(b.Folders, func(f computer.BackupFolder) bool { return !f.Open && !f.Unlisted })
 	checked := b
 	checked.NewerDamaged = nil
 	present := checked
@@ -270,7 +271,7 @@ func (c Restore) printCheck(out io.Writer, b admin.BackupContents, lacksBlobFold
 	case !checked.Sound():
 		advice := rereadAdvice
 		if b.Replacing {
-			advice = admin.ReplacingAdvice
+			advice = computer.ReplacingAdvice
 		}
 		fmt.Fprintln(t, "result\tdamaged: --to still writes the other files")
 		fmt.Fprintf(t, "advice\t%s\n", advice)
@@ -309,7 +310,7 @@ func (c Restore) printCheck(out io.Writer, b admin.BackupContents, lacksBlobFold
 	return nil
 }
 
-func printDamage(t io.Writer, b admin.BackupContents) {
+func printDamage(t io.Writer, b computer.BackupContents) {
 	for _, name := range b.NewerDamaged {
 		fmt.Fprintf(t, "DAMAGED\tthe newer backup %s has changed since it was written\n", name)
 	}
@@ -339,7 +340,7 @@ func printDamage(t io.Writer, b admin.BackupContents) {
 	}
 }
 
-func printBackupFolders(out io.Writer, folders []admin.BackupFolder) error {
+func printBackupFolders(out io.Writer, folders []computer.BackupFolder) error {
 	if len(folders) == 0 {
 		return nil
 	}

@@ -20,17 +20,17 @@ import (
 	"hearth/internal/base/escape"
 	"hearth/internal/bucket"
 	"hearth/relay/access"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 // recoveryFileWord stands for the recovery file in a suggested command.
 const recoveryFileWord = "RECOVERY_FILE"
 
 // locateBackup is like [restore.Locate], and warns of the places and backups that it passes over.
-func locateBackup(ctx context.Context, folder string, request admin.RestoreRequest) (restore.Source, error) {
+func locateBackup(ctx context.Context, folder string, request computer.RestoreRequest) (restore.Source, error) {
 	const setKey = "set the bucket's key in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"
 	source, err := restore.Locate(ctx, folder, request)
-	if errors.Is(err, admin.ErrNoBucketKey) {
+	if errors.Is(err, computer.ErrNoBucketKey) {
 		return source, terminal.WithHint(err, setKey)
 	}
 	if err != nil {
@@ -150,7 +150,7 @@ func printBackups(out io.Writer, source restore.Source) error {
 }
 
 // printNewer adds the rows about later backups to the result of a restore.
-func printNewer(table io.Writer, newer admin.NewerBackups, newKeyCommand string) {
+func printNewer(table io.Writer, newer computer.NewerBackups, newKeyCommand string) {
 	if newer.Count > 0 {
 		fmt.Fprintf(table, "newer backups\t%d in the same place, the newest created %s\n", newer.Count, terminal.FormatTime(newer.Newest))
 	}
@@ -161,7 +161,7 @@ func printNewer(table io.Writer, newer admin.NewerBackups, newKeyCommand string)
 }
 
 // commandFor returns this command for another backup, without --force.
-func (c Restore) commandFor(folder string, r admin.RestoreRequest) string {
+func (c Restore) commandFor(folder string, r computer.RestoreRequest) string {
 	r.RecoveryFile = c.reusableRecoveryFile()
 	command := restore.Service{GOOS: runtime.GOOS, Program: "hearth", Folder: folder}.Command(r)
 	add := func(flag, value string) { command += " " + flag + " " + escape.ShellWord(runtime.GOOS, value) }

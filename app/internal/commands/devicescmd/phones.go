@@ -16,7 +16,7 @@ import (
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
 	"hearth/internal/connect/netkit"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 // Phones is the phones command.
@@ -85,7 +85,7 @@ func (c phonesAddCommand) Run(ctx context.Context, store *phones.Store, out io.W
 	if after, err := store.Phone(c.Name); err == nil && unknown == nil {
 		text += "\n" + describePhoneChanges(before, after)
 	}
-	if unknown == nil && before.ProblemKind != admin.PhoneCopied {
+	if unknown == nil && before.ProblemKind != computer.PhoneCopied {
 		defer terminal.PrintWarning(os.Stderr, keptSecretsWarning)
 	}
 
@@ -97,7 +97,7 @@ func (c phonesAddCommand) Run(ctx context.Context, store *phones.Store, out io.W
 }
 
 // save returns the new code. before is the zero value for a new phone.
-func (c phonesAddCommand) save(ctx context.Context, store *phones.Store, before admin.Phone) (admin.PhoneCode, error) {
+func (c phonesAddCommand) save(ctx context.Context, store *phones.Store, before computer.Phone) (computer.PhoneCode, error) {
 	if len(c.Dirs) == 0 {
 		return store.NewPhoneCode(c.Name)
 	}
@@ -105,14 +105,14 @@ func (c phonesAddCommand) save(ctx context.Context, store *phones.Store, before 
 	if before.ReadOnly && !c.ReadOnly {
 		const warning = `Without --read-only, this read-only phone gets the right to change and delete files. "hearth phones add NAME" gives only a new code.`
 		if err := terminal.WarnAndConfirm(ctx, c.Yes, warning, "Let the phone write?"); err != nil {
-			return admin.PhoneCode{}, err
+			return computer.PhoneCode{}, err
 		}
 	}
-	return store.AddPhone(admin.PhoneRequest{Name: c.Name, Dirs: c.Dirs, ReadOnly: c.ReadOnly, HTTP: c.HTTP})
+	return store.AddPhone(computer.PhoneRequest{Name: c.Name, Dirs: c.Dirs, ReadOnly: c.ReadOnly, HTTP: c.HTTP})
 }
 
 // describePhoneChanges returns a line for each change.
-func describePhoneChanges(before, after admin.Phone) string {
+func describePhoneChanges(before, after computer.Phone) string {
 	var text strings.Builder
 	printExtra := func(label string, list, others []string) {
 		for _, item := range list {
@@ -133,7 +133,7 @@ func describePhoneChanges(before, after admin.Phone) string {
 }
 
 // phoneRights returns phrases that follow "may".
-func phoneRights(p admin.Phone) (rights []string) {
+func phoneRights(p computer.Phone) (rights []string) {
 	if !p.ReadOnly {
 		rights = append(rights, "change and delete files.")
 	}
@@ -147,7 +147,7 @@ func phoneRights(p admin.Phone) (rights []string) {
 }
 
 // DescribePhoneCode returns the text below the QR code.
-func DescribePhoneCode(code admin.PhoneCode) string {
+func DescribePhoneCode(code computer.PhoneCode) string {
 	var text strings.Builder
 	fmt.Fprintf(&text, phoneInstructions, code.URL)
 	if code.FirewallTodo != "" {
@@ -161,7 +161,7 @@ func DescribePhoneCode(code admin.PhoneCode) string {
 func warnAboutPhone(store *phones.Store, name string) {
 	p, _ := store.Phone(name) // the secret is valid even so
 	if p.HTTP {
-		terminal.PrintWarning(os.Stderr, "This phone may use plain HTTP. "+admin.PlainHTTPWarning+" Limit its apps to the home Wi-Fi.")
+		terminal.PrintWarning(os.Stderr, "This phone may use plain HTTP. "+computer.PlainHTTPWarning+" Limit its apps to the home Wi-Fi.")
 	}
 	if p.Problem != "" {
 		terminal.PrintWarning(os.Stderr, p.Problem)
@@ -189,7 +189,7 @@ func (c phonesPasswordCommand) Run(store *phones.Store, out io.Writer) error {
 	advice := "The password cannot be shown again. Earlier ones stay valid until you revoke the phone."
 	if login.LocalURL != "" {
 		address += "\nBy name:  " + login.LocalURL
-		advice += "\n" + admin.LocalURLAdvice
+		advice += "\n" + computer.LocalURLAdvice
 	}
 	_, err = fmt.Fprintf(out, "Address:  %s\nUser:     %s\nPassword: %s\n\n%s\n", address, login.User, login.Password, advice)
 	return err
@@ -205,7 +205,7 @@ func (phonesListCommand) Run(store *phones.Store, out io.Writer) error {
 	}
 
 	const empty = `No phones. Add one with "hearth phones add NAME DIR".`
-	err = terminal.PrintList(out, false, list, empty, "NAME\tACCESS\tADDRESS\tLAST REQUEST\tFOLDERS", func(t io.Writer, p admin.Phone) {
+	err = terminal.PrintList(out, false, list, empty, "NAME\tACCESS\tADDRESS\tLAST REQUEST\tFOLDERS", func(t io.Writer, p computer.Phone) {
 		access := "write"
 		if p.ReadOnly {
 			access = "read"

@@ -11,6 +11,7 @@ import (
 	"hearth/internal/base/cause"
 	"hearth/internal/base/wording"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/admin/problem"
 )
 
@@ -18,7 +19,7 @@ import (
 // It returns their problems with this computer's own.
 func (c Status) printLink(ctx context.Context, out io.Writer, folder string, linked *attach.LinkedError, own problem.List) (problem.List, error) {
 	s := linked.State
-	connected := s.Status == admin.LinkConnected
+	connected := s.Status == computer.LinkConnected
 	if !connected {
 		down := problem.New(problem.LinkDown, "", "")
 		if c.JSON { // the text has the reason in the line "state"

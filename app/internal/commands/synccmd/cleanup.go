@@ -16,6 +16,7 @@ import (
 	"hearth/app/internal/terminal"
 	"hearth/internal/base/input"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 // maxListed limits the files that a clean-up lists.
@@ -97,13 +98,13 @@ func (c *Cleanup) Run(ctx context.Context, out io.Writer) error {
 		return err
 	}
 
-	policy := admin.CleanupPolicy{Keep: c.Keep, Purge: purge, Unfinished: c.Unfinished, GiveUp: c.GiveUp}
+	policy := computer.CleanupPolicy{Keep: c.Keep, Purge: purge, Unfinished: c.Unfinished, GiveUp: c.GiveUp}
 	return withHint(localrelay.WithCleanup(ctx, s.Options, localrelay.RelayFolder(data), func(cleanup *foldersync.Cleanup) error {
 		return c.clean(ctx, cleanup, policy, s.state, out)
 	}))
 }
 
-func (c *Cleanup) clean(ctx context.Context, cleanup *foldersync.Cleanup, policy admin.CleanupPolicy, state string, out io.Writer) error {
+func (c *Cleanup) clean(ctx context.Context, cleanup *foldersync.Cleanup, policy computer.CleanupPolicy, state string, out io.Writer) error {
 	plan, err := cleanup.Plan(ctx, policy)
 	if err != nil {
 		return err
@@ -192,7 +193,7 @@ func printDeleted(out io.Writer, cleanup *foldersync.Cleanup) error {
 	}
 
 	files = files[:min(len(files), maxListed)]
-	return terminal.PrintList(out, false, files, "No deleted files use space.", "SIZE\tDELETED\tLARGEST DELETED FILES", func(t io.Writer, v admin.FileVersion) {
+	return terminal.PrintList(out, false, files, "No deleted files use space.", "SIZE\tDELETED\tLARGEST DELETED FILES", func(t io.Writer, v computer.FileVersion) {
 		fmt.Fprintf(t, "%s\t%s\t%s\n", formatSize(v.Size), terminal.FormatTime(v.Time), terminal.Printable(v.Path))
 	})
 }

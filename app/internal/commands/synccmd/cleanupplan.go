@@ -8,10 +8,11 @@ import (
 
 	"hearth/app/internal/terminal"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 // printPlan shows everything that a clean-up removes, so no list in it is shortened.
-func (c *Cleanup) printPlan(out io.Writer, plan admin.CleanupEffect, removesMarked bool) {
+func (c *Cleanup) printPlan(out io.Writer, plan computer.CleanupEffect, removesMarked bool) {
 	if c.Keep != nil {
 		fmt.Fprintf(out, "To expire: %s replaced or deleted before %s.\n", countVersions(plan.Expired), terminal.FormatTime(plan.Before))
 	}
@@ -50,7 +51,7 @@ func (c *Cleanup) printPlan(out io.Writer, plan admin.CleanupEffect, removesMark
 	fmt.Fprintf(out, "This frees %s, for all computers, and cannot be undone.\n", formatSize(plan.Frees))
 }
 
-func printPurge(out io.Writer, plan admin.CleanupEffect) {
+func printPurge(out io.Writer, plan computer.CleanupEffect) {
 	if plan.Purged > 0 {
 		fmt.Fprintf(out, "To purge: %s of these files, including former names:\n", countVersions(plan.Purged))
 		printPaths(out, plan.Paths)
@@ -73,7 +74,7 @@ func printStreams(out io.Writer, streams []string) {
 	}
 }
 
-func (c *Cleanup) printLost(out io.Writer, plan admin.CleanupEffect) {
+func (c *Cleanup) printLost(out io.Writer, plan computer.CleanupEffect) {
 	for _, name := range plan.DamagedStreams {
 		fmt.Fprintf(out, `The stream "%s" from before a move has lost blobs, which a clean-up cannot remove. If "hearth verify --repair" finds no copy, `+
 			`restore the earlier versions that you need, and run "hearth erase %[1]s", which destroys all other versions in that stream.`+"\n", terminal.Printable(name))
@@ -100,7 +101,7 @@ func (c *Cleanup) printLost(out io.Writer, plan admin.CleanupEffect) {
 	}
 }
 
-func describeLoss(f admin.LostFile) string {
+func describeLoss(f computer.LostFile) string {
 	earlier := english.Plural(f.Earlier, "earlier version", "earlier versions")
 	switch {
 	case !f.Current:

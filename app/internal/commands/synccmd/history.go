@@ -10,7 +10,7 @@ import (
 
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/terminal"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 // History is the history command.
@@ -134,7 +134,7 @@ func (c *History) unlockEarlier(ctx context.Context, data, dir string) error {
 }
 
 // recheck asks the relay about the expired versions. A list never prompts for the passphrase.
-func (c *History) recheck(ctx context.Context, data, dir, name string, versions []admin.FileVersion) error {
+func (c *History) recheck(ctx context.Context, data, dir, name string, versions []computer.FileVersion) error {
 	s, err := c.load(data, dir)
 	if err != nil {
 		return err
@@ -157,13 +157,13 @@ func (c *History) listVersions(ctx context.Context, data, dir, name string, out 
 		return c.listFiles(data, dir, name, out)
 	}
 
-	if slices.ContainsFunc(versions, func(v admin.FileVersion) bool { return v.Expired }) {
+	if slices.ContainsFunc(versions, func(v computer.FileVersion) bool { return v.Expired }) {
 		if err := c.recheck(ctx, data, dir, name, versions); err != nil {
 			terminal.PrintError(os.Stderr, fmt.Errorf("the versions that are marked as expired may still be on the relay: %w", err))
 		}
 	}
 
-	return terminal.PrintList(out, c.JSON, versions, "", versionHeader, func(t io.Writer, v admin.FileVersion) {
+	return terminal.PrintList(out, c.JSON, versions, "", versionHeader, func(t io.Writer, v computer.FileVersion) {
 		row := versionRow(v)
 		if v.Path != name {
 			row += " (as " + terminal.Printable(v.Path) + ")"
@@ -180,7 +180,7 @@ func (c *History) listVersions(ctx context.Context, data, dir, name string, out 
 
 const versionHeader = "VERSION\tSYNCED\tCOMPUTER\tSIZE"
 
-func versionRow(v admin.FileVersion) string {
+func versionRow(v computer.FileVersion) string {
 	size := formatSize(v.Size)
 	if v.Deleted {
 		size = "deleted"
@@ -194,7 +194,7 @@ func (c *History) listFiles(data, dir, name string, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	files := []admin.FileVersion{}
+	files := []computer.FileVersion{}
 	for _, v := range all {
 		if within(v.Path, name) {
 			files = append(files, v)
@@ -203,7 +203,7 @@ func (c *History) listFiles(data, dir, name string, out io.Writer) error {
 	if len(files) == 0 && name != "." {
 		return terminal.WithHint(fmt.Errorf("%s has no synced versions", c.File), "pass the synced folder to list all files, including deleted ones")
 	}
-	return terminal.PrintList(out, c.JSON, files, "No files have been synced.", versionHeader+"\tFILE", func(t io.Writer, v admin.FileVersion) {
+	return terminal.PrintList(out, c.JSON, files, "No files have been synced.", versionHeader+"\tFILE", func(t io.Writer, v computer.FileVersion) {
 		fmt.Fprintf(t, "%s\t%s\n", versionRow(v), terminal.Printable(v.Path))
 	})
 }

@@ -17,7 +17,7 @@ import (
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/folders/localrelay"
 	"hearth/app/internal/terminal"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 const (
@@ -133,7 +133,7 @@ func (c *Sync) ensureBackup(ctx context.Context, s *session, e foldersync.Extent
 	})
 	p.clear()
 
-	missing, isMissing := errors.AsType[*admin.NoBackupError](err)
+	missing, isMissing := errors.AsType[*computer.NoBackupError](err)
 	if !isMissing {
 		if err == nil && text != shown.text {
 			fmt.Fprintln(p.out, terminal.Printable(text))

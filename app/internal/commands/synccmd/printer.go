@@ -15,7 +15,7 @@ import (
 	"hearth/app/internal/config"
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/terminal"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/client"
 )
 
@@ -77,7 +77,7 @@ func (p *printer) printStatus(s foldersync.Status) {
 
 // announce prints the new mass changes with their undo. Nobody can dismiss them here, so
 // printing does that once they are old.
-func (p *printer) announce(changes []admin.MassChange) {
+func (p *printer) announce(changes []computer.MassChange) {
 	if len(changes) == 0 || p.announced == nil {
 		p.announced = make(map[int]int)
 	}
@@ -108,7 +108,7 @@ func (p *printer) historyCommand(flags string) string {
 	return config.Command(p.data, "history "+config.Quote(p.dir)+flags)
 }
 
-func describeMassChange(m admin.MassChange) string {
+func describeMassChange(m computer.MassChange) string {
 	switch {
 	case m.Deleted == 0:
 		return "overwrote " + countFiles(m.Changed)

@@ -18,7 +18,7 @@ import (
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/terminal"
 	"hearth/internal/base/input"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 // maxPlanned is the number of files that a plan lists, except in JSON.
@@ -54,10 +54,10 @@ func (c *History) listChanges(data, dir, name string, out io.Writer) error {
 		return err
 	}
 
-	touches := func(e admin.Edit) bool { return within(e.Path, name) || e.From != "" && within(e.From, name) }
-	changes = slices.DeleteFunc(changes, func(c admin.FolderChange) bool { return !slices.ContainsFunc(c.Files, touches) })
+	touches := func(e computer.Edit) bool { return within(e.Path, name) || e.From != "" && within(e.From, name) }
+	changes = slices.DeleteFunc(changes, func(c computer.FolderChange) bool { return !slices.ContainsFunc(c.Files, touches) })
 
-	return terminal.PrintList(out, c.JSON, changes, "No changes have been synced.", "CHANGE\tSYNCED\tCOMPUTER\tFILES\tWHERE", func(t io.Writer, c admin.FolderChange) {
+	return terminal.PrintList(out, c.JSON, changes, "No changes have been synced.", "CHANGE\tSYNCED\tCOMPUTER\tFILES\tWHERE", func(t io.Writer, c computer.FolderChange) {
 		what := c.Summary(strconv.Itoa)
 		if c.Restore {
 			what = "restore: " + what
@@ -74,7 +74,7 @@ func within(name, dir string) bool { return dir == "." || strings.HasPrefix(name
 
 // rewind plans, restores or copies an earlier state.
 func (c *History) rewind(ctx context.Context, o foldersync.Options, name string, out io.Writer) (err error) {
-	w := admin.Rewind{Path: name}
+	w := computer.Rewind{Path: name}
 	var when string
 	switch {
 	case c.AsOf != nil:
@@ -94,7 +94,7 @@ func (c *History) rewind(ctx context.Context, o foldersync.Options, name string,
 	p := newPrinter(out, os.Stderr)
 	progress := func(done, total int64) { p.draw(fmt.Sprintf("Restoring: %d %%", 100*done/max(total, 1))) }
 
-	var plan admin.RewindPlan
+	var plan computer.RewindPlan
 	switch {
 	case c.To != nil:
 		plan, err = foldersync.CopyEarlier(ctx, o, w, *c.To, progress)
@@ -132,7 +132,7 @@ func (c *History) rewind(ctx context.Context, o foldersync.Options, name string,
 	return nil
 }
 
-func (c *History) printPlan(out io.Writer, plan admin.RewindPlan, when string) {
+func (c *History) printPlan(out io.Writer, plan computer.RewindPlan, when string) {
 	if c.To != nil {
 		fmt.Fprintf(out, "Copied %s (%s) to %s.\n", countFiles(len(plan.Files)), when, terminal.Printable(*c.To))
 		return
@@ -186,9 +186,9 @@ func listNames(out io.Writer, heading string, names []string) {
 }
 
 // listEdits lists deletions first, because they are the likeliest surprise.
-func listEdits(out io.Writer, edits []admin.Edit) {
-	isDeletion := func(e admin.Edit) bool { return e.Action == admin.Deleted }
-	deletions := slices.DeleteFunc(slices.Clone(edits), func(e admin.Edit) bool { return !isDeletion(e) })
+func listEdits(out io.Writer, edits []computer.Edit) {
+	isDeletion := func(e computer.Edit) bool { return e.Action == computer.Deleted }
+	deletions := slices.DeleteFunc(slices.Clone(edits), func(e computer.Edit) bool { return !isDeletion(e) })
 	edits = slices.Concat(deletions, slices.DeleteFunc(slices.Clone(edits), isDeletion))
 
 	for _, e := range edits[:min(len(edits), maxPlanned)] {

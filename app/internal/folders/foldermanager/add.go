@@ -17,17 +17,18 @@ import (
 	"hearth/internal/base/input"
 	"hearth/internal/data/foldername"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/client"
 )
 
 var errTaken = errors.New(`the relay does not accept this folder's name. If the folder is already there, use "Join by name". ` +
 	"Otherwise add it again, and it gets a number")
 
-// Preview implements [admin.Folders].
-func (m *Manager) Preview(ctx context.Context, dir string) (admin.FolderPreview, error) {
+// Preview implements [computer.Folders].
+func (m *Manager) Preview(ctx context.Context, dir string) (computer.FolderPreview, error) {
 	dir, err := m.checkLocation(dir)
 	if err != nil {
-		return admin.FolderPreview{}, err
+		return computer.FolderPreview{}, err
 	}
 	var size foldersync.Size
 	if _, missing := os.Stat(dir); !errors.Is(missing, fs.ErrNotExist) {
@@ -36,24 +37,24 @@ func (m *Manager) Preview(ctx context.Context, dir string) (admin.FolderPreview,
 
 	streams, _ := m.listStreams(ctx) // Add reports the error
 	stream, existing := m.chooseStream(dir, streams)
-	return admin.FolderPreview{
+	return computer.FolderPreview{
 		Stream: stream, Existing: existing, Files: size.Files, Skipped: size.Skipped, Bytes: size.Bytes,
 		Warnings: strings.Join(size.Warnings, "\n"),
 	}, err
 }
 
-// Add implements [admin.Folders].
-func (m *Manager) Add(ctx context.Context, r admin.FolderRequest) error {
+// Add implements [computer.Folders].
+func (m *Manager) Add(ctx context.Context, r computer.FolderRequest) error {
 	return m.add(ctx, r, nil, nil)
 }
 
-// Join implements [admin.Folders].
-func (m *Manager) Join(ctx context.Context, r admin.FolderRequest, choose admin.Chooser) error {
+// Join implements [computer.Folders].
+func (m *Manager) Join(ctx context.Context, r computer.FolderRequest, choose computer.Chooser) error {
 	return m.add(ctx, r, nil, choose)
 }
 
 // add takes the key from wrapped, unless that is nil. choose may be nil.
-func (m *Manager) add(ctx context.Context, r admin.FolderRequest, wrapped *foldersync.WrappedFolder, choose admin.Chooser) (err error) {
+func (m *Manager) add(ctx context.Context, r computer.FolderRequest, wrapped *foldersync.WrappedFolder, choose computer.Chooser) (err error) {
 	m.editing.Lock()
 	defer m.editing.Unlock()
 	dir, err := m.checkLocation(r.Dir)
@@ -141,7 +142,7 @@ func (m *Manager) chooseStream(dir string, streams []client.BlobStream) (stream,
 }
 
 // setUp creates or joins the stream, or continues after "hearth sync" or a move, and saves the key.
-func (f *folder) setUp(ctx context.Context, r admin.FolderRequest, wrapped *foldersync.WrappedFolder, choose admin.Chooser) error {
+func (f *folder) setUp(ctx context.Context, r computer.FolderRequest, wrapped *foldersync.WrappedFolder, choose computer.Chooser) error {
 	o := f.options
 	o.Stream = f.stream()
 	o.Passphrase, o.Create = r.Passphrase, !r.Join
@@ -196,9 +197,9 @@ func (f *folder) setUp(ctx context.Context, r admin.FolderRequest, wrapped *fold
 	case errors.Is(err, client.ErrNotFound):
 		return fmt.Errorf("this relay has no folder %q: use the name that Folders shows on the other computer, and connect both to the same relay", o.Stream)
 	case errors.Is(err, client.ErrWrongPassphrase) && foldername.Generation(o.Stream) > 1:
-		return fmt.Errorf("%w: this folder has moved to a new one. If that move was stopped, finish it first. %s", admin.ErrWrongPassphrase, forgottenPassphrase)
+		return fmt.Errorf("%w: this folder has moved to a new one. If that move was stopped, finish it first. %s", computer.ErrWrongPassphrase, forgottenPassphrase)
 	case errors.Is(err, client.ErrWrongPassphrase) && !known:
-		return fmt.Errorf("%w, or this is an app's data and not a folder. %s", admin.ErrWrongPassphrase, forgottenPassphrase)
+		return fmt.Errorf("%w, or this is an app's data and not a folder. %s", computer.ErrWrongPassphrase, forgottenPassphrase)
 	case err != nil:
 		return err
 	}

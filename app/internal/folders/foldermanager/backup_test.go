@@ -18,6 +18,7 @@ import (
 	"hearth/app/internal/link"
 	"hearth/discovery/locate"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 // newLinkedFixture is like newFixture on a linked computer.
@@ -73,7 +74,7 @@ func (f *fixture) wantNote(want string, wantProtected bool) {
 }
 
 func (f *fixture) leaveOff(ctx context.Context, onBackup func()) error {
-	_, err := f.LeaveOff(ctx, f.dir, admin.LeaveOffRequest{Path: "Videos"}, func(p admin.LeaveOffProgress) {
+	_, err := f.LeaveOff(ctx, f.dir, computer.LeaveOffRequest{Path: "Videos"}, func(p computer.LeaveOffProgress) {
 		if p.BackingUp {
 			onBackup()
 		}
@@ -85,7 +86,7 @@ func (f *fixture) leaveOff(ctx context.Context, onBackup func()) error {
 func (f *fixture) wantNoBackup(reason string) {
 	f.t.Helper()
 	err := f.leaveOff(f.t.Context(), func() {})
-	if missing, ok := errors.AsType[*admin.NoBackupError](err); !ok || !strings.Contains(missing.Text, reason) {
+	if missing, ok := errors.AsType[*computer.NoBackupError](err); !ok || !strings.Contains(missing.Text, reason) {
 		f.t.Errorf("got %v, want %q", err, reason)
 	}
 
@@ -196,7 +197,7 @@ func TestLeaveOffWaitsForRunningBackup(t *testing.T) {
 	<-running
 
 	f.addFilm()
-	_, err := f.LeaveOff(t.Context(), f.dir, admin.LeaveOffRequest{Path: "Videos"}, func(p admin.LeaveOffProgress) {
+	_, err := f.LeaveOff(t.Context(), f.dir, computer.LeaveOffRequest{Path: "Videos"}, func(p computer.LeaveOffProgress) {
 		if p.BackingUp && p.Total > 0 {
 			release()
 		}

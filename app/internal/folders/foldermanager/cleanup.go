@@ -7,15 +7,15 @@ import (
 
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/folders/localrelay"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
-// WeeklyPeriod implements [admin.Folders].
+// WeeklyPeriod implements [computer.Folders].
 func (m *Manager) WeeklyPeriod(dir string) (*time.Duration, error) {
 	return localrelay.WeeklyPeriod(foldersync.StateDir(m.data, dir))
 }
 
-// SetWeeklyPeriod implements [admin.Folders].
+// SetWeeklyPeriod implements [computer.Folders].
 func (m *Manager) SetWeeklyPeriod(dir string, keep *time.Duration) error {
 	f, err := m.find(dir)
 	if err != nil {
@@ -29,8 +29,8 @@ func (m *Manager) SetWeeklyPeriod(dir string, keep *time.Duration) error {
 	return nil
 }
 
-// PlanCleanup implements [admin.Folders].
-func (m *Manager) PlanCleanup(ctx context.Context, dir string, p admin.CleanupPolicy) (result admin.CleanupPlan, err error) {
+// PlanCleanup implements [computer.Folders].
+func (m *Manager) PlanCleanup(ctx context.Context, dir string, p computer.CleanupPolicy) (result computer.CleanupPlan, err error) {
 	err = m.withCleanup(ctx, dir, func(_ *folder, c *foldersync.Cleanup) error {
 		plan, err := c.Plan(ctx, p)
 		if err != nil {
@@ -39,13 +39,13 @@ func (m *Manager) PlanCleanup(ctx context.Context, dir string, p admin.CleanupPo
 
 		byAge := plan
 		if len(p.Purge) > 0 || p.Unfinished || p.Marked {
-			byAge, err = c.Plan(ctx, admin.CleanupPolicy{Keep: p.Keep})
+			byAge, err = c.Plan(ctx, computer.CleanupPolicy{Keep: p.Keep})
 			if err != nil {
 				return err
 			}
 		}
 
-		result = admin.CleanupPlan{CleanupEffect: plan.CleanupEffect, FreesAge: byAge.Frees, BackupExpiry: c.BackupExpiry(ctx)}
+		result = computer.CleanupPlan{CleanupEffect: plan.CleanupEffect, FreesAge: byAge.Frees, BackupExpiry: c.BackupExpiry(ctx)}
 		result.Run = func(ctx context.Context, progress func(done, total uint64)) (int64, error) {
 			return m.runCleanup(ctx, dir, plan, progress)
 		}
@@ -65,8 +65,8 @@ func (m *Manager) runCleanup(ctx context.Context, dir string, plan foldersync.Pl
 		f.reportWeekly(0, nil)
 		if plan.EndsMassChanges { // the sync may not make another pass for a long time
 			last := plan.MassChanges[len(plan.MassChanges)-1].Number
-			f.update(func(d *admin.Folder) {
-				d.MassChanges = slices.DeleteFunc(slices.Clone(d.MassChanges), func(c admin.MassChange) bool { return c.Number <= last })
+			f.update(func(d *computer.Folder) {
+				d.MassChanges = slices.DeleteFunc(slices.Clone(d.MassChanges), func(c computer.MassChange) bool { return c.Number <= last })
 			})
 		}
 		return nil

@@ -11,11 +11,11 @@ import (
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/folders/localrelay"
 	"hearth/app/internal/terminal"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
-// Directories implements [admin.Folders].
-func (m *Manager) Directories(dir string) (admin.Listing, error) {
+// Directories implements [computer.Folders].
+func (m *Manager) Directories(dir string) (computer.Listing, error) {
 	listing, err := foldersync.ListDirectories(m.data, dir)
 	if err != nil {
 		err = terminal.WithHint(err, RescueAdvice(m.data, dir))
@@ -29,7 +29,7 @@ func RescueAdvice(data, dir string) string {
 	return `If you have neither the passphrase nor a recovery file, this computer may have the last key, so first rescue the files with "` + command + `".`
 }
 
-// DescribeBackup implements [admin.Folders].
+// DescribeBackup implements [computer.Folders].
 func (m *Manager) DescribeBackup(ctx context.Context, dir, path string) (text string, protected bool, err error) {
 	f, err := m.find(dir)
 	if err != nil {
@@ -39,25 +39,25 @@ func (m *Manager) DescribeBackup(ctx context.Context, dir, path string) (text st
 	return localrelay.DescribeBackup(ctx, f.options, m.data, []string{path})
 }
 
-// LeaveOff implements [admin.Folders].
-func (m *Manager) LeaveOff(ctx context.Context, dir string, r admin.LeaveOffRequest, progress func(admin.LeaveOffProgress)) (admin.LeaveOffResult, error) {
-	onStatus := func(s foldersync.Status) { progress(admin.LeaveOffProgress{Done: s.DoneBytes, Total: s.TotalBytes}) }
+// LeaveOff implements [computer.Folders].
+func (m *Manager) LeaveOff(ctx context.Context, dir string, r computer.LeaveOffRequest, progress func(computer.LeaveOffProgress)) (computer.LeaveOffResult, error) {
+	onStatus := func(s foldersync.Status) { progress(computer.LeaveOffProgress{Done: s.DoneBytes, Total: s.TotalBytes}) }
 
 	ctx = m.limited(ctx)
 	var freed foldersync.Freed
 	var backup string
 	err := m.edit(dir, func(f *folder) error {
-		report := func(p admin.LeaveOffProgress) {
-			if f.snapshot().State != admin.FolderSyncing { // no worker would notice a change
-				f.publish(admin.FolderSyncing, "")
+		report := func(p computer.LeaveOffProgress) {
+			if f.snapshot().State != computer.FolderSyncing { // no worker would notice a change
+				f.publish(computer.FolderSyncing, "")
 			}
 			progress(p)
 		}
 		onBackup := func(done, total uint64) {
-			report(admin.LeaveOffProgress{BackingUp: true, Done: int64(done), Total: int64(total)})
+			report(computer.LeaveOffProgress{BackingUp: true, Done: int64(done), Total: int64(total)})
 		}
 		onFreed := func(freed foldersync.Freed) {
-			report(admin.LeaveOffProgress{Deleting: true, Done: freed.Read, Total: freed.Total})
+			report(computer.LeaveOffProgress{Deleting: true, Done: freed.Read, Total: freed.Total})
 		}
 
 		approve := func(e foldersync.Extent) (err error) {
@@ -71,10 +71,10 @@ func (m *Manager) LeaveOff(ctx context.Context, dir string, r admin.LeaveOffRequ
 			return err
 		})
 	})
-	return admin.LeaveOffResult{Freed: freed.Bytes, Kept: convertProblems(freed.Kept), Backup: backup}, err
+	return computer.LeaveOffResult{Freed: freed.Bytes, Kept: convertProblems(freed.Kept), Backup: backup}, err
 }
 
-// BringBack implements [admin.Folders].
+// BringBack implements [computer.Folders].
 func (m *Manager) BringBack(ctx context.Context, dir, path string) error {
 	ctx = m.limited(ctx)
 	return m.edit(dir, func(f *folder) error {
@@ -108,15 +108,15 @@ func (f *folder) loadLeftOff() {
 		slog.Debug("cannot read a folder's left-off directories", "folder", f.options.Dir, "error", err)
 		return
 	}
-	f.update(func(d *admin.Folder) { d.LeftOff = dirs })
+	f.update(func(d *computer.Folder) { d.LeftOff = dirs })
 }
 
-func convertListing(dir string, l foldersync.Listing) admin.Listing {
+func convertListing(dir string, l foldersync.Listing) computer.Listing {
 	withoutRoom := foldersync.Listing{Directories: l.Directories, Due: l.Due}
-	listing := admin.Listing{Lacking: l.Lacking(), Room: l.Room, Due: withoutRoom.Shortfall}
+	listing := computer.Listing{Lacking: l.Lacking(), Room: l.Room, Due: withoutRoom.Shortfall}
 	for _, d := range l.Directories {
 		_, missing := os.Lstat(filepath.Join(dir, filepath.FromSlash(d.Path)))
-		listing.Directories = append(listing.Directories, admin.Directory{
+		listing.Directories = append(listing.Directories, computer.Directory{
 			Path: d.Path, Files: d.Files, Bytes: d.Bytes, Absent: d.Absent, LeftOff: d.LeftOff, Present: missing == nil || d.Absent < d.Bytes,
 		})
 	}

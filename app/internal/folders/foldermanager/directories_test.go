@@ -11,7 +11,7 @@ import (
 
 	"hearth/app/internal/apptest"
 	"hearth/app/internal/terminal"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 const film = "a short film"
@@ -43,20 +43,20 @@ func TestLeaveOffAndBringBack(t *testing.T) {
 		t.Errorf("backup: %q, %t, %v", text, protected, err)
 	}
 
-	request := admin.LeaveOffRequest{Path: "Videos", WithoutBackup: true}
+	request := computer.LeaveOffRequest{Path: "Videos", WithoutBackup: true}
 	canceled, cancel := context.WithCancel(t.Context())
 	cancel()
-	if _, err := f.LeaveOff(canceled, f.dir, request, func(admin.LeaveOffProgress) {}); err == nil || !exists(name) {
+	if _, err := f.LeaveOff(canceled, f.dir, request, func(computer.LeaveOffProgress) {}); err == nil || !exists(name) {
 		t.Fatalf("a canceled call: %v", err)
 	}
 
 	// The relay never gets a repository.
 	check(t, os.Mkdir(filepath.Join(f.dir, "Videos", ".git"), 0o700))
 	check(t, os.WriteFile(filepath.Join(f.dir, "Videos", ".git", "HEAD"), []byte("ref"), 0o600))
-	var last admin.LeaveOffProgress
-	result, err := f.LeaveOff(t.Context(), f.dir, request, func(p admin.LeaveOffProgress) {
+	var last computer.LeaveOffProgress
+	result, err := f.LeaveOff(t.Context(), f.dir, request, func(p computer.LeaveOffProgress) {
 		last = p
-		if p.Deleting && f.List()[0].State == admin.FolderUpToDate {
+		if p.Deleting && f.List()[0].State == computer.FolderUpToDate {
 			t.Error("the folder is up to date although nothing watches it")
 		}
 	})
@@ -69,7 +69,7 @@ func TestLeaveOffAndBringBack(t *testing.T) {
 	f.waitForLeftOff("Videos")
 
 	listing, err := f.Directories(f.dir)
-	want := []admin.Directory{{Path: "Videos", Files: 1, Bytes: freed, Absent: freed, LeftOff: true, Present: true}}
+	want := []computer.Directory{{Path: "Videos", Files: 1, Bytes: freed, Absent: freed, LeftOff: true, Present: true}}
 	if err != nil || !slices.Equal(listing.Directories, want) || listing.Due(nil) != 0 {
 		t.Errorf("listing = %+v, %v", listing, err)
 	}
@@ -84,11 +84,11 @@ func TestJoinLeavesOff(t *testing.T) {
 	f := newFixture(t)
 	f.addFilm()
 	other := f.another()
-	request := admin.FolderRequest{Dir: other.dir, Stream: "notes", Passphrase: passphrase, Join: true}
+	request := computer.FolderRequest{Dir: other.dir, Stream: "notes", Passphrase: passphrase, Join: true}
 	videos := filepath.Join(other.dir, "Videos")
 
 	stop := errors.New("stop")
-	err := other.Join(t.Context(), request, func(l admin.Listing) ([]string, error) {
+	err := other.Join(t.Context(), request, func(l computer.Listing) ([]string, error) {
 		if all, rest := l.Due(nil), l.Due([]string{"Videos"}); all != int64(len("one"+film)) || rest != int64(len("one")) {
 			t.Errorf("%d bytes are due, and %d without the videos", all, rest)
 		}
@@ -98,7 +98,7 @@ func TestJoinLeavesOff(t *testing.T) {
 		t.Fatalf("a stopped join: %v, and it left %v", err, left)
 	}
 
-	withoutVideos := func(admin.Listing) ([]string, error) { return []string{"Videos"}, nil }
+	withoutVideos := func(computer.Listing) ([]string, error) { return []string{"Videos"}, nil }
 	check(t, os.Mkdir(videos, 0o700))
 	if err := other.Join(t.Context(), request, withoutVideos); err == nil || !strings.Contains(err.Error(), "already on this computer") {
 		t.Fatalf("a directory that exists: %v", err)
@@ -106,7 +106,7 @@ func TestJoinLeavesOff(t *testing.T) {
 
 	check(t, os.Remove(videos))
 	check(t, other.Join(t.Context(), request, withoutVideos))
-	other.waitFor(admin.FolderUpToDate)
+	other.waitFor(computer.FolderUpToDate)
 	other.waitForLeftOff("Videos")
 	if exists(videos) || !exists(filepath.Join(other.dir, "todo.md")) {
 		t.Error("the join did not download exactly the rest")

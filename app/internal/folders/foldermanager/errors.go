@@ -5,7 +5,7 @@ import (
 
 	"hearth/app/internal/folders/foldersync"
 	"hearth/internal/base/macos"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/client"
 )
 
@@ -39,7 +39,7 @@ func (e plainError) Unwrap() error { return e.err }
 
 // Is lets the window, which does not know package client, recognize a wrong passphrase.
 func (e plainError) Is(target error) bool {
-	return target == admin.ErrWrongPassphrase && errors.Is(e.err, client.ErrWrongPassphrase)
+	return target == computer.ErrWrongPassphrase && errors.Is(e.err, client.ErrWrongPassphrase)
 }
 
 // reword returns err, which may be nil, with a message that speaks of folders.

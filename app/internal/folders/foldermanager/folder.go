@@ -17,7 +17,7 @@ import (
 	"hearth/internal/base/cause"
 	"hearth/internal/base/durable"
 	"hearth/internal/base/wake"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/admin/problem"
 	"hearth/relay/client"
 )
@@ -38,10 +38,10 @@ type folder struct {
 	key atomic.Pointer[[]byte] // nil until loaded
 
 	mu       sync.Mutex
-	status   admin.Folder // guarded by mu
-	copies   []string     // the paths behind status.Conflicts; guarded by mu
-	transfer transfer     // guarded by mu
-	settled  transfer     // as of the last pass that changed a file; guarded by mu
+	status   computer.Folder // guarded by mu
+	copies   []string        // the paths behind status.Conflicts; guarded by mu
+	transfer transfer        // guarded by mu
+	settled  transfer        // as of the last pass that changed a file; guarded by mu
 
 	measured      atomic.Bool // the summary in status is current
 	leftOffLoaded atomic.Bool // and so are its left-off directories
@@ -65,7 +65,7 @@ func (m *Manager) newFolder(s savedFolder) *folder {
 		Relay: localrelay.LocalRelay(m.data, f.state), Computer: localrelay.DeviceName(m.data), OnMoveRepeated: f.reportRepeatedMove,
 		OnCopy: f.reportCopy,
 	}
-	f.status = admin.Folder{Dir: s.Dir, Stream: s.Stream}
+	f.status = computer.Folder{Dir: s.Dir, Stream: s.Stream}
 	for _, p := range savedProblems(f.state) {
 		if p.Code == problem.FilesDropped { // the folder may not open
 			f.status.Dropped = p.Advice
@@ -83,10 +83,10 @@ func (m *Manager) restart(f *folder, r request) {
 	f.leftOffLoaded.Store(false)
 	f.endTransfer()
 	m.adoptStream(f)
-	f.update(func(d *admin.Folder) { d.PausedByAll = f.pause == pausedByAll })
+	f.update(func(d *computer.Folder) { d.PausedByAll = f.pause == pausedByAll })
 	if f.pause != notPaused {
 		recordPause(f.state)
-		f.publish(admin.FolderPaused, "")
+		f.publish(computer.FolderPaused, "")
 		return
 	}
 
@@ -94,7 +94,7 @@ func (m *Manager) restart(f *folder, r request) {
 		CollectEarly()
 	}
 
-	f.publish(admin.FolderStarting, "")
+	f.publish(computer.FolderStarting, "")
 	ctx, cancel := context.WithCancel(m.ctx)
 	var worker sync.WaitGroup
 	worker.Go(func() { f.run(ctx, r) })
@@ -219,13 +219,13 @@ func (f *folder) report(s foldersync.Status) {
 		f.measured.Store(false)
 	}
 
-	f.update(func(d *admin.Folder) { d.Recovered = s.Recovered })
+	f.update(func(d *computer.Folder) { d.Recovered = s.Recovered })
 	if s.Downloaded {
 		f.leftOffLoaded.Store(false) // the user may have edited the rules
 		if s.Sent+s.Received > 0 || !slices.Equal(s.Conflicts, f.conflictCopies()) {
 			f.loadConflicts(s.Conflicts)
 		}
-		f.update(func(d *admin.Folder) {
+		f.update(func(d *computer.Folder) {
 			d.MassChanges = s.MassChanges
 			d.Revision += s.Sent + s.Received
 		})
@@ -237,7 +237,7 @@ func (f *folder) report(s foldersync.Status) {
 		if i := slices.IndexFunc(s.Problems, func(p foldersync.Problem) bool { return p.Held }); i >= 0 {
 			held = s.Problems[i].Message
 		}
-		f.update(func(d *admin.Folder) {
+		f.update(func(d *computer.Folder) {
 			d.Problems = convertProblems(s.Problems)
 			d.Held = held
 			d.Warning = s.Warning
@@ -251,8 +251,8 @@ func (f *folder) report(s foldersync.Status) {
 		wake.Signal(f.changed) // List shows a transfer that lasts
 	case foldersync.Idle:
 		f.track(s, time.Now())
-		f.update(func(d *admin.Folder) { d.LastSync = s.LastSync })
-		f.publish(admin.FolderUpToDate, "")
+		f.update(func(d *computer.Folder) { d.LastSync = s.LastSync })
+		f.publish(computer.FolderUpToDate, "")
 	case foldersync.Retrying:
 		f.fail(s.Err)
 	}
@@ -261,18 +261,18 @@ func (f *folder) report(s foldersync.Status) {
 // reportCopy implements [foldersync.Options.OnCopy].
 func (f *folder) reportCopy(notice string) {
 	slog.Warn(`a folder was replaced by a copy; "hearth history" lists the changes`, "folder", f.options.Dir, "notice", notice)
-	f.update(func(d *admin.Folder) {
+	f.update(func(d *computer.Folder) {
 		d.Copy = notice
 		d.CopyFound = time.Now()
 	})
 }
 
-func convertProblems(problems []foldersync.Problem) (list []admin.FileProblem) {
+func convertProblems(problems []foldersync.Problem) (list []computer.FileProblem) {
 	for _, p := range problems {
-		if p.Held { // see admin.Folder.Held
+		if p.Held { // see computer.Folder.Held
 			continue
 		}
-		list = append(list, admin.FileProblem{
+		list = append(list, computer.FileProblem{
 			Path: p.Path, Message: p.Message, Skipped: p.Skipped, Purged: p.Purged, TooLarge: p.TooLarge, OnlyHere: p.OnlyHere, NoSpace: p.NoSpace,
 		})
 	}
@@ -285,16 +285,16 @@ func (f *folder) loadConflicts(copies []string) {
 		slog.Warn("cannot read a folder's conflicts", "folder", f.options.Dir, "error", err)
 		conflicts = namedConflicts(copies)
 	}
-	f.update(func(d *admin.Folder) {
+	f.update(func(d *computer.Folder) {
 		d.Conflicts = conflicts
 		f.copies = copies
 	})
 }
 
 // namedConflicts returns conflicts that have only the paths of their copies.
-func namedConflicts(copies []string) (list []admin.Conflict) {
+func namedConflicts(copies []string) (list []computer.Conflict) {
 	for _, name := range copies {
-		list = append(list, admin.Conflict{Copy: admin.FileVersion{Path: name}})
+		list = append(list, computer.Conflict{Copy: computer.FileVersion{Path: name}})
 	}
 	return list
 }
@@ -305,7 +305,7 @@ func (f *folder) conflictCopies() []string {
 	return f.copies
 }
 
-func (f *folder) update(change func(*admin.Folder)) {
+func (f *folder) update(change func(*computer.Folder)) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	change(&f.status)
@@ -323,27 +323,27 @@ func (f *folder) reportWeekly(_ int64, err error) {
 
 func (f *folder) fail(err error) {
 	f.endTransfer()
-	f.update(func(d *admin.Folder) {
+	f.update(func(d *computer.Folder) {
 		d.NeedsSpace = needsSpace(err)
 		d.ProxyLimit = cause.Of(err) == cause.ProxyLimit
 	})
 
-	state, message := admin.FolderFailed, reword(err).Error()
+	state, message := computer.FolderFailed, reword(err).Error()
 	switch moved, isMoved := errors.AsType[*foldersync.MovedError](err); {
 	case isMoved:
-		state = admin.FolderLocked
+		state = computer.FolderLocked
 		f.movedTo.Store(&moved.Stream)
 	case cause.Of(err) == cause.Erased:
 		message += ". If it has moved to a new passphrase, enter that under More > Move to a new passphrase, or remove it here and join it again"
 	case IsOffline(err):
-		state = admin.FolderOffline
+		state = computer.FolderOffline
 		if cause.Of(err) == cause.Unreachable {
 			message = "" // the link's state has it
 		}
 	case errors.Is(err, folderkey.ErrNoKey), errors.Is(err, client.ErrWrongPassphrase):
-		state = admin.FolderLocked
+		state = computer.FolderLocked
 	case errors.Is(err, localrelay.ErrOtherRelay):
-		state = admin.FolderOtherRelay
+		state = computer.FolderOtherRelay
 	case errors.Is(err, foldersync.ErrMissing):
 		message += ". Syncing continues when it is back. If you moved it, choose its new place in Add folder and leave the passphrase empty. " +
 			"The other computers then get back the files that they lost during the move"
@@ -356,15 +356,15 @@ func (f *folder) fail(err error) {
 	f.publish(state, message)
 }
 
-func (f *folder) publish(state admin.FolderState, message string) {
-	f.update(func(d *admin.Folder) {
+func (f *folder) publish(state computer.FolderState, message string) {
+	f.update(func(d *computer.Folder) {
 		d.State = state
 		d.Message = message
 	})
 }
 
 // snapshot returns the status without the running transfer.
-func (f *folder) snapshot() admin.Folder {
+func (f *folder) snapshot() computer.Folder {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return f.status

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"hearth/app/internal/folders/foldersync"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/admin/problem"
 )
 
@@ -21,15 +21,15 @@ const copiesDir = "opened-copies"
 // recheckTimeout limits how long a list of versions waits for the relay.
 const recheckTimeout = 5 * time.Second
 
-// Files implements [admin.Folders].
-func (m *Manager) Files(dir string) ([]admin.FileVersion, error) {
+// Files implements [computer.Folders].
+func (m *Manager) Files(dir string) ([]computer.FileVersion, error) {
 	return foldersync.Files(m.data, dir)
 }
 
-// History implements [admin.Folders].
-func (m *Manager) History(dir, path string) ([]admin.FileVersion, error) {
+// History implements [computer.Folders].
+func (m *Manager) History(dir, path string) ([]computer.FileVersion, error) {
 	versions, err := foldersync.History(m.data, dir, path)
-	hasExpired := slices.ContainsFunc(versions, func(v admin.FileVersion) bool { return v.Expired })
+	hasExpired := slices.ContainsFunc(versions, func(v computer.FileVersion) bool { return v.Expired })
 	if hasExpired && m.recheck(dir, path, versions) != nil {
 		for i := range versions {
 			versions[i].Expired = false // unknown, so the window offers a restore, which says what is wrong
@@ -39,7 +39,7 @@ func (m *Manager) History(dir, path string) ([]admin.FileVersion, error) {
 }
 
 // recheck asks the relay about the expired versions.
-func (m *Manager) recheck(dir, path string, versions []admin.FileVersion) error {
+func (m *Manager) recheck(dir, path string, versions []computer.FileVersion) error {
 	ctx, cancel := context.WithTimeout(m.ctx, recheckTimeout)
 	defer cancel()
 
@@ -50,8 +50,8 @@ func (m *Manager) recheck(dir, path string, versions []admin.FileVersion) error 
 	return foldersync.Recheck(ctx, o, path, versions)
 }
 
-// Restore implements [admin.Folders].
-func (m *Manager) Restore(ctx context.Context, dir string, v admin.FileVersion) (kept string, err error) {
+// Restore implements [computer.Folders].
+func (m *Manager) Restore(ctx context.Context, dir string, v computer.FileVersion) (kept string, err error) {
 	_, o, err := m.unlock(ctx, dir)
 	if err != nil {
 		return "", err
@@ -60,32 +60,32 @@ func (m *Manager) Restore(ctx context.Context, dir string, v admin.FileVersion) 
 	return result.Kept, reword(err)
 }
 
-// Changes implements [admin.Folders].
-func (m *Manager) Changes(dir string) ([]admin.FolderChange, error) {
+// Changes implements [computer.Folders].
+func (m *Manager) Changes(dir string) ([]computer.FolderChange, error) {
 	return foldersync.Changes(m.data, dir)
 }
 
-// PlanRewind implements [admin.Folders].
-func (m *Manager) PlanRewind(ctx context.Context, dir string, w admin.Rewind) (admin.RewindPlan, error) {
+// PlanRewind implements [computer.Folders].
+func (m *Manager) PlanRewind(ctx context.Context, dir string, w computer.Rewind) (computer.RewindPlan, error) {
 	_, o, err := m.unlock(ctx, dir)
 	if err != nil {
-		return admin.RewindPlan{}, err
+		return computer.RewindPlan{}, err
 	}
 	plan, err := foldersync.PlanRewind(ctx, o, w)
 	return plan, reword(err)
 }
 
-// Rewind implements [admin.Folders].
-func (m *Manager) Rewind(ctx context.Context, dir string, w admin.Rewind, progress func(done, total uint64)) (admin.RewindPlan, error) {
+// Rewind implements [computer.Folders].
+func (m *Manager) Rewind(ctx context.Context, dir string, w computer.Rewind, progress func(done, total uint64)) (computer.RewindPlan, error) {
 	f, o, err := m.unlock(ctx, dir)
 	if err != nil {
-		return admin.RewindPlan{}, err
+		return computer.RewindPlan{}, err
 	}
 
 	plan, err := foldersync.Rewind(m.limited(ctx), o, w, unsigned(progress))
 	complete := err == nil && w.Path == "." && len(plan.Expired) == 0
-	undone := func(c admin.MassChange) bool { return c.Number == w.Undo || w.Before > 0 && c.Number >= w.Before }
-	f.update(func(d *admin.Folder) { // a paused folder has no worker that would
+	undone := func(c computer.MassChange) bool { return c.Number == w.Undo || w.Before > 0 && c.Number >= w.Before }
+	f.update(func(d *computer.Folder) { // a paused folder has no worker that would
 		d.Revision++
 		if complete {
 			d.MassChanges = slices.DeleteFunc(slices.Clone(d.MassChanges), undone)
@@ -94,8 +94,8 @@ func (m *Manager) Rewind(ctx context.Context, dir string, w admin.Rewind, progre
 	return plan, reword(err)
 }
 
-// CopyVersion implements [admin.Folders].
-func (m *Manager) CopyVersion(ctx context.Context, dir string, v admin.FileVersion, progress func(done, total uint64)) (string, error) {
+// CopyVersion implements [computer.Folders].
+func (m *Manager) CopyVersion(ctx context.Context, dir string, v computer.FileVersion, progress func(done, total uint64)) (string, error) {
 	_, o, err := m.unlock(ctx, dir)
 	if err != nil {
 		return "", err
@@ -106,7 +106,7 @@ func (m *Manager) CopyVersion(ctx context.Context, dir string, v admin.FileVersi
 		return "", err
 	}
 
-	plan, err := foldersync.CopyEarlier(m.limited(ctx), o, admin.Rewind{Path: v.Path, Version: v.Number}, to, unsigned(progress))
+	plan, err := foldersync.CopyEarlier(m.limited(ctx), o, computer.Rewind{Path: v.Path, Version: v.Number}, to, unsigned(progress))
 	if err != nil {
 		return "", reword(err)
 	}
@@ -122,7 +122,7 @@ func (m *Manager) deleteCopies() {
 	_ = os.RemoveAll(filepath.Join(m.data, copiesDir)) // Windows keeps an open file until the next call
 }
 
-// DismissMassChanges implements [admin.Folders].
+// DismissMassChanges implements [computer.Folders].
 func (m *Manager) DismissMassChanges(dir string) error {
 	return m.edit(dir, func(f *folder) error {
 		if err := foldersync.DismissMassChanges(m.data, dir); err != nil {
@@ -131,12 +131,12 @@ func (m *Manager) DismissMassChanges(dir string) error {
 		status := f.snapshot()
 		status.MassChanges = nil
 		saveProblems(f.state, problem.OfFolder(status))
-		f.update(func(d *admin.Folder) { d.MassChanges = nil })
+		f.update(func(d *computer.Folder) { d.MassChanges = nil })
 		return nil
 	})
 }
 
-// ResolveConflict implements [admin.Folders].
+// ResolveConflict implements [computer.Folders].
 func (m *Manager) ResolveConflict(dir, path string, keepCopy bool) error {
 	f, o, err := m.unlock(m.ctx, dir)
 	if err != nil {

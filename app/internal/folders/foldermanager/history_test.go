@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"hearth/app/internal/apptest"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 // editFiles changes the files while the folder is paused, and syncs them.
@@ -16,15 +16,15 @@ func (f *fixture) editFiles(change func(name string) error) {
 	for i := range 6 {
 		check(f.t, change(filepath.Join(f.dir, strconv.Itoa(i))))
 	}
-	check(f.t, f.Resume(f.dir, admin.FolderResume{}))
-	f.waitFor(admin.FolderUpToDate)
+	check(f.t, f.Resume(f.dir, computer.FolderResume{}))
+	f.waitFor(computer.FolderUpToDate)
 }
 
 func TestUndoAndDismissWhilePaused(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
 	f.editFiles(func(name string) error { return os.WriteFile(name, []byte(name), 0o600) })
-	deleteAll := func() admin.Folder {
+	deleteAll := func() computer.Folder {
 		f.editFiles(os.Remove)
 		check(t, f.Pause(f.dir))
 		d := f.listed(f.dir)
@@ -35,7 +35,7 @@ func TestUndoAndDismissWhilePaused(t *testing.T) {
 	}
 
 	before := deleteAll()
-	plan, err := f.Rewind(t.Context(), f.dir, admin.Rewind{Path: ".", Undo: before.MassChanges[0].Number}, noProgress)
+	plan, err := f.Rewind(t.Context(), f.dir, computer.Rewind{Path: ".", Undo: before.MassChanges[0].Number}, noProgress)
 	if d := f.listed(f.dir); err != nil || plan.Added != 6 || len(d.MassChanges) > 0 || d.Revision == before.Revision {
 		t.Fatalf("plan = %+v, %v; details = %+v", plan, err, d)
 	}
@@ -50,7 +50,7 @@ func TestUndoAndDismissWhilePaused(t *testing.T) {
 func TestCopyIsReadOnlyAndTemporary(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	name, err := f.CopyVersion(t.Context(), f.dir, admin.FileVersion{Path: "todo.md", Number: 1}, noProgress)
+	name, err := f.CopyVersion(t.Context(), f.dir, computer.FileVersion{Path: "todo.md", Number: 1}, noProgress)
 	check(t, err)
 	text, err := os.ReadFile(name)
 	check(t, err)
@@ -86,7 +86,7 @@ func TestHistoryAfterMove(t *testing.T) {
 	f.editFiles(func(name string) error { return os.WriteFile(name, []byte(name), 0o600) })
 	f.editFiles(os.Remove)
 	f.moveTo("", "battery staple")
-	f.waitFor(admin.FolderUpToDate)
+	f.waitFor(computer.FolderUpToDate)
 
 	if versions, err := f.History(f.dir, "0"); err != nil || len(versions) != 2 || versions[0].Expired {
 		t.Errorf("History = %+v, %v", versions, err)
@@ -96,7 +96,7 @@ func TestHistoryAfterMove(t *testing.T) {
 	if len(notices) != 1 {
 		t.Fatalf("notices = %+v", notices)
 	}
-	_, err := f.Rewind(t.Context(), f.dir, admin.Rewind{Path: ".", Undo: notices[0].Number}, noProgress)
+	_, err := f.Rewind(t.Context(), f.dir, computer.Rewind{Path: ".", Undo: notices[0].Number}, noProgress)
 	check(t, err)
 
 	name := filepath.Join(f.dir, "0")

@@ -9,14 +9,14 @@ import (
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/restore"
 	"hearth/relay"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 // wantJoin joins the stream "notes" into dir, and checks the fixture's file there.
 func (f *fixture) wantJoin(dir, text string) {
 	f.t.Helper()
-	check(f.t, f.Add(f.t.Context(), admin.FolderRequest{Dir: dir, Stream: "notes", Passphrase: passphrase, Join: true}))
-	f.waitFor(admin.FolderUpToDate)
+	check(f.t, f.Add(f.t.Context(), computer.FolderRequest{Dir: dir, Stream: "notes", Passphrase: passphrase, Join: true}))
+	f.waitFor(computer.FolderUpToDate)
 	got, err := os.ReadFile(filepath.Join(dir, "todo.md"))
 	if string(got) != text || len(f.List()[0].Conflicts) > 0 {
 		f.t.Errorf("got %q, %v, in %+v; want %q", got, err, f.List()[0], text)
@@ -38,7 +38,7 @@ func TestJoinAfterRestore(t *testing.T) {
 		f.waitUntil(func() bool { return f.listed(f.dir).Size == 4 })
 
 		check(t, f.server.Close())
-		job, err := restore.Open(data, restore.Source{Request: admin.RestoreRequest{File: filepath.Join(relay.BackupFolder(data), backup.Name)}}, nil)
+		job, err := restore.Open(data, restore.Source{Request: computer.RestoreRequest{File: filepath.Join(relay.BackupFolder(data), backup.Name)}}, nil)
 		check(t, err)
 		job.Force = true
 		_, err = restore.Run(t.Context(), job, f.data)
@@ -46,7 +46,7 @@ func TestJoinAfterRestore(t *testing.T) {
 		startRelayOn(t, f.data)
 		f.waitUntil(func() bool {
 			folder := f.List()[0]
-			return !folder.Recovered.IsZero() && folder.State == admin.FolderUpToDate
+			return !folder.Recovered.IsZero() && folder.State == computer.FolderUpToDate
 		})
 
 		other := f.another()
@@ -68,7 +68,7 @@ func TestJoinFolderOfSyncCommand(t *testing.T) {
 	check(t, err)
 	other.wantJoinable("Notes=notes")
 
-	err = other.Add(t.Context(), admin.FolderRequest{Dir: other.dir, Stream: "notes", Passphrase: passphrase, Join: true})
+	err = other.Add(t.Context(), computer.FolderRequest{Dir: other.dir, Stream: "notes", Passphrase: passphrase, Join: true})
 	if !errors.Is(err, foldersync.ErrInUse) {
 		t.Errorf("while the command runs: got %v, want ErrInUse", err)
 	}

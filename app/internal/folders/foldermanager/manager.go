@@ -18,7 +18,7 @@ import (
 	"hearth/internal/base/wake"
 	"hearth/internal/connect/throttle"
 	"hearth/internal/data/appstate"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/client"
 )
 
@@ -34,9 +34,9 @@ type savedFolder struct {
 	PausedByAll bool `json:"paused_by_all,omitempty"`
 }
 
-var _ admin.Folders = (*Manager)(nil)
+var _ computer.Folders = (*Manager)(nil)
 
-// Manager implements [admin.Folders].
+// Manager implements [computer.Folders].
 type Manager struct {
 	data    string
 	kdf     client.KDF
@@ -46,7 +46,7 @@ type Manager struct {
 
 	stopReports func() // nil until Start; guarded by editing
 
-	traffic atomic.Pointer[admin.Traffic] // never nil
+	traffic atomic.Pointer[computer.Traffic] // never nil
 	limiter *throttle.Limiter
 
 	wanted      chan struct{} // Joinable was called
@@ -133,8 +133,8 @@ func (m *Manager) Close() {
 	}
 }
 
-// List implements [admin.Folders].
-func (m *Manager) List() (list []admin.Folder) {
+// List implements [computer.Folders].
+func (m *Manager) List() (list []computer.Folder) {
 	for _, f := range m.all() {
 		f.mu.Lock()
 		status := f.status
@@ -151,16 +151,16 @@ func (m *Manager) List() (list []admin.Folder) {
 	return list
 }
 
-// Changed implements [admin.Folders].
+// Changed implements [computer.Folders].
 func (m *Manager) Changed() <-chan struct{} { return m.changed }
 
-// Pause implements [admin.Folders].
+// Pause implements [computer.Folders].
 func (m *Manager) Pause(dir string) error {
 	return m.edit(dir, func(f *folder) error { return m.setPause(pausedSingly, request{}, f) })
 }
 
-// Resume implements [admin.Folders].
-func (m *Manager) Resume(dir string, o admin.FolderResume) error {
+// Resume implements [computer.Folders].
+func (m *Manager) Resume(dir string, o computer.FolderResume) error {
 	return m.edit(dir, func(f *folder) error {
 		if stream := f.movedTo.Load(); stream != nil && o.Passphrase != "" {
 			return m.move(m.ctx, f, *stream, o.Passphrase, func(uint64, uint64) {}, func(*foldersync.Folder) {})
@@ -174,12 +174,12 @@ func (m *Manager) Resume(dir string, o admin.FolderResume) error {
 	})
 }
 
-// UploadPurged implements [admin.Folders].
+// UploadPurged implements [computer.Folders].
 func (m *Manager) UploadPurged(dir string, paths []string) error {
 	return m.edit(dir, func(f *folder) error { return m.setPause(notPaused, request{uploadPurged: paths}, f) })
 }
 
-// Remove implements [admin.Folders].
+// Remove implements [computer.Folders].
 func (m *Manager) Remove(ctx context.Context, dir string) error {
 	return m.edit(dir, func(f *folder) error {
 		f.stop()

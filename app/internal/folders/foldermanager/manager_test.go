@@ -16,6 +16,7 @@ import (
 	"hearth/app/internal/folders/localrelay"
 	"hearth/app/internal/server"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/client"
 )
 
@@ -68,8 +69,8 @@ func newFixtureOn(t *testing.T, srv *server.Server, data string) *fixture {
 	if p, err := f.Preview(t.Context(), f.dir); err != nil || p.Files != 1 || p.Bytes != 3 {
 		t.Errorf("preview = %+v, %v", p, err)
 	}
-	check(t, f.Add(t.Context(), admin.FolderRequest{Dir: f.dir, Stream: "notes", Passphrase: passphrase}))
-	f.waitFor(admin.FolderUpToDate)
+	check(t, f.Add(t.Context(), computer.FolderRequest{Dir: f.dir, Stream: "notes", Passphrase: passphrase}))
+	f.waitFor(computer.FolderUpToDate)
 	return f
 }
 
@@ -106,7 +107,7 @@ func (f *fixture) restart() {
 	f.start(f.data)
 }
 
-func (f *fixture) waitFor(state admin.FolderState) {
+func (f *fixture) waitFor(state computer.FolderState) {
 	f.t.Helper()
 	for f.List()[0].State != state {
 		apptest.WantSignal(f.t, f.Changed())
@@ -122,10 +123,10 @@ func TestPauseRestoreAndRemove(t *testing.T) {
 	check(t, f.Pause(f.dir))
 	check(t, os.Remove(f.file))
 	f.restart()
-	f.waitFor(admin.FolderPaused)
-	check(t, f.Resume(f.dir, admin.FolderResume{}))
+	f.waitFor(computer.FolderPaused)
+	check(t, f.Resume(f.dir, computer.FolderResume{}))
 	f.restart()
-	f.waitFor(admin.FolderUpToDate)
+	f.waitFor(computer.FolderUpToDate)
 	if files, err := f.Files(f.dir); len(files) != 1 || !files[0].Deleted {
 		t.Fatalf("files = %+v, %v; want a deleted one", files, err)
 	}
@@ -145,7 +146,7 @@ func TestRefusedAddLeavesNothing(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
 	dir := filepath.Join(t.TempDir(), "new")
-	for want, r := range map[string]admin.FolderRequest{
+	for want, r := range map[string]computer.FolderRequest{
 		"does not accept":    {Dir: dir, Stream: "notes", Passphrase: passphrase},
 		"wrong passphrase":   {Dir: dir, Stream: "notes", Passphrase: "other", Join: true},
 		`no folder "new"`:    {Dir: dir, Passphrase: passphrase, Join: true},
@@ -177,12 +178,12 @@ func TestLostKeyNeedsPassphraseOnce(t *testing.T) {
 		check(t, lose())
 		f.restart()
 		for _, typed := range []string{"wrong", passphrase} {
-			f.waitFor(admin.FolderLocked)
-			check(t, f.Resume(f.dir, admin.FolderResume{Passphrase: typed}))
+			f.waitFor(computer.FolderLocked)
+			check(t, f.Resume(f.dir, computer.FolderResume{Passphrase: typed}))
 		}
-		f.waitFor(admin.FolderUpToDate)
+		f.waitFor(computer.FolderUpToDate)
 		f.restart()
-		f.waitFor(admin.FolderUpToDate)
+		f.waitFor(computer.FolderUpToDate)
 	}
 }
 
@@ -192,19 +193,19 @@ func TestMissingFolderResumes(t *testing.T) {
 	f.Close()
 	check(t, os.Rename(f.dir, f.dir+"-away"))
 	f.restart()
-	f.waitFor(admin.FolderFailed)
+	f.waitFor(computer.FolderFailed)
 	check(t, os.Rename(f.dir+"-away", f.dir))
-	f.waitFor(admin.FolderUpToDate)
+	f.waitFor(computer.FolderUpToDate)
 }
 
 func TestMovedFolderKeepsItsPlace(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
 	second := foldersync.Resolve(t.TempDir())
-	check(t, f.Add(t.Context(), admin.FolderRequest{Dir: second, Passphrase: passphrase}))
+	check(t, f.Add(t.Context(), computer.FolderRequest{Dir: second, Passphrase: passphrase}))
 	wantFirst := func(dir string) {
 		t.Helper()
-		f.waitFor(admin.FolderUpToDate)
+		f.waitFor(computer.FolderUpToDate)
 		if list := f.List(); len(list) != 2 || list[0].Dir != dir || list[0].Stream != "notes" {
 			t.Fatalf("folders = %+v, want %s first", list, dir)
 		}
@@ -215,7 +216,7 @@ func TestMovedFolderKeepsItsPlace(t *testing.T) {
 	f.folders[0].stop()
 	moved := f.dir + "-moved"
 	check(t, os.Rename(f.dir, moved))
-	check(t, f.Add(t.Context(), admin.FolderRequest{Dir: moved, Join: true}))
+	check(t, f.Add(t.Context(), computer.FolderRequest{Dir: moved, Join: true}))
 	wantFirst(moved)
 
 	// The list has the old path after a crash, or if "hearth sync" has found the new one.
@@ -228,7 +229,7 @@ func TestMovedFolderKeepsItsPlace(t *testing.T) {
 func TestDefaultNameJoinsNoSecondFolder(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
-	r := admin.FolderRequest{Dir: filepath.Join(t.TempDir(), "Notes"), Passphrase: passphrase, Join: true}
+	r := computer.FolderRequest{Dir: filepath.Join(t.TempDir(), "Notes"), Passphrase: passphrase, Join: true}
 	if p, err := f.Preview(t.Context(), r.Dir); p.Stream != "notes-2" || p.Existing != "" || err != nil {
 		t.Errorf("preview = %+v, %v; want an unused name", p, err)
 	}
@@ -254,12 +255,12 @@ func TestOtherRelayNeedsConsent(t *testing.T) {
 	run.Upstream = "other/default"
 	check(t, run.Write(f.data))
 	check(t, os.WriteFile(f.file, []byte("changed"), 0o600))
-	f.waitFor(admin.FolderOtherRelay)
+	f.waitFor(computer.FolderOtherRelay)
 	f.restart()
-	f.waitFor(admin.FolderOtherRelay)
+	f.waitFor(computer.FolderOtherRelay)
 	wantUploaded(false)
-	check(t, f.Resume(f.dir, admin.FolderResume{AcceptRelay: true}))
-	f.waitFor(admin.FolderUpToDate)
+	check(t, f.Resume(f.dir, computer.FolderResume{AcceptRelay: true}))
+	f.waitFor(computer.FolderUpToDate)
 	wantUploaded(true)
 }
 
@@ -274,13 +275,13 @@ func TestAddKeepsPinnedRelay(t *testing.T) {
 	other := *run
 	other.Upstream = "other/default"
 	check(t, other.Write(f.data))
-	request := admin.FolderRequest{Dir: f.dir, Stream: "notes", Passphrase: passphrase}
+	request := computer.FolderRequest{Dir: f.dir, Stream: "notes", Passphrase: passphrase}
 	if err := f.Add(t.Context(), request); !errors.Is(err, localrelay.ErrOtherRelay) {
 		t.Fatalf("got %v, want ErrOtherRelay", err)
 	}
 	check(t, run.Write(f.data))
 	check(t, f.Add(t.Context(), request))
-	f.waitFor(admin.FolderUpToDate)
+	f.waitFor(computer.FolderUpToDate)
 }
 
 func noProgress(uint64, uint64) {}
@@ -288,8 +289,8 @@ func noProgress(uint64, uint64) {}
 // sync restarts the folder and waits for its first pass.
 func (f *fixture) sync() {
 	f.t.Helper()
-	check(f.t, f.Resume(f.dir, admin.FolderResume{}))
-	f.waitFor(admin.FolderUpToDate)
+	check(f.t, f.Resume(f.dir, computer.FolderResume{}))
+	f.waitFor(computer.FolderUpToDate)
 }
 
 func TestCleanUpAndUploadPurged(t *testing.T) {
@@ -297,7 +298,7 @@ func TestCleanUpAndUploadPurged(t *testing.T) {
 	f := newFixture(t)
 	check(t, os.Remove(f.file))
 	f.sync()
-	policy := admin.CleanupPolicy{Keep: new(time.Hour), Purge: []string{"todo.md"}}
+	policy := computer.CleanupPolicy{Keep: new(time.Hour), Purge: []string{"todo.md"}}
 	plan, err := f.PlanCleanup(t.Context(), f.dir, policy)
 	if err != nil || plan.Purged != 1 || plan.Frees == 0 || plan.FreesAge != 0 || len(plan.Deleted) != 1 {
 		t.Fatalf("plan = %+v, %v", plan, err)
@@ -319,7 +320,7 @@ func TestCleanUpAndUploadPurged(t *testing.T) {
 		t.Fatalf("problems = %+v, want a purged file", p)
 	}
 	check(t, f.UploadPurged(f.dir, []string{"todo.md"}))
-	f.waitFor(admin.FolderUpToDate)
+	f.waitFor(computer.FolderUpToDate)
 	if files, err := f.Files(f.dir); len(files) != 1 || files[0].Deleted {
 		t.Errorf("files = %+v, %v", files, err)
 	}
@@ -337,7 +338,7 @@ func TestWeeklyFailureDoesNotStopSyncing(t *testing.T) {
 		for strings.Contains(f.List()[0].Message, "weekly clean-up failed") != step.fails && !t.Failed() {
 			apptest.WantSignal(t, f.Changed())
 		}
-		f.waitFor(admin.FolderUpToDate)
+		f.waitFor(computer.FolderUpToDate)
 	}
 }
 
@@ -346,8 +347,8 @@ func TestMoveIsFollowed(t *testing.T) {
 	const newPassphrase = "battery staple"
 	f := newFixture(t)
 	other := f.another()
-	check(t, other.Add(t.Context(), admin.FolderRequest{Dir: other.dir, Stream: "notes", Passphrase: passphrase, Join: true}))
-	other.waitFor(admin.FolderUpToDate)
+	check(t, other.Add(t.Context(), computer.FolderRequest{Dir: other.dir, Stream: "notes", Passphrase: passphrase, Join: true}))
+	other.waitFor(computer.FolderUpToDate)
 
 	state := foldersync.StateDir(f.data, f.dir)
 	oldKey, err := folderkey.Load(t.Context(), state)
@@ -355,25 +356,25 @@ func TestMoveIsFollowed(t *testing.T) {
 	oldList, err := os.ReadFile(filepath.Join(f.data, listFile))
 	check(t, err)
 	f.moveTo("moved", newPassphrase)
-	f.waitFor(admin.FolderUpToDate)
+	f.waitFor(computer.FolderUpToDate)
 
-	other.waitFor(admin.FolderLocked)
-	if err := other.Resume(other.dir, admin.FolderResume{Passphrase: passphrase}); !errors.Is(err, client.ErrWrongPassphrase) {
+	other.waitFor(computer.FolderLocked)
+	if err := other.Resume(other.dir, computer.FolderResume{Passphrase: passphrase}); !errors.Is(err, client.ErrWrongPassphrase) {
 		t.Fatalf("the old passphrase: got %v", err)
 	}
-	other.waitFor(admin.FolderLocked)
-	check(t, other.Resume(other.dir, admin.FolderResume{Passphrase: newPassphrase}))
+	other.waitFor(computer.FolderLocked)
+	check(t, other.Resume(other.dir, computer.FolderResume{Passphrase: newPassphrase}))
 	other.restart()
-	other.waitFor(admin.FolderUpToDate)
+	other.waitFor(computer.FolderUpToDate)
 
 	// The program was killed before it saved the key and the list.
 	f.Close()
 	check(t, folderkey.Save(t.Context(), state, oldKey))
 	check(t, os.WriteFile(filepath.Join(f.data, listFile), oldList, 0o600))
 	f.restart()
-	f.waitFor(admin.FolderLocked)
-	check(t, f.Resume(f.dir, admin.FolderResume{Passphrase: newPassphrase}))
-	f.waitFor(admin.FolderUpToDate)
+	f.waitFor(computer.FolderLocked)
+	check(t, f.Resume(f.dir, computer.FolderResume{Passphrase: newPassphrase}))
+	f.waitFor(computer.FolderUpToDate)
 
 	for _, data := range []string{f.data, other.data} {
 		if list, err := os.ReadFile(filepath.Join(data, listFile)); !strings.Contains(string(list), `"moved"`) {

@@ -4,7 +4,7 @@ import (
 	"runtime/debug"
 	"testing"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 func TestSeveralFoldersCollectEarly(t *testing.T) {
@@ -24,7 +24,7 @@ func TestSeveralFoldersCollectEarly(t *testing.T) {
 	f := newFixture(t)
 	wantPercent("with one folder", standard)
 
-	check(t, f.Add(t.Context(), admin.FolderRequest{Dir: t.TempDir(), Stream: "photos", Passphrase: passphrase}))
+	check(t, f.Add(t.Context(), computer.FolderRequest{Dir: t.TempDir(), Stream: "photos", Passphrase: passphrase}))
 	wantPercent("with a second folder", gcPercent)
 
 	f.restart()

@@ -8,11 +8,11 @@ import (
 
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/folders/localrelay"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/client"
 )
 
-// Move implements [admin.Folders].
+// Move implements [computer.Folders].
 func (m *Manager) Move(ctx context.Context, dir, stream, passphrase string, progress func(done, total uint64)) (backup string, err error) {
 	err = m.edit(dir, func(f *folder) error {
 		return m.move(m.limited(ctx), f, stream, passphrase, progress, func(moved *foldersync.Folder) {
@@ -86,7 +86,7 @@ func (m *Manager) adoptStream(f *folder) {
 		return
 	}
 
-	f.update(func(d *admin.Folder) { d.Stream = stream })
+	f.update(func(d *computer.Folder) { d.Stream = stream })
 	f.key.Store(nil) // the stored key is at least as new
 	if err := m.save(m.folders); err != nil {
 		slog.Warn("cannot save a folder's new stream", "folder", f.options.Dir, "error", err)

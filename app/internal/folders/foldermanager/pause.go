@@ -20,10 +20,10 @@ func (s savedFolder) pauseState() pauseState {
 	}
 }
 
-// PauseAll implements [admin.Folders].
+// PauseAll implements [computer.Folders].
 func (m *Manager) PauseAll() error { return m.replacePause(notPaused, pausedByAll) }
 
-// ResumeAll implements [admin.Folders].
+// ResumeAll implements [computer.Folders].
 func (m *Manager) ResumeAll() error { return m.replacePause(pausedByAll, notPaused) }
 
 // replacePause changes the state of all folders that are in the state from.

@@ -6,13 +6,13 @@ import (
 	"testing"
 
 	"hearth/app/internal/folders/foldersync"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 func (f *fixture) addFolder() string {
 	f.t.Helper()
 	dir := foldersync.Resolve(f.t.TempDir())
-	check(f.t, f.Add(f.t.Context(), admin.FolderRequest{Dir: dir, Passphrase: passphrase}))
+	check(f.t, f.Add(f.t.Context(), computer.FolderRequest{Dir: dir, Passphrase: passphrase}))
 	return dir
 }
 
@@ -21,7 +21,7 @@ func (f *fixture) wantPauses(want string) {
 	f.t.Helper()
 	var got string
 	for _, folder := range f.List() {
-		paused := folder.State == admin.FolderPaused
+		paused := folder.State == computer.FolderPaused
 		byAll := folder.PausedByAll
 		switch {
 		case paused && byAll:
@@ -52,7 +52,7 @@ func TestResumeAllKeepsSinglePauses(t *testing.T) {
 	}
 
 	check(t, f.ResumeAll())
-	f.waitFor(admin.FolderUpToDate)
+	f.waitFor(computer.FolderUpToDate)
 	f.restart()
 	f.wantPauses("-S")
 
@@ -71,11 +71,11 @@ func TestChangesDuringPauseAll(t *testing.T) {
 	moved := f.dir + "-moved"
 	check(t, os.Rename(f.dir, moved))
 	f.dir = moved
-	check(t, f.Add(t.Context(), admin.FolderRequest{Dir: moved, Join: true}))
+	check(t, f.Add(t.Context(), computer.FolderRequest{Dir: moved, Join: true}))
 	f.moveTo("", "battery staple")
 	f.wantPauses("AA")
 
-	check(t, f.Resume(second, admin.FolderResume{}))
+	check(t, f.Resume(second, computer.FolderResume{}))
 	third := f.addFolder()
 	f.wantPauses("A--")
 

@@ -15,7 +15,7 @@ import (
 	"hearth/app/internal/server"
 	"hearth/internal/base/cause"
 	"hearth/internal/data/appstate"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/admin/problem"
 	"hearth/relay/client"
 )
@@ -23,7 +23,7 @@ import (
 func TestStoppedFolderKeepsItsLosses(t *testing.T) {
 	t.Parallel()
 	state := t.TempDir()
-	RecordStatus(state, "Photos", foldersync.Status{Phase: foldersync.Idle, Dropped: "a.jpg", MassChanges: make([]admin.MassChange, 1)})
+	RecordStatus(state, "Photos", foldersync.Status{Phase: foldersync.Idle, Dropped: "a.jpg", MassChanges: make([]computer.MassChange, 1)})
 
 	for _, dropped := range []string{"", "a.jpg", ""} {
 		RecordStatus(state, "Photos", foldersync.Status{Phase: foldersync.Retrying, Err: foldersync.ErrMissing, Dropped: dropped})
@@ -93,16 +93,16 @@ func TestOnlyRepeatedOutageIsFailure(t *testing.T) {
 func TestExpiredMassChangeIsNotRevived(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		state := t.TempDir()
-		status := foldersync.Status{Phase: foldersync.Idle, MassChanges: []admin.MassChange{{Number: 1}}}
+		status := foldersync.Status{Phase: foldersync.Idle, MassChanges: []computer.MassChange{{Number: 1}}}
 		RecordStatus(state, "Photos", status)
 		time.Sleep(massChangeAge)
 
 		RecordFailure(state, "Photos", foldersync.Status{Err: foldersync.ErrMissing})
 		recordPause(state)
-		status.MassChanges = append(status.MassChanges, admin.MassChange{Number: 2})
+		status.MassChanges = append(status.MassChanges, computer.MassChange{Number: 2})
 		RecordStatus(state, "Photos", status)
 
-		want := problem.List{problem.OfMassChange(admin.Folder{Dir: "Photos"}, status.MassChanges[1])}
+		want := problem.List{problem.OfMassChange(computer.Folder{Dir: "Photos"}, status.MassChanges[1])}
 		if got := savedProblems(state); !slices.Equal(got, want) {
 			t.Errorf("got %v, want %v", got, want)
 		}
@@ -127,7 +127,7 @@ func TestPausingOrQuittingWindowIsNoProblem(t *testing.T) {
 	want(stopped, stopped)
 
 	f.restart()
-	f.waitFor(admin.FolderUpToDate)
+	f.waitFor(computer.FolderUpToDate)
 	f.Close()
 	want(nil, nil)
 

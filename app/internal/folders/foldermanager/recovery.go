@@ -10,36 +10,36 @@ import (
 
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/folders/localrelay"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/backup/recovery"
 	"hearth/relay/client"
 )
 
 var errNoRelay = fmt.Errorf("%w: it is not running", client.ErrUnavailable)
 
-// Coverage implements [admin.Folders].
-func (m *Manager) Coverage(ctx context.Context) (admin.Coverage, error) {
+// Coverage implements [computer.Folders].
+func (m *Manager) Coverage(ctx context.Context) (computer.Coverage, error) {
 	c, err := localrelay.Coverage(ctx, m.data)
 	for i, folder := range c.Folders {
 		f, missing := m.find(folder.Dir)
-		if missing != nil || folder.State != admin.CoveragePending {
+		if missing != nil || folder.State != computer.CoveragePending {
 			continue
 		}
 
-		if f.snapshot().State == admin.FolderLocked {
-			c.Folders[i].State = admin.CoverageLocked
+		if f.snapshot().State == computer.FolderLocked {
+			c.Folders[i].State = computer.CoverageLocked
 			c.Folders[i].Reason = "enter the folder's passphrase"
 		}
 	}
 	return c, err
 }
 
-// UseRecoveryKey implements [admin.Folders].
-func (m *Manager) UseRecoveryKey(ctx context.Context, publicKey string) (admin.Coverage, error) {
+// UseRecoveryKey implements [computer.Folders].
+func (m *Manager) UseRecoveryKey(ctx context.Context, publicKey string) (computer.Coverage, error) {
 	return localrelay.ChooseRecoveryKey(ctx, m.data, publicKey)
 }
 
-// ReportRecoveryFileLost implements [admin.Folders].
+// ReportRecoveryFileLost implements [computer.Folders].
 func (m *Manager) ReportRecoveryFileLost(ctx context.Context) error {
 	relay := m.relay()
 	if relay.URL == "" {
@@ -48,8 +48,8 @@ func (m *Manager) ReportRecoveryFileLost(ctx context.Context) error {
 	return foldersync.ReportRecoveryFileLost(ctx, m.data, relay)
 }
 
-// WrappedFolders implements [admin.Folders].
-func (m *Manager) WrappedFolders(ctx context.Context, recoveryFile string) (list []admin.WrappedFolder, err error) {
+// WrappedFolders implements [computer.Folders].
+func (m *Manager) WrappedFolders(ctx context.Context, recoveryFile string) (list []computer.WrappedFolder, err error) {
 	relay, identities, err := m.openRecoveryFile(recoveryFile)
 	if err != nil {
 		return nil, err
@@ -58,7 +58,7 @@ func (m *Manager) WrappedFolders(ctx context.Context, recoveryFile string) (list
 	wrapped, err := foldersync.WrappedFolders(ctx, relay, identities)
 	here := m.List()
 	for _, s := range wrapped {
-		syncs := func(f admin.Folder) bool { return f.Stream == s.Stream && f.State != admin.FolderOtherRelay }
+		syncs := func(f computer.Folder) bool { return f.Stream == s.Stream && f.State != computer.FolderOtherRelay }
 		if i := slices.IndexFunc(here, syncs); i >= 0 {
 			s.Dir = here[i].Dir
 		}
@@ -67,8 +67,8 @@ func (m *Manager) WrappedFolders(ctx context.Context, recoveryFile string) (list
 	return list, err
 }
 
-// JoinWrapped implements [admin.Folders].
-func (m *Manager) JoinWrapped(ctx context.Context, recoveryFile string, shown admin.WrappedFolder, dir string, choose admin.Chooser) error {
+// JoinWrapped implements [computer.Folders].
+func (m *Manager) JoinWrapped(ctx context.Context, recoveryFile string, shown computer.WrappedFolder, dir string, choose computer.Chooser) error {
 	if _, err := m.find(foldersync.Resolve(dir)); err == nil {
 		return fmt.Errorf("%s is already synced. If it asks for a passphrase, remove it here, which keeps its files, and join it again", dir)
 	}
@@ -88,7 +88,7 @@ func (m *Manager) JoinWrapped(ctx context.Context, recoveryFile string, shown ad
 	case s.Stream != shown.Stream || s.Creator != shown.Creator || !s.Created.Equal(shown.Created):
 		return errors.New("the folder on the relay has changed since it was shown. Choose it again")
 	}
-	return m.add(ctx, admin.FolderRequest{Dir: dir, Stream: s.Stream, Join: true}, &s, choose)
+	return m.add(ctx, computer.FolderRequest{Dir: dir, Stream: s.Stream, Join: true}, &s, choose)
 }
 
 func (m *Manager) openRecoveryFile(name string) (client.Relay, []age.Identity, error) {

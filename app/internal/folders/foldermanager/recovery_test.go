@@ -9,6 +9,7 @@ import (
 
 	"hearth/app/internal/apptest"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/backup/recovery"
 	"hearth/relay/client"
 )
@@ -24,7 +25,7 @@ func (f *fixture) protect() string {
 	check(f.t, err)
 
 	c, err := f.UseRecoveryKey(f.t.Context(), file.PublicKeys[0])
-	if err != nil || c.Recipient != file.PublicKeys[0] || c.Chosen != c.Recipient || c.Folders[0].State != admin.Covered {
+	if err != nil || c.Recipient != file.PublicKeys[0] || c.Chosen != c.Recipient || c.Folders[0].State != computer.Covered {
 		f.t.Fatalf("coverage = %+v, %v", c, err)
 	}
 	return path
@@ -38,12 +39,12 @@ func TestJoinWithRecoveryFile(t *testing.T) {
 
 	// A later folder is wrapped by its sync, and cannot take the reserved name.
 	later := filepath.Join(t.TempDir(), admin.RecoveryStream)
-	check(t, f.Add(t.Context(), admin.FolderRequest{Dir: later, Passphrase: passphrase}))
-	apptest.Eventually(t, "the later folder is synced", func() bool { return f.List()[1].State == admin.FolderUpToDate })
+	check(t, f.Add(t.Context(), computer.FolderRequest{Dir: later, Passphrase: passphrase}))
+	apptest.Eventually(t, "the later folder is synced", func() bool { return f.List()[1].State == computer.FolderUpToDate })
 
 	other := f.another()
-	err := other.Add(t.Context(), admin.FolderRequest{Dir: other.dir, Stream: "notes", Passphrase: "forgotten", Join: true})
-	if !errors.Is(err, admin.ErrWrongPassphrase) || !strings.Contains(err.Error(), "recovery file") {
+	err := other.Add(t.Context(), computer.FolderRequest{Dir: other.dir, Stream: "notes", Passphrase: "forgotten", Join: true})
+	if !errors.Is(err, computer.ErrWrongPassphrase) || !strings.Contains(err.Error(), "recovery file") {
 		t.Errorf("a wrong passphrase: %v", err)
 	}
 
@@ -60,7 +61,7 @@ func TestJoinWithRecoveryFile(t *testing.T) {
 
 	check(t, other.JoinWrapped(t.Context(), path, list[0], other.dir, nil))
 	other.restart()
-	other.waitFor(admin.FolderUpToDate)
+	other.waitFor(computer.FolderUpToDate)
 	if text, err := os.ReadFile(filepath.Join(other.dir, "todo.md")); string(text) != "one" {
 		t.Errorf("got %q, %v", text, err)
 	}
@@ -75,9 +76,9 @@ func TestMoveAfterLosingTheRecoveryFile(t *testing.T) {
 	path := f.protect()
 	check(t, f.ReportRecoveryFileLost(t.Context()))
 	f.moveTo("", "another horse")
-	f.waitFor(admin.FolderUpToDate)
+	f.waitFor(computer.FolderUpToDate)
 
-	if c, err := f.Coverage(t.Context()); err != nil || c.Folders[0].State != admin.CoverageLost {
+	if c, err := f.Coverage(t.Context()); err != nil || c.Folders[0].State != computer.CoverageLost {
 		t.Errorf("coverage = %+v, %v", c, err)
 	}
 

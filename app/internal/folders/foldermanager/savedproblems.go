@@ -12,7 +12,7 @@ import (
 	"hearth/app/internal/folders/foldersync"
 	"hearth/internal/base/cause"
 	"hearth/internal/data/appstate"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/admin/problem"
 )
 
@@ -43,7 +43,7 @@ func RecordStatus(state, dir string, s foldersync.Status) {
 	case s.Phase == foldersync.Retrying:
 		RecordFailure(state, dir, s)
 	default:
-		f := admin.Folder{Dir: dir, Problems: convertProblems(s.Problems), Conflicts: namedConflicts(s.Conflicts), MassChanges: s.MassChanges, Dropped: s.Dropped}
+		f := computer.Folder{Dir: dir, Problems: convertProblems(s.Problems), Conflicts: namedConflicts(s.Conflicts), MassChanges: s.MassChanges, Dropped: s.Dropped}
 		saveProblems(state, problem.OfFolder(f))
 		clearOutage(state)
 	}
@@ -81,8 +81,8 @@ func recordPause(state string) {
 
 // RecordFailure saves that s.Err has stopped the folder at dir, until a sync succeeds.
 func RecordFailure(state, dir string, s foldersync.Status) {
-	f := admin.Folder{
-		Dir: dir, State: admin.FolderFailed, Message: s.Err.Error(),
+	f := computer.Folder{
+		Dir: dir, State: computer.FolderFailed, Message: s.Err.Error(),
 		MassChanges: s.MassChanges, Dropped: s.Dropped, NeedsSpace: needsSpace(s.Err),
 		ProxyLimit: cause.Of(s.Err) == cause.ProxyLimit,
 	}

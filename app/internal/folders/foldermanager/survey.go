@@ -14,6 +14,7 @@ import (
 	"hearth/internal/data/appstate"
 	"hearth/internal/data/foldername"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/client"
 )
 
@@ -32,21 +33,21 @@ const (
 	refusalPause = time.Hour
 )
 
-// Joinable implements [admin.Folders].
-func (m *Manager) Joinable() []admin.RelayFolder {
+// Joinable implements [computer.Folders].
+func (m *Manager) Joinable() []computer.RelayFolder {
 	wake.Signal(m.wanted)
 	return m.joinable(*m.listed.Load())
 }
 
-// JoinableKnown implements [admin.Folders].
+// JoinableKnown implements [computer.Folders].
 func (m *Manager) JoinableKnown() bool { return m.answered.Load() }
 
 // joinable leaves out the streams of this computer's folders, and those that a move has replaced.
-func (m *Manager) joinable(streams []client.BlobStream) (list []admin.RelayFolder) {
+func (m *Manager) joinable(streams []client.BlobStream) (list []computer.RelayFolder) {
 	here := make(map[string]bool)
 	var former []string
 	for _, f := range m.List() {
-		if f.State != admin.FolderOtherRelay {
+		if f.State != computer.FolderOtherRelay {
 			here[foldername.Base(f.Stream)] = true
 			former = append(former, f.Former...)
 		}
@@ -55,7 +56,7 @@ func (m *Manager) joinable(streams []client.BlobStream) (list []admin.RelayFolde
 	dirs := *m.commandDirs.Load()
 	for _, s := range streams {
 		if !here[foldername.Base(s.Name)] && !slices.Contains(former, s.Name) && latest(streams, s.Name) == s.Name {
-			list = append(list, admin.RelayFolder{Name: foldername.Display(s.Name), Stream: s.Name, Size: s.Size, Dir: dirs[s.Name]})
+			list = append(list, computer.RelayFolder{Name: foldername.Display(s.Name), Stream: s.Name, Size: s.Size, Dir: dirs[s.Name]})
 		}
 	}
 	return list
@@ -133,7 +134,7 @@ func (m *Manager) listStreams(ctx context.Context) (streams []client.BlobStream,
 	return streams, err
 }
 
-// CommandDirs implements [admin.Folders].
+// CommandDirs implements [computer.Folders].
 func (m *Manager) CommandDirs() map[string]string {
 	dirs := make(map[string]string)
 	synced, _ := foldersync.List(m.data) // the folders report the error
@@ -159,5 +160,5 @@ func (f *folder) measure() {
 	}
 
 	summary, _ := foldersync.Summarize(f.options.Data, f.options.Dir) // the worker reports the error
-	f.update(func(d *admin.Folder) { d.FolderSummary = summary })
+	f.update(func(d *computer.Folder) { d.FolderSummary = summary })
 }

@@ -19,6 +19,7 @@ import (
 	"hearth/internal/data/appstate"
 	"hearth/internal/data/foldername"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/client"
 	"hearth/relay/protocol"
 )
@@ -64,7 +65,7 @@ func TestJoinFromTheList(t *testing.T) {
 		t.Errorf("preview = %+v, %v", p, err)
 	}
 
-	check(t, other.Add(t.Context(), admin.FolderRequest{Dir: other.dir, Stream: listed.Stream, Passphrase: passphrase, Join: true}))
+	check(t, other.Add(t.Context(), computer.FolderRequest{Dir: other.dir, Stream: listed.Stream, Passphrase: passphrase, Join: true}))
 	other.wantJoinable()
 	other.waitUntil(func() bool { return other.listed(other.dir).Size == 3 })
 	if d := other.listed(other.dir); d.Current != listed.Size || d.Earlier != 0 || d.Changed.IsZero() || d.Unlisted {
@@ -85,7 +86,7 @@ func TestUnlistedNameIsNotReused(t *testing.T) {
 	check(t, err)
 	check(t, app.Close())
 
-	r := admin.FolderRequest{Dir: filepath.Join(t.TempDir(), "Recipes"), Passphrase: passphrase}
+	r := computer.FolderRequest{Dir: filepath.Join(t.TempDir(), "Recipes"), Passphrase: passphrase}
 	if err := f.Add(t.Context(), r); !errors.Is(err, errTaken) {
 		t.Fatalf("got %v, want errTaken", err)
 	}
@@ -140,7 +141,7 @@ func TestMassChangeShowsWhileUploadsAreRefused(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
 	check(t, f.Pause(f.dir))
-	s := foldersync.Status{Phase: foldersync.Retrying, Err: client.ErrQuota, MassChanges: []admin.MassChange{{Deleted: 60}}}
+	s := foldersync.Status{Phase: foldersync.Retrying, Err: client.ErrQuota, MassChanges: []computer.MassChange{{Deleted: 60}}}
 	for want, downloaded := range []bool{false, true} {
 		s.Downloaded = downloaded
 		f.folders[0].report(s)
@@ -177,9 +178,9 @@ func TestTransferIsSteady(t *testing.T) {
 	f := &folder{changed: make(chan struct{}, 1)}
 	start := time.Now()
 	at := func(seconds float64) time.Time { return start.Add(time.Duration(seconds * float64(time.Second))) }
-	want := func(seconds float64, state admin.FolderState, done, total int64) {
+	want := func(seconds float64, state computer.FolderState, done, total int64) {
 		t.Helper()
-		got := admin.Folder{State: admin.FolderUpToDate}
+		got := computer.Folder{State: computer.FolderUpToDate}
 		f.transfer.overlay(&got, at(seconds))
 		if got.State != state || got.DoneBytes != done || got.TotalBytes != total {
 			t.Errorf("at %v s: got %+v", seconds, got)
@@ -193,13 +194,13 @@ func TestTransferIsSteady(t *testing.T) {
 	}
 
 	pass(0, 1)
-	want(1.5, admin.FolderUpToDate, 0, 0)
+	want(1.5, computer.FolderUpToDate, 0, 0)
 	pass(2, 1)
-	want(3, admin.FolderSyncing, 200, 200)
+	want(3, computer.FolderSyncing, 200, 200)
 	pass(4, 1)
 	pass(8, 0) // a problem is retried
-	want(9, admin.FolderSyncing, 300, 300)
-	want(9.2, admin.FolderUpToDate, 0, 0)
+	want(9, computer.FolderSyncing, 300, 300)
+	want(9.2, computer.FolderUpToDate, 0, 0)
 
 	// The speed drops from 100 to 10 bytes per second.
 	s := foldersync.Status{EarlierBytes: sent, TotalBytes: 7200}
@@ -228,7 +229,7 @@ func TestPassEndsDuringTransfer(t *testing.T) {
 
 	folder.report(foldersync.Status{
 		Phase: foldersync.Syncing, TotalBytes: 100, Downloaded: true,
-		Problems: []foldersync.Problem{{Path: ".", Message: "1", Held: true}, {Path: "link"}}, Conflicts: []string{"copy"}, MassChanges: []admin.MassChange{{Number: 1}},
+		Problems: []foldersync.Problem{{Path: ".", Message: "1", Held: true}, {Path: "link"}}, Conflicts: []string{"copy"}, MassChanges: []computer.MassChange{{Number: 1}},
 	})
 	want(1)
 	folder.report(foldersync.Status{Phase: foldersync.Syncing, DoneBytes: 10, TotalBytes: 100})
@@ -275,7 +276,7 @@ func TestReadOnlyDeviceIsToldWhyAddFails(t *testing.T) {
 	run.Token = key.Secret
 	check(t, run.Write(other.data))
 
-	err = other.Add(t.Context(), admin.FolderRequest{Dir: other.dir, Passphrase: passphrase})
+	err = other.Add(t.Context(), computer.FolderRequest{Dir: other.dir, Passphrase: passphrase})
 	if err == nil || !strings.Contains(err.Error(), "may only read") {
 		t.Errorf("got %v", err)
 	}
@@ -293,7 +294,7 @@ func TestJoinRefusesAnAppStream(t *testing.T) {
 
 	dir := filepath.Join(t.TempDir(), "List")
 	for _, entered := range []string{passphrase, "another"} {
-		err := f.Add(t.Context(), admin.FolderRequest{Dir: dir, Stream: "list", Passphrase: entered, Join: true})
+		err := f.Add(t.Context(), computer.FolderRequest{Dir: dir, Stream: "list", Passphrase: entered, Join: true})
 		if err == nil || !strings.Contains(err.Error(), "an app's data") {
 			t.Errorf("with %q: got %v, want an error that names the app", entered, err)
 		}
@@ -319,11 +320,11 @@ func TestFolderOfCommandIsOnThisComputer(t *testing.T) {
 }
 
 // listed returns the folder at dir as List has it, or the zero value.
-func (f *fixture) listed(dir string) admin.Folder {
+func (f *fixture) listed(dir string) computer.Folder {
 	for _, folder := range f.List() {
 		if folder.Dir == dir {
 			return folder
 		}
 	}
-	return admin.Folder{}
+	return computer.Folder{}
 }

@@ -5,7 +5,7 @@ import (
 
 	"hearth/app/internal/folders/foldersync"
 	"hearth/internal/base/wake"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 const (
@@ -83,7 +83,7 @@ func (t *transfer) advance(s foldersync.Status, now time.Time) {
 }
 
 // overlay makes f show the transfer, if that is open and has lasted long enough.
-func (t *transfer) overlay(f *admin.Folder, now time.Time) {
+func (t *transfer) overlay(f *computer.Folder, now time.Time) {
 	last := now
 	if !t.end.IsZero() {
 		last = t.end
@@ -92,7 +92,7 @@ func (t *transfer) overlay(f *admin.Folder, now time.Time) {
 		return
 	}
 
-	f.State = admin.FolderSyncing
+	f.State = computer.FolderSyncing
 	f.Message = ""
 
 	files := t.last.Earlier - t.first.Earlier

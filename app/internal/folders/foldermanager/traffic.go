@@ -10,13 +10,13 @@ import (
 	"hearth/internal/base/wake"
 	"hearth/internal/connect/throttle"
 	"hearth/internal/data/appstate"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
-// trafficFile, in the data folder, holds an [admin.Traffic].
+// trafficFile, in the data folder, holds an [computer.Traffic].
 const trafficFile = "traffic.json"
 
-func readTraffic(data string) (t admin.Traffic, err error) {
+func readTraffic(data string) (t computer.Traffic, err error) {
 	const hint = "repair the file, or delete it and choose the speed limit again"
 	if _, err := appstate.ReadRequired(data, trafficFile, &t); err != nil {
 		return t, terminal.WithHint(err, hint)
@@ -27,13 +27,13 @@ func readTraffic(data string) (t admin.Traffic, err error) {
 	return t, nil
 }
 
-// Traffic implements [admin.Folders].
-func (m *Manager) Traffic() (settings admin.Traffic, away bool) {
+// Traffic implements [computer.Folders].
+func (m *Manager) Traffic() (settings computer.Traffic, away bool) {
 	return *m.traffic.Load(), localrelay.Away(m.data)
 }
 
-// SetTraffic implements [admin.Folders].
-func (m *Manager) SetTraffic(t admin.Traffic) error {
+// SetTraffic implements [computer.Folders].
+func (m *Manager) SetTraffic(t computer.Traffic) error {
 	if err := throttle.Check(t.Limit); err != nil {
 		return err
 	}

@@ -10,7 +10,7 @@ import (
 
 	"hearth/app/internal/apptest"
 	"hearth/app/internal/attach"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 func writeRandom(t *testing.T, path string, size int) {
@@ -24,9 +24,9 @@ func TestLimitSlowsBothDirections(t *testing.T) {
 	t.Parallel()
 	const limit = 100e3
 	f := newFixture(t)
-	check(t, f.SetTraffic(admin.Traffic{Limit: limit}))
+	check(t, f.SetTraffic(computer.Traffic{Limit: limit}))
 	f.restart()
-	f.waitFor(admin.FolderUpToDate)
+	f.waitFor(computer.FolderUpToDate)
 
 	start := time.Now()
 	writeRandom(t, filepath.Join(f.dir, "photo"), 1.5*limit)
@@ -39,9 +39,9 @@ func TestLimitSlowsBothDirections(t *testing.T) {
 	}
 
 	other := f.another()
-	check(t, other.Add(t.Context(), admin.FolderRequest{Dir: other.dir, Stream: "notes", Passphrase: passphrase, Join: true}))
-	other.waitFor(admin.FolderUpToDate)
-	check(t, other.SetTraffic(admin.Traffic{Limit: limit}))
+	check(t, other.Add(t.Context(), computer.FolderRequest{Dir: other.dir, Stream: "notes", Passphrase: passphrase, Join: true}))
+	other.waitFor(computer.FolderUpToDate)
+	check(t, other.SetTraffic(computer.Traffic{Limit: limit}))
 	versions, err := other.History(other.dir, "photo")
 	check(t, err)
 
@@ -59,8 +59,8 @@ func TestInvalidLimitIsRefused(t *testing.T) {
 	check(t, err)
 	defer m.Close()
 
-	err = m.SetTraffic(admin.Traffic{Limit: 32<<10 - 1, HoldLarge: true})
-	if got, _ := m.Traffic(); err == nil || got != (admin.Traffic{}) {
+	err = m.SetTraffic(computer.Traffic{Limit: 32<<10 - 1, HoldLarge: true})
+	if got, _ := m.Traffic(); err == nil || got != (computer.Traffic{}) {
 		t.Errorf("got %+v and %v, want no change and an error", got, err)
 	}
 
@@ -88,7 +88,7 @@ func TestMeteredOnlyAwayFromHome(t *testing.T) {
 		"own relay":  {hold: true},
 	} {
 		check(t, tt.run.Write(data))
-		check(t, m.SetTraffic(admin.Traffic{HoldLarge: tt.hold}))
+		check(t, m.SetTraffic(computer.Traffic{HoldLarge: tt.hold}))
 		if got := f.options.Metered(); got != tt.want {
 			t.Errorf("%s: metered is %v", name, got)
 		}

@@ -40,7 +40,7 @@ func TestBackupsAreNotSynced(t *testing.T) {
 
 // pairWithSyncedBackups returns computers that have synced a's backup folder d/B. b still does,
 // as with an earlier release.
-func pairWithSyncedBackups(t *testing.T) (w *world, a, b *computer) {
+func pairWithSyncedBackups(t *testing.T) (w *world, a, b *machine) {
 	w, a, b = pair(t, files{"note": "0"})
 	a.write(files{localIgnoreName: "!" + backupMarker})
 	b.write(files{localIgnoreName: "!" + backupMarker})
@@ -52,7 +52,7 @@ func pairWithSyncedBackups(t *testing.T) (w *world, a, b *computer) {
 	return w, a, b
 }
 
-func (c *computer) wantBackups() {
+func (c *machine) wantBackups() {
 	c.t.Helper()
 	got := c.files()
 	for name, content := range backupFiles("d/B") {
@@ -65,15 +65,15 @@ func (c *computer) wantBackups() {
 func TestSyncedBackupsSurviveOtherComputers(t *testing.T) {
 	needtest.Long(t, "starts a relay for each case")
 	t.Parallel()
-	for name, change := range map[string]func(b *computer){
-		"deletion": func(b *computer) { check(b.t, os.RemoveAll(b.path("d"))) },
-		"rename":   func(b *computer) { check(b.t, os.Rename(b.path("d"), b.path("e"))) },
-		"edit":     func(b *computer) { b.apply(files{"d/B/hearth-1.backup": "x", "d/B/" + backupMarker: "y"}) },
-		"file in its place": func(b *computer) {
+	for name, change := range map[string]func(b *machine){
+		"deletion": func(b *machine) { check(b.t, os.RemoveAll(b.path("d"))) },
+		"rename":   func(b *machine) { check(b.t, os.Rename(b.path("d"), b.path("e"))) },
+		"edit":     func(b *machine) { b.apply(files{"d/B/hearth-1.backup": "x", "d/B/" + backupMarker: "y"}) },
+		"file in its place": func(b *machine) {
 			check(b.t, os.RemoveAll(b.path("d/B")))
 			b.write(files{"d/B": "x"})
 		},
-		"shared rule": func(b *computer) {
+		"shared rule": func(b *machine) {
 			b.write(files{ignoreName: "!" + backupMarker})
 			check(b.t, os.RemoveAll(b.path("d")))
 		},

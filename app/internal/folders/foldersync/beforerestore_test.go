@@ -8,6 +8,7 @@ import (
 
 	"hearth/relay"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 func TestCleanupLeavesDataFromBeforeRestore(t *testing.T) {
@@ -28,7 +29,7 @@ func TestCleanupLeavesDataFromBeforeRestore(t *testing.T) {
 	check(t, err)
 	w.start(w.dir)
 	syncAll(a)
-	w.runCleanup(a, admin.CleanupPolicy{Keep: new(90 * day)})
+	w.runCleanup(a, computer.CleanupPolicy{Keep: new(90 * day)})
 
 	// A restore is undone with a backup of that data.
 	old, err := relay.OpenReadOnly(t.Context(), restored.Aside)

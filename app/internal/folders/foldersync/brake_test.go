@@ -29,7 +29,7 @@ type brake struct {
 }
 
 // newBrake gives c a brake, which is off.
-func (c *computer) newBrake() {
+func (c *machine) newBrake() {
 	c.brake = &brake{
 		off: make(chan struct{}), started: make(map[context.Context]bool),
 		start: make(chan struct{}), worked: make(chan struct{}, 1), end: make(chan struct{}),
@@ -112,7 +112,7 @@ func (b *brake) awaitWork() {
 }
 
 // endTransfer lets a transfer that has moved its content end, if there is one.
-func (c *computer) endTransfer() {
+func (c *machine) endTransfer() {
 	select {
 	case <-c.transfers.ended:
 	default:
@@ -127,7 +127,7 @@ func (c *computer) endTransfer() {
 
 // pass runs one pass as [Folder.Run] does, which leaves transfers running. It scans the given
 // paths.
-func (c *computer) pass(dirty ...string) Status {
+func (c *machine) pass(dirty ...string) Status {
 	c.t.Helper()
 	set := make(map[string]bool)
 	for _, name := range dirty {
@@ -141,7 +141,7 @@ func (c *computer) pass(dirty ...string) Status {
 }
 
 // narrow gives c a connection whose windows hold one or two chunks, as on a slow network.
-func (c *computer) narrow() {
+func (c *machine) narrow() {
 	connections.Store(c.relay.URL, flowcontrol.NewConnection(flowcontrol.Limits{Memory: connectionMemory, Least: 1 << 20, Up: 1 << 20, Down: 1 << 20}))
 }
 
@@ -151,7 +151,7 @@ type stall struct {
 	resume                     func()
 }
 
-func (c *computer) stallAfter(requests int64) *stall {
+func (c *machine) stallAfter(requests int64) *stall {
 	c.narrow()
 	resumed := make(chan struct{})
 	s := &stall{resume: sync.OnceFunc(func() { close(resumed) })}
@@ -181,7 +181,7 @@ func (c *computer) stallAfter(requests int64) *stall {
 }
 
 // stallAfterChunks is like stallAfter, with one request at a time, so that the first chunks pass.
-func (c *computer) stallAfterChunks(chunks int64) *stall {
+func (c *machine) stallAfterChunks(chunks int64) *stall {
 	s := c.stallAfter(chunks)
 	connections.Store(c.relay.URL, flowcontrol.NewConnection(flowcontrol.Limits{Memory: connectionMemory, Least: minChunk2, Up: minChunk2, Down: minChunk2}))
 	return s
@@ -193,7 +193,7 @@ func (s *stall) await(t *testing.T) {
 }
 
 // write writes files that seem to have been complete for a while.
-func (c *computer) write(changes files) {
+func (c *machine) write(changes files) {
 	c.t.Helper()
 	for name, content := range changes {
 		temp := filepath.Join(c.o.Data, "written")
@@ -204,7 +204,7 @@ func (c *computer) write(changes files) {
 	}
 }
 
-func (c *computer) await(want files) {
+func (c *machine) await(want files) {
 	c.t.Helper()
 	apptest.Eventually(c.t, "the files arrive", func() bool { return maps.Equal(userFiles(c), want) })
 }

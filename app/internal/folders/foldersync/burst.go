@@ -5,7 +5,7 @@ import (
 	"io/fs"
 	"time"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 const (
@@ -45,8 +45,8 @@ func (b *burst) endsBefore(s *step) bool {
 }
 
 // massChange describes b, and reports whether it is a mass change of the folder that x indexes.
-func (b *burst) massChange(x *index) (m admin.MassChange, mass bool, err error) {
-	m = admin.MassChange{Number: b.first.change.number, Time: time.Unix(b.first.Synced, 0), Computer: b.first.Computer}
+func (b *burst) massChange(x *index) (m computer.MassChange, mass bool, err error) {
+	m = computer.MassChange{Number: b.first.change.number, Time: time.Unix(b.first.Synced, 0), Computer: b.first.Computer}
 	for _, l := range b.lost {
 		if l.deleted {
 			m.Deleted++

@@ -14,6 +14,7 @@ import (
 
 	"hearth/internal/base/escape"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/client"
 )
 
@@ -86,7 +87,7 @@ func (c *Cleanup) BackupExpiry(ctx context.Context) string { return c.owner.Back
 
 // Deleted returns the deleted files whose content the relay still has, largest first. Time is
 // that of the deletion. Size covers all versions, without what current files hold too.
-func (c *Cleanup) Deleted() (files []admin.FileVersion, err error) {
+func (c *Cleanup) Deleted() (files []computer.FileVersion, err error) {
 	current := make(map[int64]bool)
 	err = c.log.index.heads(func(head record) error {
 		for _, c := range head.Chunks {
@@ -106,7 +107,7 @@ func (c *Cleanup) Deleted() (files []admin.FileVersion, err error) {
 			}
 		}
 
-		file := admin.FileVersion{Path: head.Path, Time: time.Unix(head.Synced, 0), Computer: head.Computer, Deleted: true}
+		file := computer.FileVersion{Path: head.Path, Time: time.Unix(head.Synced, 0), Computer: head.Computer, Deleted: true}
 		for part, counts := range chunks {
 			if !counts {
 				continue
@@ -126,7 +127,7 @@ func (c *Cleanup) Deleted() (files []admin.FileVersion, err error) {
 		return nil
 	})
 
-	slices.SortStableFunc(files, func(a, b admin.FileVersion) int { return cmp.Compare(b.Size, a.Size) })
+	slices.SortStableFunc(files, func(a, b computer.FileVersion) int { return cmp.Compare(b.Size, a.Size) })
 	return files, err
 }
 
@@ -445,7 +446,7 @@ func (c *Cleanup) delete(ctx context.Context, ids []client.BlobID) (freed int64,
 // RunUnattended applies a saved period, which counts as confirmed. notice says what it has left
 // for the user, which another attempt would not change.
 func (c *Cleanup) RunUnattended(ctx context.Context, keep time.Duration) (freed int64, notice, err error) {
-	plan, err := c.Plan(ctx, admin.CleanupPolicy{Keep: &keep})
+	plan, err := c.Plan(ctx, computer.CleanupPolicy{Keep: &keep})
 	if err != nil {
 		return 0, nil, err
 	}

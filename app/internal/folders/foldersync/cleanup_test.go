@@ -11,13 +11,13 @@ import (
 
 	"hearth/internal/base/testhook"
 	"hearth/internal/testutil/needtest"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/client"
 )
 
 const day = 24 * time.Hour
 
-var keepNothing = admin.CleanupPolicy{Keep: new(time.Duration)}
+var keepNothing = computer.CleanupPolicy{Keep: new(time.Duration)}
 
 const killSignal = "killed"
 
@@ -34,7 +34,7 @@ func runUntilKilled(run func()) (killed bool) {
 	return false
 }
 
-func (w *world) openCleanup(c *computer) *Cleanup {
+func (w *world) openCleanup(c *machine) *Cleanup {
 	c.t.Helper()
 	cleanup, err := OpenCleanup(c.t.Context(), c.o, w)
 	check(c.t, err)
@@ -42,7 +42,7 @@ func (w *world) openCleanup(c *computer) *Cleanup {
 }
 
 // runCleanup runs a clean-up, and returns what it planned and what it freed.
-func (w *world) runCleanup(c *computer, p admin.CleanupPolicy) (Plan, int64) {
+func (w *world) runCleanup(c *machine, p computer.CleanupPolicy) (Plan, int64) {
 	c.t.Helper()
 	cleanup := w.openCleanup(c)
 	defer func() { check(c.t, cleanup.Close()) }()
@@ -52,7 +52,7 @@ func (w *world) runCleanup(c *computer, p admin.CleanupPolicy) (Plan, int64) {
 	return plan, freed
 }
 
-func (c *Cleanup) mustPlan(t *testing.T, p admin.CleanupPolicy) Plan {
+func (c *Cleanup) mustPlan(t *testing.T, p computer.CleanupPolicy) Plan {
 	t.Helper()
 	plan, err := c.Plan(t.Context(), p)
 	check(t, err)
@@ -80,7 +80,7 @@ func TestCleanupReturnsSpaceAfterAKillAtAnyStep(t *testing.T) {
 		}
 		syncAll(a)
 
-		if plan, freed := w.runCleanup(a, admin.CleanupPolicy{}); plan.Frees != 0 || freed != 0 || plan.History/1000 != 300 {
+		if plan, freed := w.runCleanup(a, computer.CleanupPolicy{}); plan.Frees != 0 || freed != 0 || plan.History/1000 != 300 {
 			t.Fatalf("without a period: %+v, freed %d", plan, freed)
 		}
 
@@ -153,7 +153,7 @@ func TestKeepPeriodNeedsBothClocks(t *testing.T) {
 	remove("recent", time.Now())
 
 	testhook.ClockOffset.Store(int64(365 * day)) // a jump
-	plan, _ := w.runCleanup(a, admin.CleanupPolicy{Keep: new(90 * day)})
+	plan, _ := w.runCleanup(a, computer.CleanupPolicy{Keep: new(90 * day)})
 	syncAll(a)
 	if stored := a.stored(); plan.Expired != 1 || stored["1"] || !stored["2"] || !stored["3"] || !stored["4"] {
 		t.Errorf("%+v left %v", plan, stored)
@@ -183,7 +183,7 @@ func TestUnfinishedUploadIsSparedForAWeek(t *testing.T) {
 
 	_, err = a.client.PutBlob(t.Context(), []byte("new"))
 	check(t, err)
-	w.runCleanup(a, admin.CleanupPolicy{Unfinished: true})
+	w.runCleanup(a, computer.CleanupPolicy{Unfinished: true})
 	if w.blobBytes() != 0 {
 		t.Error("an unfinished upload cannot be removed at once")
 	}
@@ -201,7 +201,7 @@ func TestPurge(t *testing.T) {
 
 	cleanup := w.openCleanup(a)
 	for name, want := range map[string]string{"note": "delete it", "never": "no such path"} {
-		if _, err := cleanup.Plan(t.Context(), admin.CleanupPolicy{Purge: []string{name}}); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := cleanup.Plan(t.Context(), computer.CleanupPolicy{Purge: []string{name}}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("purging %s: %v", name, err)
 		}
 	}
@@ -212,7 +212,7 @@ func TestPurge(t *testing.T) {
 	wantError(t, err, ErrInUse)
 	check(t, cleanup.Close())
 
-	plan, _ := w.runCleanup(a, admin.CleanupPolicy{Purge: []string{"d"}})
+	plan, _ := w.runCleanup(a, computer.CleanupPolicy{Purge: []string{"d"}})
 	if plan.Purged != 3 || !slices.Equal(plan.Paths, []string{"d/secret", "old/name"}) {
 		t.Errorf("plan = %+v", plan)
 	}
@@ -239,7 +239,7 @@ func TestPurge(t *testing.T) {
 	// A restore brings the content back, and the next clean-up repeats the purge.
 	w.restore(backup)
 	syncAll(a)
-	w.runCleanup(a, admin.CleanupPolicy{})
+	w.runCleanup(a, computer.CleanupPolicy{})
 	stayAway()
 
 	c.o.UploadPurged = []string{"copy"}
@@ -258,14 +258,14 @@ func TestPurgeSparesCurrentCopies(t *testing.T) {
 	w, a, b := pair(t, files{"f": "same", "g": "same"})
 	a.apply(files{"f": gone})
 	syncAll(a)
-	w.runCleanup(a, admin.CleanupPolicy{Purge: []string{"f"}})
+	w.runCleanup(a, computer.CleanupPolicy{Purge: []string{"f"}})
 	a.apply(files{"g": gone, "h": "same"})
 	syncAll(a, b)
 	wantFiles(files{"h": "same"}, a, b)
 
 	a.apply(files{"h": gone}) // this deletion was not purged
 	syncAll(a, b)
-	w.runCleanup(a, admin.CleanupPolicy{})
+	w.runCleanup(a, computer.CleanupPolicy{})
 	wantFiles(files{}, b)
 	_, err := Restore(t.Context(), a.o, "h", 1)
 	check(t, err)
@@ -292,7 +292,7 @@ func TestPurgeLeavesNothingOrSaysSo(t *testing.T) {
 	data[len(data)-1]++ // in another photo
 	check(t, os.WriteFile(name, data, 0o600))
 
-	policy := admin.CleanupPolicy{Purge: []string{"photos/0"}}
+	policy := computer.CleanupPolicy{Purge: []string{"photos/0"}}
 	cleanup := w.openCleanup(a)
 	if _, err := cleanup.Run(t.Context(), cleanup.mustPlan(t, policy), nil); err == nil || !strings.Contains(err.Error(), "hearth verify") {
 		t.Errorf("got error %v", err)
@@ -346,7 +346,7 @@ func TestSmallBlobsAreMerged(t *testing.T) {
 		a.apply(files{"f": fmt.Sprint(i)})
 		syncAll(a)
 	}
-	w.runCleanup(a, admin.CleanupPolicy{})
+	w.runCleanup(a, computer.CleanupPolicy{})
 	syncAll(a)
 	if names, _ := w.blobFiles(); len(names) != 1 || len(a.stored()) != minSmallBlobs {
 		t.Errorf("%d blobs hold %v", len(names), a.stored())
@@ -388,7 +388,7 @@ func TestOtherEntriesCannotMisleadACleanup(t *testing.T) {
 	check(t, p.add(t.Context(), chunkOf([]byte("second")).Hash, []byte("forged")))
 	check(t, p.finish(t.Context()))
 
-	w.runCleanup(a, admin.CleanupPolicy{})
+	w.runCleanup(a, computer.CleanupPolicy{})
 	if names, _ := w.blobFiles(); len(names) != 3 {
 		t.Errorf("%d blobs are left", len(names))
 	}
@@ -417,7 +417,7 @@ func TestLostBlobsAreUploadedAgain(t *testing.T) {
 			t.Error("the repair made a version")
 		}
 
-		w.runCleanup(a, admin.CleanupPolicy{})
+		w.runCleanup(a, computer.CleanupPolicy{})
 		if names, _ := w.blobFiles(); len(names) != 1 {
 			t.Errorf("%d blobs are left", len(names))
 		}

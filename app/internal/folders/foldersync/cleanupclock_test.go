@@ -7,7 +7,7 @@ import (
 	"hearth/internal/base/clock"
 	"hearth/internal/base/testhook"
 	"hearth/internal/testutil/needtest"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 // A computer without a clock starts in the past, and misdates both the relay's entries and its own.
@@ -34,7 +34,7 @@ func TestKeepPeriodAfterStartInThePast(t *testing.T) {
 			a.push(entryOf(record{Path: "thesis", Vector: successor(f.head.Vector, nil, 1), Synced: clock.Now().Unix()}))
 
 			restartAt(0)
-			if plan, _ := w.runCleanup(a, admin.CleanupPolicy{Keep: new(90 * day)}); plan.Expired != 0 {
+			if plan, _ := w.runCleanup(a, computer.CleanupPolicy{Keep: new(90 * day)}); plan.Expired != 0 {
 				t.Fatalf("%d versions expired right after they were replaced", plan.Expired)
 			}
 
@@ -42,7 +42,7 @@ func TestKeepPeriodAfterStartInThePast(t *testing.T) {
 			a.apply(files{"note": "2"})
 			syncAll(a)
 			restartAt(91 * day)
-			if plan, _ := w.runCleanup(a, admin.CleanupPolicy{Keep: new(90 * day)}); plan.Expired != 1 {
+			if plan, _ := w.runCleanup(a, computer.CleanupPolicy{Keep: new(90 * day)}); plan.Expired != 1 {
 				t.Errorf("%d versions expired after the period, want 1", plan.Expired)
 			}
 		})

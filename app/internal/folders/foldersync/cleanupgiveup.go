@@ -10,6 +10,7 @@ import (
 	"github.com/fxamacker/cbor/v2"
 
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/client"
 )
 
@@ -42,7 +43,7 @@ func (c *Cleanup) chooseLost(ctx context.Context, d *decision) error {
 
 	d.lost = make(map[hash][]record)
 	return eachHistory(c.log.index, func(head record, all []loggedVersion) error {
-		file := admin.LostFile{Path: head.Path}
+		file := computer.LostFile{Path: head.Path}
 		for _, v := range all {
 			lost := false
 			for _, part := range v.Chunks {

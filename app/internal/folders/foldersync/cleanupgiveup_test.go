@@ -8,12 +8,12 @@ import (
 	"github.com/fxamacker/cbor/v2"
 
 	"hearth/internal/testutil/needtest"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 // corruptPiece flips a bit in the stored piece of a small file's content, and lets the relay
 // notice. It returns a function that repairs the blob.
-func (w *world) corruptPiece(c *computer, content string) (repair func()) {
+func (w *world) corruptPiece(c *machine, content string) (repair func()) {
 	at, _, err := c.newReplica().locate(chunkOf([]byte(content)).Hash)
 	check(w.t, err)
 
@@ -41,7 +41,7 @@ func (w *world) wantLostBlobs(want int) {
 
 // lossOf returns a relay whose only blob has a lost current file, an intact one and an intact
 // earlier version. The computer has joined since, and off had all files before.
-func lossOf(t *testing.T) (w *world, c, off *computer, repair func()) {
+func lossOf(t *testing.T) (w *world, c, off *machine, repair func()) {
 	w = newWorld(t)
 	off = w.computer("off")
 	for _, change := range []files{{"lost": "lost", "intact": "intact", "earlier": "earlier"}, {"earlier": gone}} {
@@ -61,8 +61,8 @@ func TestGiveUpAfterAKillAtAnyStep(t *testing.T) {
 	for step, killed := 0, true; killed; step++ {
 		w, c, off, _ := lossOf(t)
 		cleanup := w.openCleanup(c)
-		plan := cleanup.mustPlan(t, admin.CleanupPolicy{GiveUp: true})
-		if !slices.Equal(plan.GivenUp, []admin.LostFile{{Path: "lost", Current: true}}) {
+		plan := cleanup.mustPlan(t, computer.CleanupPolicy{GiveUp: true})
+		if !slices.Equal(plan.GivenUp, []computer.LostFile{{Path: "lost", Current: true}}) {
 			t.Fatalf("plan = %+v", plan)
 		}
 
@@ -79,7 +79,7 @@ func TestGiveUpAfterAKillAtAnyStep(t *testing.T) {
 		})
 		check(t, cleanup.Close())
 		if killed {
-			w.runCleanup(c, admin.CleanupPolicy{GiveUp: true})
+			w.runCleanup(c, computer.CleanupPolicy{GiveUp: true})
 		}
 
 		syncAll(c)
@@ -107,8 +107,8 @@ func TestGiveUpMissingVersionsAndMove(t *testing.T) {
 
 	c := w.computer("c")
 	c.mustSync()
-	plan, _ := w.runCleanup(c, admin.CleanupPolicy{GiveUp: true})
-	if want := []admin.LostFile{{Path: "f", Current: true, Earlier: 1}, {Path: "g", Current: true}, {Path: "h", Current: true}}; !slices.Equal(plan.GivenUp, want) {
+	plan, _ := w.runCleanup(c, computer.CleanupPolicy{GiveUp: true})
+	if want := []computer.LostFile{{Path: "f", Current: true, Earlier: 1}, {Path: "g", Current: true}, {Path: "h", Current: true}}; !slices.Equal(plan.GivenUp, want) {
 		t.Errorf("plan = %+v", plan)
 	}
 
@@ -123,7 +123,7 @@ func TestDamagedBlobStaysUnlessGivenUp(t *testing.T) {
 	t.Parallel()
 	w, c, _, _ := lossOf(t)
 	for range 2 {
-		w.runCleanup(c, admin.CleanupPolicy{})
+		w.runCleanup(c, computer.CleanupPolicy{})
 		w.wantLostBlobs(1)
 		if names, _ := w.blobFiles(); len(names) != 2 { // with one copy of the intact pieces
 			t.Fatalf("the relay has %d blobs", len(names))
@@ -135,9 +135,9 @@ func TestDamagedBlobStaysUnlessGivenUp(t *testing.T) {
 func TestPurgeInACorruptBlobSaysThatItStays(t *testing.T) {
 	t.Parallel()
 	w, c, _, _ := lossOf(t)
-	wantError(t, w.runPlan(c, w.plan(c, admin.CleanupPolicy{Purge: []string{"earlier"}})), errPurgeIncomplete)
+	wantError(t, w.runPlan(c, w.plan(c, computer.CleanupPolicy{Purge: []string{"earlier"}})), errPurgeIncomplete)
 
-	w.runCleanup(c, admin.CleanupPolicy{GiveUp: true})
+	w.runCleanup(c, computer.CleanupPolicy{GiveUp: true})
 	w.wantLostBlobs(0)
 	c.wantStored("intact")
 }
@@ -146,7 +146,7 @@ func TestGiveUpSparesWhatHasReturned(t *testing.T) {
 	t.Parallel()
 	for _, uploaded := range []bool{false, true} {
 		w, c, off, repair := lossOf(t)
-		plan := w.plan(c, admin.CleanupPolicy{GiveUp: true})
+		plan := w.plan(c, computer.CleanupPolicy{GiveUp: true})
 		if uploaded {
 			off.reopen()
 			syncAll(off)
@@ -164,7 +164,7 @@ func TestGiveUpSparesWhatHasReturned(t *testing.T) {
 func TestGiveUpSparesANewVersionOfLostContent(t *testing.T) {
 	t.Parallel()
 	w, c, _, _ := lossOf(t)
-	plan := w.plan(c, admin.CleanupPolicy{GiveUp: true})
+	plan := w.plan(c, computer.CleanupPolicy{GiveUp: true})
 
 	f, err := c.db.file("lost")
 	check(t, err)
@@ -183,12 +183,12 @@ func TestGivenUpContentReturnsWithARestore(t *testing.T) {
 	backup := w.backUp()
 
 	w.corruptPiece(a, "first")
-	w.runCleanup(a, admin.CleanupPolicy{GiveUp: true})
+	w.runCleanup(a, computer.CleanupPolicy{GiveUp: true})
 	a.wantStored("second")
 
 	w.restore(backup)
 	syncAll(a)
-	w.runCleanup(a, admin.CleanupPolicy{})
+	w.runCleanup(a, computer.CleanupPolicy{})
 	a.wantStored("first", "second")
 }
 
@@ -200,7 +200,7 @@ func TestRetiredBlobRepairsItsCopy(t *testing.T) {
 	syncAll(a)
 
 	cleanup := w.openCleanup(a)
-	plan := cleanup.mustPlan(t, admin.CleanupPolicy{Purge: []string{"secret"}})
+	plan := cleanup.mustPlan(t, computer.CleanupPolicy{Purge: []string{"secret"}})
 	left := 2 // the repack and the retirement
 	cleanup.crashPoint = func() {
 		left--
@@ -213,7 +213,7 @@ func TestRetiredBlobRepairsItsCopy(t *testing.T) {
 
 	syncAll(a)
 	w.corruptPiece(a, "kept")
-	w.runCleanup(a, admin.CleanupPolicy{})
+	w.runCleanup(a, computer.CleanupPolicy{})
 	w.wantLostBlobs(0)
 	a.wantStored("kept")
 	if size := w.blobBytes(); size >= 1000 {
@@ -225,7 +225,7 @@ func TestGivenUpFileThatReturnsNeedsANewBackup(t *testing.T) {
 	t.Parallel()
 	w, c, off, _ := lossOf(t)
 	cleanup := w.openCleanup(c)
-	_, err := cleanup.Run(t.Context(), cleanup.mustPlan(t, admin.CleanupPolicy{GiveUp: true}), func(_, _ int64) {})
+	_, err := cleanup.Run(t.Context(), cleanup.mustPlan(t, computer.CleanupPolicy{GiveUp: true}), func(_, _ int64) {})
 	check(t, err)
 	check(t, cleanup.Close())
 	backedUp := c.mustSync().Position

@@ -1,6 +1,6 @@
 package foldersync
 
-import "hearth/relay/admin"
+import "hearth/relay/admin/computer"
 
 // findMassChanges notes the mass changes that are still announced, and what the plan takes from
 // their undo.
@@ -36,7 +36,7 @@ func (c *Cleanup) findMassChanges(d *decision) error {
 			continue
 		}
 
-		loss := admin.MassChangeLoss{MassChange: m}
+		loss := computer.MassChangeLoss{MassChange: m}
 		left := 0
 		for _, l := range b.lost {
 			if d.removes(l.content) {

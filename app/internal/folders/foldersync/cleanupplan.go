@@ -7,18 +7,18 @@ import (
 	"slices"
 	"time"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 // Plan is a clean-up that is ready to be shown and confirmed. Only [Cleanup.Plan] makes one, and
 // [Cleanup.Run] removes nothing that it does not describe.
 type Plan struct {
-	admin.CleanupEffect
+	computer.CleanupEffect
 	decision *decision
 }
 
 // Plan decides what p removes from the folder as it is now. It changes nothing.
-func (c *Cleanup) Plan(ctx context.Context, p admin.CleanupPolicy) (Plan, error) {
+func (c *Cleanup) Plan(ctx context.Context, p computer.CleanupPolicy) (Plan, error) {
 	d := &decision{policy: p, spare: sparePeriod, chunks: make(map[int64]chunkState)}
 	if p.Unfinished {
 		d.spare = math.MinInt64
@@ -91,7 +91,7 @@ type choice struct {
 	expired  []record
 	purged   []record
 	repeated []record          // purged by an earlier clean-up on this computer
-	marked   []record          // see admin.CleanupPolicy.Marked
+	marked   []record          // see computer.CleanupPolicy.Marked
 	deleted  [][]loggedVersion // the histories of the deleted paths
 }
 

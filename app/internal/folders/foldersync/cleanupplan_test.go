@@ -7,26 +7,26 @@ import (
 	"testing"
 
 	"hearth/internal/testutil/needtest"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/client"
 )
 
 // plan plans a clean-up, and closes it, as the window does.
-func (w *world) plan(c *computer, p admin.CleanupPolicy) Plan {
+func (w *world) plan(c *machine, p computer.CleanupPolicy) Plan {
 	c.t.Helper()
 	cleanup := w.openCleanup(c)
 	defer func() { check(c.t, cleanup.Close()) }()
 	return cleanup.mustPlan(c.t, p)
 }
 
-func (w *world) runPlan(c *computer, plan Plan) error {
+func (w *world) runPlan(c *machine, plan Plan) error {
 	cleanup := w.openCleanup(c)
 	_, err := cleanup.Run(c.t.Context(), plan, nil)
 	return errors.Join(err, cleanup.Close())
 }
 
 // wantStored checks which contents a computer's log lists and the relay delivers.
-func (c *computer) wantStored(want ...string) {
+func (c *machine) wantStored(want ...string) {
 	c.t.Helper()
 	c.mustSync()
 	var got []string
@@ -45,7 +45,7 @@ func (c *computer) wantStored(want ...string) {
 
 // forgePurge logs a purge of a path's versions, as any writer with the key can. With retire, it
 // also retires their blobs.
-func (c *computer) forgePurge(name string, purges, retire bool) {
+func (c *machine) forgePurge(name string, purges, retire bool) {
 	c.t.Helper()
 	var e entry
 	var blobs []client.BlobID
@@ -81,7 +81,7 @@ func TestRunKeepsToThePlan(t *testing.T) {
 	a.apply(files{"f": "second", "d": gone})
 	syncAll(a, b)
 
-	plan := w.plan(a, admin.CleanupPolicy{Keep: keepNothing.Keep, Purge: []string{"d"}})
+	plan := w.plan(a, computer.CleanupPolicy{Keep: keepNothing.Keep, Purge: []string{"d"}})
 	if plan.Expired != 1 || plan.Purged != 2 || !slices.Equal(plan.Emptied, []string{"d/back", "d/old"}) {
 		t.Fatalf("plan = %+v", plan)
 	}
@@ -120,7 +120,7 @@ func TestPurgeSparesTheHistoryOfExistingFiles(t *testing.T) {
 			syncAll(a)
 		}
 
-		plan, _ := w.runCleanup(a, admin.CleanupPolicy{Purge: []string{"copy"}})
+		plan, _ := w.runCleanup(a, computer.CleanupPolicy{Purge: []string{"copy"}})
 		if !slices.Equal(plan.Paths, []string{"copy"}) || !slices.Equal(plan.Shared, []string{name}) {
 			t.Errorf("plan = %+v", plan)
 		}
@@ -132,11 +132,11 @@ func TestOthersRemovalsNeedConfirmation(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct {
 		purges, retire bool
-		confirm        admin.CleanupPolicy
+		confirm        computer.CleanupPolicy
 	}{
-		"purge, confirmed by answer":      {purges: true, confirm: admin.CleanupPolicy{Marked: true}},
-		"retirement, confirmed by answer": {retire: true, confirm: admin.CleanupPolicy{Marked: true}},
-		"both, confirmed by path":         {purges: true, retire: true, confirm: admin.CleanupPolicy{Purge: []string{"photo"}}},
+		"purge, confirmed by answer":      {purges: true, confirm: computer.CleanupPolicy{Marked: true}},
+		"retirement, confirmed by answer": {retire: true, confirm: computer.CleanupPolicy{Marked: true}},
+		"both, confirmed by path":         {purges: true, retire: true, confirm: computer.CleanupPolicy{Purge: []string{"photo"}}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -156,7 +156,7 @@ func TestOthersRemovalsNeedConfirmation(t *testing.T) {
 			if plan, freed := w.runCleanup(a, test.confirm); !plan.Removes() || freed != plan.Frees || w.blobBytes() != 0 {
 				t.Errorf("%+v freed %d bytes", plan, freed)
 			}
-			if plan := w.plan(a, admin.CleanupPolicy{}); len(plan.Marked) > 0 || plan.Removes() {
+			if plan := w.plan(a, computer.CleanupPolicy{}); len(plan.Marked) > 0 || plan.Removes() {
 				t.Errorf("the next plan is %+v", plan)
 			}
 		})
@@ -170,17 +170,17 @@ func TestOnlyItsComputerRepeatsAPurge(t *testing.T) {
 	a.apply(files{"secret": gone})
 	syncAll(a, b)
 	backup := w.backUp()
-	w.runCleanup(a, admin.CleanupPolicy{Purge: []string{"secret"}})
+	w.runCleanup(a, computer.CleanupPolicy{Purge: []string{"secret"}})
 	syncAll(a, b)
 
 	w.restore(backup)
 	syncAll(a, b)
-	if plan, _ := w.runCleanup(b, admin.CleanupPolicy{}); len(plan.Marked) != 1 {
+	if plan, _ := w.runCleanup(b, computer.CleanupPolicy{}); len(plan.Marked) != 1 {
 		t.Errorf("b plans %+v", plan)
 	}
 	b.wantStored("secret")
 
-	if plan, _ := w.runCleanup(a, admin.CleanupPolicy{}); !slices.Equal(plan.Paths, []string{"secret"}) || len(plan.Marked) > 0 {
+	if plan, _ := w.runCleanup(a, computer.CleanupPolicy{}); !slices.Equal(plan.Paths, []string{"secret"}) || len(plan.Marked) > 0 {
 		t.Errorf("a plans %+v", plan)
 	}
 	a.wantStored()
@@ -193,7 +193,7 @@ func TestOnlyItsComputerRepeatsAPurge(t *testing.T) {
 		syncAll(a)
 	}
 	b.forgePurge("secret", true, false)
-	w.runCleanup(a, admin.CleanupPolicy{})
+	w.runCleanup(a, computer.CleanupPolicy{})
 	a.wantStored("secret")
 }
 
@@ -204,7 +204,7 @@ func TestPurgeReachesARetiredBlob(t *testing.T) {
 	syncAll(a)
 	b.forgePurge("other", false, true)
 
-	w.runCleanup(a, admin.CleanupPolicy{Purge: []string{"secret"}})
+	w.runCleanup(a, computer.CleanupPolicy{Purge: []string{"secret"}})
 	a.wantStored("other")
 	if size := w.blobBytes(); size >= 1000 {
 		t.Errorf("the blobs have %d bytes", size)
@@ -217,7 +217,7 @@ func TestCleanupEndsTheMassChangeThatItHasShown(t *testing.T) {
 	a.apply(files{"photos": gone})
 	syncAll(a)
 
-	plan, _ := w.runCleanup(a, admin.CleanupPolicy{Purge: []string{"photos/0", "photos/1"}})
+	plan, _ := w.runCleanup(a, computer.CleanupPolicy{Purge: []string{"photos/0", "photos/1"}})
 	if len(plan.MassChanges) != 1 || plan.MassChanges[0].Removed != 2 || len(a.mustSync().MassChanges) != 1 {
 		t.Fatalf("%+v left %v", plan, a.status.MassChanges)
 	}

@@ -13,7 +13,7 @@ import (
 
 	"hearth/internal/base/escape"
 	"hearth/internal/base/lazyregexp"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 const (
@@ -30,7 +30,7 @@ var (
 
 // Conflicts describes the copies from [Status.Conflicts] that still exist. It needs no relay,
 // and works during a sync.
-func Conflicts(data, dir string, copies []string) (list []admin.Conflict, err error) {
+func Conflicts(data, dir string, copies []string) (list []computer.Conflict, err error) {
 	if len(copies) == 0 {
 		return nil, nil
 	}
@@ -39,7 +39,7 @@ func Conflicts(data, dir string, copies []string) (list []admin.Conflict, err er
 		for _, name := range copies {
 			c, err := describeConflict(x, t, name)
 			if err != nil { // only the user can resolve it
-				c = admin.Conflict{Copy: admin.FileVersion{Path: name}}
+				c = computer.Conflict{Copy: computer.FileVersion{Path: name}}
 			}
 			if !c.Copy.Deleted {
 				list = append(list, c)
@@ -50,7 +50,7 @@ func Conflicts(data, dir string, copies []string) (list []admin.Conflict, err er
 	return list, err
 }
 
-func describeConflict(x *index, t *tree, name string) (c admin.Conflict, err error) {
+func describeConflict(x *index, t *tree, name string) (c computer.Conflict, err error) {
 	var isDir bool // only the user can resolve that
 	c.Copy, isDir, err = describeFile(x, t, name)
 	if err != nil || c.Copy.Deleted || isDir {
@@ -65,14 +65,14 @@ func describeConflict(x *index, t *tree, name string) (c admin.Conflict, err err
 	return c, err
 }
 
-func describeFile(x *index, t *tree, name string) (v admin.FileVersion, isDir bool, err error) {
+func describeFile(x *index, t *tree, name string) (v computer.FileVersion, isDir bool, err error) {
 	l, err := t.stat(name)
 	if err != nil {
 		return v, false, err
 	}
 
 	f, err := x.file(name)
-	v = admin.FileVersion{Path: name, Computer: f.base.Computer, Deleted: l.Kind == kindNone}
+	v = computer.FileVersion{Path: name, Computer: f.base.Computer, Deleted: l.Kind == kindNone}
 	if l.Kind == kindFile {
 		v.Time = time.Unix(0, t.widen(l).Modified)
 		v.Size = l.info.Size()

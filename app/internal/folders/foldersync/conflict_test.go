@@ -7,11 +7,11 @@ import (
 	"testing"
 	"time"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 // conflicted makes both computers edit name, and returns the conflict as b sees it.
-func conflicted(t *testing.T, a, b *computer, name string) admin.Conflict {
+func conflicted(t *testing.T, a, b *machine, name string) computer.Conflict {
 	t.Helper()
 	a.apply(files{name: "from a"})
 	b.apply(files{name: "edit from b"})
@@ -19,7 +19,7 @@ func conflicted(t *testing.T, a, b *computer, name string) admin.Conflict {
 	return onlyConflict(t, b)
 }
 
-func onlyConflict(t *testing.T, c *computer) admin.Conflict {
+func onlyConflict(t *testing.T, c *machine) computer.Conflict {
 	t.Helper()
 	list, err := Conflicts(c.o.Data, c.o.Dir, c.mustSync().Conflicts)
 	if err != nil || len(list) != 1 {

@@ -9,6 +9,7 @@ import (
 
 	"hearth/app/internal/folders/folderkey"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/backup/recovery"
 	"hearth/relay/client"
 	"hearth/relay/protocol"
@@ -35,19 +36,19 @@ func coveredBy(e recovery.Entry) cover { return cover{e.Recipient, e.Stream, e.I
 // stored keys of all its folders to it, whatever the relay's recipient is. The key must come from
 // the user, never from the relay. A folder that cannot be wrapped now causes no error: the result
 // says why, and its next sync tries again.
-func ChooseRecoveryKey(ctx context.Context, data string, finder RelayFinder, publicKey string) (admin.Coverage, error) {
+func ChooseRecoveryKey(ctx context.Context, data string, finder RelayFinder, publicKey string) (computer.Coverage, error) {
 	publicKey, err := recovery.CleanPublicKey(publicKey)
 	if err != nil {
-		return admin.Coverage{}, fmt.Errorf("the recovery key %w", err)
+		return computer.Coverage{}, fmt.Errorf("the recovery key %w", err)
 	}
 
 	folders, err := listSynced(data)
 	if err != nil {
-		return admin.Coverage{}, err
+		return computer.Coverage{}, err
 	}
 
 	if err := choose(data, publicKey); err != nil {
-		return admin.Coverage{}, err
+		return computer.Coverage{}, err
 	}
 
 	failures := make(map[string]error)
@@ -83,33 +84,33 @@ func wrapStoredKey(ctx context.Context, data string, finder RelayFinder, r Remem
 
 // Coverage reports which folders of a data folder the recovery file covers. It reads no folder's
 // key and appends nothing. A relay that cannot be asked causes no error.
-func Coverage(ctx context.Context, data string, finder RelayFinder) (admin.Coverage, error) {
+func Coverage(ctx context.Context, data string, finder RelayFinder) (computer.Coverage, error) {
 	return coverage(ctx, data, finder, nil)
 }
 
 // coverage explains uncovered folders with the errors of attempts to wrap them, by state directory.
-func coverage(ctx context.Context, data string, finder RelayFinder, failures map[string]error) (admin.Coverage, error) {
+func coverage(ctx context.Context, data string, finder RelayFinder, failures map[string]error) (computer.Coverage, error) {
 	folders, err := listSynced(data)
 	if err != nil {
-		return admin.Coverage{}, err
+		return computer.Coverage{}, err
 	}
 
 	s := coverageSurvey{finder: finder, relays: make(map[client.Relay]relayCovers)}
 	if s.chosen, err = ChosenKey(data); err != nil {
-		return admin.Coverage{}, err
+		return computer.Coverage{}, err
 	}
 	if s.lost, err = lostKeys(data); err != nil {
-		return admin.Coverage{}, err
+		return computer.Coverage{}, err
 	}
 
-	result := admin.Coverage{Chosen: s.chosen, Folders: []admin.FolderCoverage{}}
+	result := computer.Coverage{Chosen: s.chosen, Folders: []computer.FolderCoverage{}}
 	if relay, err := finder.Running(); err == nil {
 		result.Recipient = s.ask(ctx, relay).recipient
 	}
 
 	for _, r := range folders {
 		state, reason := s.judge(ctx, r, failures[r.state])
-		result.Folders = append(result.Folders, admin.FolderCoverage{Dir: r.Dir, Stream: r.Stream, State: state, Reason: reason})
+		result.Folders = append(result.Folders, computer.FolderCoverage{Dir: r.Dir, Stream: r.Stream, State: state, Reason: reason})
 	}
 
 	if len(s.relays) == 1 { // it may be one that only the folders' flags name
@@ -162,47 +163,47 @@ func readCovers(ctx context.Context, relay client.Relay) (r relayCovers) {
 }
 
 // judge returns the coverage of a folder. failure is the error of an attempt to wrap it, or nil.
-func (s *coverageSurvey) judge(ctx context.Context, r Remembered, failure error) (admin.CoverageState, string) {
+func (s *coverageSurvey) judge(ctx context.Context, r Remembered, failure error) (computer.CoverageState, string) {
 	relay, err := s.finder.ForFolder(r.state)
 	if err != nil {
-		return admin.CoverageUnknown, err.Error()
+		return computer.CoverageUnknown, err.Error()
 	}
 
 	onRelay := s.ask(ctx, relay)
 	if onRelay.covers == nil {
-		return admin.CoverageUnknown, onRelay.err.Error()
+		return computer.CoverageUnknown, onRelay.err.Error()
 	}
 
 	identity, err := streamIdentity(ctx, relay, r.Stream)
 	if err != nil {
-		return admin.CoverageUnknown, err.Error()
+		return computer.CoverageUnknown, err.Error()
 	}
 
 	target := cmp.Or(onRelay.recipient, s.chosen)
 	last := readWrapState(r.state)
 	switch {
 	case target == "":
-		return admin.CoverageNoKey, "there is no recovery file yet"
+		return computer.CoverageNoKey, "there is no recovery file yet"
 	case onRelay.covers[cover{target, r.Stream, identity}]:
-		return admin.Covered, ""
+		return computer.Covered, ""
 	case slices.Contains(s.lost, keyHash(target)):
-		return admin.CoverageLost, errLostFile.Error()
+		return computer.CoverageLost, errLostFile.Error()
 	case s.chosen == "":
-		return admin.CoverageUnchosen, "choose the recovery file on this computer"
+		return computer.CoverageUnchosen, "choose the recovery file on this computer"
 	case s.chosen != target:
-		return admin.CoverageUnchosen, "the relay's backups now use another recovery file; if that is yours, choose it on this computer"
+		return computer.CoverageUnchosen, "the relay's backups now use another recovery file; if that is yours, choose it on this computer"
 	case last.Recipient == target:
-		return admin.CoverageRefused, last.Failure
+		return computer.CoverageRefused, last.Failure
 	case errors.Is(onRelay.err, errUnusable):
-		return admin.CoverageRefused, errUnusable.Error()
+		return computer.CoverageRefused, errUnusable.Error()
 	case onRelay.err != nil:
-		return admin.CoverageUnknown, onRelay.err.Error()
+		return computer.CoverageUnknown, onRelay.err.Error()
 	case isAny(failure, folderkey.ErrNoKey, client.ErrWrongPassphrase):
-		return admin.CoverageLocked, "this computer cannot read the folder's key; enter its passphrase"
+		return computer.CoverageLocked, "this computer cannot read the folder's key; enter its passphrase"
 	case failure != nil:
-		return admin.CoveragePending, fmt.Sprint("its next sync tries again: ", failure)
+		return computer.CoveragePending, fmt.Sprint("its next sync tries again: ", failure)
 	case onRelay.recipient == "":
-		return admin.CoverageUnchosen, "the relay does not say that its backups use the recovery file; choose the file again on this computer"
+		return computer.CoverageUnchosen, "the relay does not say that its backups use the recovery file; choose the file again on this computer"
 	}
-	return admin.CoveragePending, "it will be covered when it next syncs"
+	return computer.CoveragePending, "it will be covered when it next syncs"
 }

@@ -13,7 +13,7 @@ import (
 )
 
 // piece returns the file of the blob that holds a small content, and the place within it.
-func (w *world) piece(c *computer, content string) (name string, at place) {
+func (w *world) piece(c *machine, content string) (name string, at place) {
 	w.t.Helper()
 	places, err := c.db.places(chunkOf([]byte(content)).Hash)
 	check(w.t, err)
@@ -72,7 +72,7 @@ func TestDamageCostsOnlyItsPieces(t *testing.T) {
 
 		intact := maps.Clone(all)
 		delete(intact, test.file)
-		join := func(name string) *computer {
+		join := func(name string) *machine {
 			c := w.computer(name)
 			c.readOnly.Store(true) // so that it repairs nothing
 			c.Sync(t.Context())

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/client"
 )
 
@@ -24,8 +25,8 @@ const (
 
 // decision is the steps of a plan. A run can only take steps away.
 type decision struct {
-	admin.CleanupEffect
-	policy   admin.CleanupPolicy
+	computer.CleanupEffect
+	policy   computer.CleanupPolicy
 	cursor   client.Cursor // the end of the log that the plan describes
 	now      time.Time     // by the relay's clock
 	spare    time.Duration // see sparePeriod

@@ -6,7 +6,7 @@ import (
 	"os"
 
 	"hearth/internal/base/durable"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 var (
@@ -19,7 +19,7 @@ type extraction struct {
 	source  *rewind // of the current state
 	tree    *tree
 	advance func(bytes int64)
-	result  admin.ExtractedFolder
+	result  computer.ExtractedFolder
 	buffer  []byte
 	full    error // set once the disk is full
 }
@@ -120,5 +120,5 @@ func (e *extraction) report(v record, err error) {
 	if failure, ok := errors.AsType[*fileError](err); ok && failure.path == v.Path {
 		err = failure.err
 	}
-	e.result.Failed = append(e.result.Failed, admin.FileFailure{Path: v.Path, Reason: err.Error()})
+	e.result.Failed = append(e.result.Failed, computer.FileFailure{Path: v.Path, Reason: err.Error()})
 }

@@ -17,7 +17,7 @@ const (
 )
 
 // copiedPair is like pair, but also takes a copy of b's folder for putBack.
-func copiedPair(t *testing.T, initial files) (w *world, a, b *computer) {
+func copiedPair(t *testing.T, initial files) (w *world, a, b *machine) {
 	w, a, b = pair(t, initial)
 	needBirthTime(b)
 	b.shell(takeCopy)
@@ -239,7 +239,7 @@ func TestLongComparisonIsAnnounced(t *testing.T) {
 
 // inRestoredAndWiped runs a test with a function that takes the relay back to the initial files, and
 // with one that wipes it.
-func inRestoredAndWiped(t *testing.T, initial files, test func(t *testing.T, a, b *computer, loseRelay func())) {
+func inRestoredAndWiped(t *testing.T, initial files, test func(t *testing.T, a, b *machine, loseRelay func())) {
 	t.Parallel()
 	for _, wiped := range []bool{false, true} {
 		t.Run(fmt.Sprint("wiped=", wiped), func(t *testing.T) {
@@ -256,7 +256,7 @@ func inRestoredAndWiped(t *testing.T, initial files, test func(t *testing.T, a, 
 }
 
 func TestCopyBesideRestoredRelayDoesNotWin(t *testing.T) {
-	inRestoredAndWiped(t, files{"note": "first", "same": "0"}, func(_ *testing.T, a, b *computer, loseRelay func()) {
+	inRestoredAndWiped(t, files{"note": "first", "same": "0"}, func(_ *testing.T, a, b *machine, loseRelay func()) {
 		b.apply(files{"note": "old"})
 		syncAll(b)
 		b.apply(files{"thesis": "one chapter", "report/index": "1", "album": "a file", "draft": emptyDir})
@@ -275,7 +275,7 @@ func TestCopyBesideRestoredRelayDoesNotWin(t *testing.T) {
 }
 
 func TestCopyDuringRecoveryDoesNotWin(t *testing.T) {
-	inRestoredAndWiped(t, nil, func(t *testing.T, a, b *computer, loseRelay func()) {
+	inRestoredAndWiped(t, nil, func(t *testing.T, a, b *machine, loseRelay func()) {
 		b.apply(files{"thesis": "one chapter"})
 		b.shell(takeCopy)
 		b.apply(files{"thesis": "two chapters"})
@@ -290,7 +290,7 @@ func TestCopyDuringRecoveryDoesNotWin(t *testing.T) {
 }
 
 func TestEditOfCopyBesideRestoredRelayIsConflict(t *testing.T) {
-	inRestoredAndWiped(t, files{"thesis": "one chapter"}, func(_ *testing.T, a, b *computer, loseRelay func()) {
+	inRestoredAndWiped(t, files{"thesis": "one chapter"}, func(_ *testing.T, a, b *machine, loseRelay func()) {
 		b.shell(takeCopy)
 		b.apply(files{"thesis": "two chapters"})
 		syncAll(b, a)

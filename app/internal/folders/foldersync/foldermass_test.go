@@ -10,7 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"hearth/internal/testutil/needtest"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 func TestUndoMassChange(t *testing.T) {
@@ -31,20 +31,20 @@ func TestUndoMassChange(t *testing.T) {
 		syncAll(a, b)
 		a.apply(files{"deleted": gone, ignoreName: "garbage"})
 		damaged := a.files()
-		for _, c := range []*computer{a, b} {
+		for _, c := range []*machine{a, b} {
 			got := c.mustSync().MassChanges
-			if len(got) != 1 || got[0] != (admin.MassChange{Number: 2, Time: got[0].Time, Computer: "a", Changed: 41, Deleted: 20}) {
+			if len(got) != 1 || got[0] != (computer.MassChange{Number: 2, Time: got[0].Time, Computer: "a", Changed: 41, Deleted: 20}) {
 				t.Fatalf("%s announces %+v", c.o.Computer(), got)
 			}
 		}
 
 		w.uploaded.Store(0)
-		plan := b.rewind(admin.Rewind{Path: ".", Before: 2})
+		plan := b.rewind(computer.Rewind{Path: ".", Before: 2})
 		if plan.Added != 20 || plan.Changed != 41 || plan.Deleted != 1 {
 			t.Errorf("plan: %s", describe(plan.Edits))
 		}
 		wantFiles(original, b)
-		for _, c := range []*computer{a, b} {
+		for _, c := range []*machine{a, b} {
 			if got := c.mustSync().MassChanges; len(got) > 0 {
 				t.Errorf("after the undo, %s announces %+v", c.o.Computer(), got)
 			}
@@ -58,7 +58,7 @@ func TestUndoMassChange(t *testing.T) {
 		if !last.Restore || describe(last.Edits) != describe(plan.Edits) {
 			t.Errorf("the last change is %+v", last)
 		}
-		a.rewind(admin.Rewind{Path: ".", Before: last.Number})
+		a.rewind(computer.Rewind{Path: ".", Before: last.Number})
 		syncAll(b)
 		damaged[ignoreName] = "secret"
 		wantFiles(damaged, a, b)
@@ -102,7 +102,7 @@ func TestWhatIsAnnounced(t *testing.T) {
 	needtest.Long(t, "is slow")
 	t.Parallel()
 	w, a, b := pair(t, numbered("d", 60, "0"))
-	want := func(n int, computers ...*computer) {
+	want := func(n int, computers ...*machine) {
 		t.Helper()
 		for _, c := range computers {
 			if got := c.mustSync().MassChanges; len(got) != n {
@@ -137,7 +137,7 @@ func TestUndoneMassChangeStaysUndone(t *testing.T) {
 	_, a, b := pair(t, numbered("d", 60, "good"))
 	a.apply(numbered("d", 60, "garbage"))
 	syncAll(a, b)
-	b.rewind(admin.Rewind{Path: ".", Before: 2})
+	b.rewind(computer.Rewind{Path: ".", Before: 2})
 	syncAll(a, b)
 	check(t, os.Rename(b.path("d"), b.path("e")))
 	if got := b.mustSync().MassChanges; len(got) > 0 {
@@ -153,7 +153,7 @@ func TestMassChangeCountsExcludedFiles(t *testing.T) {
 	a.apply(files{"note": "0"})
 	syncAll(a, b)
 	a.apply(numbered("photos", 5, "1"))
-	for _, c := range []*computer{a, b} {
+	for _, c := range []*machine{a, b} {
 		if got := c.mustSync().MassChanges; len(got) > 0 {
 			t.Errorf("%s: %+v", c.o.Computer(), got)
 		}
@@ -208,22 +208,22 @@ func TestMassChangeLeavesOutEarlierWork(t *testing.T) {
 func TestMassChangeInSmallFolder(t *testing.T) {
 	t.Parallel()
 	_, a, _ := pair(t, numbered("d", 12, "good"))
-	step := func(changes files, want ...admin.MassChange) {
+	step := func(changes files, want ...computer.MassChange) {
 		t.Helper()
 		a.reopen()
 		a.apply(changes)
-		if diff := cmp.Diff(want, a.mustSync().MassChanges, cmpopts.IgnoreFields(admin.MassChange{}, "Time", "Computer")); diff != "" {
+		if diff := cmp.Diff(want, a.mustSync().MassChanges, cmpopts.IgnoreFields(computer.MassChange{}, "Time", "Computer")); diff != "" {
 			t.Fatal(diff)
 		}
 	}
 
 	step(numbered("d", 4, "garbage"))
-	step(numbered("d", 7, "garbage"), admin.MassChange{Number: 2, Changed: 7})
+	step(numbered("d", 7, "garbage"), computer.MassChange{Number: 2, Changed: 7})
 	step(numbered("d", 7, "good")) // put back by hand
 
 	ransom := numbered("locked", 20, "garbage")
 	ransom["d"] = gone
-	step(ransom, admin.MassChange{Number: 5, Deleted: 12})
+	step(ransom, computer.MassChange{Number: 5, Deleted: 12})
 }
 
 func TestMassChangeIsNotLostToAnError(t *testing.T) {
@@ -253,7 +253,7 @@ func TestMoveKeepsOpenNotices(t *testing.T) {
 	a.reopen()
 	a.apply(files{"d": gone})
 	syncAll(a, b)
-	for _, c := range []*computer{a, b} {
+	for _, c := range []*machine{a, b} {
 		c.move(w, "moved")
 		c.reopen()
 		if got := c.mustSync().MassChanges; len(got) != 1 || got[0].Number != 3 || got[0].Deleted != 8 {
@@ -261,7 +261,7 @@ func TestMoveKeepsOpenNotices(t *testing.T) {
 		}
 	}
 
-	a.rewind(admin.Rewind{Path: ".", Undo: 3})
+	a.rewind(computer.Rewind{Path: ".", Undo: 3})
 	if got := b.mustSync().MassChanges; len(got) > 0 {
 		t.Errorf("after the undo, b announces %+v", got)
 	}

@@ -7,12 +7,12 @@ import (
 	"testing"
 
 	"hearth/internal/testutil/needtest"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/client"
 )
 
 // move moves or follows, and remembers the result as the commands do.
-func (c *computer) move(w *world, stream string) {
+func (c *machine) move(w *world, stream string) {
 	c.t.Helper()
 	check(c.t, c.Move(c.t.Context(), stream, "the secret of "+stream))
 	w.stream, w.key = c.Stream(), c.Key()
@@ -53,7 +53,7 @@ func TestMove(t *testing.T) {
 		if versions, err := History(c.o.Data, c.o.Dir, "deleted"); err != nil || len(versions) != 2 {
 			t.Errorf("History = %+v, %v", versions, err)
 		}
-		c.wantCopy(admin.Rewind{Path: "deleted", Version: 1}, files{"deleted": "x"})
+		c.wantCopy(computer.Rewind{Path: "deleted", Version: 1}, files{"deleted": "x"})
 
 		w.uploaded.Store(0) // the copied chunks still match the files
 		check(t, os.Rename(c.path("video"), c.path("renamed")))

@@ -44,7 +44,7 @@ func copyInto(t *testing.T, from, to string) {
 }
 
 // backUp returns a copy of the folder that has the dates of its files.
-func (c *computer) backUp() string {
+func (c *machine) backUp() string {
 	c.t.Helper()
 	needIdentity(c)
 	backup := c.t.TempDir()
@@ -53,7 +53,7 @@ func (c *computer) backUp() string {
 }
 
 // restoreInPlace makes the folder's own directory equal to a backup, as rsync -a --delete does.
-func (c *computer) restoreInPlace(backup string) {
+func (c *machine) restoreInPlace(backup string) {
 	c.t.Helper()
 	entries, err := os.ReadDir(c.o.Dir)
 	check(c.t, err)
@@ -111,9 +111,9 @@ func TestEachKindOfChangeDatesTheMarker(t *testing.T) {
 func TestMarkerGetsASecondOfItsOwn(t *testing.T) {
 	t.Parallel()
 	needLinux(t)
-	for name, finish := range map[string]func(*computer){
-		"running": func(c *computer) { c.run() },
-		"closed":  func(c *computer) { c.options.closeAtOnce = false; c.close() },
+	for name, finish := range map[string]func(*machine){
+		"running": func(c *machine) { c.run() },
+		"closed":  func(c *machine) { c.options.closeAtOnce = false; c.close() },
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -146,7 +146,7 @@ func TestEditOnAStickKeepsItsName(t *testing.T) {
 	t.Parallel()
 	_, a, b := pair(t, files{"edited": "0", "both": "0", "unsynced": "0"})
 	a.apply(files{"unsynced": "draft"})
-	stick := &computer{t: t, o: Options{Dir: a.backUp()}}
+	stick := &machine{t: t, o: Options{Dir: a.backUp()}}
 
 	time.Sleep(time.Second) // the unit of a sync time
 	a.apply(files{"both": "at home", "unsynced": "final"})

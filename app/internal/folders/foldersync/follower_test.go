@@ -16,7 +16,7 @@ import (
 const fullTransfer = 300 << 10
 
 // awaitingDownloads returns a computer that has sent files, and another that has yet to receive them.
-func awaitingDownloads(t *testing.T, sent files) (a, b *computer) {
+func awaitingDownloads(t *testing.T, sent files) (a, b *machine) {
 	_, a, b = pair(t, nil)
 	a.write(sent)
 	syncAll(a)

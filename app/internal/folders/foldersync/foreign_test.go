@@ -56,7 +56,7 @@ func (w *world) sealedEntries() (entries [][]byte) {
 }
 
 // syncPastForeign syncs each computer, and checks that its only problem is the notice.
-func syncPastForeign(computers ...*computer) {
+func syncPastForeign(computers ...*machine) {
 	for _, c := range computers {
 		c.t.Helper()
 		p := c.mustSync().Problems

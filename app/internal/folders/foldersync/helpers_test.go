@@ -188,8 +188,8 @@ func (w *world) restore(backup string) {
 	w.start(backup)
 }
 
-// computer is a folder with its own state and its own connection to the relay.
-type computer struct {
+// machine is a folder with its own state and its own connection to the relay.
+type machine struct {
 	*Folder
 	t *testing.T
 	o Options
@@ -207,7 +207,7 @@ type computer struct {
 }
 
 // intercept shows serve each request of c first. The relay gets those that serve declines.
-func (c *computer) intercept(serve func(http.ResponseWriter, *http.Request) bool) {
+func (c *machine) intercept(serve func(http.ResponseWriter, *http.Request) bool) {
 	c.hook.Store(&serve)
 }
 
@@ -225,8 +225,8 @@ func (w countingWriter) Unwrap() http.ResponseWriter { return w.ResponseWriter }
 
 const never = 1 << 62
 
-func (w *world) computer(name string) *computer {
-	c := &computer{t: w.t}
+func (w *world) computer(name string) *machine {
+	c := &machine{t: w.t}
 	c.failAfter.Store(never)
 	server := httptest.NewServer(http.HandlerFunc(func(rw http.ResponseWriter, req *http.Request) {
 		if hook := c.hook.Load(); hook != nil && (*hook)(rw, req) {
@@ -264,27 +264,27 @@ func (w *world) computer(name string) *computer {
 }
 
 // pair returns two computers that have synced the initial files.
-func pair(t *testing.T, initial files) (w *world, a, b *computer) {
+func pair(t *testing.T, initial files) (w *world, a, b *machine) {
 	w = newWorld(t)
 	a, b = w.pair(initial)
 	return w, a, b
 }
 
-func (w *world) pair(initial files) (a, b *computer) {
+func (w *world) pair(initial files) (a, b *machine) {
 	a, b = w.computer("a"), w.computer("b")
 	a.apply(initial)
 	syncAll(a, b)
 	return a, b
 }
 
-func (c *computer) close() {
+func (c *machine) close() {
 	if c.Folder != nil {
 		check(c.t, c.Close())
 		c.Folder = nil
 	}
 }
 
-func (c *computer) reopen() {
+func (c *machine) reopen() {
 	c.t.Helper()
 	c.close()
 	var err error
@@ -296,7 +296,7 @@ func (c *computer) reopen() {
 	}
 }
 
-func (c *computer) mustSync() Status {
+func (c *machine) mustSync() Status {
 	c.t.Helper()
 	c.brake.release()
 	s, err := c.Sync(c.t.Context())
@@ -305,14 +305,14 @@ func (c *computer) mustSync() Status {
 }
 
 // dismiss keeps a long test from looking for mass changes in its whole history at each sync.
-func dismiss(computers ...*computer) {
+func dismiss(computers ...*machine) {
 	for _, c := range computers {
 		cursor, err := c.db.cursor()
 		check(c.t, cmp.Or(err, c.db.setAnnounced(cursor.Seq)))
 	}
 }
 
-func syncAll(computers ...*computer) {
+func syncAll(computers ...*machine) {
 	for _, c := range computers {
 		c.t.Helper()
 		if s := c.mustSync(); len(s.Problems) > 0 {
@@ -322,7 +322,7 @@ func syncAll(computers ...*computer) {
 }
 
 // syncWith syncs, calls do at the nth crash point, and reports whether there was one.
-func (c *computer) syncWith(n int, do func()) bool {
+func (c *machine) syncWith(n int, do func()) bool {
 	c.crashPoint = func() {
 		n--
 		if n == 0 {
@@ -335,7 +335,7 @@ func (c *computer) syncWith(n int, do func()) bool {
 }
 
 // killAt aborts a sync at its nth crash point, without cleanup, and opens the folder again.
-func (c *computer) killAt(n int) (killed bool) {
+func (c *machine) killAt(n int) (killed bool) {
 	defer func() {
 		if killed {
 			recover()
@@ -353,10 +353,10 @@ const (
 	gone     = "<gone>"
 )
 
-func (c *computer) path(name string) string { return filepath.Join(c.o.Dir, name) }
+func (c *machine) path(name string) string { return filepath.Join(c.o.Dir, name) }
 
 // apply makes the removals in changes, then the writes.
-func (c *computer) apply(changes files) {
+func (c *machine) apply(changes files) {
 	c.t.Helper()
 	for name, content := range changes {
 		if info, err := os.Lstat(c.path(name)); err == nil && (content == gone || info.IsDir() != (content == emptyDir)) {
@@ -383,7 +383,7 @@ func removeAll(name string) error {
 }
 
 // files returns the regular files and empty directories. It tolerates a concurrent sync.
-func (c *computer) files() files {
+func (c *machine) files() files {
 	found := make(files)
 	fs.WalkDir(os.DirFS(c.o.Dir), ".", func(name string, d fs.DirEntry, _ error) error {
 		delete(found, filepath.ToSlash(filepath.Dir(name)))
@@ -403,7 +403,7 @@ func (c *computer) files() files {
 var conflictSuffix = regexp.MustCompile(` \(conflict from (\w+) [-\d]+ [.\d]+`)
 
 // wantFiles checks each folder. In want, a conflict copy from b is written as "name(b).ext".
-func wantFiles(want files, computers ...*computer) {
+func wantFiles(want files, computers ...*machine) {
 	for _, c := range computers {
 		c.t.Helper()
 		got := make(files)
@@ -417,7 +417,7 @@ func wantFiles(want files, computers ...*computer) {
 }
 
 // wantProblems syncs and checks the problems, given as parts of their messages by path.
-func (c *computer) wantProblems(want map[string]string) {
+func (c *machine) wantProblems(want map[string]string) {
 	c.t.Helper()
 	got := make(map[string]string)
 	for _, p := range c.mustSync().Problems {
@@ -431,7 +431,7 @@ func (c *computer) wantProblems(want map[string]string) {
 }
 
 // stored downloads every version that the relay can deliver, and returns the set of their contents.
-func (c *computer) stored() map[string]bool {
+func (c *machine) stored() map[string]bool {
 	contents := make(map[string]bool)
 	r := newReplica(c.db, c.client)
 	check(c.t, c.db.versionsAfter(0, func(v record, _ uint64) error {
@@ -459,7 +459,7 @@ func wantTraffic(t *testing.T, what string, counter *atomic.Int64, limit int) {
 }
 
 // push appends raw entries to the stream.
-func (c *computer) push(entries ...[]byte) {
+func (c *machine) push(entries ...[]byte) {
 	check(c.t, c.client.Push(entries...))
 	check(c.t, c.client.Flush(c.t.Context()))
 }

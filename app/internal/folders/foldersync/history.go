@@ -9,13 +9,13 @@ import (
 	"path/filepath"
 	"slices"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 // History returns the versions of a file as of the last sync, oldest first, including those under
 // former names. name is relative to dir and uses slashes. History needs no relay, and works
 // during a sync. It takes the versions from before a move for expired; see [Recheck].
-func History(data, dir, name string) (versions []admin.FileVersion, err error) {
+func History(data, dir, name string) (versions []computer.FileVersion, err error) {
 	x, _, err := openHistory(data, dir)
 	if err != nil {
 		return nil, err
@@ -42,7 +42,7 @@ func History(data, dir, name string) (versions []admin.FileVersion, err error) {
 
 // Recheck clears Expired in the result of [History] where the relay still has the content: in a
 // stream from before a move, or in a retired blob. After an error, it may have more.
-func Recheck(ctx context.Context, o Options, name string, versions []admin.FileVersion) error {
+func Recheck(ctx context.Context, o Options, name string, versions []computer.FileVersion) error {
 	o = o.withDefaults()
 	log, err := openReadOnly(ctx, o)
 	if err != nil {
@@ -94,8 +94,8 @@ func Recheck(ctx context.Context, o Options, name string, versions []admin.FileV
 
 // Files is like [History], but returns the current version of every file that has ever
 // been synced, sorted by path.
-func Files(data, dir string) ([]admin.FileVersion, error) {
-	return withTimeline(data, dir, func(t *timeline) (files []admin.FileVersion, err error) {
+func Files(data, dir string) ([]computer.FileVersion, error) {
+	return withTimeline(data, dir, func(t *timeline) (files []computer.FileVersion, err error) {
 		for _, name := range slices.Sorted(maps.Keys(t.heads)) {
 			if i := slices.Index(t.fileHistory(name), t.heads[name]); i >= 0 {
 				files = append(files, t.heads[name].version(i+1, true))

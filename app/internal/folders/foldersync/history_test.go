@@ -6,7 +6,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 func TestHistoryAndRestore(t *testing.T) {
@@ -16,7 +16,7 @@ func TestHistoryAndRestore(t *testing.T) {
 		b.apply(change)
 		syncAll(b, a)
 	}
-	want := []admin.FileVersion{
+	want := []computer.FileVersion{
 		{Path: "d/f", Number: 1, Computer: "a", Size: 3},
 		{Path: "d/f", Number: 2, Computer: "b", Size: 6},
 		{Path: "d/f", Number: 3, Computer: "b", Deleted: true, Current: true},
@@ -27,7 +27,7 @@ func TestHistoryAndRestore(t *testing.T) {
 	check(t, err)
 	all, err := Files(a.o.Data, dir)
 	check(t, err)
-	ignoreTime := cmpopts.IgnoreFields(admin.FileVersion{}, "Time")
+	ignoreTime := cmpopts.IgnoreFields(computer.FileVersion{}, "Time")
 	if diff := cmp.Diff(want, versions, ignoreTime) + cmp.Diff(want[2:], all, ignoreTime); diff != "" {
 		t.Fatal(diff)
 	}

@@ -54,7 +54,7 @@ func TestIgnoreConflictUploadsNothingExcluded(t *testing.T) {
 }
 
 // wantNotices is like wantProblems, for problems that must not count as failures.
-func (c *computer) wantNotices(want map[string]string) {
+func (c *machine) wantNotices(want map[string]string) {
 	c.t.Helper()
 	c.wantProblems(want)
 	for _, p := range c.status.Problems {
@@ -66,7 +66,7 @@ func (c *computer) wantNotices(want map[string]string) {
 
 // rulesOf returns the rules of a new folder named Notes.
 func rulesOf(t *testing.T, content files) (*ignoreRules, error) {
-	c := &computer{t: t, o: Options{Dir: filepath.Join(t.TempDir(), "Notes")}}
+	c := &machine{t: t, o: Options{Dir: filepath.Join(t.TempDir(), "Notes")}}
 	check(t, os.Mkdir(c.o.Dir, 0o700))
 	c.apply(content)
 	tree, err := openTree(c.o.Dir, MaxFileSizeLimit, nil)
@@ -125,7 +125,7 @@ func TestCachesDoNotKeepDirectory(t *testing.T) {
 }
 
 func TestEstimateWarnings(t *testing.T) {
-	c := &computer{t: t, o: Options{Dir: filepath.Join(t.TempDir(), "OneDrive", "Notes")}}
+	c := &machine{t: t, o: Options{Dir: filepath.Join(t.TempDir(), "OneDrive", "Notes")}}
 	c.apply(files{ignoreName: "./Private\n[", "Private/f": "0", ".f.icloud": "0", "HEAD": "0", "objects": emptyDir, "refs": emptyDir})
 	size, err := Estimate(t.Context(), c.o.Dir, 0)
 	check(t, err)
@@ -258,7 +258,7 @@ func TestCloudStub(t *testing.T) {
 }
 
 // git runs git in a directory of the folder, and returns its output.
-func (c *computer) git(dir string, args ...string) string {
+func (c *machine) git(dir string, args ...string) string {
 	c.t.Helper()
 	needtest.Program(c.t, "git")
 	cmd := exec.Command("git", append([]string{"-c", "user.name=test", "-c", "user.email=test@example.com", "-c", "protocol.file.allow=always"}, args...)...)
@@ -271,7 +271,7 @@ func (c *computer) git(dir string, args ...string) string {
 	return string(out)
 }
 
-func (c *computer) commit(dir, name string) {
+func (c *machine) commit(dir, name string) {
 	c.t.Helper()
 	c.apply(files{path.Join(dir, name): name})
 	c.git(dir, "add", name)
@@ -317,14 +317,14 @@ func TestSyncedGitRepositoriesKeepWorking(t *testing.T) {
 	a.apply(files{ignoreName: gone})
 	a.mustSync()
 	b.mustSync()
-	for _, c := range []*computer{a, b} {
+	for _, c := range []*machine{a, b} {
 		c.commit("code", c.o.Computer())
 		c.git("code", "push", "../bare", "main")
 		c.git("code", "gc")
 		c.mustSync()
 	}
 
-	for _, c := range []*computer{a, b} {
+	for _, c := range []*machine{a, b} {
 		c.wantNotices(map[string]string{"code/.git": "git", "code/sub/.git": "git", "bare": "git"})
 		for _, dir := range []string{"code", "bare"} {
 			c.git(dir, "fsck")

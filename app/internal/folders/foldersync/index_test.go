@@ -12,11 +12,11 @@ import (
 	"zombiezen.com/go/sqlite"
 	"zombiezen.com/go/sqlite/sqlitex"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 // downgrade rebuilds a closed folder's index with the scripts of an earlier version.
-func (c *computer) downgrade(scripts []string, tables map[string]string) {
+func (c *machine) downgrade(scripts []string, tables map[string]string) {
 	name := filepath.Join(StateDir(c.o.Data, c.o.Dir), indexFile)
 	check(c.t, os.Rename(name, name+".new"))
 	x, err := openIndex(name)
@@ -40,7 +40,7 @@ func TestIndexWithoutConfirmationsOpens(t *testing.T) {
 	backup := w.backUp()
 	a.apply(files{"secret": gone})
 	syncAll(a)
-	w.runCleanup(a, admin.CleanupPolicy{Purge: []string{"secret"}})
+	w.runCleanup(a, computer.CleanupPolicy{Purge: []string{"secret"}})
 	syncAll(a)
 	a.close()
 
@@ -57,7 +57,7 @@ func TestIndexWithoutConfirmationsOpens(t *testing.T) {
 	a.apply(files{"copy": gone})
 	w.restore(backup)
 	syncAll(a)
-	if plan, _ := w.runCleanup(a, admin.CleanupPolicy{}); len(plan.Marked) != 1 || !a.stored()["0"] || !a.stored()["1"] {
+	if plan, _ := w.runCleanup(a, computer.CleanupPolicy{}); len(plan.Marked) != 1 || !a.stored()["0"] || !a.stored()["1"] {
 		t.Errorf("%+v left %v", plan, a.stored())
 	}
 }

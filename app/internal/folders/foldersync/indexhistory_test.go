@@ -11,7 +11,7 @@ import (
 
 	"hearth/internal/testutil/alloctest"
 	"hearth/internal/testutil/needtest"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 var logPaths = []string{"a", "b", "c", "d/a", "d/b", "e/a", "f", "g", "h", "ü \"i\""}
@@ -184,10 +184,10 @@ func TestIndexIsCopiedOnlyIfBehind(t *testing.T) {
 	c, err := OpenCleanup(t.Context(), a.o, w)
 	check(t, err)
 	defer c.Close()
-	_, err = c.Plan(t.Context(), admin.CleanupPolicy{Keep: new(time.Duration)})
+	_, err = c.Plan(t.Context(), computer.CleanupPolicy{Keep: new(time.Duration)})
 	check(t, err)
 
-	r, err := openRewind(t.Context(), a.o, admin.Rewind{Path: "f", Version: 1})
+	r, err := openRewind(t.Context(), a.o, computer.Rewind{Path: "f", Version: 1})
 	check(t, err)
 	defer r.Close()
 	_, err = r.restore(t.Context(), r.selection.wanted["f"])

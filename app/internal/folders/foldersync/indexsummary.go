@@ -5,12 +5,12 @@ import (
 
 	"zombiezen.com/go/sqlite"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 // Summarize describes a folder as of the last sync. It reads the current versions only, needs no
 // relay, and works during a sync.
-func Summarize(data, dir string) (s admin.FolderSummary, err error) {
+func Summarize(data, dir string) (s computer.FolderSummary, err error) {
 	x, _, err := openHistory(data, dir)
 	if err != nil {
 		return s, err

@@ -40,7 +40,7 @@ func serveDatabase(t *testing.T, name string) {
 	check(t, conn.Close())
 }
 
-func (c *computer) openDatabase(name string, statements ...string) *program {
+func (c *machine) openDatabase(name string, statements ...string) *program {
 	c.t.Helper()
 	p := &program{t: c.t, cmd: exec.CommandContext(c.t.Context(), os.Args[0], "-test.run=^TestOpenDatabaseWaits$")}
 	p.cmd.Env = append(os.Environ(), databaseVariable+"="+c.path(name), "GORACE=atexit_sleep_ms=0")
@@ -78,7 +78,7 @@ func (p *program) close() {
 }
 
 // wantRows checks the rows of a database and its conflict copies, as "copy,original".
-func (c *computer) wantRows(want string) {
+func (c *machine) wantRows(want string) {
 	c.t.Helper()
 	names, err := filepath.Glob(c.path("x*.db"))
 	check(c.t, err)
@@ -95,7 +95,7 @@ func (c *computer) wantRows(want string) {
 }
 
 // pairWithDatabase returns two computers that have synced x.db, in WAL mode and with the row 0.
-func pairWithDatabase(t *testing.T) (w *world, a, b *computer) {
+func pairWithDatabase(t *testing.T) (w *world, a, b *machine) {
 	w, a, b = pair(t, nil)
 	a.openDatabase("x.db", "PRAGMA journal_mode = WAL", "CREATE TABLE t (v)", "INSERT INTO t VALUES (0)").close()
 	syncAll(a, b)
@@ -103,7 +103,7 @@ func pairWithDatabase(t *testing.T) (w *world, a, b *computer) {
 }
 
 // sendAsEarlierRelease uploads files whatever the rules say.
-func (c *computer) sendAsEarlierRelease(names ...string) {
+func (c *machine) sendAsEarlierRelease(names ...string) {
 	c.t.Helper()
 	ctx := c.t.Context()
 	tree, err := openTree(c.o.Dir, MaxFileSizeLimit, c.db.chunking)
@@ -131,7 +131,7 @@ func (c *computer) sendAsEarlierRelease(names ...string) {
 	check(c.t, u.push(ctx, u.complete...))
 }
 
-func (c *computer) wantNoFile(names ...string) {
+func (c *machine) wantNoFile(names ...string) {
 	c.t.Helper()
 	for _, name := range names {
 		if _, err := os.Lstat(c.path(name)); err == nil {
@@ -272,7 +272,7 @@ func TestJournalsOfEarlierRelease(t *testing.T) {
 	open := a.openDatabase("x.db", "INSERT INTO t VALUES ('a')")
 	a.sendAsEarlierRelease("x.db-wal", "x.db-shm")
 
-	for _, c := range []*computer{b, w.computer("joining")} {
+	for _, c := range []*machine{b, w.computer("joining")} {
 		c.wantNotices(map[string]string{"x.db-wal": "earlier Hearth"})
 		c.wantNoFile("x.db-wal", "x.db-shm")
 		c.wantRows("0")

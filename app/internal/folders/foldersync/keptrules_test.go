@@ -11,7 +11,7 @@ import (
 )
 
 // lift ends the rules of an ignore file as the notice advises, and then deletes the file.
-func (c *computer) lift(name string) {
+func (c *machine) lift(name string) {
 	c.t.Helper()
 	c.apply(files{name: "#"})
 	c.mustSync()
@@ -19,7 +19,7 @@ func (c *computer) lift(name string) {
 }
 
 // wantPrivate checks that no version on the relay has the content "private".
-func (c *computer) wantPrivate() {
+func (c *machine) wantPrivate() {
 	c.t.Helper()
 	c.mustSync()
 	if c.stored()["private"] {

@@ -16,6 +16,7 @@ import (
 	"hearth/internal/testutil/needtest"
 	"hearth/relay"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/backup/recovery"
 	"hearth/relay/client"
 	"hearth/relay/protocol"
@@ -26,17 +27,17 @@ func TestRecoveryFileReplacesThePassphrase(t *testing.T) {
 		a, b := w.pair(files{"edited": "0", "deleted": "x"})
 		a.apply(files{"edited": "1", "deleted": gone})
 		syncAll(a, b)
-		a.wantCoverage(admin.CoverageNoKey, "")
+		a.wantCoverage(computer.CoverageNoKey, "")
 
 		identity, err := age.GenerateHybridIdentity()
 		check(t, err)
 		file := recoveryFile{[]age.Identity{identity}, identity.Recipient().String()}
 		w.setRecipient(file)
-		a.wantCoverage(admin.CoverageUnchosen, "choose")
-		if got := a.choose(file); got.State != admin.Covered {
+		a.wantCoverage(computer.CoverageUnchosen, "choose")
+		if got := a.choose(file); got.State != computer.Covered {
 			t.Fatalf("coverage = %+v", got)
 		}
-		b.wantCoverage(admin.Covered, "")
+		b.wantCoverage(computer.Covered, "")
 
 		a.wantWrapped(newRecoveryFile(t))
 		s := a.wantWrapped(file, "notes")[0]
@@ -46,8 +47,8 @@ func TestRecoveryFileReplacesThePassphrase(t *testing.T) {
 
 		c := a.joinWrapped(s)
 		wantFiles(files{"edited": "1"}, c)
-		c.wantCopy(admin.Rewind{Path: "edited", Version: 1}, files{"edited": "0"})
-		c.wantCopy(admin.Rewind{Path: "deleted", Version: 1}, files{"deleted": "x"})
+		c.wantCopy(computer.Rewind{Path: "edited", Version: 1}, files{"edited": "0"})
+		c.wantCopy(computer.Rewind{Path: "deleted", Version: 1}, files{"deleted": "x"})
 
 		for range 3 {
 			a.syncNextDay()
@@ -80,7 +81,7 @@ func TestRelayNamesUncoveredFolder(t *testing.T) {
 		}
 		uncovered(1)
 		a.wantEntries(uint64(2 - w.format))
-		a.wantCoverage(admin.CoverageUnchosen, "choose")
+		a.wantCoverage(computer.CoverageUnchosen, "choose")
 		a.wantWrapped(file)
 
 		a.choose(file)
@@ -101,7 +102,7 @@ func TestChangedRecipientGetsNoKey(t *testing.T) {
 	w.setRecipient(thief)
 	a.syncNextDay()
 	b.syncNextDay()
-	a.wantCoverage(admin.CoverageUnchosen, "another recovery file")
+	a.wantCoverage(computer.CoverageUnchosen, "another recovery file")
 
 	// The relay vetoes the chosen key too.
 	a.move(w, "moved")
@@ -120,13 +121,13 @@ func TestChoiceNeedsNoRecipient(t *testing.T) {
 	t.Parallel()
 	w, a, _ := pair(t, files{"a": "1"})
 	file := newRecoveryFile(t)
-	if got := a.choose(file); got.State != admin.Covered {
+	if got := a.choose(file); got.State != computer.Covered {
 		t.Fatalf("coverage = %+v", got)
 	}
 
 	a.move(w, "moved")
 	syncAll(a)
-	a.wantCoverage(admin.CoverageUnchosen, "again")
+	a.wantCoverage(computer.CoverageUnchosen, "again")
 	a.choose(file)
 	a.wantWrapped(file, "moved")
 
@@ -144,16 +145,16 @@ func TestSyncWrapsWhatTheChoiceCouldNot(t *testing.T) {
 	a.remember()
 	check(t, os.WriteFile(filepath.Join(a.state, "key"), nil, 0o600))
 	coverage, err := ChooseRecoveryKey(t.Context(), a.o.Data, a, file.publicKey)
-	if err != nil || coverage.Folders[0].State != admin.CoverageLocked || coverage.Recipient != file.publicKey {
+	if err != nil || coverage.Folders[0].State != computer.CoverageLocked || coverage.Recipient != file.publicKey {
 		t.Fatalf("without a stored key: %+v, %v", coverage, err)
 	}
 
 	w.stop()
-	if got := b.choose(file); got.State != admin.CoverageUnknown {
+	if got := b.choose(file); got.State != computer.CoverageUnknown {
 		t.Fatalf("without the relay: %+v", got)
 	}
 	w.start(w.dir)
-	b.wantCoverage(admin.CoveragePending, "next syncs")
+	b.wantCoverage(computer.CoveragePending, "next syncs")
 
 	syncAll(a, b)
 	a.wantEntries(2)
@@ -168,7 +169,7 @@ func TestEntryReturnsAfterDataLoss(t *testing.T) {
 		syncAll(a)
 
 		w.restore(older) // the folder's stream is whole, so the sync notices nothing
-		a.wantCoverage(admin.CoveragePending, "")
+		a.wantCoverage(computer.CoveragePending, "")
 		a.syncNextDay()
 		a.wantWrapped(file, "notes")
 
@@ -209,7 +210,7 @@ func TestForgedFolderGetsNoFile(t *testing.T) {
 	file := w.protect(a)
 
 	// The stranger's computer calls itself "a", takes the folder's name, and claims to continue it.
-	stranger := &computer{t: t, o: a.o}
+	stranger := &machine{t: t, o: a.o}
 	stranger.useKey(w, "guest", admin.AccessWrite)
 	stranger.o.Dir, stranger.o.Data = t.TempDir(), t.TempDir()
 	stranger.o.Stream, stranger.o.Key, stranger.o.Passphrase, stranger.o.Create = "notes--2", nil, "mine", true
@@ -251,31 +252,31 @@ func TestUnusableRecoveryStreamNeverStopsSyncing(t *testing.T) {
 	t.Parallel()
 	entries := "/v1/streams/" + admin.RecoveryStream + "/entries"
 	for name, test := range map[string]struct {
-		spoil  func(*world, *computer)
+		spoil  func(*world, *machine)
 		reason string
 	}{
-		"read key": {func(w *world, c *computer) {
+		"read key": {func(w *world, c *machine) {
 			c.useKey(w, "reader", admin.AccessRead)
 			c.reopen()
 		}, "may only read"},
-		"event stream": {func(_ *world, c *computer) {
+		"event stream": {func(_ *world, c *machine) {
 			c.post("/reflex/v1/streams/"+admin.RecoveryStream+"/events", "application/json", []byte(`{"type": "note.added"}`))
 		}, "erase"},
-		"another app": {func(_ *world, c *computer) {
+		"another app": {func(_ *world, c *machine) {
 			stream, err := client.Open(c.t.Context(), client.Options{Relay: c.address(), Stream: admin.RecoveryStream, Key: c.Key(), Create: true})
 			check(c.t, err)
 			check(c.t, stream.Close())
 		}, "erase"},
-		"many entries": {func(_ *world, c *computer) {
+		"many entries": {func(_ *world, c *machine) {
 			junk := slices.Repeat([][]byte{{0}}, recovery.MaxStreamEntries)
 			c.post(entries, protocol.MediaType, protocol.Batch{Entries: protocol.NewEntries(junk...)}.Append(nil))
 		}, "erase"},
-		"many bytes": {func(_ *world, c *computer) {
+		"many bytes": {func(_ *world, c *machine) {
 			for range 4 {
 				check(c.t, c.recoveryStream().Append(c.t.Context(), make([]byte, recovery.MaxStreamBytes/4)))
 			}
 		}, "erase"},
-		"erased": {func(w *world, c *computer) {
+		"erased": {func(w *world, c *machine) {
 			check(c.t, c.recoveryStream().Append(c.t.Context(), []byte("x")))
 			w.stop()
 			check(c.t, relay.Edit(c.t.Context(), w.dir, func(editor admin.StoppedEditor) error {
@@ -296,7 +297,7 @@ func TestUnusableRecoveryStreamNeverStopsSyncing(t *testing.T) {
 			b.apply(files{"a": "2"})
 			syncAll(b, a)
 			wantFiles(files{"a": "2"}, a)
-			a.wantCoverage(admin.CoverageRefused, test.reason)
+			a.wantCoverage(computer.CoverageRefused, test.reason)
 			a.wantEntries(before.Head)
 			a.wantWrapped(file)
 
@@ -320,14 +321,14 @@ func TestRecoveryFileFollowsMoves(t *testing.T) {
 		a.move(w, "third")
 		w.setRecipient(file)
 		syncAll(a)
-		a.wantCoverage(admin.Covered, "")
+		a.wantCoverage(computer.Covered, "")
 
 		s, err := FindWrapped(t.Context(), a.address(), file.identities, "notes")
 		check(t, err)
 		if listed := a.wantWrapped(file, "third")[0]; s.WrappedFolder != listed.WrappedFolder || s.Name != filepath.Base(a.o.Dir) {
 			t.Errorf("found %+v, and listed %+v", s.WrappedFolder, listed.WrappedFolder)
 		}
-		a.joinWrapped(s).wantCopy(admin.Rewind{Path: "deleted", Version: 1}, files{"deleted": "x"})
+		a.joinWrapped(s).wantCopy(computer.Rewind{Path: "deleted", Version: 1}, files{"deleted": "x"})
 
 		_, err = FindWrapped(t.Context(), a.address(), file.identities, "other")
 		wantError(t, err, ErrNotCovered)
@@ -346,7 +347,7 @@ func TestEntryCarriesKeysThatOnlyTheComputerHas(t *testing.T) {
 	syncAll(b)
 
 	file := w.protect(b)
-	b.joinWrapped(b.wantWrapped(file, "moved")[0]).wantCopy(admin.Rewind{Path: "deleted", Version: 1}, files{"deleted": "x"})
+	b.joinWrapped(b.wantWrapped(file, "moved")[0]).wantCopy(computer.Rewind{Path: "deleted", Version: 1}, files{"deleted": "x"})
 }
 
 func TestLostRecoveryFileGetsNoNewKey(t *testing.T) {
@@ -363,12 +364,12 @@ func TestLostRecoveryFileGetsNoNewKey(t *testing.T) {
 	a.move(w, "moved")
 	b.move(w, "moved")
 	syncAll(a, b)
-	b.wantCoverage(admin.CoverageLost, "create a new recovery file")
+	b.wantCoverage(computer.CoverageLost, "create a new recovery file")
 	_, err = ChooseRecoveryKey(t.Context(), b.o.Data, b, lost.publicKey)
 	wantError(t, err, errLostFile)
 
 	c := w.computer("c")
-	if got := c.choose(lost); got.State != admin.CoverageLost {
+	if got := c.choose(lost); got.State != computer.CoverageLost {
 		t.Errorf("on a computer that joins later: %+v", got)
 	}
 	a.wantWrapped(lost, "notes>moved")

@@ -12,6 +12,7 @@ import (
 	"filippo.io/age"
 
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/backup/recovery"
 	"hearth/relay/client"
 )
@@ -36,7 +37,7 @@ func (w *world) setRecipient(file recoveryFile) {
 }
 
 // protect makes a new recovery file the recipient, and chooses it on the computers.
-func (w *world) protect(computers ...*computer) recoveryFile {
+func (w *world) protect(computers ...*machine) recoveryFile {
 	file := newRecoveryFile(w.t)
 	w.setRecipient(file)
 	for _, c := range computers {
@@ -45,22 +46,22 @@ func (w *world) protect(computers ...*computer) recoveryFile {
 	return file
 }
 
-func (c *computer) address() client.Relay {
+func (c *machine) address() client.Relay {
 	address, err := c.o.Relay()
 	check(c.t, err)
 	return address
 }
 
 // Running and ForFolder implement [RelayFinder].
-func (c *computer) Running() (client.Relay, error)         { return client.Relay{}, client.ErrUnavailable }
-func (c *computer) ForFolder(string) (client.Relay, error) { return c.o.Relay() }
+func (c *machine) Running() (client.Relay, error)         { return client.Relay{}, client.ErrUnavailable }
+func (c *machine) ForFolder(string) (client.Relay, error) { return c.o.Relay() }
 
 // remember saves the key, as "hearth sync" does.
-func (c *computer) remember() {
+func (c *machine) remember() {
 	check(c.t, os.WriteFile(filepath.Join(c.state, "key"), c.Key(), 0o600))
 }
 
-func (c *computer) choose(file recoveryFile) admin.FolderCoverage {
+func (c *machine) choose(file recoveryFile) computer.FolderCoverage {
 	c.t.Helper()
 	c.remember()
 	coverage, err := ChooseRecoveryKey(c.t.Context(), c.o.Data, c, file.publicKey)
@@ -68,7 +69,7 @@ func (c *computer) choose(file recoveryFile) admin.FolderCoverage {
 	return coverage.Folders[0]
 }
 
-func (c *computer) wantCoverage(state admin.CoverageState, reason string) {
+func (c *machine) wantCoverage(state computer.CoverageState, reason string) {
 	c.t.Helper()
 	c.remember()
 	coverage, err := Coverage(c.t.Context(), c.o.Data, c)
@@ -79,20 +80,20 @@ func (c *computer) wantCoverage(state admin.CoverageState, reason string) {
 }
 
 // syncNextDay makes the daily search for the entry due, and syncs.
-func (c *computer) syncNextDay() {
+func (c *machine) syncNextDay() {
 	c.t.Helper()
 	c.wrapping.next = c.wrapping.next.Add(-wrapInterval)
 	syncAll(c)
 }
 
-func (c *computer) recoveryStream() *client.Plain {
+func (c *machine) recoveryStream() *client.Plain {
 	plain, err := client.OpenPlain(c.address(), admin.RecoveryStream)
 	check(c.t, err)
 	c.t.Cleanup(plain.Close)
 	return plain
 }
 
-func (c *computer) wantEntries(want uint64) {
+func (c *machine) wantEntries(want uint64) {
 	c.t.Helper()
 	head, err := c.recoveryStream().Head(c.t.Context())
 	if err != nil || head.Head != want {
@@ -101,20 +102,20 @@ func (c *computer) wantEntries(want uint64) {
 }
 
 // entryOf returns the plain part of the entry for the computer's folder.
-func (c *computer) entryOf(file recoveryFile) recovery.Entry {
+func (c *machine) entryOf(file recoveryFile) recovery.Entry {
 	identity, err := streamIdentity(c.t.Context(), c.address(), c.Stream())
 	check(c.t, err)
 	return recovery.Entry{Recipient: file.publicKey, Name: filepath.Base(c.o.Dir), Stream: c.Stream(), Identity: identity}
 }
 
-func (c *computer) appendEntry(e recovery.Entry, key []byte) {
+func (c *machine) appendEntry(e recovery.Entry, key []byte) {
 	e, err := e.Wrap(recovery.Keys{Key: key})
 	check(c.t, err)
 	check(c.t, c.recoveryStream().Append(c.t.Context(), e.Encode()))
 }
 
 // wantWrapped checks the folders that a file opens. One that has ended is written as "old>new".
-func (c *computer) wantWrapped(file recoveryFile, want ...string) []WrappedFolder {
+func (c *machine) wantWrapped(file recoveryFile, want ...string) []WrappedFolder {
 	c.t.Helper()
 	list, err := WrappedFolders(c.t.Context(), c.address(), file.identities)
 	check(c.t, err)
@@ -130,14 +131,14 @@ func (c *computer) wantWrapped(file recoveryFile, want ...string) []WrappedFolde
 }
 
 // newcomer returns a computer that has no secret and has not opened its folder.
-func (c *computer) newcomer(s WrappedFolder) *computer {
-	other := &computer{t: c.t, o: Options{Dir: c.t.TempDir(), Data: c.t.TempDir(), Relay: c.o.Relay, Wrapped: &s}}
+func (c *machine) newcomer(s WrappedFolder) *machine {
+	other := &machine{t: c.t, o: Options{Dir: c.t.TempDir(), Data: c.t.TempDir(), Relay: c.o.Relay, Wrapped: &s}}
 	other.o.Computer = func() string { return "new" }
 	c.t.Cleanup(other.close)
 	return other
 }
 
-func (c *computer) joinWrapped(s WrappedFolder) *computer {
+func (c *machine) joinWrapped(s WrappedFolder) *machine {
 	c.t.Helper()
 	other := c.newcomer(s)
 	other.reopen()
@@ -145,7 +146,7 @@ func (c *computer) joinWrapped(s WrappedFolder) *computer {
 	return other
 }
 
-func (c *computer) post(path, mediaType string, body []byte) {
+func (c *machine) post(path, mediaType string, body []byte) {
 	c.t.Helper()
 	req, err := http.NewRequestWithContext(c.t.Context(), http.MethodPost, c.address().URL+path, bytes.NewReader(body))
 	check(c.t, err)
@@ -160,7 +161,7 @@ func (c *computer) post(path, mediaType string, body []byte) {
 }
 
 // useKey makes the computer send a new access key.
-func (c *computer) useKey(w *world, name string, access admin.Access) {
+func (c *machine) useKey(w *world, name string, access admin.Access) {
 	key, err := w.relay.Load().Owner().AddKey(c.t.Context(), admin.KeyRequest{Name: name, Access: access})
 	check(c.t, err)
 

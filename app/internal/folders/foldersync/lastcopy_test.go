@@ -25,7 +25,7 @@ func withoutChecks(w http.ResponseWriter, req *http.Request) bool {
 
 // forEachLoss runs a test in which a and b have synced the file "doc" twice, and lose destroys
 // a content on the relay. Neither computer lists the blobs again.
-func forEachLoss(t *testing.T, test func(t *testing.T, w *world, a, b *computer, lose func(content string))) {
+func forEachLoss(t *testing.T, test func(t *testing.T, w *world, a, b *machine, lose func(content string))) {
 	t.Parallel()
 	for _, loss := range []struct {
 		name   string
@@ -54,7 +54,7 @@ func forEachLoss(t *testing.T, test func(t *testing.T, w *world, a, b *computer,
 	}
 }
 
-func wantStored(c *computer, contents ...string) {
+func wantStored(c *machine, contents ...string) {
 	c.t.Helper()
 	stored := c.stored()
 	for _, content := range contents {
@@ -66,7 +66,7 @@ func wantStored(c *computer, contents ...string) {
 
 func TestRestoreKeepsALastCopy(t *testing.T) {
 	needtest.Long(t, "is slow")
-	forEachLoss(t, func(t *testing.T, _ *world, a, _ *computer, lose func(string)) {
+	forEachLoss(t, func(t *testing.T, _ *world, a, _ *machine, lose func(string)) {
 		lose("second")
 		_, err := Restore(t.Context(), a.o, "doc", 1)
 		check(t, err)
@@ -75,7 +75,7 @@ func TestRestoreKeepsALastCopy(t *testing.T) {
 }
 
 func TestLastCopyIsUploadedBeforeItGoes(t *testing.T) {
-	forEachLoss(t, func(_ *testing.T, _ *world, a, b *computer, lose func(string)) {
+	forEachLoss(t, func(_ *testing.T, _ *world, a, b *machine, lose func(string)) {
 		a.apply(files{"d/deleted": "1", "renamed": "2"})
 		syncAll(a, b)
 		a.apply(files{"renamed over": "3"})
@@ -108,7 +108,7 @@ func TestLastCopyStaysWithoutChecks(t *testing.T) {
 
 func TestResolveConflictKeepsALastCopy(t *testing.T) {
 	needtest.Long(t, "is slow")
-	forEachLoss(t, func(t *testing.T, _ *world, a, b *computer, lose func(string)) {
+	forEachLoss(t, func(t *testing.T, _ *world, a, b *machine, lose func(string)) {
 		name := conflicted(t, a, b, "doc").Copy.Path
 		lose("from a")
 		lose("edit from b")
@@ -266,7 +266,7 @@ func TestDeletionsShareOneCheck(t *testing.T) {
 
 func TestLocalFileReplacesALostHead(t *testing.T) {
 	needtest.Long(t, "is slow")
-	forEachLoss(t, func(_ *testing.T, w *world, a, b *computer, lose func(string)) {
+	forEachLoss(t, func(_ *testing.T, w *world, a, b *machine, lose func(string)) {
 		a.apply(files{"doc": "lost edit"})
 		lose("lost edit")
 		a.apply(files{"new": "lost file", "dir": "another"})

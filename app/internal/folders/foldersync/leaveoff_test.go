@@ -14,7 +14,7 @@ import (
 )
 
 // leaveOff checks the paths that stay, given with parts of their reasons.
-func (c *computer) leaveOff(kept map[string]string, dirs ...string) Freed {
+func (c *machine) leaveOff(kept map[string]string, dirs ...string) Freed {
 	c.t.Helper()
 	freed, err := c.LeaveOff(c.t.Context(), dirs, nil)
 	check(c.t, err)
@@ -31,7 +31,7 @@ func wantKept(t testing.TB, freed Freed, kept map[string]string) {
 }
 
 // wantContent is wantFiles without the local ignore file.
-func (c *computer) wantContent(want files) {
+func (c *machine) wantContent(want files) {
 	c.t.Helper()
 	want = maps.Clone(want)
 	if rules, ok := c.files()[localIgnoreName]; ok {
@@ -171,7 +171,7 @@ func TestLeaveOffIsInterrupted(t *testing.T) {
 }
 
 // interruptLeaveOff calls do at the nth crash point, and reports whether there was one. do may panic.
-func (c *computer) interruptLeaveOff(dir string, n int, do func()) (reached bool) {
+func (c *machine) interruptLeaveOff(dir string, n int, do func()) (reached bool) {
 	c.crashPoint = func() {
 		n--
 		if n == 0 {

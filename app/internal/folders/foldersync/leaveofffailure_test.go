@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"hearth/internal/testutil/needtest"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 func TestCanceledLeaveOffKeepsSyncing(t *testing.T) {
@@ -109,7 +109,7 @@ func TestRestoreNamesDroppedFilesThatAreLeftOff(t *testing.T) {
 
 func TestLeaveOffRepairsWhatItCannotReadBack(t *testing.T) {
 	needtest.Long(t, "is slow")
-	forEachLoss(t, func(_ *testing.T, w *world, a, _ *computer, lose func(string)) {
+	forEachLoss(t, func(_ *testing.T, w *world, a, _ *machine, lose func(string)) {
 		want := files{"doc": "second", "V/damaged": "1", "V/beside": "2"}
 		a.write(want)
 		lose("1")
@@ -117,7 +117,7 @@ func TestLeaveOffRepairsWhatItCannotReadBack(t *testing.T) {
 		a.leaveOff(nil, "V")
 		a.wantContent(files{"doc": "second"})
 
-		w.runCleanup(a, admin.CleanupPolicy{})
+		w.runCleanup(a, computer.CleanupPolicy{})
 		joined := w.computer("c")
 		syncAll(joined)
 		wantFiles(want, joined)

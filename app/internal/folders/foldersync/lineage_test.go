@@ -11,7 +11,7 @@ import (
 )
 
 // clone copies the folder and its state to another computer, as a migration tool does.
-func (w *world) clone(c *computer, name string) *computer {
+func (w *world) clone(c *machine, name string) *machine {
 	twin := w.computer(name)
 	state := twin.state
 	twin.close()
@@ -30,7 +30,7 @@ func TestClonedComputer(t *testing.T) {
 	inBothFormats(t, func(_ *testing.T, w *world) {
 		a, _ := w.pair(files{"f": "0"})
 		b := w.clone(a, "b")
-		for _, c := range []*computer{b, a, b, b, a} { // edits in turn are no conflict
+		for _, c := range []*machine{b, a, b, b, a} { // edits in turn are no conflict
 			c.apply(files{"f": c.files()["f"] + c.o.Computer()})
 			syncAll(c, a, b)
 		}
@@ -139,7 +139,7 @@ func TestForgottenDirectoryRevertsNothing(t *testing.T) {
 // image is the data of a relay's computer at one time: the relay, and the folder with its sync state.
 type image struct{ relay, dir, state string }
 
-func (w *world) takeImage(c *computer) image {
+func (w *world) takeImage(c *machine) image {
 	state := c.state
 	c.close()
 	i := image{relay: w.backUp(), dir: c.copyFolder(), state: w.t.TempDir()}
@@ -149,7 +149,7 @@ func (w *world) takeImage(c *computer) image {
 	return i
 }
 
-func (w *world) restoreImage(c *computer, i image) {
+func (w *world) restoreImage(c *machine, i image) {
 	state := c.state
 	c.close()
 	for from, to := range map[string]string{i.dir: c.o.Dir, i.state: state} {

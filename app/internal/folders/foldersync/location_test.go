@@ -8,13 +8,13 @@ import (
 )
 
 // copyFolder copies c's folder with its marker, and returns the new path.
-func (c *computer) copyFolder() string {
+func (c *machine) copyFolder() string {
 	dir := c.t.TempDir()
 	check(c.t, os.CopyFS(dir, os.DirFS(c.o.Dir)))
 	return dir
 }
 
-func (c *computer) openAt(dir string) {
+func (c *machine) openAt(dir string) {
 	c.t.Helper()
 	c.o.Dir = dir
 	c.reopen()

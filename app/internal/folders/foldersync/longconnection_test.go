@@ -50,7 +50,7 @@ func TestRoundsSpanWindowsOnALongConnection(t *testing.T) {
 	}
 	a.write(want)
 
-	for _, c := range []*computer{a, b} {
+	for _, c := range []*machine{a, b} {
 		var pulls atomic.Int64
 		connections.Store(c.relay.URL, flowcontrol.NewConnection(flowcontrol.Limits{Memory: connectionMemory, Least: window - 1, Up: window, Down: window}))
 		c.intercept(func(_ http.ResponseWriter, req *http.Request) bool {

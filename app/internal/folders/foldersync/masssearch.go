@@ -3,7 +3,7 @@ package foldersync
 import (
 	"slices"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 // massSearch finds the mass changes of a growing log.
@@ -17,7 +17,7 @@ type massSearch struct {
 }
 
 // run returns the bursts and the mass changes after a position.
-func (m *massSearch) run(x *index, after uint64) ([]*burst, []admin.MassChange, error) {
+func (m *massSearch) run(x *index, after uint64) ([]*burst, []computer.MassChange, error) {
 	if err := m.update(x, after); err != nil {
 		return nil, nil, err
 	}

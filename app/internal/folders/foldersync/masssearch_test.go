@@ -226,7 +226,7 @@ func TestRenameIsSearchedOnce(t *testing.T) {
 	a.reopen() // a new author, whose changes cannot continue the rename
 	syncAll(a)
 
-	for _, c := range []*computer{a, b} {
+	for _, c := range []*machine{a, b} {
 		check(t, c.db.exec("UPDATE versions SET record = x'ff' WHERE path = 'd/0'"))
 	}
 	a.apply(files{"note": "2"})

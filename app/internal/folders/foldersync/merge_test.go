@@ -72,7 +72,7 @@ func testMerge(t *testing.T, w *world) {
 func TestEditAfterKillIsNoConflict(t *testing.T) {
 	t.Parallel()
 	_, a, b := pair(t, nil)
-	for _, victim := range []*computer{a, b} {
+	for _, victim := range []*machine{a, b} {
 		for n, killed := 1, true; killed; n++ {
 			a.apply(files{"f": fmt.Sprint("first", n)})
 			if victim == b {

@@ -17,7 +17,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"hearth/internal/testutil/needtest"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/client"
 )
 
@@ -70,7 +70,7 @@ func TestModel(t *testing.T) {
 				m := &model{
 					world: w, faults: f, random: rand.New(rand.NewPCG(seed, 0)), clock: time.Unix(1e9, 0),
 					live: map[string]bool{}, synced: map[string]bool{}, purged: map[string]bool{}, removed: map[string]bool{},
-					rewound: map[string]bool{}, computers: []*computer{w.computer("a"), w.computer("b"), w.computer("c")},
+					rewound: map[string]bool{}, computers: []*machine{w.computer("a"), w.computer("b"), w.computer("c")},
 				}
 				for _, c := range m.computers {
 					if f.transfers {
@@ -97,7 +97,7 @@ type model struct {
 	*world
 	faults    faults
 	random    *rand.Rand
-	computers []*computer
+	computers []*machine
 	backup    string
 	clock     time.Time
 	live      map[string]bool // contents that no user has replaced or deleted
@@ -113,7 +113,7 @@ type model struct {
 	contents  []string        // all that were written
 	secrets   []string        // the same for excluded files
 
-	copied  *computer // see copyOrReplace
+	copied  *machine // see copyOrReplace
 	copyDir string
 	inPlace bool // the copy keeps its dates, and returns into the folder's own directory
 }
@@ -179,11 +179,11 @@ func (m *model) rewind() {
 	for content := range m.live { // with a lost blob, it must return to the history instead
 		m.rewound[content] = m.faults.lostBlobs && m.isLogged(c, content)
 	}
-	c.rewind(admin.Rewind{Path: ".", Before: len(changes) - m.random.IntN(3)})
+	c.rewind(computer.Rewind{Path: ".", Before: len(changes) - m.random.IntN(3)})
 }
 
 // isLogged reports whether a version in the log has the content.
-func (m *model) isLogged(c *computer, content string) (found bool) {
+func (m *model) isLogged(c *machine, content string) (found bool) {
 	want := recordOf(content)
 	check(m.t, c.db.versionsAfter(0, func(v record, _ uint64) error {
 		found = found || v.sameContent(want)
@@ -225,7 +225,7 @@ func (m *model) notice() {
 
 // releaseRewound ends the claim on rewound content that has returned to the history. Like any earlier
 // version, that content may expire, or go with the relay's data.
-func (m *model) releaseRewound(c *computer) {
+func (m *model) releaseRewound(c *machine) {
 	stored := sync.OnceValue(c.stored)
 	maps.DeleteFunc(m.live, func(content string, _ bool) bool { return m.rewound[content] && stored()[content] })
 }
@@ -241,7 +241,7 @@ func (m *model) cleanUp() {
 	cleanup := m.openCleanup(c)
 	defer cleanup.Close()
 
-	var policy admin.CleanupPolicy
+	var policy computer.CleanupPolicy
 	switch m.random.IntN(4) {
 	case 0:
 		policy.Keep = new(time.Duration)
@@ -279,7 +279,7 @@ func (m *model) cleanUp() {
 	})
 
 	// A queued entry, or a restore, can bring back what its author did not know to be purged.
-	queued := slices.ContainsFunc(m.computers, func(c *computer) bool { n, _, _ := c.client.Queued(); return n > 0 || c.isBusy() })
+	queued := slices.ContainsFunc(m.computers, func(c *machine) bool { n, _, _ := c.client.Queued(); return n > 0 || c.isBusy() })
 	if !queued && !m.faults.restores {
 		m.noteRemoved(cleanup.log)
 	}
@@ -372,19 +372,19 @@ func (m *model) newPath() (name string) {
 }
 
 // userFiles returns a folder without its private paths, and the temporary files of an unfinished sync.
-func userFiles(c *computer) files {
+func userFiles(c *machine) files {
 	found := withoutPrivate(c.files())
 	maps.DeleteFunc(found, func(name, _ string) bool { return slices.ContainsFunc(strings.Split(name, "/"), isReserved) })
 	return found
 }
 
-func (m *model) existingPath(c *computer) string {
+func (m *model) existingPath(c *machine) string {
 	names := append(slices.Sorted(maps.Keys(userFiles(c))), "0")
 	return names[m.random.IntN(len(names))]
 }
 
 // edit changes a path as a user would, and removes any file in the way.
-func (m *model) edit(c *computer, name, content string) {
+func (m *model) edit(c *machine, name, content string) {
 	changes := make(files)
 	for other, old := range userFiles(c) {
 		if within(other, name) || within(name, other) {
@@ -403,7 +403,7 @@ func (m *model) edit(c *computer, name, content string) {
 	}
 }
 
-func (m *model) rename(c *computer, from, to string) {
+func (m *model) rename(c *machine, from, to string) {
 	if dir := path.Dir(from); dir != "." && m.random.IntN(4) == 0 {
 		from = dir
 	}
@@ -412,7 +412,7 @@ func (m *model) rename(c *computer, from, to string) {
 	}
 }
 
-func (m *model) sync(c *computer) {
+func (m *model) sync(c *machine) {
 	for _, p := range c.mustSync().Problems {
 		lost := (m.faults.lostBlobs || m.cutOff) && isAny(c.queue.problems[p.Path], errLost, errRenaming)
 		if !p.Purged && !lost && !isRulesNotice(c, p) {
@@ -497,7 +497,7 @@ func (m *model) converge() {
 
 	if m.faults.cleanups {
 		cleanup := m.openCleanup(a)
-		_, err := cleanup.Run(m.t.Context(), cleanup.mustPlan(m.t, admin.CleanupPolicy{Marked: true}), nil) // completes the purges
+		_, err := cleanup.Run(m.t.Context(), cleanup.mustPlan(m.t, computer.CleanupPolicy{Marked: true}), nil) // completes the purges
 		m.checkCleanup(err)
 		check(m.t, cleanup.Close())
 		m.noteRemoved(a.newReplica())
@@ -513,7 +513,7 @@ func (m *model) converge() {
 
 // shared returns the paths in a folder, without the files that are reported as purged or deleted,
 // and the directories that only they keep.
-func (m *model) shared(c *computer) files {
+func (m *model) shared(c *machine) files {
 	found := withoutPrivate(c.files())
 	for name := range maps.Clone(found) {
 		for dir := path.Dir(name); dir != "."; dir = path.Dir(dir) {

@@ -81,7 +81,7 @@ func (m *model) omitNamesakes(found files) {
 // mayLoseName reports whether a file can become a conflict copy after a restore of the relay, because the
 // model has few dates and names. A new conflict copy can take the name of one that the relay has lost,
 // and a namesake can bring back the directory that the file has replaced. So can a copy that has never seen the file.
-func mayLoseName(c *computer, name, content string) (mayLose bool) {
+func mayLoseName(c *machine, name, content string) (mayLose bool) {
 	unseen := strings.HasPrefix(content, "meanwhile")
 	check(c.t, c.db.versionsAfter(0, func(v record, _ uint64) error {
 		mayLose = mayLose || within(v.Path, name) && (v.Restored || unseen && v.Path != name)
@@ -90,7 +90,7 @@ func mayLoseName(c *computer, name, content string) (mayLose bool) {
 	return mayLose || strings.Contains(name, conflictTag)
 }
 
-func needIdentity(c *computer) {
+func needIdentity(c *machine) {
 	if c.fingerprint.inode == 0 && c.fingerprint.born == 0 {
 		needtest.Missing(c.t, "needs a file system that tells a copy")
 	}
@@ -175,7 +175,7 @@ func (m *model) moveSlowly() {
 }
 
 // moveOrder returns the paths of a folder without its marker, each directory after its contents.
-func moveOrder(c *computer) (names []string) {
+func moveOrder(c *machine) (names []string) {
 	check(c.t, fs.WalkDir(os.DirFS(c.o.Dir), ".", func(name string, _ fs.DirEntry, err error) error {
 		if name != "." && name != markerName {
 			names = append(names, name)
@@ -187,7 +187,7 @@ func moveOrder(c *computer) (names []string) {
 }
 
 // movePath moves a file or an emptied directory of c's folder to the same path in target.
-func (c *computer) movePath(name, target string) {
+func (c *machine) movePath(name, target string) {
 	c.t.Helper()
 	to := filepath.Join(target, name)
 	info, err := os.Stat(c.path(name))
@@ -206,7 +206,7 @@ func (c *computer) movePath(name, target string) {
 }
 
 // copy copies a folder, in which some files are then missing, edited, cut short or filled with zeros.
-func (m *model) copy(c *computer) {
+func (m *model) copy(c *machine) {
 	m.sync(c)
 	m.copied = c
 	m.inPlace = m.random.IntN(2) == 0
@@ -253,7 +253,7 @@ func (m *model) copy(c *computer) {
 
 // putBack replaces a folder by its copy. Either the sync recognizes the copy, or the user forgets
 // the folder and joins again.
-func (m *model) putBack(c *computer) (recognized bool) {
+func (m *model) putBack(c *machine) (recognized bool) {
 	for name, content := range userFiles(c) {
 		if c.queue.problems[name] != nil { // it is on this computer only
 			delete(m.live, content)
@@ -279,7 +279,7 @@ func (m *model) putBack(c *computer) (recognized bool) {
 }
 
 // currentFiles returns the files of c that equal their heads, and whose content the relay has.
-func (m *model) currentFiles(c *computer) files {
+func (m *model) currentFiles(c *machine) files {
 	stored := c.stored()
 	current := userFiles(c)
 	maps.DeleteFunc(current, func(name, content string) bool { return !stored[content] || c.queue.problems[name] != nil })

@@ -24,7 +24,7 @@ func (m *model) writeRules() {
 	}
 }
 
-func (m *model) writeSecrets(c *computer) {
+func (m *model) writeSecrets(c *machine) {
 	for _, dir := range []string{"shared secrets", "local secrets"} {
 		name := fmt.Sprint(dir, "/", m.random.IntN(3))
 		content := fmt.Sprint("secret ", len(m.secrets))
@@ -43,12 +43,12 @@ func (m *model) disturbRules() {
 }
 
 // isRulesNotice reports whether a problem only says that vanished rules still apply.
-func isRulesNotice(c *computer, p Problem) bool {
+func isRulesNotice(c *machine, p Problem) bool {
 	return p.Message == keptNotice || p.Message == formerNotice || isPrivatePath(p.Path) && errors.Is(c.queue.problems[p.Path], errDoubtful)
 }
 
 // checkSecrets fails if the relay has the name or the content of an excluded file.
-func (m *model) checkSecrets(c *computer) {
+func (m *model) checkSecrets(c *machine) {
 	check(m.t, c.db.versionsAfter(0, func(v record, _ uint64) error {
 		if isPrivatePath(v.Path) && !isIgnoreFile(v.Path) {
 			m.t.Fatalf("the log has the excluded path %s", v.Path)

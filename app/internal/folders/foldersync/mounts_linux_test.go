@@ -30,7 +30,7 @@ func (m bindMount) mount() {
 func (m bindMount) unmount() { check(m.t, unix.Unmount(m.target, unix.MNT_DETACH)) }
 
 // mountedPair returns two computers that have synced mountedFiles(). On a, they are in a bind mount.
-func mountedPair(t *testing.T) (a, b *computer, m bindMount) {
+func mountedPair(t *testing.T) (a, b *machine, m bindMount) {
 	needtest.Root(t)
 	_, a, b = pair(t, files{"d/photos": emptyDir})
 
@@ -214,7 +214,7 @@ func TestRefilledMountPointSyncsAndMountReturns(t *testing.T) {
 	// The mount lacks two files, and has an outdated one.
 	m.mount()
 	syncAll(a, b)
-	for _, c := range []*computer{a, b} {
+	for _, c := range []*machine{a, b} {
 		got := c.files()
 		if len(got) < len(want) || got["d/photos/1"] != "newer" || got["d/photos/unknown"] != "a" {
 			t.Errorf("%s has %v, want at least %v", c.o.Computer(), got, want)

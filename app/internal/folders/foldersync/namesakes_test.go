@@ -9,7 +9,7 @@ import (
 )
 
 // keepNamesake returns computers after a restore. b has kept Work/old/readme for two files that only a has.
-func (w *world) keepNamesake() (a, b *computer, backup string) {
+func (w *world) keepNamesake() (a, b *machine, backup string) {
 	a, b = w.pair(files{"Work/old/readme": "old", "Archive/f": "0"})
 	b.leaveOff(nil, "Archive")
 	backup = w.backUp()
@@ -53,19 +53,19 @@ func TestNamesakeIsDeletedAgain(t *testing.T) {
 func TestNamesakeStays(t *testing.T) {
 	needtest.Long(t, "restarts the relay from a backup")
 	for name, test := range map[string]struct {
-		do   func(w *world, a, b *computer)
+		do   func(w *world, a, b *machine)
 		want string
 	}{
-		"one file never arrives": {want: "old", do: func(_ *world, a, _ *computer) { a.apply(files{"Archive/2": gone}) }},
-		"edited here":            {want: "edit", do: func(_ *world, _, b *computer) { b.apply(files{"Work/old/readme": "edit"}) }},
-		"edited elsewhere": {want: "edit", do: func(_ *world, a, _ *computer) {
+		"one file never arrives": {want: "old", do: func(_ *world, a, _ *machine) { a.apply(files{"Archive/2": gone}) }},
+		"edited here":            {want: "edit", do: func(_ *world, _, b *machine) { b.apply(files{"Work/old/readme": "edit"}) }},
+		"edited elsewhere": {want: "edit", do: func(_ *world, a, _ *machine) {
 			syncAll(a)
 			a.apply(files{"Work/old/readme": "edit"})
 		}},
-		"kept by release 0.5": {want: "old", do: func(w *world, _, b *computer) {
+		"kept by release 0.5": {want: "old", do: func(w *world, _, b *machine) {
 			check(w.t, b.db.exec("DELETE FROM former_heads WHERE path = 'Work/old/readme'"))
 		}},
-		"the relay has lost the files again": {want: "old", do: func(w *world, a, _ *computer) {
+		"the relay has lost the files again": {want: "old", do: func(w *world, a, _ *machine) {
 			syncAll(a)
 			a.leaveOff(nil, "Archive")
 			blobs, _ := w.blobFiles()

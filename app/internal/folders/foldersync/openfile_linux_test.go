@@ -15,7 +15,7 @@ import (
 const openForWriting = "open for writing"
 
 // openToAppend opens a file as a program with a log does. finish appends text and closes the file.
-func (c *computer) openToAppend(name string) (finish func(text string)) {
+func (c *machine) openToAppend(name string) (finish func(text string)) {
 	file, err := os.OpenFile(c.path(name), os.O_WRONLY|os.O_APPEND, 0)
 	check(c.t, err)
 	c.t.Cleanup(func() { file.Close() })
@@ -222,7 +222,7 @@ func TestFileOpenedAfterLastCheckKeepsLaterWrites(t *testing.T) {
 		syncAll(a)
 
 		var finish func(string)
-		b.saveAfterCheck("f", func(c *computer, name string) { finish = c.openToAppend(name) })
+		b.saveAfterCheck("f", func(c *machine, name string) { finish = c.openToAppend(name) })
 		b.mustSync()
 
 		finish("+")
@@ -239,7 +239,7 @@ func TestRenameJustBeforeExchangeIsKept(t *testing.T) {
 			return renameAs(root, from, to, mode)
 		}
 
-		saves["rename"](r.computer, "f")
+		saves["rename"](r.machine, "f")
 		err := renameAs(root, from, to, mode)
 		if err != nil {
 			t.Errorf("the exchange has failed: %v", err)
@@ -248,7 +248,7 @@ func TestRenameJustBeforeExchangeIsKept(t *testing.T) {
 	}
 
 	check(t, r.disk.replace(temp, r.checked))
-	wantFiles(files{"f": "new", "f(b)": "2"}, r.computer)
+	wantFiles(files{"f": "new", "f(b)": "2"}, r.machine)
 }
 
 func TestSaveAfterLastCheckOnExFAT(t *testing.T) {
@@ -267,7 +267,7 @@ func TestSaveAfterLastCheckOnExFAT(t *testing.T) {
 		a.apply(test.arriving)
 		syncAll(a)
 		for name := range test.arriving {
-			b.saveAfterCheck(name, func(c *computer, name string) { c.apply(files{name: "22"}) })
+			b.saveAfterCheck(name, func(c *machine, name string) { c.apply(files{name: "22"}) })
 		}
 		syncAll(b, a)
 		wantFiles(test.want, a, b)

@@ -7,12 +7,12 @@ import (
 	"time"
 
 	"hearth/internal/testutil/needtest"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 // moveSlowly moves c's folder to a new directory, and the marker after the first paths. Until then,
 // c syncs after each path, and so do the others. It returns the new directory, at which c is not open yet.
-func (c *computer) moveSlowly(first int, others ...*computer) string {
+func (c *machine) moveSlowly(first int, others ...*machine) string {
 	c.t.Helper()
 	needBirthTime(c)
 	c.reopen() // so that the move begins a new change
@@ -35,7 +35,7 @@ func (c *computer) moveSlowly(first int, others ...*computer) string {
 }
 
 // notices collects the notices of c from its next opening on.
-func (c *computer) notices() *[]string {
+func (c *machine) notices() *[]string {
 	var notices []string
 	c.o.OnCopy = func(notice string) { notices = append(notices, notice) }
 	return &notices
@@ -174,7 +174,7 @@ func TestCopyUndoesNoPurge(t *testing.T) {
 	syncAll(b, a)
 
 	cleanup := w.openCleanup(a)
-	_, err := cleanup.Run(t.Context(), cleanup.mustPlan(t, admin.CleanupPolicy{Purge: []string{"secret"}}), nil)
+	_, err := cleanup.Run(t.Context(), cleanup.mustPlan(t, computer.CleanupPolicy{Purge: []string{"secret"}}), nil)
 	check(t, err)
 	check(t, cleanup.Close())
 
@@ -185,7 +185,7 @@ func TestCopyUndoesNoPurge(t *testing.T) {
 }
 
 // logAt sends c's next version of a path, as if that had happened some days ago.
-func (c *computer) logAt(days int, name, content string) {
+func (c *machine) logAt(days int, name, content string) {
 	f, err := c.db.file(name)
 	check(c.t, err)
 

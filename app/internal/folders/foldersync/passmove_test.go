@@ -9,11 +9,11 @@ import (
 	"testing"
 
 	"hearth/internal/testutil/needtest"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 // follow checks that a sync stops at a move, and follows that move.
-func (c *computer) follow(w *world, stream string) {
+func (c *machine) follow(w *world, stream string) {
 	c.t.Helper()
 	_, err := c.Sync(c.t.Context())
 	if moved, ok := errors.AsType[*MovedError](err); !ok || moved.Stream != stream {
@@ -23,7 +23,7 @@ func (c *computer) follow(w *world, stream string) {
 }
 
 // moveAfterBackup returns a backup from before a has moved a folder whose video no computer has.
-func (w *world) moveAfterBackup() (a, b *computer, backup string) {
+func (w *world) moveAfterBackup() (a, b *machine, backup string) {
 	a, b = w.pair(files{"note": "first", "Videos/v": "video"})
 	a.apply(files{"note": "0"})
 	a.leaveOff(nil, "Videos")
@@ -48,7 +48,7 @@ func TestRestoreFromBeforeMove(t *testing.T) {
 		syncAll(b)
 		b.wantContent(files{"note": "0", "a": "1", "b": "2"})
 		c := w.wantFolder(files{"note": "0", "a": "1", "b": "2", "Videos/v": "video"})
-		c.wantCopy(admin.Rewind{Path: "note", Version: 1}, files{"note": "first"})
+		c.wantCopy(computer.Rewind{Path: "note", Version: 1}, files{"note": "first"})
 	})
 }
 

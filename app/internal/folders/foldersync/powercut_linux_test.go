@@ -16,7 +16,7 @@ import (
 
 // laptop is a computer whose folder is on a disk that loses its power.
 type laptop struct {
-	*computer
+	*machine
 	power *mounttest.PowerDisk
 }
 
@@ -33,7 +33,7 @@ func newLaptop(w *world, oneDisk bool) laptop {
 	check(w.t, os.Mkdir(c.o.Dir, 0o755))
 	check(w.t, exec.Command("sync", "--file-system", power.Dir).Run())
 	c.reopen()
-	return laptop{computer: c, power: power}
+	return laptop{machine: c, power: power}
 }
 
 // restart opens the folder as it was at the cut.
@@ -67,7 +67,7 @@ func (l laptop) cutAt(n int) {
 }
 
 // baseIDs returns the IDs of the bases by their paths.
-func (c *computer) baseIDs() map[string]hash {
+func (c *machine) baseIDs() map[string]hash {
 	names, _, err := c.db.listBases()
 	check(c.t, err)
 
@@ -81,7 +81,7 @@ func (c *computer) baseIDs() map[string]hash {
 }
 
 // changeAtRandom changes some files as programs do, without a flush. Equal seeds change equal folders equally.
-func (c *computer) changeAtRandom(seed uint64) {
+func (c *machine) changeAtRandom(seed uint64) {
 	random := rand.New(rand.NewPCG(seed, 1))
 	text := func() string { return seededText(byte(random.Uint32()), 1+random.IntN(9000)) }
 	newName := func() string { return fmt.Sprintf("d%d/e%d/%x", random.IntN(3), random.IntN(3), random.Uint32()) }
@@ -132,7 +132,7 @@ func TestPowerCuts(t *testing.T) {
 			w := newWorld(t)
 			l := newLaptop(w, oneDisk)
 			desk := w.computer("desk")
-			syncAll(l.computer, desk)
+			syncAll(l.machine, desk)
 
 			random := rand.New(rand.NewPCG(uint64(i), 0))
 			for cut := range cuts {
@@ -152,12 +152,12 @@ func TestPowerCuts(t *testing.T) {
 				l.cutAt(1 + random.IntN(crashPoints))
 				recorded := l.baseIDs()
 				maps.DeleteFunc(recorded, func(name string, id hash) bool { return before[name] == id })
-				wantSaved(fmt.Sprint("after cut ", cut), l.computer, saved, recorded)
+				wantSaved(fmt.Sprint("after cut ", cut), l.machine, saved, recorded)
 
-				syncAll(l.computer, desk, l.computer)
+				syncAll(l.machine, desk, l.machine)
 				wantSaved(fmt.Sprint("after the sync of cut ", cut), desk, saved, recorded)
 				if role == "receiver" {
-					wantFiles(saved, l.computer, desk)
+					wantFiles(saved, l.machine, desk)
 				}
 			}
 		})
@@ -165,7 +165,7 @@ func TestPowerCuts(t *testing.T) {
 }
 
 // wantSaved checks that the recorded paths of c are as in saved. A directory may have lost its other files.
-func wantSaved(when string, c *computer, saved files, recorded map[string]hash) {
+func wantSaved(when string, c *machine, saved files, recorded map[string]hash) {
 	c.t.Helper()
 	found := c.files()
 	for name := range recorded {
@@ -186,11 +186,11 @@ func TestPowerCutAfterJoin(t *testing.T) {
 	want := files{"d/f": "1", "g": "2"}
 	desk.apply(want)
 	l.apply(want)
-	syncAll(desk, l.computer)
+	syncAll(desk, l.machine)
 	l.cutNow()
 
-	syncAll(l.computer, desk)
-	wantFiles(want, l.computer, desk)
+	syncAll(l.machine, desk)
+	wantFiles(want, l.machine, desk)
 }
 
 func TestPowerCutAfterReceivedRename(t *testing.T) {
@@ -198,21 +198,21 @@ func TestPowerCutAfterReceivedRename(t *testing.T) {
 	l := newLaptop(w, false)
 	desk := w.computer("desk")
 	desk.apply(files{"old": "1"})
-	syncAll(desk, l.computer)
+	syncAll(desk, l.machine)
 
 	l.apply(files{"old": gone})
 	l.apply(files{"old": "1"})
 	check(t, os.Rename(desk.path("old"), desk.path("new")))
-	syncAll(desk, l.computer)
+	syncAll(desk, l.machine)
 	l.cutNow()
 
-	syncAll(l.computer, desk)
-	wantFiles(files{"new": "1"}, l.computer, desk)
+	syncAll(l.machine, desk)
+	wantFiles(files{"new": "1"}, l.machine, desk)
 }
 
 func TestPowerCutAfterRenameDuringUpload(t *testing.T) {
 	l := newLaptop(newWorld(t), false)
-	syncAll(l.computer)
+	syncAll(l.machine)
 
 	l.apply(files{"old": "1"})
 	l.intercept(func(_ http.ResponseWriter, r *http.Request) bool {
@@ -221,9 +221,9 @@ func TestPowerCutAfterRenameDuringUpload(t *testing.T) {
 		}
 		return false
 	})
-	syncAll(l.computer)
+	syncAll(l.machine)
 	l.cutNow()
-	wantFiles(files{"new": "1"}, l.computer)
+	wantFiles(files{"new": "1"}, l.machine)
 }
 
 func TestPowerCutAfterCopy(t *testing.T) {
@@ -237,25 +237,25 @@ func TestPowerCutAfterCopy(t *testing.T) {
 			desk := w.computer("desk")
 			want := files{"d/f": "1"}
 			desk.write(want)
-			syncAll(desk, l.computer)
+			syncAll(desk, l.machine)
 
 			l.close()
 			cmd := exec.Command("sh", "-c", script)
 			cmd.Dir = l.power.Dir
 			check(t, cmd.Run())
 			l.reopen()
-			syncAll(l.computer)
+			syncAll(l.machine)
 			l.cutNow()
 
-			syncAll(l.computer, desk)
-			wantFiles(want, l.computer, desk)
+			syncAll(l.machine, desk)
+			wantFiles(want, l.machine, desk)
 		})
 	}
 }
 
 func TestPowerCutAfterUpload(t *testing.T) {
 	l := newLaptop(newWorld(t), false)
-	syncAll(l.computer)
+	syncAll(l.machine)
 	l.apply(files{"new/duplicate.jpg": "1"})
 
 	p := l.phone()
@@ -269,5 +269,5 @@ func TestPowerCutAfterUpload(t *testing.T) {
 
 	p.dropRecent()
 	l.cutNow()
-	wantFiles(want, l.computer)
+	wantFiles(want, l.machine)
 }

@@ -7,12 +7,12 @@ import (
 	"testing"
 	"time"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 type modes map[string]fs.FileMode
 
-func (c *computer) chmod(m modes) {
+func (c *machine) chmod(m modes) {
 	c.t.Helper()
 	for name, mode := range m {
 		check(c.t, os.Chmod(c.path(name), mode))
@@ -20,7 +20,7 @@ func (c *computer) chmod(m modes) {
 }
 
 // wantModes checks the permissions of the paths that match each pattern.
-func wantModes(want modes, computers ...*computer) {
+func wantModes(want modes, computers ...*machine) {
 	for _, c := range computers {
 		c.t.Helper()
 		for pattern, mode := range want {
@@ -37,7 +37,7 @@ func wantModes(want modes, computers ...*computer) {
 	}
 }
 
-func (w *world) joined(name string) *computer {
+func (w *world) joined(name string) *machine {
 	c := w.computer(name)
 	syncAll(c)
 	return c
@@ -127,8 +127,8 @@ func TestRestoreKeepsPrivacy(t *testing.T) {
 
 	changes, err := Changes(a.o.Data, a.o.Dir)
 	check(t, err)
-	before := admin.Rewind{Path: ".", Before: len(changes)}
-	copied := &computer{t: t, o: Options{Dir: t.TempDir()}}
+	before := computer.Rewind{Path: ".", Before: len(changes)}
+	copied := &machine{t: t, o: Options{Dir: t.TempDir()}}
 	_, err = CopyEarlier(t.Context(), a.o, before, copied.o.Dir, func(_, _ int64) {})
 	check(t, err)
 	a.close()
@@ -166,7 +166,7 @@ func TestClosedSubdirectoryMovedWithoutModes(t *testing.T) {
 
 	c := w.computer("c")
 	syncAll(c)
-	for _, on := range []*computer{a, c} {
+	for _, on := range []*machine{a, c} {
 		parent, _ := os.Stat(on.path("www"))
 		child, _ := os.Stat(on.path("www/admin"))
 		if modePrivacy(parent) != public || modePrivacy(child) != closed {

@@ -9,11 +9,11 @@ import (
 	"golang.org/x/sys/unix"
 
 	"hearth/internal/testutil/needtest"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 // shareWithUser gives a file mode 0440, and an ACL that lets one more user read, but not the group.
-func (c *computer) shareWithUser(name string) {
+func (c *machine) shareWithUser(name string) {
 	c.t.Helper()
 	if unix.Setxattr(c.path(name), accessACL, aclFor(42), 0) != nil {
 		needtest.Missing(c.t, "needs ACLs")
@@ -21,7 +21,7 @@ func (c *computer) shareWithUser(name string) {
 }
 
 // pushWithPrivacy logs the head of from again at the path to, as another computer would.
-func (c *computer) pushWithPrivacy(from, to string, p privacy) {
+func (c *machine) pushWithPrivacy(from, to string, p privacy) {
 	c.t.Helper()
 	f, err := c.db.file(from)
 	check(c.t, err)
@@ -33,7 +33,7 @@ func (c *computer) pushWithPrivacy(from, to string, p privacy) {
 }
 
 // rewriteAsEarlierRelease makes the rows look as if release 0.12 had found every path not private.
-func (c *computer) rewriteAsEarlierRelease() {
+func (c *machine) rewriteAsEarlierRelease() {
 	c.t.Helper()
 	stamps, err := c.db.stamps(".")
 	check(c.t, err)
@@ -128,7 +128,7 @@ func TestHistoryAndBackupKeepClosed(t *testing.T) {
 	check(t, err)
 	defer r.Close()
 
-	extracted := &computer{t: t, o: Options{Dir: t.TempDir(), Computer: a.o.Computer}}
+	extracted := &machine{t: t, o: Options{Dir: t.TempDir(), Computer: a.o.Computer}}
 	_, err = r.Extract(t.Context(), nil, extracted.o.Dir, func(int64) {})
 	check(t, err)
 	wantModes(want, extracted)
@@ -138,8 +138,8 @@ func TestHistoryAndBackupKeepClosed(t *testing.T) {
 	a.apply(files{"d": gone})
 	syncAll(a)
 
-	copied := &computer{t: t, o: Options{Dir: t.TempDir(), Computer: a.o.Computer}}
-	_, err = CopyEarlier(t.Context(), a.o, admin.Rewind{Path: "d/later", Version: 1}, copied.o.Dir, func(_, _ int64) {})
+	copied := &machine{t: t, o: Options{Dir: t.TempDir(), Computer: a.o.Computer}}
+	_, err = CopyEarlier(t.Context(), a.o, computer.Rewind{Path: "d/later", Version: 1}, copied.o.Dir, func(_, _ int64) {})
 	check(t, err)
 	wantModes(modes{"later": 0o640}, copied)
 

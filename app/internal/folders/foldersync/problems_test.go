@@ -106,7 +106,7 @@ func TestSecondUnicodeFormChangesNothing(t *testing.T) {
 func TestNameThatChangesItsFormIsNotMissing(t *testing.T) {
 	needLinux(t)
 	const nfc, nfd = "\u00e4", "a\u0308"
-	c := &computer{t: t, o: Options{Dir: t.TempDir()}}
+	c := &machine{t: t, o: Options{Dir: t.TempDir()}}
 	c.apply(files{nfd: "0"})
 	tree, err := openTree(c.o.Dir, MaxFileSizeLimit, nil)
 	check(t, err)

@@ -8,6 +8,7 @@ import (
 
 	"hearth/relay"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/client"
 )
 
@@ -31,14 +32,14 @@ func TestPurgeWaitsForProtectedBlobs(t *testing.T) {
 	check(t, err)
 	w.start(w.dir)
 
-	plan := w.plan(a, admin.CleanupPolicy{Purge: []string{"photos/1"}})
+	plan := w.plan(a, computer.CleanupPolicy{Purge: []string{"photos/1"}})
 	wantError(t, w.runPlan(a, plan), errPurgeProtected)
 	if plan.Frees != 0 || plan.Protected/1000 != 100 || len(plan.Emptied) > 0 || w.blobBytes()/1000 != 200 {
 		t.Errorf("%+v left %d bytes", plan, w.blobBytes())
 	}
 
 	check(t, os.RemoveAll(restored.Aside))
-	w.runCleanup(a, admin.CleanupPolicy{})
+	w.runCleanup(a, computer.CleanupPolicy{})
 	if size := w.blobBytes(); size/1000 != 100 {
 		t.Errorf("the blobs have %d bytes", size)
 	}

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/client"
 )
 
@@ -104,11 +104,11 @@ func (r *Reader) selectHeads(paths []string) (heads []record, err error) {
 
 // List returns the files within paths, or all if there are none, sorted by path. It also returns
 // the paths that name a file or directory.
-func (r *Reader) List(paths []string) (files []admin.BackupFile, found []string, err error) {
+func (r *Reader) List(paths []string) (files []computer.BackupFile, found []string, err error) {
 	heads, err := r.selectHeads(paths)
 	for _, head := range heads {
 		if head.Kind == kindFile {
-			files = append(files, admin.BackupFile{Path: head.Path, Size: head.size(), Modified: time.Unix(0, head.Modified)})
+			files = append(files, computer.BackupFile{Path: head.Path, Size: head.size(), Modified: time.Unix(0, head.Modified)})
 		}
 	}
 
@@ -171,8 +171,8 @@ func IsEncrypted(ctx context.Context, relay client.Relay, stream string) (bool, 
 // Extract is like [CopyEarlier] for the current files within paths, or for all if there are none.
 // They keep their paths. It skips the files that to already holds, so it also resumes. The failure
 // of a file is part of the result, which is valid after an error too. advance receives bytes.
-func (r *Reader) Extract(ctx context.Context, paths []string, to string, advance func(bytes int64)) (admin.ExtractedFolder, error) {
-	e := &extraction{source: &rewind{log: r.log}, advance: advance, result: admin.ExtractedFolder{Dir: to}}
+func (r *Reader) Extract(ctx context.Context, paths []string, to string, advance func(bytes int64)) (computer.ExtractedFolder, error) {
+	e := &extraction{source: &rewind{log: r.log}, advance: advance, result: computer.ExtractedFolder{Dir: to}}
 	heads, err := r.selectHeads(paths)
 	if err != nil {
 		return e.result, err

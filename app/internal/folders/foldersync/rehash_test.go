@@ -11,7 +11,7 @@ import (
 
 // editUnnoticed changes a file and keeps its modification time. On a disk with change times,
 // it updates the index as if there were none.
-func (c *computer) editUnnoticed(name, content string) {
+func (c *machine) editUnnoticed(name, content string) {
 	before, err := os.Stat(c.path(name))
 	check(c.t, err)
 	c.apply(files{name: content})
@@ -73,7 +73,7 @@ func TestRehashTakesTurnsWithinItsBudget(t *testing.T) {
 }
 
 // wantSettled checks that no computer has anything more to send.
-func wantSettled(computers ...*computer) {
+func wantSettled(computers ...*machine) {
 	for _, c := range computers {
 		c.t.Helper()
 		if s := c.mustSync(); s.Sent != 0 {

@@ -23,7 +23,7 @@ func distinctFiles(dir string, count int) files {
 }
 
 // delayingPair is like pair, but the passes of a delay deletions for as long as the test needs.
-func delayingPair(t *testing.T, initial files) (a, b *computer) {
+func delayingPair(t *testing.T, initial files) (a, b *machine) {
 	_, a, b = pair(t, initial)
 	a.removals.pause = time.Hour
 	return a, b

@@ -8,7 +8,7 @@ import (
 )
 
 // rename moves a path within the folder, and creates its new parents.
-func (c *computer) rename(from, to string) {
+func (c *machine) rename(from, to string) {
 	c.t.Helper()
 	check(c.t, os.MkdirAll(filepath.Dir(c.path(to)), 0o755))
 	check(c.t, os.Rename(c.path(from), c.path(to)))

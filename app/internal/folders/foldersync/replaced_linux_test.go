@@ -15,7 +15,7 @@ import (
 )
 
 // shell runs a script with c's folder as $1, and a scratch directory as $2.
-func (c *computer) shell(script string) {
+func (c *machine) shell(script string) {
 	c.t.Helper()
 	time.Sleep(20 * time.Millisecond) // the kernel's timestamps are coarse
 	if out, err := exec.Command("sh", "-ec", script, "sh", c.o.Dir, c.t.TempDir()).CombinedOutput(); err != nil {
@@ -24,7 +24,7 @@ func (c *computer) shell(script string) {
 }
 
 // wantOfflineChangesSynced deletes and renames files on b while it is off, and calls meanwhile.
-func wantOfflineChangesSynced(a, b *computer, meanwhile func()) {
+func wantOfflineChangesSynced(a, b *machine, meanwhile func()) {
 	b.t.Helper()
 	b.close()
 	b.shell(`cd "$1"; rm deleted; mv old new`)
@@ -59,8 +59,8 @@ func TestNothingDeletedReturnsAfterMove(t *testing.T) {
 	wantOfflineChangesSynced(a, b, func() {})
 }
 
-func moveBoth(a, b *computer) {
-	for _, c := range []*computer{a, b} {
+func moveBoth(a, b *machine) {
+	for _, c := range []*machine{a, b} {
 		check(c.t, c.Move(c.t.Context(), "notes-2", "new passphrase"))
 		c.o.Stream = c.Stream()
 		c.o.Key = c.Key()
@@ -97,7 +97,7 @@ func TestChmodAndRenameIsNoCopy(t *testing.T) {
 	})
 }
 
-func needBirthTime(c *computer) {
+func needBirthTime(c *machine) {
 	if c.fingerprint.born == 0 {
 		needtest.Missing(c.t, "needs a file system with birth times")
 	}

@@ -12,7 +12,7 @@ import (
 )
 
 // wantFolder checks the files that a new computer gets.
-func (w *world) wantFolder(want files) *computer {
+func (w *world) wantFolder(want files) *machine {
 	w.t.Helper()
 	c := w.computer("new")
 	syncAll(c)
@@ -21,7 +21,7 @@ func (w *world) wantFolder(want files) *computer {
 }
 
 // wantDropped checks a part of the warning about dropped files, or that there is no warning.
-func (c *computer) wantDropped(part string) {
+func (c *machine) wantDropped(part string) {
 	c.t.Helper()
 	if got := c.status.Dropped; !strings.Contains(got, part) || part == "" && got != "" {
 		c.t.Errorf("got the warning %q, want %q", got, part)
@@ -103,7 +103,7 @@ func TestRestoreKeepsNamesakesOfDroppedFiles(t *testing.T) {
 }
 
 // archivePhoto returns a backup from before a has renamed a photo into a directory, and left that off.
-func archivePhoto(t *testing.T) (w *world, a, b *computer, backup string) {
+func archivePhoto(t *testing.T) (w *world, a, b *machine, backup string) {
 	w, a, b = pair(t, files{"photo": "1"})
 	backup = w.backUp()
 	a.apply(files{"photo": gone, "Archive/photo": "1"})
@@ -153,7 +153,7 @@ func TestReplayKeepsBothFilesOfOneName(t *testing.T) {
 }
 
 // wantAmongFiles checks that each content is in a file of any name.
-func (c *computer) wantAmongFiles(contents ...string) {
+func (c *machine) wantAmongFiles(contents ...string) {
 	c.t.Helper()
 	found := slices.Collect(maps.Values(c.files()))
 	for _, content := range contents {

@@ -17,7 +17,7 @@ func isAppend(req *http.Request) bool {
 }
 
 // withFakeClock runs test while c has a clock that only a sleep advances. serve is as for intercept.
-func (c *computer) withFakeClock(serve func(http.ResponseWriter, *http.Request) bool, test func()) {
+func (c *machine) withFakeClock(serve func(http.ResponseWriter, *http.Request) bool, test func()) {
 	c.close()
 	c.intercept(func(w http.ResponseWriter, req *http.Request) bool {
 		w.Header().Set("Connection", "close") // an open connection would stop the fake clock
@@ -107,7 +107,7 @@ func TestUnnoticedRestoreDuringTransfer(t *testing.T) {
 }
 
 // finishTransfer lets the next held transfer work and end, and then runs a pass.
-func (c *computer) finishTransfer() {
+func (c *machine) finishTransfer() {
 	c.brake.start <- struct{}{}
 	<-c.brake.worked
 	c.brake.end <- struct{}{}

@@ -7,7 +7,7 @@ import (
 )
 
 // countRequests returns the number of requests that c sends to open its folder and sync it.
-func (c *computer) countRequests() int64 {
+func (c *machine) countRequests() int64 {
 	var requests atomic.Int64
 	count := func(http.ResponseWriter, *http.Request) bool {
 		requests.Add(1)
@@ -23,7 +23,7 @@ func TestRequestsPerSync(t *testing.T) {
 	t.Parallel()
 	w, a, b := pair(t, files{"note": "1"})
 	backup := w.backUp()
-	want := func(step string, c *computer, limit int64) {
+	want := func(step string, c *machine, limit int64) {
 		t.Helper()
 		if got := c.countRequests(); got > limit {
 			t.Errorf("%s took %d requests, want at most %d", step, got, limit)

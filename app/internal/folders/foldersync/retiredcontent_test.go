@@ -11,12 +11,12 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"hearth/internal/testutil/needtest"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/client"
 )
 
 // expired returns the numbers of the versions of a file that the relay cannot deliver.
-func (c *computer) expired(name string) (numbers []int, err error) {
+func (c *machine) expired(name string) (numbers []int, err error) {
 	versions, err := History(c.o.Data, c.o.Dir, name)
 	check(c.t, err)
 
@@ -29,16 +29,16 @@ func (c *computer) expired(name string) (numbers []int, err error) {
 	return numbers, err
 }
 
-func (c *computer) wantCopy(w admin.Rewind, want files) {
+func (c *machine) wantCopy(w computer.Rewind, want files) {
 	c.t.Helper()
-	to := &computer{t: c.t, o: Options{Dir: filepath.Join(c.t.TempDir(), "copy"), Computer: c.o.Computer}}
+	to := &machine{t: c.t, o: Options{Dir: filepath.Join(c.t.TempDir(), "copy"), Computer: c.o.Computer}}
 	_, err := CopyEarlier(c.t.Context(), c.o, w, to.o.Dir, noProgress)
 	check(c.t, err)
 	wantFiles(want, to)
 }
 
 // moveWithoutKeys moves as the releases did that put no keys into the start entry.
-func (c *computer) moveWithoutKeys(w *world, stream string) {
+func (c *machine) moveWithoutKeys(w *world, stream string) {
 	s := &start{From: append([]string{c.Stream()}, c.db.start.From...)}
 	o := Options{Passphrase: "the secret of " + stream, KDF: c.o.KDF}.clientOptions(c.relay, stream, s)
 	o.Create = true
@@ -79,11 +79,11 @@ func TestHistoryOutlivesMoves(t *testing.T) {
 		}
 
 		joined.downloaded.Store(0)
-		joined.wantCopy(admin.Rewind{Path: "edited", Before: 3}, files{"edited": "2"})
+		joined.wantCopy(computer.Rewind{Path: "edited", Before: 3}, files{"edited": "2"})
 		if w.format == 2 { // in format 1, a chunk shares its entry with others
 			wantTraffic(t, "reading one earlier file", &joined.downloaded, 50_000)
 		}
-		joined.wantCopy(admin.Rewind{Path: ".", Before: 2}, original)
+		joined.wantCopy(computer.Rewind{Path: ".", Before: 2}, original)
 
 		index := filepath.Join(joined.state, retiredIndexFile("notes"))
 		check(t, os.WriteFile(index, []byte(randomText(8192)), 0o600)) // it is built again
@@ -92,7 +92,7 @@ func TestHistoryOutlivesMoves(t *testing.T) {
 		syncAll(joined, a)
 		wantFiles(files{"d/note": "first", "edited": "3"}, a, joined)
 
-		joined.rewind(admin.Rewind{Path: ".", Undo: 2})
+		joined.rewind(computer.Rewind{Path: ".", Undo: 2})
 		syncAll(a)
 		wantFiles(files{"photo": original["photo"], "d/note": "first", "edited": "3"}, a, joined)
 		if !a.stored()[original["photo"]] {
@@ -111,7 +111,7 @@ func TestOldPassphraseOpensEarlierMoves(t *testing.T) {
 	a.apply(files{"f": "3"})
 	syncAll(a)
 	a.moveWithoutKeys(w, "third")
-	a.wantCopy(admin.Rewind{Path: "f", Version: 1}, files{"f": "1"}) // it had the key
+	a.wantCopy(computer.Rewind{Path: "f", Version: 1}, files{"f": "1"}) // it had the key
 
 	b := w.computer("b")
 	syncAll(b)
@@ -123,7 +123,7 @@ func TestOldPassphraseOpensEarlierMoves(t *testing.T) {
 
 	_, err = Restore(t.Context(), b.o, "f", 1)
 	wantError(t, err, errNeedsPassphrase)
-	if plan := b.rewind(admin.Rewind{Path: ".", Before: 2}); !strings.Contains(plan.Unread, "--old-passphrase-file") {
+	if plan := b.rewind(computer.Rewind{Path: ".", Before: 2}); !strings.Contains(plan.Unread, "--old-passphrase-file") {
 		t.Errorf("plan: %+v", plan)
 	}
 
@@ -135,7 +135,7 @@ func TestOldPassphraseOpensEarlierMoves(t *testing.T) {
 	b.move(w, "fourth") // which passes the key on
 	c := w.computer("c")
 	syncAll(c)
-	c.wantCopy(admin.Rewind{Path: "f", Version: 1}, files{"f": "1"})
+	c.wantCopy(computer.Rewind{Path: "f", Version: 1}, files{"f": "1"})
 }
 
 func TestStateHoldsNoEarlierKeyInTheClear(t *testing.T) {
@@ -146,7 +146,7 @@ func TestStateHoldsNoEarlierKeyInTheClear(t *testing.T) {
 	syncAll(a)
 	a.close()
 
-	state := &computer{t: t, o: Options{Dir: a.o.Data}}
+	state := &machine{t: t, o: Options{Dir: a.o.Data}}
 	for name, content := range state.files() {
 		if strings.Contains(content, key) {
 			t.Errorf("%s holds the old key", name)
@@ -164,7 +164,7 @@ func TestThiefDeletesEverythingAndMoves(t *testing.T) {
 		syncAll(thief, online)
 		check(t, thief.Move(t.Context(), "stolen", "unknown to the owner"))
 
-		fresh := &computer{t: t, o: offline.o}
+		fresh := &machine{t: t, o: offline.o}
 		fresh.o.Dir = t.TempDir()
 		fresh.o.Data = t.TempDir()
 		_, err := JoinEnded(t.Context(), fresh.o)
@@ -179,9 +179,9 @@ func TestThiefDeletesEverythingAndMoves(t *testing.T) {
 		}
 
 		online.apply(files{"d/0": "unsynced"})
-		for _, c := range []*computer{online, offline, fresh} {
-			c.wantCopy(admin.Rewind{Path: ".", Before: 2}, original)
-			if plan := c.rewind(admin.Rewind{Path: ".", Before: 2}); plan.MovedTo != "stolen" || plan.Added+plan.Changed != 6 {
+		for _, c := range []*machine{online, offline, fresh} {
+			c.wantCopy(computer.Rewind{Path: ".", Before: 2}, original)
+			if plan := c.rewind(computer.Rewind{Path: ".", Before: 2}); plan.MovedTo != "stolen" || plan.Added+plan.Changed != 6 {
 				t.Errorf("plan: %+v", plan)
 			}
 		}
@@ -246,9 +246,9 @@ func TestRestoreFromRetiredBlob(t *testing.T) {
 		if numbers, err := b.expired("photo"); numbers != nil || err != nil {
 			t.Errorf("expired versions: %v, %v", numbers, err)
 		}
-		b.wantCopy(admin.Rewind{Path: "photo", Version: 1}, original)
+		b.wantCopy(computer.Rewind{Path: "photo", Version: 1}, original)
 
-		b.rewind(admin.Rewind{Path: ".", Undo: 2})
+		b.rewind(computer.Rewind{Path: ".", Undo: 2})
 		syncAll(a, b)
 		wantFiles(original, a, b)
 	}
@@ -266,7 +266,7 @@ func TestDamagedRetiredContentDeletesNothing(t *testing.T) {
 	check(t, os.Chmod(blobs[0], 0o600))
 	check(t, os.WriteFile(blobs[0], []byte(seededText(1, 200_000)), 0o600))
 	a.close()
-	plan, err := Rewind(t.Context(), a.o, admin.Rewind{Path: ".", Undo: 2}, noProgress)
+	plan, err := Rewind(t.Context(), a.o, computer.Rewind{Path: ".", Undo: 2}, noProgress)
 	check(t, err)
 	if diff := cmp.Diff([]string{"draft"}, plan.Expired); diff != "" {
 		t.Error(diff)

@@ -7,7 +7,7 @@ import (
 	"maps"
 	"slices"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 // rewind is an earlier state of a part of a folder.
@@ -31,7 +31,7 @@ type rewind struct {
 // A version can be restored for as long as the relay can deliver its pieces, even from a retired blob
 // or from a stream that the folder has left. Any computer with a write key can retire blobs or move
 // the folder, so a stolen laptop could otherwise destroy the history. Only the owner can delete blobs.
-func openRewind(ctx context.Context, o Options, w admin.Rewind) (*rewind, error) {
+func openRewind(ctx context.Context, o Options, w computer.Rewind) (*rewind, error) {
 	o = o.withDefaults()
 	log, err := openFrozen(ctx, o)
 	if err != nil {
@@ -51,7 +51,7 @@ func openRewind(ctx context.Context, o Options, w admin.Rewind) (*rewind, error)
 // Close closes the snapshot and the retired content.
 func (r *rewind) Close() error { return errors.Join(r.retired.Close(), r.log.Close()) }
 
-func (r *rewind) find(ctx context.Context, w admin.Rewind) error {
+func (r *rewind) find(ctx context.Context, w computer.Rewind) error {
 	err := r.log.update(ctx)
 	if moved, ok := errors.AsType[*MovedError](err); ok {
 		r.movedTo = moved.Stream
@@ -94,8 +94,8 @@ func (r *rewind) find(ctx context.Context, w admin.Rewind) error {
 }
 
 // readTimeline reads the part of the log that w depends on.
-func (r *rewind) readTimeline(w admin.Rewind) (*timeline, error) {
-	if w != (admin.Rewind{Path: w.Path, Version: w.Version}) {
+func (r *rewind) readTimeline(w computer.Rewind) (*timeline, error) {
+	if w != (computer.Rewind{Path: w.Path, Version: w.Version}) {
 		return r.log.index.timeline()
 	}
 
@@ -322,7 +322,7 @@ func unsyncedEdit(t *tree, f fileState) (l local, changed bool) {
 }
 
 // plan describes a restore in place that consists of steps.
-func (r *rewind) plan(steps []*step) admin.RewindPlan {
+func (r *rewind) plan(steps []*step) computer.RewindPlan {
 	plan := r.describe(steps)
 	plan.MovedTo = r.movedTo
 
@@ -349,9 +349,9 @@ func (r *rewind) plan(steps []*step) admin.RewindPlan {
 }
 
 // describe returns the part of a plan that also applies to a copy.
-func (r *rewind) describe(steps []*step) admin.RewindPlan {
+func (r *rewind) describe(steps []*step) computer.RewindPlan {
 	slices.Sort(r.expired)
-	plan := admin.RewindPlan{Edits: summarize(steps, nil), Expired: r.expired}
+	plan := computer.RewindPlan{Edits: summarize(steps, nil), Expired: r.expired}
 	if len(r.expired) > 0 && r.retired.unread != nil {
 		plan.Unread = r.retired.unread.Error()
 	}
@@ -359,7 +359,7 @@ func (r *rewind) describe(steps []*step) admin.RewindPlan {
 }
 
 // PlanRewind returns what [Rewind] would do, and changes nothing.
-func PlanRewind(ctx context.Context, o Options, w admin.Rewind) (plan admin.RewindPlan, err error) {
+func PlanRewind(ctx context.Context, o Options, w computer.Rewind) (plan computer.RewindPlan, err error) {
 	r, err := openRewind(ctx, o, w)
 	if err != nil {
 		return plan, err

@@ -12,7 +12,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 var longAgo = time.Date(2019, 5, 6, 7, 8, 10, 0, time.UTC)
@@ -36,7 +36,7 @@ func dates(t *testing.T, dir string) map[string]int64 {
 }
 
 // backdate gives each path an old time of its own, and returns the times.
-func (c *computer) backdate() map[string]int64 {
+func (c *machine) backdate() map[string]int64 {
 	for name := range dates(c.t, c.o.Dir) {
 		when := longAgo.Add(time.Duration(len(name)) * time.Hour)
 		check(c.t, os.Chtimes(c.path(name), when, when))
@@ -44,7 +44,7 @@ func (c *computer) backdate() map[string]int64 {
 	return dates(c.t, c.o.Dir)
 }
 
-func wantDates(want map[string]int64, computers ...*computer) {
+func wantDates(want map[string]int64, computers ...*machine) {
 	for _, c := range computers {
 		c.t.Helper()
 		if diff := cmp.Diff(want, dates(c.t, c.o.Dir)); diff != "" {
@@ -54,7 +54,7 @@ func wantDates(want map[string]int64, computers ...*computer) {
 }
 
 // rewind restores while no sync runs, as the command does.
-func (c *computer) rewind(w admin.Rewind) admin.RewindPlan {
+func (c *machine) rewind(w computer.Rewind) computer.RewindPlan {
 	c.t.Helper()
 	c.close()
 	want, err := PlanRewind(c.t.Context(), c.o, w)
@@ -68,7 +68,7 @@ func (c *computer) rewind(w admin.Rewind) admin.RewindPlan {
 	return plan
 }
 
-func describe(e admin.Edits) string {
+func describe(e computer.Edits) string {
 	var parts []string
 	for _, f := range e.Files {
 		parts = append(parts, strings.TrimSpace(fmt.Sprint(f.Action, " ", f.Path, " ", f.From)))
@@ -76,7 +76,7 @@ func describe(e admin.Edits) string {
 	return strings.Join(parts, ", ")
 }
 
-func (c *computer) wantChanges(want ...string) {
+func (c *machine) wantChanges(want ...string) {
 	c.t.Helper()
 	changes, err := Changes(c.o.Data, c.o.Dir)
 	check(c.t, err)
@@ -120,9 +120,9 @@ func TestChangesAndRenames(t *testing.T) {
 		t.Error(diff)
 	}
 
-	a.rewind(admin.Rewind{Path: "f", Before: 4})
+	a.rewind(computer.Rewind{Path: "f", Before: 4})
 	wantFiles(files{"f": "two", "e/g": "twin", "e/h": "twin"}, a)
-	if got := describe(a.rewind(admin.Rewind{Path: ".", Before: 2}).Edits); got != "renamed d/g e/g, renamed d/h e/h, changed f" {
+	if got := describe(a.rewind(computer.Rewind{Path: ".", Before: 2}).Edits); got != "renamed d/g e/g, renamed d/h e/h, changed f" {
 		t.Errorf("plan: %s", got)
 	}
 	syncAll(b)
@@ -136,7 +136,7 @@ func TestRewindKeepsUnsyncedWork(t *testing.T) {
 	syncAll(a)
 
 	b.apply(files{"d/edited": "unsynced", "d/deleted": gone, "d/both": "unsynced too", "d/new": "new"})
-	b.rewind(admin.Rewind{Path: "d", Before: 2})
+	b.rewind(computer.Rewind{Path: "d", Before: 2})
 	want := files{
 		"d/edited": "0", "d/edited(b)": "unsynced", "d/deleted": "1", "d/both": "2", "d/both(b)": "unsynced too", "d/new": "new",
 		"outside": "synced", ignoreName: "private",
@@ -144,7 +144,7 @@ func TestRewindKeepsUnsyncedWork(t *testing.T) {
 	syncAll(a)
 	wantFiles(want, a, b)
 
-	b.rewind(admin.Rewind{Path: ".", Before: 2})
+	b.rewind(computer.Rewind{Path: ".", Before: 2})
 	wantFiles(files{"d/edited": "0", "d/deleted": "1", "d/both": "2", "outside": "3", ignoreName: "private"}, b)
 }
 
@@ -157,7 +157,7 @@ func TestRewindBesideRunningSync(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan error)
 	go func() { done <- b.Run(ctx) }()
-	_, err := Rewind(ctx, b.o, admin.Rewind{Path: ".", Before: 2}, noProgress)
+	_, err := Rewind(ctx, b.o, computer.Rewind{Path: ".", Before: 2}, noProgress)
 	got := b.files()
 	cancel()
 	wantError(t, <-done, context.Canceled)
@@ -172,9 +172,9 @@ func TestRewindLeavesExpiredFiles(t *testing.T) {
 	w, a, b := pair(t, files{"expired": randomText(100_000), "secret": "purged"})
 	a.apply(files{"expired": "1", "secret": gone, "f": "0"})
 	syncAll(a)
-	w.runCleanup(a, admin.CleanupPolicy{Keep: new(time.Duration), Purge: []string{"secret"}})
+	w.runCleanup(a, computer.CleanupPolicy{Keep: new(time.Duration), Purge: []string{"secret"}})
 
-	plan := b.rewind(admin.Rewind{Path: ".", Before: 2})
+	plan := b.rewind(computer.Rewind{Path: ".", Before: 2})
 	if diff := cmp.Diff([]string{"expired", "secret"}, plan.Expired); diff != "" {
 		t.Error(diff)
 	}
@@ -190,10 +190,10 @@ func TestRewindByTime(t *testing.T) {
 		a.push(entryOf(record{Path: "f", Kind: kindFile, Vector: vector{1: uint64(i + 1)}, Modified: int64(i+1) * 2e9, Synced: longAgo.Add(time.Duration(hour) * time.Hour).Unix()}))
 	}
 
-	a.rewind(admin.Rewind{Path: ".", AsOf: longAgo.Add(90 * time.Minute)})
+	a.rewind(computer.Rewind{Path: ".", AsOf: longAgo.Add(90 * time.Minute)})
 	wantDates(map[string]int64{"f": 2e9}, a)
 
-	for _, w := range []admin.Rewind{{Path: ".", AsOf: longAgo}, {Path: ".", Before: 1}, {Path: ".", Before: 9}, {Path: "other", Before: 2}, {Path: ".", Version: 1}} {
+	for _, w := range []computer.Rewind{{Path: ".", AsOf: longAgo}, {Path: ".", Before: 1}, {Path: ".", Before: 9}, {Path: "other", Before: 2}, {Path: ".", Version: 1}} {
 		if _, err := PlanRewind(t.Context(), a.o, w); err == nil {
 			t.Errorf("accepted %+v", w)
 		}
@@ -211,14 +211,14 @@ func TestCopyEarlier(t *testing.T) {
 		syncAll(a)
 
 		for top, want := range map[string]files{".": original, "d": {"e/f": "0", "empty": emptyDir}, "d/e/f": {"f": "0"}} {
-			to := &computer{t: t, o: Options{Dir: filepath.Join(t.TempDir(), "new")}}
-			_, err := CopyEarlier(t.Context(), b.o, admin.Rewind{Path: top, Before: 2}, to.o.Dir, noProgress)
+			to := &machine{t: t, o: Options{Dir: filepath.Join(t.TempDir(), "new")}}
+			_, err := CopyEarlier(t.Context(), b.o, computer.Rewind{Path: top, Before: 2}, to.o.Dir, noProgress)
 			check(t, err)
 			wantFiles(want, to)
 			if top == "." {
 				wantDates(originalDates, to)
 			}
-			if _, err := CopyEarlier(t.Context(), b.o, admin.Rewind{Path: top, Before: 2}, to.o.Dir, noProgress); err == nil {
+			if _, err := CopyEarlier(t.Context(), b.o, computer.Rewind{Path: top, Before: 2}, to.o.Dir, noProgress); err == nil {
 				t.Errorf("the second copy of %s replaced the first", top)
 			}
 		}
@@ -232,7 +232,7 @@ func TestRewindKeepsIgnoreRules(t *testing.T) {
 	_, a, b := pair(t, files{ignoreName: "*.log\n", "f": "0"})
 	a.apply(files{ignoreName: "*.log\nsecret\n", "secret": "never upload", "f": "1"})
 	syncAll(a, b)
-	b.rewind(admin.Rewind{Path: ".", Before: 2})
+	b.rewind(computer.Rewind{Path: ".", Before: 2})
 	syncAll(a, b)
 	if b.files()["secret"] != "" {
 		t.Error("the ignored file reached b")
@@ -245,7 +245,7 @@ func TestRewindKeepsMisplacedIgnoreFile(t *testing.T) {
 	a.apply(files{"f": "1", "d/" + ignoreName: "secret\n", "d/secret": "never upload"})
 	a.mustSync()
 	b.mustSync()
-	b.rewind(admin.Rewind{Path: ".", Before: 2})
+	b.rewind(computer.Rewind{Path: ".", Before: 2})
 	a.mustSync()
 	b.mustSync()
 	if b.files()["d/secret"] != "" {
@@ -260,8 +260,8 @@ func TestRewindKeepsNewNameOfExpiredFile(t *testing.T) {
 	syncAll(a)
 	a.apply(files{"final": "edited"})
 	syncAll(a)
-	w.runCleanup(a, admin.CleanupPolicy{Keep: new(time.Duration)})
-	plan := a.rewind(admin.Rewind{Path: ".", Before: 2})
+	w.runCleanup(a, computer.CleanupPolicy{Keep: new(time.Duration)})
+	plan := a.rewind(computer.Rewind{Path: ".", Before: 2})
 	if len(a.files()) == 0 {
 		t.Errorf("neither name is left: %s; expired %v", describe(plan.Edits), plan.Expired)
 	}
@@ -278,7 +278,7 @@ func TestRewindKeepsFileWithLostHistory(t *testing.T) {
 	syncAll(a)
 	w.restore(backup)
 	syncAll(a)
-	plan := a.rewind(admin.Rewind{Path: ".", Before: 2})
+	plan := a.rewind(computer.Rewind{Path: ".", Before: 2})
 	if a.files()["thesis"] == "" {
 		t.Errorf("it existed then: %s; expired %v", describe(plan.Edits), plan.Expired)
 	}

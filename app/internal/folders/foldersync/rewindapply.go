@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/client"
 )
 
@@ -26,7 +26,7 @@ const (
 //
 // If a move has ended the folder's stream, Rewind writes the files on this computer only, and
 // deletes none.
-func Rewind(ctx context.Context, o Options, w admin.Rewind, progress func(done, total int64)) (plan admin.RewindPlan, err error) {
+func Rewind(ctx context.Context, o Options, w computer.Rewind, progress func(done, total int64)) (plan computer.RewindPlan, err error) {
 	r, err := openRewind(ctx, o, w)
 	if err != nil {
 		return plan, err

@@ -9,12 +9,12 @@ import (
 	"slices"
 	"strings"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 // CopyEarlier writes the state that w selects into the directory to, which it creates if
 // necessary. It replaces no file. progress receives bytes.
-func CopyEarlier(ctx context.Context, o Options, w admin.Rewind, to string, progress func(done, total int64)) (plan admin.RewindPlan, err error) {
+func CopyEarlier(ctx context.Context, o Options, w computer.Rewind, to string, progress func(done, total int64)) (plan computer.RewindPlan, err error) {
 	r, err := openRewind(ctx, o, w)
 	if err != nil {
 		return plan, err

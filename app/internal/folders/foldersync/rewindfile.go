@@ -7,7 +7,7 @@ import (
 	"path"
 	"slices"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 // RestoreResult describes the restore of one file.
@@ -21,7 +21,7 @@ type RestoreResult struct {
 // conflict copy. It works during a sync. No sync looks into a left-off directory, so there
 // Restore also logs the version.
 func Restore(ctx context.Context, o Options, name string, number int) (result RestoreResult, err error) {
-	r, err := openRewind(ctx, o, admin.Rewind{Path: name, Version: number})
+	r, err := openRewind(ctx, o, computer.Rewind{Path: name, Version: number})
 	if err != nil {
 		return result, err
 	}

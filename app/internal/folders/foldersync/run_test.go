@@ -13,7 +13,7 @@ import (
 )
 
 // run starts Run, and returns a function that waits for a phase.
-func (c *computer) run() func(Phase) {
+func (c *machine) run() func(Phase) {
 	var phase atomic.Int64
 	c.options.OnStatus = func(s Status) { phase.Store(int64(s.Phase)) }
 	done := make(chan error)

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"hearth/internal/testutil/needtest"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 const (
@@ -20,7 +20,7 @@ const (
 func nasShare() files { return files{nasPhoto: "photo", nasThumbnail: "thumbnail", nasBinned: "tax"} }
 
 // upgradedPair returns two computers that have synced nasShare as change 2. Only earlier still syncs all of it.
-func (w *world) upgradedPair() (upgraded, earlier *computer) {
+func (w *world) upgradedPair() (upgraded, earlier *machine) {
 	upgraded, earlier = w.pair(files{nasPhoto: "photo"})
 	upgraded.apply(files{localIgnoreName: earlierRules})
 	earlier.apply(files{localIgnoreName: earlierRules, nasThumbnail: "thumbnail", nasBinned: "tax"})
@@ -95,7 +95,7 @@ func TestSyncedThumbnailsDoNotKeepDirectory(t *testing.T) {
 				w := newWorld(t)
 				upgraded, earlier := w.upgradedPair()
 				joined := w.wantFolder(files{nasPhoto: "photo"})
-				c := map[string]*computer{"upgraded": upgraded, "earlier": earlier, "new": joined}[role]
+				c := map[string]*machine{"upgraded": upgraded, "earlier": earlier, "new": joined}[role]
 				c.apply(files{"Trip": replacement})
 				syncAll(c, earlier, upgraded, earlier)
 
@@ -171,7 +171,7 @@ func TestBinIsNeverEmptied(t *testing.T) {
 	w := newWorld(t)
 	upgraded, earlier := w.upgradedPair()
 
-	upgraded.rewind(admin.Rewind{Path: ".", Before: 2})
+	upgraded.rewind(computer.Rewind{Path: ".", Before: 2})
 	syncAll(earlier)
 	earlier.wantContent(files{nasPhoto: "photo", nasBinned: "tax"})
 
@@ -219,7 +219,7 @@ func TestLeaveOffOnNAS(t *testing.T) {
 }
 
 func TestSnapshotIsNoNestedFolder(t *testing.T) {
-	c := &computer{t: t, o: Options{Dir: t.TempDir()}}
+	c := &machine{t: t, o: Options{Dir: t.TempDir()}}
 	c.apply(files{"#snapshot/GMT/" + markerName: "", "@Recycle/Old/" + markerName: ""})
 	check(t, CheckNesting(t.TempDir(), c.o.Dir))
 }

@@ -5,7 +5,7 @@ import (
 	"path"
 )
 
-// selection is the earlier state that an [admin.Rewind] names.
+// selection is the earlier state that an [computer.Rewind] names.
 type selection struct {
 	wanted map[string]record // by path; kindNone for a path that did not exist
 	kept   map[string]bool   // paths in wanted that a restore in place leaves as they are

@@ -20,7 +20,7 @@ type phone struct {
 	t *testing.T
 }
 
-func (c *computer) phone() phone {
+func (c *machine) phone() phone {
 	s := &Served{data: c.o.Data, dir: c.o.Dir}
 	served.Store([2]string{s.data, s.dir}, s)
 	c.t.Cleanup(s.dropRecent)
@@ -80,7 +80,7 @@ func (p phone) wantList(dir string, wantErr error, want ...string) {
 }
 
 // wantCopies is like wantFiles, but writes each conflict copy as "name(kept).ext".
-func wantCopies(want files, computers ...*computer) {
+func wantCopies(want files, computers ...*machine) {
 	for _, c := range computers {
 		c.t.Helper()
 		got := make(files)

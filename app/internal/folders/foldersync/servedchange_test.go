@@ -14,7 +14,7 @@ import (
 	"hearth/app/internal/apptest"
 	"hearth/app/internal/folders/folderwatch"
 	"hearth/internal/testutil/needtest"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 func TestServedKeepsWhatTheHistoryLacks(t *testing.T) {
@@ -155,13 +155,13 @@ func TestServedMassDeletionCanBeUndone(t *testing.T) {
 	if len(changes) != 1 || changes[0].Deleted != 60 {
 		t.Fatalf("b announces %+v", changes)
 	}
-	b.rewind(admin.Rewind{Path: ".", Before: changes[0].Number})
+	b.rewind(computer.Rewind{Path: ".", Before: changes[0].Number})
 	syncAll(b, a)
 	wantFiles(photos, a, b)
 }
 
 // wantSurvivors checks that the computers end equal, and that each content is in a file or in the history.
-func wantSurvivors(a, b *computer, contents ...string) {
+func wantSurvivors(a, b *machine, contents ...string) {
 	a.t.Helper()
 	syncAll(a, b, a, b)
 	if !maps.Equal(a.files(), b.files()) {

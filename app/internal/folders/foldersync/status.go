@@ -4,7 +4,7 @@ import (
 	"errors"
 	"time"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 // Phase is a folder's current activity.
@@ -41,7 +41,7 @@ type Status struct {
 	Conflicts []string  // paths of the conflict copies in the folder, sorted
 
 	// MassChanges lasts until they are undone or dismissed with [DismissMassChanges]. The oldest is first.
-	MassChanges []admin.MassChange
+	MassChanges []computer.MassChange
 }
 
 // Problem explains why a path is not synced. Path and Message are untrusted text.

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"time"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 // step is a version in a timeline.
@@ -72,8 +72,8 @@ func (s *step) last(earlier func(*step) bool, followRenames bool) *step {
 	return found
 }
 
-func (s *step) version(number int, current bool) admin.FileVersion {
-	return admin.FileVersion{
+func (s *step) version(number int, current bool) computer.FileVersion {
+	return computer.FileVersion{
 		Path: s.Path, Number: number, Time: time.Unix(s.Synced, 0), Computer: s.Computer,
 		Size: s.size(), Deleted: s.Kind != kindFile, Current: current,
 	}

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 // changePause is the time in seconds between two rounds of a sync that ends a change.
@@ -244,8 +244,8 @@ func (t *timeline) history(name string) (versions []*step) {
 
 // Changes returns the changes of a folder as of the last sync, oldest first. It needs no relay,
 // and works during a sync.
-func Changes(data, dir string) ([]admin.FolderChange, error) {
-	return withTimeline(data, dir, func(t *timeline) ([]admin.FolderChange, error) {
+func Changes(data, dir string) ([]computer.FolderChange, error) {
+	return withTimeline(data, dir, func(t *timeline) ([]computer.FolderChange, error) {
 		numbers := make(map[*step]int, len(t.steps))
 		for name := range t.paths {
 			for i, s := range t.history(name) {
@@ -255,10 +255,10 @@ func Changes(data, dir string) ([]admin.FolderChange, error) {
 			}
 		}
 
-		changes := make([]admin.FolderChange, len(t.changes))
+		changes := make([]computer.FolderChange, len(t.changes))
 		for i, c := range t.changes {
 			first := c.steps[0]
-			changes[i] = admin.FolderChange{
+			changes[i] = computer.FolderChange{
 				Number: c.number, Time: time.Unix(first.Synced, 0), Computer: first.Computer, Restore: first.Restored,
 				Edits: summarize(c.steps, numbers),
 			}
@@ -268,26 +268,26 @@ func Changes(data, dir string) ([]admin.FolderChange, error) {
 }
 
 // summarize describes what steps do to files. numbers has the version numbers, or is nil.
-func summarize(steps []*step, numbers map[*step]int) admin.Edits {
-	e := admin.Edits{Dir: ".", Files: []admin.Edit{}}
+func summarize(steps []*step, numbers map[*step]int) computer.Edits {
+	e := computer.Edits{Dir: ".", Files: []computer.Edit{}}
 	for _, s := range steps {
-		edit := admin.Edit{Path: s.Path, Size: s.size(), Version: numbers[s]}
+		edit := computer.Edit{Path: s.Path, Size: s.size(), Version: numbers[s]}
 		switch {
 		case !s.editsFile() || s.renamed:
 			continue
 		case s.from != nil:
-			edit.Action = admin.Renamed
+			edit.Action = computer.Renamed
 			edit.From = s.from.Path
 			e.Renamed++
 		case s.previous.Kind != kindFile:
-			edit.Action = admin.Added
+			edit.Action = computer.Added
 			e.Added++
 		case s.Kind == kindFile:
-			edit.Action = admin.Changed
+			edit.Action = computer.Changed
 			edit.Version = numbers[s.previous]
 			e.Changed++
 		default:
-			edit.Action = admin.Deleted
+			edit.Action = computer.Deleted
 			edit.Size = s.previous.size()
 			edit.Version = numbers[s.previous]
 			e.Deleted++
@@ -303,7 +303,7 @@ func summarize(steps []*step, numbers map[*step]int) admin.Edits {
 		e.Files = append(e.Files, edit)
 	}
 
-	slices.SortFunc(e.Files, func(a, b admin.Edit) int { return strings.Compare(a.Path, b.Path) })
+	slices.SortFunc(e.Files, func(a, b computer.Edit) int { return strings.Compare(a.Path, b.Path) })
 	return e
 }
 

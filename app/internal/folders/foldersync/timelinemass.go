@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 // bursts returns the bursts after a position.
@@ -176,7 +176,7 @@ func laterWork(changes []*change) (work []*change) {
 }
 
 // massChanges returns the mass changes among bursts.
-func massChanges(x *index, bursts []*burst) (found []admin.MassChange, err error) {
+func massChanges(x *index, bursts []*burst) (found []computer.MassChange, err error) {
 	for _, b := range bursts {
 		m, mass, err := b.massChange(x)
 		if err != nil {

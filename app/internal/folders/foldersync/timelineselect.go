@@ -4,11 +4,11 @@ import (
 	"fmt"
 	"slices"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 // selectState returns the state that w selects in the folder that x indexes.
-func (t *timeline) selectState(x *index, w admin.Rewind) (*selection, error) {
+func (t *timeline) selectState(x *index, w computer.Rewind) (*selection, error) {
 	s := &selection{wanted: make(map[string]record), kept: make(map[string]bool)}
 	number := w.Before + w.Undo
 	switch {

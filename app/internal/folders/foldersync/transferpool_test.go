@@ -50,7 +50,7 @@ func TestSmallChangesPassLargeFiles(t *testing.T) {
 func TestPhotoPassesVideo(t *testing.T) {
 	t.Parallel()
 	_, a, b := pair(t, nil)
-	for _, c := range []*computer{a, b} {
+	for _, c := range []*machine{a, b} {
 		c.narrow()
 		var started atomic.Bool
 		held := make(chan struct{})
@@ -137,10 +137,10 @@ func TestTransferEndsWithItsFile(t *testing.T) {
 func TestRenameKeepsPartialDownload(t *testing.T) {
 	t.Parallel()
 	const size = 6 << 20
-	for name, rename := range map[string]func(a, b *computer){
-		"file":           func(a, _ *computer) { check(t, os.Rename(a.path("d/video"), a.path("d/film"))) },
-		"directory":      func(a, _ *computer) { check(t, os.Rename(a.path("d"), a.path("e"))) },
-		"directory here": func(_, b *computer) { check(t, os.Rename(b.path("d"), b.path("e"))) },
+	for name, rename := range map[string]func(a, b *machine){
+		"file":           func(a, _ *machine) { check(t, os.Rename(a.path("d/video"), a.path("d/film"))) },
+		"directory":      func(a, _ *machine) { check(t, os.Rename(a.path("d"), a.path("e"))) },
+		"directory here": func(_, b *machine) { check(t, os.Rename(b.path("d"), b.path("e"))) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -184,7 +184,7 @@ func TestWeakConnectionFinishes(t *testing.T) {
 			t.Parallel()
 			w, a, b := pair(t, nil)
 			a.write(want)
-			for _, c := range []*computer{a, b} {
+			for _, c := range []*machine{a, b} {
 				c.narrow()
 				w.uploaded.Store(0)
 				drops := 0
@@ -219,7 +219,7 @@ func TestTransferOutlastsAnOutage(t *testing.T) {
 	want := files{"video": randomText(3 << 20)}
 	a.write(want)
 
-	for _, c := range []*computer{a, b} {
+	for _, c := range []*machine{a, b} {
 		c.narrow()
 		var failures, holds atomic.Int64
 		c.intercept(func(w http.ResponseWriter, req *http.Request) bool {

@@ -8,16 +8,16 @@ import (
 )
 
 // saves are the ways in which a program saves the text "2" over a file with the text "1".
-var saves = map[string]func(c *computer, name string){
-	"write": func(c *computer, name string) { c.apply(files{name: "2"}) },
-	"rename": func(c *computer, name string) {
+var saves = map[string]func(c *machine, name string){
+	"write": func(c *machine, name string) { c.apply(files{name: "2"}) },
+	"rename": func(c *machine, name string) {
 		c.apply(files{"saving": "2"})
 		check(c.t, os.Rename(c.path("saving"), c.path(name)))
 	},
 }
 
 // saveAfterCheck makes the next sync call save between its last check of a path and its change.
-func (c *computer) saveAfterCheck(name string, save func(c *computer, name string)) {
+func (c *machine) saveAfterCheck(name string, save func(c *machine, name string)) {
 	c.options.afterCheck = func(checked string) {
 		if checked == name && save != nil {
 			save(c, name)
@@ -55,14 +55,14 @@ func TestSaveAfterLastCheckIsKept(t *testing.T) {
 
 // racingTree is a folder without a sync, whose file "f" has passed its last check.
 type racingTree struct {
-	*computer
+	*machine
 	disk    *tree
 	checked local
 }
 
 // newRacingTree returns a folder with the file "f" of the given age, and a temporary file with the text "new".
 func newRacingTree(t *testing.T, age time.Duration) (r racingTree, temp string) {
-	r.computer = &computer{t: t, o: Options{Dir: t.TempDir(), Computer: func() string { return "b" }}}
+	r.machine = &machine{t: t, o: Options{Dir: t.TempDir(), Computer: func() string { return "b" }}}
 	temp = tempName("f")
 	r.apply(files{"f": "1", temp: "new"})
 	check(t, os.Chtimes(r.path("f"), time.Time{}, time.Now().Add(-age)))
@@ -86,11 +86,11 @@ func TestLinkKeepsSave(t *testing.T) {
 	r.disk.renameAs = noRenameModes
 
 	wantError(t, r.disk.replace(temp, r.checked.removed()), errChanged)
-	wantFiles(files{"f": "1", temp: "new"}, r.computer)
+	wantFiles(files{"f": "1", temp: "new"}, r.machine)
 
 	r.apply(files{"f": "2"})
 	check(t, r.disk.replace(temp, r.checked))
-	wantFiles(files{"f": "new", "f(b)": "2"}, r.computer)
+	wantFiles(files{"f": "new", "f(b)": "2"}, r.machine)
 }
 
 func TestLinkLeavesNoSpare(t *testing.T) {
@@ -99,10 +99,10 @@ func TestLinkLeavesNoSpare(t *testing.T) {
 	r.disk.renameAs = noRenameModes
 
 	wantError(t, r.disk.replace("missing", r.checked), os.ErrNotExist)
-	wantFiles(files{"f": "1", temp: "new"}, r.computer)
+	wantFiles(files{"f": "1", temp: "new"}, r.machine)
 
 	check(t, r.disk.replace(temp, r.checked))
-	wantFiles(files{"f": "new"}, r.computer)
+	wantFiles(files{"f": "new"}, r.machine)
 }
 
 func TestSaveWithoutRoomForCopyGetsItsNameBack(t *testing.T) {
@@ -117,7 +117,7 @@ func TestSaveWithoutRoomForCopyGetsItsNameBack(t *testing.T) {
 	}
 
 	wantError(t, r.disk.replace(temp, r.checked), errChanged)
-	wantFiles(files{"f": "2", "f(b)": "taken"}, r.computer)
+	wantFiles(files{"f": "2", "f(b)": "taken"}, r.machine)
 }
 
 func TestSaveWithSameSizeAndDateIsKept(t *testing.T) {
@@ -128,7 +128,7 @@ func TestSaveWithSameSizeAndDateIsKept(t *testing.T) {
 	r.apply(files{"f": "2"})
 	check(t, os.Chtimes(r.path("f"), time.Time{}, r.checked.info.ModTime()))
 	check(t, r.disk.replace(temp, r.checked))
-	wantFiles(files{"f": "new", "f(b)": "2"}, r.computer)
+	wantFiles(files{"f": "new", "f(b)": "2"}, r.machine)
 }
 
 func TestNewDateAloneIsNoSave(t *testing.T) {
@@ -137,7 +137,7 @@ func TestNewDateAloneIsNoSave(t *testing.T) {
 
 	check(t, os.Chtimes(r.path("f"), time.Time{}, time.Now()))
 	check(t, r.disk.unlink(r.checked))
-	wantFiles(files{temp: "new"}, r.computer)
+	wantFiles(files{temp: "new"}, r.machine)
 }
 
 func TestTwoSavesDuringDeletionAreKept(t *testing.T) {
@@ -152,5 +152,5 @@ func TestTwoSavesDuringDeletionAreKept(t *testing.T) {
 	}
 
 	wantError(t, r.disk.unlink(r.checked), errChanged)
-	wantFiles(files{"f": "3", "f(b)": "2"}, r.computer)
+	wantFiles(files{"f": "3", "f(b)": "2"}, r.machine)
 }

@@ -11,7 +11,7 @@ import (
 var lateDate = time.Date(2040, 3, 4, 5, 6, 7, 0, time.Local)
 
 // writeLate writes a file that is dated lateDate.
-func (c *computer) writeLate(name, content string) {
+func (c *machine) writeLate(name, content string) {
 	c.t.Helper()
 	c.apply(files{name: content})
 

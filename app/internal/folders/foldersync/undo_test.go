@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"hearth/internal/testutil/needtest"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 func wantNames(t *testing.T, what string, got []string, want ...string) {
@@ -45,14 +45,14 @@ func TestUndoLeavesLaterEdits(t *testing.T) {
 		c.apply(later)
 		syncAll(c, a, b)
 
-		plan, err := PlanRewind(t.Context(), b.o, admin.Rewind{Path: ".", Before: 2})
+		plan, err := PlanRewind(t.Context(), b.o, computer.Rewind{Path: ".", Before: 2})
 		check(t, err)
 		wantNames(t, editor+": dropped by a rewind", plan.Later, "new/thesis.txt", "overwritten/1", "todo.md")
 
 		later["overwritten/2"] = "not synced yet"
 		b.apply(files{"overwritten/2": later["overwritten/2"]})
-		b.wantCopy(admin.Rewind{Path: "overwritten/1", Undo: 2}, files{"1": original["overwritten/1"]})
-		plan = b.rewind(admin.Rewind{Path: ".", Undo: 2})
+		b.wantCopy(computer.Rewind{Path: "overwritten/1", Undo: 2}, files{"1": original["overwritten/1"]})
+		plan = b.rewind(computer.Rewind{Path: ".", Undo: 2})
 		wantNames(t, editor+": kept", plan.Kept, "overwritten/1", "overwritten/2")
 		wantNames(t, editor+": later", plan.Later, "new/thesis.txt", "todo.md")
 
@@ -74,18 +74,18 @@ func TestUndoOfOneChange(t *testing.T) {
 		syncAll(a, b)
 	}
 
-	for _, w := range []admin.Rewind{{Path: ".", Undo: 4}, {Path: ".", Undo: -1}, {Path: "e", Undo: 2}} {
+	for _, w := range []computer.Rewind{{Path: ".", Undo: 4}, {Path: ".", Undo: -1}, {Path: "e", Undo: 2}} {
 		if _, err := PlanRewind(t.Context(), b.o, w); err == nil {
 			t.Errorf("accepted %+v", w)
 		}
 	}
 
-	plan := b.rewind(admin.Rewind{Path: ".", Undo: 2})
+	plan := b.rewind(computer.Rewind{Path: ".", Undo: 2})
 	wantNames(t, "kept", plan.Kept, "x", "x/y")
 	syncAll(a)
 	wantFiles(files{"d/f": "0", "e/g": "1", "old": "renamed", "x": "a file now"}, a, b)
 
-	a.rewind(admin.Rewind{Path: ".", Undo: 4}) // the undo itself
+	a.rewind(computer.Rewind{Path: ".", Undo: 4}) // the undo itself
 	wantFiles(files{"d/f": "1", "e/g": "1", "new": "renamed", "x": "a file now"}, a)
 }
 
@@ -109,7 +109,7 @@ func TestRestoreOfDirectoryKeepsFilesMovedIntoIt(t *testing.T) {
 	check(t, os.Rename(a.path("Trips/old name"), a.path("Trips/new name")))
 	syncAll(a, b)
 
-	plan := b.rewind(admin.Rewind{Path: "Trips", Before: 2})
+	plan := b.rewind(computer.Rewind{Path: "Trips", Before: 2})
 	wantNames(t, "kept", plan.Kept, "Trips/2026/wedding.jpg", "Trips/copied first.jpg", "Trips/cover.jpg", "Trips/edited.jpg", "Trips/renamed.jpg")
 	syncAll(a, b)
 	wantFiles(files{
@@ -127,9 +127,9 @@ func TestRewindPassesDirectoryThatCannotBeDeleted(t *testing.T) {
 	syncAll(a, b)
 	a.apply(files{"d/secret": gone})
 	syncAll(a)
-	w.runCleanup(a, admin.CleanupPolicy{Purge: []string{"d/secret"}})
+	w.runCleanup(a, computer.CleanupPolicy{Purge: []string{"d/secret"}})
 	b.mustSync() // it keeps its copy
 
-	b.rewind(admin.Rewind{Path: ".", Before: 2})
+	b.rewind(computer.Rewind{Path: ".", Before: 2})
 	wantFiles(files{"f": "0", "d/secret": secret}, b)
 }

@@ -12,7 +12,7 @@ import (
 )
 
 // wantOnlyHere syncs and checks that the one problem is a notice that needs the user.
-func (c *computer) wantOnlyHere(name, message string) {
+func (c *machine) wantOnlyHere(name, message string) {
 	c.t.Helper()
 	c.wantNotices(map[string]string{name: message})
 	if !c.status.Problems[0].OnlyHere {
@@ -126,7 +126,7 @@ const library = "Photos Library.photoslibrary"
 func TestLibrariesStayLocal(t *testing.T) {
 	t.Parallel()
 	_, a, b := pair(t, files{"file.photoslibrary": "0"})
-	for _, c := range []*computer{a, b} {
+	for _, c := range []*machine{a, b} {
 		c.apply(files{library + "/database/Photos.sqlite": c.o.Computer(), library + "/originals/" + c.o.Computer(): "1"})
 		before := c.files()
 		c.wantOnlyHere(library, "NOT protected")

@@ -23,7 +23,7 @@ func scanFiles(n int) files {
 }
 
 // failPass runs a pass as [Folder.Run] does, while the relay serves no blobs.
-func (c *computer) failPass() {
+func (c *machine) failPass() {
 	c.t.Helper()
 	c.intercept(func(w http.ResponseWriter, req *http.Request) bool {
 		fails := req.Header.Get("Range") != ""
@@ -271,7 +271,7 @@ func TestProgressCountsFiles(t *testing.T) {
 	t.Parallel()
 	_, a, b := pair(t, nil)
 	a.write(files{"2025/May/photo": "1", "2025/June/photo": "2"})
-	for _, c := range []*computer{a, b} {
+	for _, c := range []*machine{a, b} {
 		total := 0
 		c.options.OnStatus = func(s Status) { total = max(total, s.Total) }
 		syncAll(c)

@@ -16,6 +16,7 @@ import (
 
 	"hearth/internal/base/escape"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/backup/recovery"
 	"hearth/relay/client"
 	"hearth/relay/protocol"
@@ -175,7 +176,7 @@ func DirName(text string) string {
 
 // WrappedFolder is a folder that a recovery file opens. Join it with [Options.Wrapped].
 type WrappedFolder struct {
-	admin.WrappedFolder // without Dir
+	computer.WrappedFolder // without Dir
 
 	key WrappedKey
 }

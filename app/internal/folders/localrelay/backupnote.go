@@ -8,6 +8,7 @@ import (
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/terminal"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 const (
@@ -44,7 +45,7 @@ func DescribeBackup(ctx context.Context, o foldersync.Options, relayData string,
 }
 
 // EnsureBackup backs up the relay unless a backup has e, and says in sentences which
-// backup has it. progress receives bytes. The error is an [*admin.NoBackupError] or that of ctx.
+// backup has it. progress receives bytes. The error is an [*computer.NoBackupError] or that of ctx.
 func EnsureBackup(ctx context.Context, o foldersync.Options, relayData string, e foldersync.Extent, progress func(done, total uint64)) (string, error) {
 	b := openBackups(ctx, o, relayData, e.Stream)
 	defer b.close()
@@ -63,7 +64,7 @@ func EnsureBackup(ctx context.Context, o foldersync.Options, relayData string, e
 	case b.has(e):
 		return b.describeHeld(), nil
 	}
-	return "", &admin.NoBackupError{Text: b.describeRisk(e, obstacle)}
+	return "", &computer.NoBackupError{Text: b.describeRisk(e, obstacle)}
 }
 
 // BackUpMove makes the relay's backups due after folder has moved, and says in sentences whether it could.

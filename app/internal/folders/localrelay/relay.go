@@ -12,7 +12,7 @@ import (
 	"hearth/app/internal/link"
 	"hearth/internal/connect/netkit"
 	"hearth/internal/data/appstate"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/client"
 )
 
@@ -102,12 +102,12 @@ func RelayFolder(data string) string {
 }
 
 // Coverage calls [foldersync.Coverage] with the relays of this computer.
-func Coverage(ctx context.Context, data string) (admin.Coverage, error) {
+func Coverage(ctx context.Context, data string) (computer.Coverage, error) {
 	return foldersync.Coverage(ctx, data, finder{data})
 }
 
 // ChooseRecoveryKey calls [foldersync.ChooseRecoveryKey] with the relays of this computer.
-func ChooseRecoveryKey(ctx context.Context, data, publicKey string) (admin.Coverage, error) {
+func ChooseRecoveryKey(ctx context.Context, data, publicKey string) (computer.Coverage, error) {
 	return foldersync.ChooseRecoveryKey(ctx, data, finder{data}, publicKey)
 }
 

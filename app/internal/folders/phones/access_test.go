@@ -11,7 +11,7 @@ import (
 	"sync"
 	"testing"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 type policy int
@@ -88,10 +88,10 @@ func TestPhoneAccess(t *testing.T) {
 	check(t, png.Encode(&picture, image.NewGray(image.Rect(0, 0, 8, 8))))
 	h.write("private.png", picture.String())
 
-	writer := h.addPhone(admin.PhoneRequest{Name: "writer", Dirs: []string{h.dir}})
-	reader := h.addPhone(admin.PhoneRequest{Name: "reader", Dirs: []string{h.dir}, ReadOnly: true})
-	other := h.addPhone(admin.PhoneRequest{Name: "other", Dirs: []string{h.addFolder("notes")}})
-	revoked := h.addPhone(admin.PhoneRequest{Name: "revoked", Dirs: []string{h.dir}})
+	writer := h.addPhone(computer.PhoneRequest{Name: "writer", Dirs: []string{h.dir}})
+	reader := h.addPhone(computer.PhoneRequest{Name: "reader", Dirs: []string{h.dir}, ReadOnly: true})
+	other := h.addPhone(computer.PhoneRequest{Name: "other", Dirs: []string{h.addFolder("notes")}})
+	revoked := h.addPhone(computer.PhoneRequest{Name: "revoked", Dirs: []string{h.dir}})
 	check(t, h.store.RevokePhone("revoked"))
 	h.addPhone(revoked.rights) // a new phone with the name revives no secret
 
@@ -141,7 +141,7 @@ func TestOtherFolderIsOutOfReach(t *testing.T) {
 	t.Parallel()
 	h := newHome(t)
 	h.write("private.txt", "private words")
-	other := h.addPhone(admin.PhoneRequest{Name: "other", Dirs: []string{h.addFolder("notes")}})
+	other := h.addPhone(computer.PhoneRequest{Name: "other", Dirs: []string{h.addFolder("notes")}})
 	other.do("PUT", "/notes/a.txt", "a")
 
 	for _, path := range []string{"/notes/../photos/private.txt", "/notes/%2e%2e/photos/private.txt", "/.hearth/../photos/private.txt", "/Photos/private.txt"} {
@@ -196,7 +196,7 @@ func TestOtherSitesCanOnlyLink(t *testing.T) {
 	h.write("private.txt", "private words")
 	h.write("private.png", string(quarteredPhoto(t, 1)))
 	before := contentsOf(h.dir)
-	p := h.addPhone(admin.PhoneRequest{Name: "Ben", Dirs: []string{h.dir}})
+	p := h.addPhone(computer.PhoneRequest{Name: "Ben", Dirs: []string{h.dir}})
 
 	for _, route := range accessRoutes {
 		for _, site := range []string{"cross-site", "same-site"} {
@@ -222,7 +222,7 @@ func TestOtherSitesCanOnlyLink(t *testing.T) {
 func TestUsedCodeOpensAPairedBrowser(t *testing.T) {
 	t.Parallel()
 	h := newHome(t)
-	p := h.addPhone(admin.PhoneRequest{Name: "Ben", Dirs: []string{h.dir}})
+	p := h.addPhone(computer.PhoneRequest{Name: "Ben", Dirs: []string{h.dir}})
 	want := func(byCookie bool, status int) {
 		t.Helper()
 		if got := h.sendAs(p, byCookie, "POST", pairPath); got.status != status || got.header.Get("Set-Cookie") != "" {
@@ -254,13 +254,13 @@ func (h *home) localName() string {
 func TestPlainHTTPNeedsConsent(t *testing.T) {
 	t.Parallel()
 	h := newHome(t)
-	code, err := h.store.AddPhone(admin.PhoneRequest{Name: "strict", Dirs: []string{h.dir}})
+	code, err := h.store.AddPhone(computer.PhoneRequest{Name: "strict", Dirs: []string{h.dir}})
 	check(t, err)
 	if got := postCode(t, strings.Replace(code.URL, "https:", "http:", 1)); got.status != http.StatusForbidden {
 		t.Errorf("pairing over HTTP = %+v", got)
 	}
 
-	strict := h.addPhone(admin.PhoneRequest{Name: "strict", Dirs: []string{h.dir}})
+	strict := h.addPhone(computer.PhoneRequest{Name: "strict", Dirs: []string{h.dir}})
 	strict.url = h.url
 	if got := strict.do("GET", "/", ""); got.status != http.StatusForbidden {
 		t.Errorf("a password over HTTP = %+v", got)
@@ -326,7 +326,7 @@ func TestCodeWorksOnceAndExpires(t *testing.T) {
 func TestSecretsAreStoredAsDigests(t *testing.T) {
 	t.Parallel()
 	h := newHome(t)
-	secure := h.addPhone(admin.PhoneRequest{Name: "secure", Dirs: []string{h.dir}})
+	secure := h.addPhone(computer.PhoneRequest{Name: "secure", Dirs: []string{h.dir}})
 	_, code, _ := strings.Cut(h.pairingURL(), "#")
 
 	text, err := os.ReadFile(filepath.Join(h.data, phonesFile))

@@ -22,7 +22,7 @@ import (
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/folders/localrelay"
 	"hearth/internal/testutil/waittest"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 // davResource is one response of a multistatus.
@@ -125,7 +125,7 @@ func awaitReplica(h *home, dir string) {
 func TestDAVRefusalsChangeNothing(t *testing.T) {
 	t.Parallel()
 	h := newHome(t)
-	p := h.addPhone(admin.PhoneRequest{Name: "Ben", Dirs: []string{h.dir, h.addFolder("notes")}})
+	p := h.addPhone(computer.PhoneRequest{Name: "Ben", Dirs: []string{h.dir, h.addFolder("notes")}})
 	h.write("a.txt", "a")
 	h.write("b.txt", "b")
 	h.write("dir/c.txt", "c")
@@ -200,7 +200,7 @@ func TestDAVChanges(t *testing.T) {
 	h := newHome(t)
 	notes := h.addFolder("notes")
 	second := joinSecond(h)
-	p := h.addPhone(admin.PhoneRequest{Name: "Ben", Dirs: []string{h.dir, notes}})
+	p := h.addPhone(computer.PhoneRequest{Name: "Ben", Dirs: []string{h.dir, notes}})
 
 	p.dav(201, "MKCOL", "/photos/dir", "")
 	p.dav(201, "PUT", "/photos/dir/empty", "")
@@ -340,7 +340,7 @@ func TestDAVUnmodifiedSince(t *testing.T) {
 func TestDAVInfiniteDepth(t *testing.T) {
 	t.Parallel()
 	h := newHome(t)
-	h.addPhone(admin.PhoneRequest{Name: "Ben", Dirs: []string{h.addFolder("notes")}})
+	h.addPhone(computer.PhoneRequest{Name: "Ben", Dirs: []string{h.addFolder("notes")}})
 	h.stops[h.dir]()
 	h.write("a/b c/d.txt", "d")
 	h.write("e.txt", "e")
@@ -366,5 +366,5 @@ func TestDAVInfiniteDepth(t *testing.T) {
 	// An app would delete the files that a partial tree lacks.
 	h.write(".hearthignore.local", "/a/b c\n")
 	h.phone.dav(503, "PROPFIND", "/", "")
-	h.awaitKind(admin.PhoneFilesLeftOff)
+	h.awaitKind(computer.PhoneFilesLeftOff)
 }

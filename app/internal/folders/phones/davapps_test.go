@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 // These tests send the requests of phone apps, as their source code or their users' logs show them.
@@ -60,7 +60,7 @@ func TestRemotelySaveRequests(t *testing.T) {
 func TestKeePassiumRequests(t *testing.T) {
 	t.Parallel()
 	h := newHome(t)
-	p := h.addPhone(admin.PhoneRequest{Name: "iPhone", Dirs: []string{h.dir}})
+	p := h.addPhone(computer.PhoneRequest{Name: "iPhone", Dirs: []string{h.dir}})
 	h.write("!first.kdbx", "old")
 
 	listing := p.dav(207, "PROPFIND", "/photos/", propfindBody("<d:resourcetype />"), "Depth", "1", "Content-Type", "application/x-www-form-urlencoded")
@@ -113,7 +113,7 @@ func TestFolderSyncRequests(t *testing.T) {
 	t.Parallel()
 	h := newHome(t)
 	second := joinSecond(h)
-	p := h.addPhone(admin.PhoneRequest{Name: "Android", Dirs: []string{h.dir}})
+	p := h.addPhone(computer.PhoneRequest{Name: "Android", Dirs: []string{h.dir}})
 
 	for _, save := range []struct {
 		content string

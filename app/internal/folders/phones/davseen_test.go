@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 // In each case an app downloads d/f, and another app of the same phone saves "theirs" there. Once the
@@ -61,7 +61,7 @@ func TestSaveKeepsUnseenVersion(t *testing.T) {
 		etags[name] = other.dav(204, "PUT", "/photos/"+name+"/d/f", "theirs").header.Get("ETag")
 	}
 	awaitReplica(h, second)
-	h.addPhone(admin.PhoneRequest{Name: "Ben", Dirs: []string{h.dir}}) // an edit of the phones forgets nothing
+	h.addPhone(computer.PhoneRequest{Name: "Ben", Dirs: []string{h.dir}}) // an edit of the phones forgets nothing
 
 	for name, c := range cases {
 		top := "/photos/" + name + "/"

@@ -9,7 +9,7 @@ import (
 
 	"hearth/app/internal/folders/foldersync"
 	"hearth/internal/base/escape"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 const (
@@ -26,11 +26,11 @@ const (
 // failure is a phone's last request that was refused for a cause that only the owner can cure.
 // Apps run in the background, so nobody may see their errors.
 type failure struct {
-	Kind    admin.PhoneProblem `json:"kind"`
-	Cause   string             `json:"cause"`
-	Lasting bool               `json:"lasting"` // the cause does not pass by itself
-	First   time.Time          `json:"first"`
-	Last    time.Time          `json:"last"`
+	Kind    computer.PhoneProblem `json:"kind"`
+	Cause   string                `json:"cause"`
+	Lasting bool                  `json:"lasting"` // the cause does not pass by itself
+	First   time.Time             `json:"first"`
+	Last    time.Time             `json:"last"`
 
 	// The request, for recheck.
 	Folder string `json:"folder"` // by name
@@ -43,27 +43,27 @@ type failure struct {
 func (f *failure) setCause(err error) bool {
 	switch {
 	case errors.Is(err, foldersync.ErrNoSpace):
-		f.Kind = admin.PhoneNoSpace
+		f.Kind = computer.PhoneNoSpace
 	case errors.Is(err, foldersync.ErrTooLarge):
-		f.Kind = admin.PhoneFileTooLarge
+		f.Kind = computer.PhoneFileTooLarge
 	case errors.Is(err, foldersync.ErrLeftOff):
-		f.Kind = admin.PhoneFilesLeftOff
+		f.Kind = computer.PhoneFilesLeftOff
 	case errors.Is(err, foldersync.ErrUnavailable):
-		f.Kind = admin.PhoneFolderUnavailable
+		f.Kind = computer.PhoneFolderUnavailable
 	default:
 		return false
 	}
 
 	f.Cause = err.Error()
-	f.Lasting = f.Kind != admin.PhoneFolderUnavailable || time.Since(f.First) >= failureGrace
+	f.Lasting = f.Kind != computer.PhoneFolderUnavailable || time.Since(f.First) >= failureGrace
 	return true
 }
 
-var failureCures = map[admin.PhoneProblem]string{
-	admin.PhoneNoSpace:           "Free some space on that disk.",
-	admin.PhoneFileTooLarge:      `Stop or pause the sync, raise the limit with "hearth sync DIR --once --max-file-size SIZE", and start the sync again.`,
-	admin.PhoneFilesLeftOff:      "Most apps then upload nothing there. Bring those files back to this computer.",
-	admin.PhoneFolderUnavailable: "Check that the folder's disk is connected, and that the folder syncs.",
+var failureCures = map[computer.PhoneProblem]string{
+	computer.PhoneNoSpace:           "Free some space on that disk.",
+	computer.PhoneFileTooLarge:      `Stop or pause the sync, raise the limit with "hearth sync DIR --once --max-file-size SIZE", and start the sync again.`,
+	computer.PhoneFilesLeftOff:      "Most apps then upload nothing there. Bring those files back to this computer.",
+	computer.PhoneFolderUnavailable: "Check that the folder's disk is connected, and that the folder syncs.",
 }
 
 func (f *failure) describe(in folder) string {

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"hearth/app/internal/folders/foldersync"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 // addTitled syncs a folder with a title and a stream of its own, and returns its path.
@@ -25,7 +25,7 @@ func TestNonLatinFolder(t *testing.T) {
 	t.Parallel()
 	h := newHome(t)
 	dir := h.addTitled("Документы")
-	phone := h.addPhone(admin.PhoneRequest{Name: "Ben", Dirs: []string{dir}})
+	phone := h.addPhone(computer.PhoneRequest{Name: "Ben", Dirs: []string{dir}})
 	href := encodePath("/документы/")
 
 	root := phone.propfind("/", "1")
@@ -48,7 +48,7 @@ func TestReleasedFolderName(t *testing.T) {
 	t.Parallel()
 	h := newHome(t)
 	dir := h.addTitled("Документы")
-	phone := h.addPhone(admin.PhoneRequest{Name: "Ben", Dirs: []string{dir}})
+	phone := h.addPhone(computer.PhoneRequest{Name: "Ben", Dirs: []string{dir}})
 	check(t, h.store.apply(func(reg *registry) error {
 		reg.Folders[1].Name = "folder"
 		reg.named("Ben").Folders = []string{"folder"}
@@ -69,7 +69,7 @@ func TestReleasedFolderName(t *testing.T) {
 	}
 
 	// A later folder with the same title takes neither path, even if it is the phone's only folder.
-	phone = h.addPhone(admin.PhoneRequest{Name: "Ben", Dirs: []string{h.addTitled("Документы")}})
+	phone = h.addPhone(computer.PhoneRequest{Name: "Ben", Dirs: []string{h.addTitled("Документы")}})
 	wantHrefs(t, phone.propfind("/", "1"), "/", encodePath("/документы-2/"))
 	phone.dav(http.StatusForbidden, "GET", "/документы/", "")
 	phone.dav(http.StatusForbidden, "GET", "/folder/", "")

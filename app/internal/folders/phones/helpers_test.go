@@ -21,6 +21,7 @@ import (
 	"hearth/internal/testutil/fasttest"
 	"hearth/internal/testutil/waittest"
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 	"hearth/relay/client"
 )
 
@@ -71,7 +72,7 @@ func newHome(t testing.TB) *home {
 	h.dir = h.addFolder("photos")
 	h.server = startServer(t, h.data)
 	h.store = h.server.Store
-	h.phone = h.addPhone(admin.PhoneRequest{Name: "Anna", Dirs: []string{h.dir}, HTTP: true})
+	h.phone = h.addPhone(computer.PhoneRequest{Name: "Anna", Dirs: []string{h.dir}, HTTP: true})
 	h.url = h.phone.url
 	return h
 }
@@ -135,12 +136,12 @@ func (h *home) pairingURL() string {
 // testPhone is a paired phone with a password.
 type testPhone struct {
 	t                   testing.TB
-	rights              admin.PhoneRequest
+	rights              computer.PhoneRequest
 	url, user, password string
 	cookie              *http.Cookie
 }
 
-func (h *home) addPhone(r admin.PhoneRequest) *testPhone {
+func (h *home) addPhone(r computer.PhoneRequest) *testPhone {
 	code, err := h.store.AddPhone(r)
 	check(h.t, err)
 	login, err := h.store.NewPhonePassword(r.Name)

@@ -9,7 +9,7 @@ import (
 	"hearth/app/internal/terminal"
 	"hearth/internal/base/escape"
 	"hearth/internal/connect/netkit"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 const (
@@ -26,7 +26,7 @@ const (
 
 // Problem is a reason why a phone is not served. The zero value means that there is none.
 type Problem struct {
-	Kind  admin.PhoneProblem
+	Kind  computer.PhoneProblem
 	Phone string // the phone's name; empty if the problem concerns all phones
 	Text  string // cause and cure; it may name files
 }
@@ -45,19 +45,19 @@ func unservedProblem(err error) string { return fmt.Sprintf("Phones cannot conne
 func (s *Store) problemOf(p *phone, reg *registry, e endpoint, st status) Problem {
 	switch {
 	case !st.running:
-		return Problem{Kind: admin.PhoneStopped, Text: stoppedProblem}
+		return Problem{Kind: computer.PhoneStopped, Text: stoppedProblem}
 	case st.Problem != "":
-		return Problem{Kind: admin.PhoneUnserved, Text: st.Problem}
+		return Problem{Kind: computer.PhoneUnserved, Text: st.Problem}
 	case e.host(p) == "":
-		return Problem{admin.PhoneOtherNetwork, p.Name, networkProblem}
+		return Problem{computer.PhoneOtherNetwork, p.Name, networkProblem}
 	case e.cert != nil && !p.HTTP && time.Now().After(e.cert.Certificate().Leaf.NotAfter):
-		return Problem{admin.PhoneCertificateExpired, p.Name, "The certificate " + e.TLSCert + " has expired. Renew it."}
+		return Problem{computer.PhoneCertificateExpired, p.Name, "The certificate " + e.TLSCert + " has expired. Renew it."}
 	}
 
 	for _, f := range reg.foldersOf(p) {
 		if f.dir(s.data) == "" {
 			const text = "The folder %s is no longer synced here. Choose the phone's folders again."
-			return Problem{admin.PhoneFolderGone, p.Name, fmt.Sprintf(text, escape.Quote(f.Title))}
+			return Problem{computer.PhoneFolderGone, p.Name, fmt.Sprintf(text, escape.Quote(f.Title))}
 		}
 	}
 
@@ -65,7 +65,7 @@ func (s *Store) problemOf(p *phone, reg *registry, e endpoint, st status) Proble
 		return Problem{f.Kind, p.Name, f.describe(reg.lookup(f.Folder))}
 	}
 	if e.hasLeft(p) {
-		return Problem{admin.PhoneOtherNetwork, p.Name, "The phone can connect only through the VPN. " + networkProblem}
+		return Problem{computer.PhoneOtherNetwork, p.Name, "The phone can connect only through the VPN. " + networkProblem}
 	}
 	return Problem{}
 }
@@ -73,7 +73,7 @@ func (s *Store) problemOf(p *phone, reg *registry, e endpoint, st status) Proble
 // report passes the new problems to onProblem. A kind of problem is repeated for a phone only
 // after that phone has had no problem.
 func (s *Server) report(st status, onProblem func(Problem)) {
-	reported := make(map[string][]admin.PhoneProblem)
+	reported := make(map[string][]computer.PhoneProblem)
 	once := func(phoneID string, problem Problem) {
 		kinds := s.reported[phoneID]
 		if !slices.Contains(kinds, problem.Kind) {
@@ -90,7 +90,7 @@ func (s *Server) report(st status, onProblem func(Problem)) {
 		}
 	}
 	if st.Refused.isRecent() {
-		once("", Problem{Kind: admin.PhoneAddressRefused, Text: st.Refused.describe()})
+		once("", Problem{Kind: computer.PhoneAddressRefused, Text: st.Refused.describe()})
 	}
 	s.reported = reported
 }

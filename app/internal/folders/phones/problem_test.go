@@ -10,11 +10,11 @@ import (
 
 	"hearth/internal/base/wake"
 	"hearth/internal/testutil/waittest"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 // awaitRow waits until another process would see a matching row for Anna.
-func (h *home) awaitRow(what string, matches func(admin.Phone) bool) {
+func (h *home) awaitRow(what string, matches func(computer.Phone) bool) {
 	h.t.Helper()
 	waittest.Eventually(h.t, 5*time.Millisecond, what, func() bool {
 		wake.Signal(h.server.changed)
@@ -24,10 +24,10 @@ func (h *home) awaitRow(what string, matches func(admin.Phone) bool) {
 }
 
 // awaitKind rechecks the failures, and waits for a kind of problem.
-func (h *home) awaitKind(want admin.PhoneProblem) {
+func (h *home) awaitKind(want computer.PhoneProblem) {
 	h.t.Helper()
 	h.server.recheck()
-	h.awaitRow("the problem "+string(want), func(p admin.Phone) bool { return p.ProblemKind == want })
+	h.awaitRow("the problem "+string(want), func(p computer.Phone) bool { return p.ProblemKind == want })
 }
 
 func (h *home) ageFailures(by time.Duration) {
@@ -51,25 +51,25 @@ func TestLeftOffIsReportedOnceUntilCured(t *testing.T) {
 
 	h.phone.dav(503, "PROPFIND", "/photos/", "", "Depth", "1")
 	h.phone.dav(201, "PUT", "/photos/b.jpg", "b") // cures nothing
-	h.awaitKind(admin.PhoneFilesLeftOff)
+	h.awaitKind(computer.PhoneFilesLeftOff)
 	h.wantProblem("2019")
 
 	// The problem outlasts the process.
 	h.server.Close()
-	var reported []admin.PhoneProblem
+	var reported []computer.PhoneProblem
 	h.server = Start(h.data, func(p Problem) { reported = append(reported, p.Kind) })
 	t.Cleanup(h.server.Close)
-	h.awaitRow("the server", func(p admin.Phone) bool { return p.ProblemKind != admin.PhoneStopped })
+	h.awaitRow("the server", func(p computer.Phone) bool { return p.ProblemKind != computer.PhoneStopped })
 	for range 3 { // each edit makes the server report
-		_, err := h.server.AddPhone(admin.PhoneRequest{Name: "Ben", Dirs: []string{h.dir}})
+		_, err := h.server.AddPhone(computer.PhoneRequest{Name: "Ben", Dirs: []string{h.dir}})
 		check(t, err)
 	}
-	h.awaitKind(admin.PhoneFilesLeftOff)
+	h.awaitKind(computer.PhoneFilesLeftOff)
 
 	h.write(".hearthignore.local", "")
 	h.awaitKind("")
 	h.server.Close()
-	if !slices.Equal(reported, []admin.PhoneProblem{admin.PhoneFilesLeftOff}) {
+	if !slices.Equal(reported, []computer.PhoneProblem{computer.PhoneFilesLeftOff}) {
 		t.Errorf("reported %q", reported)
 	}
 }
@@ -88,11 +88,11 @@ func TestUnavailableFolderIsReportedIfItLasts(t *testing.T) {
 		func() { check(t, os.Rename(aside, marker)) },
 	} {
 		h.phone.dav(503, "PUT", "/photos/a.jpg", "a")
-		h.awaitRow("the failure", func(admin.Phone) bool { return len(h.store.status().Failures) == 1 })
+		h.awaitRow("the failure", func(computer.Phone) bool { return len(h.store.status().Failures) == 1 })
 		h.wantProblem("")
 
 		h.ageFailures(failureGrace)
-		h.awaitKind(admin.PhoneFolderUnavailable)
+		h.awaitKind(computer.PhoneFolderUnavailable)
 		end()
 		h.awaitKind("")
 	}
@@ -116,12 +116,12 @@ func TestStrangersAndMistakesRaiseNoProblem(t *testing.T) {
 	h.server.mu.Unlock()
 
 	h.server.noteRefused(netip.MustParseAddr("10.8.0.2"))
-	h.awaitRow("the note", func(p admin.Phone) bool { return p.Note != "" })
+	h.awaitRow("the note", func(p computer.Phone) bool { return p.Note != "" })
 	h.wantProblem("")
 
 	// A later request ends the note.
 	h.server.mu.Lock()
 	h.server.refused.Time = h.server.refused.Time.Add(-time.Hour)
 	h.server.mu.Unlock()
-	h.awaitRow("the end of the note", func(p admin.Phone) bool { return p.Note == "" })
+	h.awaitRow("the end of the note", func(p computer.Phone) bool { return p.Note == "" })
 }

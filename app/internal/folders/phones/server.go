@@ -21,7 +21,7 @@ import (
 	"hearth/internal/base/wake"
 	"hearth/internal/data/appstate"
 	"hearth/relay"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 const (
@@ -47,7 +47,7 @@ type Server struct {
 	endpoint  endpoint // as of refreshed
 	current   status
 	published status
-	reported  map[string][]admin.PhoneProblem // by phone ID; see report
+	reported  map[string][]computer.PhoneProblem // by phone ID; see report
 
 	mu           sync.Mutex
 	owner        string               // the data folder's ID, once needed
@@ -122,7 +122,7 @@ func (s *Server) run(ctx context.Context, onProblem func(Problem)) {
 
 		switch problem := s.current.Problem; {
 		case problem != "" && problem != before:
-			onProblem(Problem{Kind: admin.PhoneUnserved, Text: problem})
+			onProblem(Problem{Kind: computer.PhoneUnserved, Text: problem})
 		case problem == "" && refreshed:
 			s.report(st, onProblem)
 		}

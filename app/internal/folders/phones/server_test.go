@@ -20,7 +20,7 @@ import (
 
 	"hearth/internal/testutil/porttest"
 	"hearth/internal/testutil/waittest"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 func listens(url string) bool {
@@ -103,22 +103,22 @@ func TestRevocationEndsOpenRequests(t *testing.T) {
 	notes := h.addFolder("notes")
 	command := NewStore(h.data) // shares only files with the server
 
-	change := func(r admin.PhoneRequest) error {
+	change := func(r computer.PhoneRequest) error {
 		_, err := command.AddPhone(r)
 		return err
 	}
-	for name, end := range map[string]func(admin.PhoneRequest) error{
-		"revoked": func(r admin.PhoneRequest) error { return command.RevokePhone(r.Name) },
-		"read-only": func(r admin.PhoneRequest) error {
+	for name, end := range map[string]func(computer.PhoneRequest) error{
+		"revoked": func(r computer.PhoneRequest) error { return command.RevokePhone(r.Name) },
+		"read-only": func(r computer.PhoneRequest) error {
 			r.ReadOnly = true
 			return change(r)
 		},
-		"other folder": func(r admin.PhoneRequest) error {
+		"other folder": func(r computer.PhoneRequest) error {
 			r.Dirs = []string{notes}
 			return change(r)
 		},
 	} {
-		p := h.addPhone(admin.PhoneRequest{Name: name, Dirs: []string{h.dir}})
+		p := h.addPhone(computer.PhoneRequest{Name: name, Dirs: []string{h.dir}})
 		ended := h.startTransfers(p)
 		check(t, end(p.rights))
 		ended()
@@ -129,7 +129,7 @@ func TestRevocationEndsOpenRequests(t *testing.T) {
 	check(t, err)
 	defer download.Body.Close()
 
-	check(t, change(admin.PhoneRequest{Name: "Anna", Dirs: []string{h.dir, notes}, HTTP: true}))
+	check(t, change(computer.PhoneRequest{Name: "Anna", Dirs: []string{h.dir, notes}, HTTP: true}))
 	check(t, command.RevokePhone("read-only"))
 	_, err = io.Copy(io.Discard, download.Body)
 	check(t, err)
@@ -238,7 +238,7 @@ func TestOwnersCertificate(t *testing.T) {
 	h.wantProblem("cannot load TLS certificate")
 
 	check(t, os.WriteFile(file, text, 0o600))
-	code, err := h.store.AddPhone(admin.PhoneRequest{Name: "secure", Dirs: []string{h.dir}})
+	code, err := h.store.AddPhone(computer.PhoneRequest{Name: "secure", Dirs: []string{h.dir}})
 	check(t, err)
 	if !strings.HasPrefix(code.URL, "https://nas.example.net:") {
 		t.Errorf("the code has the address %s", code.URL)

@@ -12,7 +12,7 @@ import (
 
 	"hearth/internal/data/appstate"
 	"hearth/relay"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 // status is what the server tells other processes, in its file.
@@ -43,8 +43,8 @@ func (s *Store) status() status {
 	return st
 }
 
-// Phones implements [admin.Phones].
-func (s *Store) Phones() (list []admin.Phone, err error) {
+// Phones implements [computer.Phones].
+func (s *Store) Phones() (list []computer.Phone, err error) {
 	reg, err := readRegistry(s.data, nil)
 	if err != nil || len(reg.Phones) == 0 {
 		return nil, err
@@ -57,7 +57,7 @@ func (s *Store) Phones() (list []admin.Phone, err error) {
 	st := s.status()
 	e, settingsErr := readEndpoint(s.data)
 	for _, p := range reg.Phones {
-		row := admin.Phone{
+		row := computer.Phone{
 			LastRequest: st.LastRequests[p.ID], CodeUnused: p.Code != "",
 			Name: p.Name, ReadOnly: p.ReadOnly, HTTP: p.HTTP,
 		}
@@ -74,9 +74,9 @@ func (s *Store) Phones() (list []admin.Phone, err error) {
 		var problem Problem
 		switch {
 		case p.Owner != owner:
-			problem = Problem{Kind: admin.PhoneCopied, Text: copiedProblem}
+			problem = Problem{Kind: computer.PhoneCopied, Text: copiedProblem}
 		case settingsErr != nil:
-			problem = Problem{Kind: admin.PhoneUnserved, Text: unservedProblem(settingsErr)}
+			problem = Problem{Kind: computer.PhoneUnserved, Text: unservedProblem(settingsErr)}
 		default:
 			row.URL = e.url(p, st)
 			problem = s.problemOf(p, reg, e, st)
@@ -90,17 +90,19 @@ func (s *Store) Phones() (list []admin.Phone, err error) {
 		list = append(list, row)
 	}
 
-	slices.SortFunc(list, func(a, b admin.Phone) int { return strings.Compare(strings.ToLower(a.Name), strings.ToLower(b.Name)) })
+	slices.SortFunc(list, func(a, b computer.Phone) int {
+		return strings.Compare(strings.ToLower(a.Name), strings.ToLower(b.Name))
+	})
 	return list, nil
 }
 
 // Phone returns the phone with a name.
-func (s *Store) Phone(name string) (admin.Phone, error) {
+func (s *Store) Phone(name string) (computer.Phone, error) {
 	list, err := s.Phones()
-	if i := slices.IndexFunc(list, func(p admin.Phone) bool { return strings.EqualFold(p.Name, cleanName(name)) }); i >= 0 {
+	if i := slices.IndexFunc(list, func(p computer.Phone) bool { return strings.EqualFold(p.Name, cleanName(name)) }); i >= 0 {
 		return list[i], nil
 	}
-	return admin.Phone{}, cmp.Or(err, unknownPhone(name))
+	return computer.Phone{}, cmp.Or(err, unknownPhone(name))
 }
 
 // currentMinute returns the time for the status file, in whole minutes to spare the disk.

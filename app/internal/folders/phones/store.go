@@ -20,7 +20,7 @@ import (
 	"hearth/internal/base/escape"
 	"hearth/internal/base/wake"
 	"hearth/relay"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 const (
@@ -36,7 +36,7 @@ const (
 	waitInterval = 10 * time.Millisecond
 )
 
-var _ admin.Phones = (*Store)(nil)
+var _ computer.Phones = (*Store)(nil)
 
 // Store manages the phones of a data folder. The server may run in any process, or not at all.
 type Store struct {
@@ -47,14 +47,14 @@ type Store struct {
 // NewStore returns the store of a data folder.
 func NewStore(data string) *Store { return &Store{data: data} }
 
-// AddPhone implements [admin.Phones]. A changed phone keeps its secrets.
-func (s *Store) AddPhone(r admin.PhoneRequest) (admin.PhoneCode, error) {
+// AddPhone implements [computer.Phones]. A changed phone keeps its secrets.
+func (s *Store) AddPhone(r computer.PhoneRequest) (computer.PhoneCode, error) {
 	name := cleanName(r.Name)
 	if name == "" || utf8.RuneCountInString(name) > maxName || escape.TerminalLine(name) != name {
-		return admin.PhoneCode{}, fmt.Errorf("a phone's name must have 1 to %d printable characters", maxName)
+		return computer.PhoneCode{}, fmt.Errorf("a phone's name must have 1 to %d printable characters", maxName)
 	}
 	if len(r.Dirs) == 0 {
-		return admin.PhoneCode{}, errors.New("a phone needs at least one folder")
+		return computer.PhoneCode{}, errors.New("a phone needs at least one folder")
 	}
 
 	return s.issueCode(func(reg *registry) (*phone, error) {
@@ -65,7 +65,7 @@ func (s *Store) AddPhone(r admin.PhoneRequest) (admin.PhoneCode, error) {
 
 // NewPhoneCode returns a new pairing code for a phone, and keeps its rights. Like AddPhone, it
 // admits this computer's current networks, on which the code is scanned.
-func (s *Store) NewPhoneCode(name string) (admin.PhoneCode, error) {
+func (s *Store) NewPhoneCode(name string) (computer.PhoneCode, error) {
 	return s.issueCode(func(reg *registry) (*phone, error) {
 		old := reg.named(name)
 		if old == nil {
@@ -76,10 +76,10 @@ func (s *Store) NewPhoneCode(name string) (admin.PhoneCode, error) {
 }
 
 // issueCode saves a phone with a new code. describe returns its name and rights.
-func (s *Store) issueCode(describe func(*registry) (*phone, error)) (admin.PhoneCode, error) {
+func (s *Store) issueCode(describe func(*registry) (*phone, error)) (computer.PhoneCode, error) {
 	e, err := readEndpoint(s.data)
 	if err != nil {
-		return admin.PhoneCode{}, err
+		return computer.PhoneCode{}, err
 	}
 
 	code := newSecret()
@@ -100,11 +100,11 @@ func (s *Store) issueCode(describe func(*registry) (*phone, error)) (admin.Phone
 		return err
 	})
 	if err != nil {
-		return admin.PhoneCode{}, err
+		return computer.PhoneCode{}, err
 	}
 
 	st := s.status()
-	result := admin.PhoneCode{URL: e.url(p, st) + pairPath[1:] + "#" + code, Expires: p.CodeExpires}
+	result := computer.PhoneCode{URL: e.url(p, st) + pairPath[1:] + "#" + code, Expires: p.CodeExpires}
 	if !e.Listen.IsLoopback() {
 		result.FirewallTodo, result.FirewallCommand = s.inbound(e, st).FirewallRule()
 	}
@@ -151,14 +151,14 @@ func (reg *registry) put(data string, p *phone) (err error) {
 	return nil
 }
 
-// NewPhonePassword implements [admin.Phones]. Earlier passwords stay valid.
-func (s *Store) NewPhonePassword(name string) (admin.PhoneLogin, error) {
+// NewPhonePassword implements [computer.Phones]. Earlier passwords stay valid.
+func (s *Store) NewPhonePassword(name string) (computer.PhoneLogin, error) {
 	e, err := readEndpoint(s.data)
 	if err != nil {
-		return admin.PhoneLogin{}, err
+		return computer.PhoneLogin{}, err
 	}
 
-	var login admin.PhoneLogin
+	var login computer.PhoneLogin
 	_, err = s.edit(func(reg *registry) (err error) {
 		p := reg.named(name)
 		if p == nil {
@@ -181,7 +181,7 @@ func (s *Store) NewPhonePassword(name string) (admin.PhoneLogin, error) {
 	return login, err
 }
 
-// RevokePhone implements [admin.Phones]. The thumbnails go with the last phone.
+// RevokePhone implements [computer.Phones]. The thumbnails go with the last phone.
 func (s *Store) RevokePhone(name string) error {
 	last := false
 	err := s.apply(func(reg *registry) error {

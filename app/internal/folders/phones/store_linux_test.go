@@ -11,7 +11,7 @@ import (
 
 	"hearth/internal/testutil/mounttest"
 	"hearth/internal/testutil/waittest"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 func TestRevokePhoneOnFullDisk(t *testing.T) {
@@ -23,8 +23,8 @@ func TestRevokePhoneOnFullDisk(t *testing.T) {
 	check(t, os.CopyFS(filepath.Join(small.data, "folders"), os.DirFS(filepath.Join(h.data, "folders"))))
 	small.configure(`{"phone_listen": "127.0.0.1:0"}`)
 	small.store = startServer(t, small.data).Store
-	stolen := small.addPhone(admin.PhoneRequest{Name: "stolen", Dirs: []string{h.dir}})
-	kept := small.addPhone(admin.PhoneRequest{Name: "kept", Dirs: []string{h.dir}})
+	stolen := small.addPhone(computer.PhoneRequest{Name: "stolen", Dirs: []string{h.dir}})
+	kept := small.addPhone(computer.PhoneRequest{Name: "kept", Dirs: []string{h.dir}})
 
 	if os.WriteFile(filepath.Join(small.data, "filler"), make([]byte, 4<<20), 0o600) == nil {
 		t.Fatal("the disk is not full")
@@ -48,10 +48,10 @@ func TestPhoneUploadOnFullDisk(t *testing.T) {
 	dir := filepath.Join(disk, "camera")
 	check(t, os.Mkdir(dir, 0o700))
 	h.sync(dir, "camera")
-	p := h.addPhone(admin.PhoneRequest{Name: "Anna", Dirs: []string{dir}})
+	p := h.addPhone(computer.PhoneRequest{Name: "Anna", Dirs: []string{dir}})
 
 	p.dav(http.StatusInsufficientStorage, "PUT", "/camera/a.jpg", "a")
-	h.awaitKind(admin.PhoneNoSpace)
+	h.awaitKind(computer.PhoneNoSpace)
 	check(t, os.Remove(filler))
 	h.awaitKind("")
 

@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"hearth/app/internal/folders/foldersync"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 func (p *testPhone) wantGet(path string, status int) {
@@ -42,7 +42,7 @@ func TestBadPhoneChangesNothing(t *testing.T) {
 		{"Anna", []string{h.dir, t.TempDir()}, "not a synced folder"},
 		{"Anna", []string{filepath.Join(h.dir, "2024")}, "not a synced folder"},
 	} {
-		if _, err := h.store.AddPhone(admin.PhoneRequest{Name: c.name, Dirs: c.dirs}); !strings.Contains(fmt.Sprint(err), c.want) {
+		if _, err := h.store.AddPhone(computer.PhoneRequest{Name: c.name, Dirs: c.dirs}); !strings.Contains(fmt.Sprint(err), c.want) {
 			t.Errorf("%q, %q: got %v, want %q", c.name, c.dirs, err, c.want)
 		}
 	}
@@ -56,7 +56,7 @@ func TestNewCodeKeepsRightsAndSecrets(t *testing.T) {
 	t.Parallel()
 	h := newHome(t)
 	h.write("a.txt", "a")
-	tv := h.addPhone(admin.PhoneRequest{Name: "tv", Dirs: []string{h.dir}, ReadOnly: true, HTTP: true})
+	tv := h.addPhone(computer.PhoneRequest{Name: "tv", Dirs: []string{h.dir}, ReadOnly: true, HTTP: true})
 
 	code, err := h.store.NewPhoneCode("TV")
 	check(t, err)
@@ -77,7 +77,7 @@ func TestConcurrentPasswordsUpToTheLimit(t *testing.T) {
 	check(t, err)
 
 	var commands sync.WaitGroup
-	logins := make([]admin.PhoneLogin, 4)
+	logins := make([]computer.PhoneLogin, 4)
 	for i := range logins {
 		commands.Go(func() { logins[i], _ = NewStore(h.data).NewPhonePassword("Anna") })
 	}
@@ -102,10 +102,10 @@ func TestFolderNames(t *testing.T) {
 	}
 
 	// The names outlast all phones.
-	h.addPhone(admin.PhoneRequest{Name: "Anna", Dirs: dirs})
+	h.addPhone(computer.PhoneRequest{Name: "Anna", Dirs: dirs})
 	check(t, h.store.RevokePhone("Anna"))
 	slices.Reverse(dirs)
-	h.addPhone(admin.PhoneRequest{Name: "Ben", Dirs: dirs})
+	h.addPhone(computer.PhoneRequest{Name: "Ben", Dirs: dirs})
 
 	reg, err := readRegistry(h.data, nil)
 	check(t, err)
@@ -162,7 +162,7 @@ func TestCopiedDataFolderServesNoPhone(t *testing.T) {
 		t.Error("the copy has created a password")
 	}
 
-	ben := copied.addPhone(admin.PhoneRequest{Name: "Ben", Dirs: []string{h.dir}, HTTP: true})
+	ben := copied.addPhone(computer.PhoneRequest{Name: "Ben", Dirs: []string{h.dir}, HTTP: true})
 	h.phone.url = ben.url
 	h.phone.wantGet("/", http.StatusUnauthorized)
 

@@ -12,7 +12,7 @@ import (
 
 	"hearth/app/internal/folders/foldersync"
 	"hearth/internal/testutil/waittest"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 // browse creates a photo, and returns the name of its cached thumbnail.
@@ -48,7 +48,7 @@ func TestSweepDeletesOutdatedThumbnails(t *testing.T) {
 	t.Parallel()
 	h := newHome(t)
 	usb := h.addFolder("usb")
-	p := h.addPhone(admin.PhoneRequest{Name: "Ben", Dirs: []string{h.dir, usb}})
+	p := h.addPhone(computer.PhoneRequest{Name: "Ben", Dirs: []string{h.dir, usb}})
 	h.stops[usb]()
 
 	stays := browse(h, p, h.dir, "d/stays.jpg")

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"hearth/app/internal/folders/foldersync"
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
 // slicePath returns the address for a slice of the six bytes of image.jpg.
@@ -53,7 +53,7 @@ func wantFileCount(t *testing.T, dir string, want int) {
 
 func TestUploadResumes(t *testing.T) {
 	h, dir := newUploadHome(t)
-	other := h.addPhone(admin.PhoneRequest{Name: "Ben", Dirs: []string{h.dir}})
+	other := h.addPhone(computer.PhoneRequest{Name: "Ben", Dirs: []string{h.dir}})
 
 	wantSlice(t, h.phone, "a", 0, "abc", uploadState{Offset: 3})
 	wantSlice(t, h.phone, "a", 0, "abc", uploadState{Offset: 3}) // repeated

@@ -5,12 +5,13 @@ import (
 	"strconv"
 
 	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
-// FakeLink implements admin.Link with preset values.
+// FakeLink implements computer.Link with preset values.
 type FakeLink struct {
 	Local   admin.Owner
-	Current admin.LinkState
+	Current computer.LinkState
 	Calls   []string
 	Err     error
 	Report  admin.DeviceStatus
@@ -22,7 +23,7 @@ type FakeLink struct {
 func (l *FakeLink) LocalRelay() admin.Owner { return l.Local }
 
 // State returns Current.
-func (l *FakeLink) State() admin.LinkState { return l.Current }
+func (l *FakeLink) State() computer.LinkState { return l.Current }
 
 // Desktop returns the default settings.
 func (l *FakeLink) Desktop() (admin.Desktop, error) { return DefaultSettings.Desktop, nil }

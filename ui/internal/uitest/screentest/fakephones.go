@@ -4,21 +4,21 @@ import (
 	"slices"
 	"time"
 
-	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
 )
 
-// FakePhones adds [admin.Phones] to [FakeFolders], in memory.
+// FakePhones adds [computer.Phones] to [FakeFolders], in memory.
 type FakePhones struct {
 	FakeFolders
-	Added []admin.Phone
-	Code  admin.PhoneCode
+	Added []computer.Phone
+	Code  computer.PhoneCode
 }
 
 // ServePhones gives the harness folders that serve phones. Call it before creating a screen.
 func (h *Harness) ServePhones(dirs ...string) *FakePhones {
-	f := &FakePhones{Code: admin.PhoneCode{URL: "https://192.0.2.20:2452/.hearth/pair#code", Expires: h.Now.Add(10 * time.Minute)}}
+	f := &FakePhones{Code: computer.PhoneCode{URL: "https://192.0.2.20:2452/.hearth/pair#code", Expires: h.Now.Add(10 * time.Minute)}}
 	for _, dir := range dirs {
-		f.Folders = append(f.Folders, admin.Folder{Dir: dir})
+		f.Folders = append(f.Folders, computer.Folder{Dir: dir})
 	}
 
 	h.Env.Folders = f
@@ -27,28 +27,28 @@ func (h *Harness) ServePhones(dirs ...string) *FakePhones {
 }
 
 // Phones returns Added.
-func (f *FakePhones) Phones() ([]admin.Phone, error) { return slices.Clone(f.Added), nil }
+func (f *FakePhones) Phones() ([]computer.Phone, error) { return slices.Clone(f.Added), nil }
 
 // AddPhone adds or replaces a phone unless Err is set, and returns Code.
-func (f *FakePhones) AddPhone(r admin.PhoneRequest) (admin.PhoneCode, error) {
+func (f *FakePhones) AddPhone(r computer.PhoneRequest) (computer.PhoneCode, error) {
 	if err := f.RevokePhone(r.Name); err != nil {
-		return admin.PhoneCode{}, err
+		return computer.PhoneCode{}, err
 	}
 
-	f.Added = append(f.Added, admin.Phone{PhoneRequest: r, URL: "https://192.0.2.20:2452", CodeUnused: true})
+	f.Added = append(f.Added, computer.Phone{PhoneRequest: r, URL: "https://192.0.2.20:2452", CodeUnused: true})
 	return f.Code, nil
 }
 
 // NewPhonePassword records "password NAME".
-func (f *FakePhones) NewPhonePassword(name string) (admin.PhoneLogin, error) {
-	login := admin.PhoneLogin{URL: "https://192.0.2.20:2452", LocalURL: "https://hearth-0123abcd.local:2452", User: "anna", Password: "secret"}
+func (f *FakePhones) NewPhonePassword(name string) (computer.PhoneLogin, error) {
+	login := computer.PhoneLogin{URL: "https://192.0.2.20:2452", LocalURL: "https://hearth-0123abcd.local:2452", User: "anna", Password: "secret"}
 	return login, f.record("password " + name)
 }
 
 // RevokePhone removes a phone unless Err is set.
 func (f *FakePhones) RevokePhone(name string) error {
 	if f.Err == nil {
-		f.Added = slices.DeleteFunc(f.Added, func(p admin.Phone) bool { return p.Name == name })
+		f.Added = slices.DeleteFunc(f.Added, func(p computer.Phone) bool { return p.Name == name })
 	}
 	return f.Err
 }

@@ -1,6 +1,9 @@
 package screentest
 
-import "hearth/relay/admin"
+import (
+	"hearth/relay/admin"
+	"hearth/relay/admin/computer"
+)
 
 // Linked is a [FakeLink] with desktop settings.
 type Linked struct {
@@ -11,8 +14,8 @@ type Linked struct {
 // Link makes the harness a connected computer. Call it before creating a screen.
 func (h *Harness) Link(administrator bool) *Linked {
 	l := &Linked{Settings: DefaultSettings.Desktop}
-	l.Current = admin.LinkState{
-		Status: admin.LinkConnected, Relay: "shelf", Address: "192.0.2.20:2451", URL: "http://127.0.0.1:2451", Device: "Laptop",
+	l.Current = computer.LinkState{
+		Status: computer.LinkConnected, Relay: "shelf", Address: "192.0.2.20:2451", URL: "http://127.0.0.1:2451", Device: "Laptop",
 	}
 	h.Env.Link = l
 	if administrator {

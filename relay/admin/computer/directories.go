@@ -1,4 +1,4 @@
-package admin
+package computer
 
 // Listing describes the directories of a synced folder, and the room for them. Sizes are in bytes.
 type Listing struct {

@@ -1,13 +1,17 @@
-package admin
+package computer
 
-import "context"
+import (
+	"context"
+
+	"hearth/relay/admin"
+)
 
 // Link switches the program between running its own relay and serving another computer's
 // relay on localhost. Errors are user-facing.
 type Link interface {
 	// LocalRelay returns the local relay, or nil while the program is linked. The result
 	// changes only during Connect and Disconnect, even if they fail.
-	LocalRelay() Owner
+	LocalRelay() admin.Owner
 
 	// State returns the current state. It does not block.
 	State() LinkState
@@ -21,17 +25,17 @@ type Link interface {
 	Disconnect(ctx context.Context) error
 
 	// Desktop returns the desktop settings while the program is linked.
-	Desktop() (Desktop, error)
+	Desktop() (admin.Desktop, error)
 
 	// SetLogin enables or disables start at login.
 	SetLogin(enabled bool) error
 
 	// DeviceStatus returns what the relay last told this computer. It does not block.
-	DeviceStatus() DeviceStatus
+	DeviceStatus() admin.DeviceStatus
 
 	// Remote returns the linked relay if this computer is an administrator, and otherwise nil.
 	// The result is the same value until either fact changes.
-	Remote() Owner
+	Remote() admin.Owner
 
 	// Addresses returns the HOST:PORT addresses that the user entered for the relay.
 	Addresses() []string
@@ -40,7 +44,7 @@ type Link interface {
 	SetAddresses(addresses []string) error
 
 	// ChangeDesktop saves this computer's desktop settings.
-	ChangeDesktop(change DesktopChange) error
+	ChangeDesktop(change admin.DesktopChange) error
 }
 
 // LinkState describes the connection to another computer's relay.
@@ -54,15 +58,15 @@ type LinkState struct {
 	// Offline means that the relay is unreachable without a sign of a fault, as for a laptop away from home.
 	Offline bool `json:"offline,omitempty"`
 
-	// Mismatch says why an administrator cannot manage the relay; see [MismatchError]. It is empty otherwise.
+	// Mismatch says why an administrator cannot manage the relay; see [admin.MismatchError]. It is empty otherwise.
 	Mismatch string `json:"-"`
 
-	Relay   string `json:"relay"`   // the relay's name
-	Address string `json:"address"` // the relay's last known HOST:PORT
-	URL     string `json:"url"`     // address for apps on this computer
-	Device  string `json:"device"`  // this computer's name on the relay
-	Space   string `json:"space"`
-	Access  Access `json:"access"`
+	Relay   string       `json:"relay"`   // the relay's name
+	Address string       `json:"address"` // the relay's last known HOST:PORT
+	URL     string       `json:"url"`     // address for apps on this computer
+	Device  string       `json:"device"`  // this computer's name on the relay
+	Space   string       `json:"space"`
+	Access  admin.Access `json:"access"`
 }
 
 // LinkStatus is the status in a [LinkState].

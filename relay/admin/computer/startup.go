@@ -1,6 +1,10 @@
-package admin
+package computer
 
-import "context"
+import (
+	"context"
+
+	"hearth/relay/admin"
+)
 
 // Startup recovers from a failed start. Errors are user-facing.
 type Startup interface {
@@ -21,7 +25,7 @@ type StartupProblem struct {
 	Folder        string // the data folder; empty if unknown
 	FreePort      int    // a suggestion, for CausePort
 	LatestBackup  string // path of the newest file in the backup folder, if any
-	Theme         Theme
+	Theme         admin.Theme
 }
 
 // StartupCause selects the remedies that the window offers.

@@ -1,18 +1,20 @@
-package admin
+package computer
 
 import (
 	"context"
 	"errors"
 	"slices"
 	"time"
+
+	"hearth/relay/admin"
 )
 
 // Restorer reads backups, and restores, repairs and erases the data in the window's data folder.
 // Errors are user-facing.
 type Restorer interface {
 	BackupReader
-	DatabaseRepairer
-	Eraser
+	admin.DatabaseRepairer
+	admin.Eraser
 
 	// PreviewRestore verifies a backup and compares it with the current data. It changes
 	// nothing, and a running relay keeps serving.
@@ -44,7 +46,7 @@ type RestoreRequest struct {
 
 	// Bucket, if it has a URL, replaces File. The URL selects the newest backup under a prefix,
 	// or ends with the name of one. Without a key, a stored one is used.
-	Bucket Bucket
+	Bucket admin.Bucket
 }
 
 // RestoreSummary describes the effects of a restore that need the owner's attention.
@@ -124,14 +126,14 @@ type RestorePreview struct {
 // Unused reports whether the relay has no data that the restore would replace.
 func (p RestorePreview) Unused() bool {
 	hasData := slices.ContainsFunc(p.Streams, func(s StreamChange) bool {
-		return s.Name != RelayStream && (s.Before > 0 || s.Affected)
+		return s.Name != admin.RelayStream && (s.Before > 0 || s.Affected)
 	})
 	return !hasData && !p.Unreadable && len(p.LostKeys)+len(p.LostHooks) == 0
 }
 
 // StreamChange is the effect of a restore on one stream.
 type StreamChange struct {
-	StreamRef
+	admin.StreamRef
 	Before, After uint64 // heads; 0 if the stream does not exist
 	Result        string // such as "ends earlier"
 	Affected      bool   // see [RestoreSummary.Affected]

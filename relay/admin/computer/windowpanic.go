@@ -1,4 +1,4 @@
-package admin
+package computer
 
 // WindowPanic is the error of a window whose toolkit has panicked. The process cannot show a window
 // again, but the relay is unharmed.

@@ -1,4 +1,4 @@
-package admin
+package computer
 
 import (
 	"context"
@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"hearth/relay/admin"
 	"hearth/relay/protocol"
 )
 
@@ -70,7 +71,7 @@ type BackupContents struct {
 	// LostIDs lists the first of those blobs, after a check.
 	LostIDs []protocol.BlobID
 
-	// Replacing reports that the relay has learned of the damage; see [Protector.ReportDamage].
+	// Replacing reports that the relay has learned of the damage; see [admin.Protector.ReportDamage].
 	Replacing bool
 
 	// NewerDamaged names the newer backups that were passed over, because they are known to be damaged.
@@ -94,7 +95,7 @@ func (c BackupContents) Sound() bool {
 
 // BackupFolder is a synced folder in a backup. Names are untrusted text.
 type BackupFolder struct {
-	Stream  StreamRef
+	Stream  admin.StreamRef
 	Name    string // the stream's, unless the recovery file opens the folder
 	Created time.Time
 	Stored  int64 // bytes in the backup, with earlier versions
@@ -122,9 +123,9 @@ type BackupFolder struct {
 
 // BackupSelection selects files in a backup.
 type BackupSelection struct {
-	Stream     StreamRef // zero for all folders
-	Paths      []string  // files and directories within a folder, with slashes; empty for all
-	Passphrase string    // for the folders that the recovery file does not open
+	Stream     admin.StreamRef // zero for all folders
+	Paths      []string        // files and directories within a folder, with slashes; empty for all
+	Passphrase string          // for the folders that the recovery file does not open
 }
 
 // BackupFile is a current file of a folder in a backup. Path is untrusted text.
