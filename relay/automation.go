@@ -45,17 +45,17 @@ type RunRetention struct {
 
 // automations holds the components that evaluate and run rules.
 type automations struct {
-	service   *automation.Service // handles commands and publishing
-	engine    *engine.Engine      // evaluates rules and schedules
-	runs      *runs.Pool          // executes runs
-	outbox    *outbox.Outbox      // orders the alerts that wait for a channel
-	notices   *systemevents.Notices
-	inbox     *systemevents.Inbox
-	problems  *systemevents.ProblemReporter
-	actions   *actions.Set
-	settings  atomic.Pointer[actions.Settings]
-	hasRules  atomic.Bool // set once the engine has seen a rule
-	retention atomic.Pointer[RunRetention]
+	service       *automation.Service // handles commands and publishing
+	engine        *engine.Engine      // evaluates rules and schedules
+	runs          *runs.Pool          // executes runs
+	outbox        *outbox.Outbox      // orders the alerts that wait for a channel
+	notifications *systemevents.Notifications
+	inbox         *systemevents.Inbox
+	problems      *systemevents.ProblemReporter
+	actions       *actions.Set
+	settings      atomic.Pointer[actions.Settings]
+	hasRules      atomic.Bool // set once the engine has seen a rule
+	retention     atomic.Pointer[RunRetention]
 }
 
 // initAutomation wires the automation components. Subscriptions reserve memory for their
@@ -63,7 +63,7 @@ type automations struct {
 func (r *Relay) initAutomation(pages guard.Room) {
 	a := &r.automation
 	r.SetRunRetention(r.options.Automations.Runs)
-	a.notices = systemevents.NewNotices(r.eventStore(), r.hub.Nudge)
+	a.notifications = systemevents.NewNotifications(r.eventStore(), r.hub.Nudge)
 	a.service = automation.New(automation.Options{
 		Store: r.eventStore(), Hub: r.hub, Pages: pages, Caused: r.systemEvents.ReportCause, Moves: r.systemEvents, Fetched: r.fetches.Note,
 	})
@@ -108,12 +108,12 @@ func (r *Relay) initAutomation(pages guard.Room) {
 	a.service.Automate(automation.Automations{Rules: a.engine, Runs: a.runs, WorkQueue: a.runs, Inspector: engine.NewInspector(engineOptions)})
 }
 
-// notify records a notice, which the inbox then lists as an alert.
-func (a *automations) notify(ctx context.Context, notice actions.Notice) error {
+// notify records a notification, which the inbox then lists as an alert.
+func (a *automations) notify(ctx context.Context, notification actions.Notification) error {
 	if err := a.inbox.Start(ctx); err != nil {
 		return err
 	}
-	return a.notices.Notify(ctx, notice)
+	return a.notifications.Notify(ctx, notification)
 }
 
 // warnRule shows a mistake that a run worked around in the log and on its rule.

@@ -37,7 +37,7 @@ func TestApplyDefinitions(t *testing.T) {
 		{a + "," + b, "", `"seq":0,"duplicate":true},{"type":"rule_version","rule":"b","version":1,"seq":1,`},
 		{rule("a", `["z"]`), schedules("s", store.MaxSchedules), `"rule":"a","version":2,"seq":1,`},
 	} {
-		got := srv.Reflex(t, "POST", "definitions", `{"rules":[`+step.rules+`],"schedules":[`+step.schedules+`]}`)
+		got := srv.Automation(t, "POST", "definitions", `{"rules":[`+step.rules+`],"schedules":[`+step.schedules+`]}`)
 		if !strings.Contains(got, step.want) {
 			t.Errorf("got %.300s, want %s", got, step.want)
 		}

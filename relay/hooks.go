@@ -11,7 +11,7 @@ import (
 
 func (r *Relay) newHookHandler(requestGuard *guard.Guard) *hooks.Handler {
 	return hooks.NewHandler(hooks.Options{
-		Registry: r.hooks, Service: r.automation.service, Observer: r.observer.Reflex(),
+		Registry: r.hooks, Service: r.automation.service, Observer: r.observer.Automation(),
 		OnNetwork: r.onNetwork, IsPublic: requestGuard.IsPublic,
 		IsOpen: func() bool { return r.open.Load() && !r.requireKeys.Load() },
 	})

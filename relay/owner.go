@@ -17,7 +17,7 @@ func (r *Relay) newService() *adminservice.Service {
 		Editor:   adminservice.Editor{Keyring: r.keys, Registry: r.hooks, Store: r.store},
 		Tester:   adminservice.ActionTester{Actions: r.automation.actions, Delivered: r.automation.retryChannels},
 		Importer: &maintenance.Importer{Dir: r.dir, Store: r.store, Blobs: r.blobs, Logger: r.options.Logger},
-		Inbox:    r.automation.inbox, Notices: r.automation.notices, Reflex: r.automation.service, Engine: r.automation.engine,
+		Inbox:    r.automation.inbox, Notifications: r.automation.notifications, Automation: r.automation.service, Engine: r.automation.engine,
 		Runs: r.automation.runs, Outbox: r.automation.outbox, Reporter: r.automation.problems, Syncs: r.syncMonitor, Failure: r.failure,
 		IsOpen: r.open.Load, RequiresKeys: r.requireKeys.Load, LastVerified: r.lastVerified.Load, OnVerified: r.recordVerification,
 		OnBlobsVerified: r.recordBlobVerification, OwnMassChanges: r.ownMassChanges, AdmitsEveryAccount: r.admitsEveryAccount,

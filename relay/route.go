@@ -54,7 +54,7 @@ func (r *Relay) newHandler(requestGuard *guard.Guard) http.Handler {
 	})
 	r.events = eventhttp.New(eventhttp.Options{
 		Service:  r.automation.service,
-		Observer: r.observer.Reflex(), AuthenticateKey: showKey, Bodies: bodies, Pages: reading, Sending: sending,
+		Observer: r.observer.Automation(), AuthenticateKey: showKey, Bodies: bodies, Pages: reading, Sending: sending,
 	})
 	r.mcp = eventmcp.New(eventmcp.Options{
 		Service: r.automation.service, Version: r.options.Version, Now: time.Now, Called: r.observer.ToolCalled, Refuse: r.events.Refuse,
@@ -74,7 +74,7 @@ func (r *Relay) newHandler(requestGuard *guard.Guard) http.Handler {
 			adminhttp.Refuse(w, adminRefusal(r.streams.Record(req, err)))
 		case hooks.Matches(req):
 			hookHandler.Refuse(w, req, err)
-		case isReflex(req), isMCP(req):
+		case isAutomation(req), isMCP(req):
 			r.events.Refuse(w, req, err)
 		default:
 			r.streams.Refuse(w, req, err)
@@ -85,7 +85,7 @@ func (r *Relay) newHandler(requestGuard *guard.Guard) http.Handler {
 		switch {
 		case isAdmin(req):
 			r.serveAdmin(w, req)
-		case isReflex(req):
+		case isAutomation(req):
 			r.events.ServeHTTP(w, req)
 		case isMCP(req):
 			r.mcp.ServeHTTP(w, req)
@@ -128,9 +128,9 @@ func isPairing(req *http.Request) bool {
 	return req.URL.Path == pairing.Path || req.URL.Path == pairing.ShortPath
 }
 
-// isReflex reports whether the path is under /reflex, where even unknown routes answer in
+// isAutomation reports whether the path is under /reflex, where even unknown routes answer in
 // JSON.
-func isReflex(req *http.Request) bool {
+func isAutomation(req *http.Request) bool {
 	rest, ok := strings.CutPrefix(req.URL.Path, "/reflex")
 	return ok && (rest == "" || rest[0] == '/')
 }

@@ -19,7 +19,7 @@ func IsWrite(req *http.Request) bool {
 		return false
 	case isAdmin(req):
 		return !adminhttp.IsReadOnly(req) && !adminhttp.IsSlow(req)
-	case isReflex(req):
+	case isAutomation(req):
 		return !eventhttp.IsDryRun(req) && !eventhttp.IsClaim(req)
 	case isMCP(req):
 		return !eventmcp.IsReadOnly(req)

@@ -20,31 +20,31 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
-// fakeNotices serves preset notices.
-type fakeNotices struct {
+// fakeNotifications serves preset notifications.
+type fakeNotifications struct {
 	admin.Automations
-	notices []admin.Notice
+	notifications []admin.Notification
 }
 
-func (r *fakeNotices) Notices(_ context.Context, after uint64) ([]admin.Notice, error) {
-	i := slices.IndexFunc(r.notices, func(n admin.Notice) bool { return n.Number > after })
+func (r *fakeNotifications) Notifications(_ context.Context, after uint64) ([]admin.Notification, error) {
+	i := slices.IndexFunc(r.notifications, func(n admin.Notification) bool { return n.Number > after })
 	if i < 0 {
 		return nil, nil
 	}
-	return r.notices[i:min(i+2, len(r.notices))], nil // a few at a time
+	return r.notifications[i:min(i+2, len(r.notifications))], nil // a few at a time
 }
 
-// Notices are not repeated across polls or restarts, and an attached window skips old
+// Notifications are not repeated across polls or restarts, and an attached window skips old
 // ones.
-func TestNoticesAreReportedOnce(t *testing.T) {
+func TestNotificationsAreReportedOnce(t *testing.T) {
 	first, second := time.Now(), time.Now().Add(time.Minute) // relay start times
 	for _, attached := range []bool{false, true} {
 		s := newFixture(t)
-		rules := &fakeNotices{Automations: s.Relay.Owner()}
+		rules := &fakeNotifications{Automations: s.Relay.Owner()}
 		w := automationPoller{owner: rules, attached: attached}
 		for i, step := range []struct {
 			started time.Time
-			numbers []uint64 // available notices
+			numbers []uint64 // available notifications
 			want    []uint64
 		}{
 			{first, []uint64{1, 2, 3}, map[bool][]uint64{false: {1, 2, 3}}[attached]},
@@ -53,9 +53,9 @@ func TestNoticesAreReportedOnce(t *testing.T) {
 			{second, []uint64{1, 2}, []uint64{1, 2}}, // numbering restarts
 			{second, []uint64{1, 2}, nil},
 		} {
-			rules.notices = nil
+			rules.notifications = nil
 			for _, n := range step.numbers {
-				rules.notices = append(rules.notices, admin.Notice{Number: n})
+				rules.notifications = append(rules.notifications, admin.Notification{Number: n})
 			}
 			found, err := w.poll(t.Context(), step.started)
 			if err != nil {
@@ -72,7 +72,7 @@ func TestNoticesAreReportedOnce(t *testing.T) {
 	}
 }
 
-// A notice is sent to the desktop once, even while the window is hidden.
+// A notification is sent to the desktop once, even while the window is hidden.
 func TestRuleNotification(t *testing.T) {
 	s, l := newDesktopFixture(t, screentest.DefaultSettings)
 	s.Publish(`{"type":"quiet"}`)

@@ -201,16 +201,18 @@ func (c Client) DropSchedule(ctx context.Context, space, name string) error {
 	return dropSchedule.do(ctx, c, StreamRef{Space: space, Name: name})
 }
 
-type noticePage struct {
+type notificationPage struct {
 	After uint64 `json:"after,string"`
 }
 
-var listNotices = declare(
+var listNotifications = declare(
 	Route{Pattern: "GET /notices", Params: "after"},
-	func(o Owner, ctx context.Context, r noticePage) ([]Notice, error) { return o.Notices(ctx, r.After) },
+	func(o Owner, ctx context.Context, r notificationPage) ([]Notification, error) {
+		return o.Notifications(ctx, r.After)
+	},
 )
 
-// Notices implements [Owner].
-func (c Client) Notices(ctx context.Context, after uint64) ([]Notice, error) {
-	return listNotices.call(ctx, c, noticePage{After: after})
+// Notifications implements [Owner].
+func (c Client) Notifications(ctx context.Context, after uint64) ([]Notification, error) {
+	return listNotifications.call(ctx, c, notificationPage{After: after})
 }

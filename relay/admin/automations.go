@@ -69,9 +69,9 @@ type Automations interface {
 	// DropSchedule deletes a schedule.
 	DropSchedule(ctx context.Context, space, name string) error
 
-	// Notices lists at most 100 notifications sent since the relay started, oldest first,
+	// Notifications lists at most 100 notifications sent since the relay started, oldest first,
 	// beginning after the given number.
-	Notices(ctx context.Context, after uint64) ([]Notice, error)
+	Notifications(ctx context.Context, after uint64) ([]Notification, error)
 }
 
 // RuleRef names a rule.
@@ -286,8 +286,8 @@ type Schedule struct {
 // TriedTicks is the maximum number of ticks that TrySchedule returns.
 const TriedTicks = 3
 
-// Notice is a notification from a rule to the owner.
-type Notice struct {
+// Notification is a message from a rule to the owner.
+type Notification struct {
 	Number uint64    `json:"number"` // consecutive
 	At     time.Time `json:"at"`
 	Title  string    `json:"title"`

@@ -79,8 +79,8 @@ func TestAutomationsRoundTrip(t *testing.T) {
 	wantArgs(text)
 	wantSame(t, nil, nil, c.DropSchedule(ctx, "s", "n"))
 	wantArgs("s", "n")
-	notices, err := c.Notices(ctx, 5)
-	wantSame(t, filled[[]admin.Notice](), notices, err)
+	notifications, err := c.Notifications(ctx, 5)
+	wantSame(t, filled[[]admin.Notification](), notifications, err)
 	wantArgs(uint64(5))
 }
 

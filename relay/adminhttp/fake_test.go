@@ -190,6 +190,6 @@ func (f *fakeOwner) DropSchedule(_ context.Context, space string, name string) e
 	return f.record(space, name)
 }
 
-func (f *fakeOwner) Notices(_ context.Context, after uint64) ([]admin.Notice, error) {
-	return sample[[]admin.Notice](f.sampler), f.record(after)
+func (f *fakeOwner) Notifications(_ context.Context, after uint64) ([]admin.Notification, error) {
+	return sample[[]admin.Notification](f.sampler), f.record(after)
 }

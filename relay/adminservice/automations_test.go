@@ -14,7 +14,7 @@ import (
 	"hearth/relay/relaytest"
 )
 
-// The owner reports rule status per stream, runs, attempts, dead letters and notices.
+// The owner reports rule status per stream, runs, attempts, dead letters and notifications.
 func TestAutomations(t *testing.T) {
 	srv := relaytest.Start(t, t.TempDir())
 	a, ctx := srv.Owner(), t.Context()
@@ -24,7 +24,7 @@ func TestAutomations(t *testing.T) {
 	door := admin.StreamRef{Space: "default", Name: "doors"}
 	report := func(stream, name string) {
 		t.Helper()
-		answer := srv.Reflex(t, "POST", "streams/"+stream+"/events", fmt.Sprintf(`{"event":{"type":"door.opened","door":%q}}`, name))
+		answer := srv.Automation(t, "POST", "streams/"+stream+"/events", fmt.Sprintf(`{"event":{"type":"door.opened","door":%q}}`, name))
 		if !strings.HasPrefix(answer, "200") {
 			t.Fatal(answer)
 		}
@@ -60,14 +60,14 @@ retry: {max_attempts: 3}`)
 		}
 		return len(letters) == 3
 	})
-	var notices []admin.Notice
+	var notifications []admin.Notification
 	relaytest.Eventually(t, "two notices", func() bool {
-		if notices, err = a.Notices(ctx, 0); err != nil {
+		if notifications, err = a.Notifications(ctx, 0); err != nil {
 			t.Fatal(err)
 		}
-		return len(notices) == 2
+		return len(notifications) == 2
 	})
-	if later, err := a.Notices(ctx, notices[0].Number); err != nil || len(later) != 1 || later[0] != notices[1] || later[0].Title != "A door" || later[0].Rule != "notify" {
+	if later, err := a.Notifications(ctx, notifications[0].Number); err != nil || len(later) != 1 || later[0] != notifications[1] || later[0].Title != "A door" || later[0].Rule != "notify" {
 		t.Errorf("Notices after the first = %+v, %v; want the second", later, err)
 	}
 

@@ -26,7 +26,7 @@ func (svc *Service) RuleBacklog(ctx context.Context, q admin.BacklogQuery) (admi
 		next = d.spec
 	}
 
-	backlog, err := svc.relay.Reflex.Backlog(ctx, asOwner(q.Space), q.Name, next)
+	backlog, err := svc.relay.Automation.Backlog(ctx, asOwner(q.Space), q.Name, next)
 	if cause.Has[*store.UnknownRuleError](err) || cause.Has[*rules.InvalidError](err) {
 		return admin.Backlog{}, nil
 	}

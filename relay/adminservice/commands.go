@@ -24,7 +24,7 @@ func asOwner(space string) automation.Caller {
 
 // execute runs a command on a stream as the owner.
 func (svc *Service) execute(ctx context.Context, in admin.StreamRef, command any) error {
-	result := svc.relay.Reflex.Do(ctx, asOwner(in.Space), in.Name, automation.Frame{CommandID: rand.Text(), Command: command})
+	result := svc.relay.Automation.Do(ctx, asOwner(in.Space), in.Name, automation.Frame{CommandID: rand.Text(), Command: command})
 	if result.Rejection != nil {
 		return mapRejection(result.Rejection)
 	}

@@ -165,7 +165,7 @@ func TestEventsRequireEventStream(t *testing.T) {
 		}
 	}
 	if admin.RelayStream != automation.RelayStream {
-		t.Errorf("reflex.RelayStream = %q, but owner.RelayStream = %q", automation.RelayStream, admin.RelayStream)
+		t.Errorf("automation.RelayStream = %q, but admin.RelayStream = %q", automation.RelayStream, admin.RelayStream)
 	}
 }
 

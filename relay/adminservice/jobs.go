@@ -146,7 +146,7 @@ func (svc *Service) replaceJobRules(ctx context.Context, hook admin.Hook, old, n
 		text, _ := rule.MarshalJSON() // a parsed rule always encodes
 		definitions.Rules = append(definitions.Rules, text)
 	}
-	_, err := svc.relay.Reflex.Apply(ctx, asOwner(hook.Space), definitions)
+	_, err := svc.relay.Automation.Apply(ctx, asOwner(hook.Space), definitions)
 	if rejection, ok := errors.AsType[*automation.Rejection](err); ok && len(rejection.Errors) > 0 {
 		err = errors.New(rejection.Errors[0].Msg) // the user has not seen the text
 	}

@@ -28,7 +28,7 @@ func (svc *Service) PublishEvent(ctx context.Context, stream admin.StreamRef, ev
 	if err != nil {
 		return 0, err
 	}
-	published, err := svc.relay.Reflex.Publish(ctx, asOwner(space), stream.Name, p)
+	published, err := svc.relay.Automation.Publish(ctx, asOwner(space), stream.Name, p)
 	if err != nil {
 		return 0, automation.Reject(err)
 	}

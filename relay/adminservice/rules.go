@@ -180,7 +180,7 @@ func (svc *Service) TryRule(ctx context.Context, in admin.StreamRef, text string
 			return admin.Trial{}, err
 		}
 	}
-	r, err := svc.relay.Reflex.Inspector().DryRun(ctx, asOwner(in.Space), in.Name, automation.DryRunRequest{Rule: d.spec})
+	r, err := svc.relay.Automation.Inspector().DryRun(ctx, asOwner(in.Space), in.Name, automation.DryRunRequest{Rule: d.spec})
 	if err != nil {
 		return admin.Trial{}, d.toTextError(err)
 	}

@@ -35,27 +35,27 @@ type Relay struct {
 	Context           context.Context // cancelled when shutdown begins
 	QuotaSpaces       []string        // the spaces that have a quota, sorted
 
-	Hub      *store.Hub
-	Backups  *backup.Manager
-	Offsite  *backup.Manager
-	Blobs    *blobstore.Service
-	Live     *maintenance.LiveBlobs // holds the store of Blobs
-	Importer *maintenance.Importer
-	Observer *telemetry.Observer
-	Fetches  *fetches.Table
-	Notices  *systemevents.Notices
-	Reporter *systemevents.ProblemReporter
-	Reflex   *automation.Service
-	Engine   *engine.Engine
-	Runs     *runs.Pool
-	Outbox   *outbox.Outbox
-	Clock    *ClockMonitor
-	Syncs    *SyncMonitor
-	Editor   Editor
-	Sharing  admin.Sharing
-	CA       admin.CAReplacer
-	Inbox    admin.Inbox
-	Tester   ActionTester
+	Hub           *store.Hub
+	Backups       *backup.Manager
+	Offsite       *backup.Manager
+	Blobs         *blobstore.Service
+	Live          *maintenance.LiveBlobs // holds the store of Blobs
+	Importer      *maintenance.Importer
+	Observer      *telemetry.Observer
+	Fetches       *fetches.Table
+	Notifications *systemevents.Notifications
+	Reporter      *systemevents.ProblemReporter
+	Automation    *automation.Service
+	Engine        *engine.Engine
+	Runs          *runs.Pool
+	Outbox        *outbox.Outbox
+	Clock         *ClockMonitor
+	Syncs         *SyncMonitor
+	Editor        Editor
+	Sharing       admin.Sharing
+	CA            admin.CAReplacer
+	Inbox         admin.Inbox
+	Tester        ActionTester
 
 	// IsOpen reports whether network clients are admitted without a key.
 	IsOpen func() bool
@@ -213,7 +213,7 @@ func (svc *Service) Import(ctx context.Context, from io.Reader) ([]admin.Importe
 	return svc.relay.Importer.Import(ctx, from)
 }
 
-// Notices implements [admin.Automations].
-func (svc *Service) Notices(_ context.Context, after uint64) ([]admin.Notice, error) {
-	return svc.relay.Notices.After(after), nil
+// Notifications implements [admin.Automations].
+func (svc *Service) Notifications(_ context.Context, after uint64) ([]admin.Notification, error) {
+	return svc.relay.Notifications.After(after), nil
 }

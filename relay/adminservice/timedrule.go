@@ -33,7 +33,7 @@ func parseRuleDraft(text string) (draft, error) {
 
 // putTimedRule saves a rule and its schedule in one transaction.
 func (svc *Service) putTimedRule(ctx context.Context, space string, d draft) error {
-	_, err := svc.relay.Reflex.Apply(ctx, asOwner(space), automation.Definitions{
+	_, err := svc.relay.Automation.Apply(ctx, asOwner(space), automation.Definitions{
 		Rules: []json.RawMessage{d.spec}, Schedules: []json.RawMessage{d.schedule.spec},
 	})
 	r, ok := errors.AsType[*automation.Rejection](err)

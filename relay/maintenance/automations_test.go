@@ -16,7 +16,7 @@ import (
 func TestAutomationsBackedUp(t *testing.T) {
 	dir := t.TempDir()
 	srv := relaytest.Start(t, dir)
-	srv.Reflex(t, "POST", "streams/orders/events", `{"event":{"type":"order.placed"},"id":"7"}`)
+	srv.Automation(t, "POST", "streams/orders/events", `{"event":{"type":"order.placed"},"id":"7"}`)
 	srv.Stop(t)
 	ref := store.Ref{Space: "default", Name: "orders"}
 	withStore := func(dir string, f func(s *sqlite.Store)) {

@@ -14,10 +14,10 @@ import (
 // idempotent requests, and a function that repeats them.
 func seedEvents(t *testing.T, srv *relaytest.Server) (answers map[string]string, query func(*relaytest.Server) map[string]string) {
 	t.Helper()
-	srv.Reflex(t, "PUT", "types/order.paid", `{"type":"object","required":["total"]}`)
+	srv.Automation(t, "PUT", "types/order.paid", `{"type":"object","required":["total"]}`)
 	const events = "streams/orders/events"
-	srv.Reflex(t, "POST", events, `{"events":[{"event":{"type":"order.placed","n":1e400},"id":"7"},{"event":{"type":"order.placed","n":2}}]}`)
-	srv.Reflex(t, "POST", events, `{"event":{"type":"order.paid","total":3}}`)
+	srv.Automation(t, "POST", events, `{"events":[{"event":{"type":"order.placed","n":1e400},"id":"7"},{"event":{"type":"order.placed","n":2}}]}`)
+	srv.Automation(t, "POST", events, `{"event":{"type":"order.paid","total":3}}`)
 	query = func(srv *relaytest.Server) map[string]string {
 		answers := make(map[string]string)
 		for name, request := range map[string][3]string{
@@ -26,9 +26,9 @@ func seedEvents(t *testing.T, srv *relaytest.Server) (answers map[string]string,
 			"duplicate":        {"POST", events, `{"event":{"type":"b"},"id":"7"}`},
 			"type":             {"GET", "types/order.paid", ""},
 		} {
-			answers[name] = srv.Reflex(t, request[0], request[1], request[2])
+			answers[name] = srv.Automation(t, request[0], request[1], request[2])
 		}
-		answers["events"] = srv.Reflex(t, "GET", events, "")
+		answers["events"] = srv.Automation(t, "GET", events, "")
 		return answers
 	}
 	return query(srv), query
@@ -36,7 +36,7 @@ func seedEvents(t *testing.T, srv *relaytest.Server) (answers map[string]string,
 
 // A backup preserves event IDs, types and command results, so resent requests get the
 // same responses after a restore.
-func TestReflexBackedUp(t *testing.T) {
+func TestAutomationBackedUp(t *testing.T) {
 	srv := relaytest.Start(t, t.TempDir())
 	want, query := seedEvents(t, srv)
 	if got := query(srv); !cmp.Equal(want, got) {
@@ -55,7 +55,7 @@ func TestReflexBackedUp(t *testing.T) {
 }
 
 // An export preserves the stream kind and event IDs. It does not include command results.
-func TestReflexExported(t *testing.T) {
+func TestAutomationExported(t *testing.T) {
 	from, to := relaytest.Start(t, t.TempDir()), relaytest.Start(t, t.TempDir())
 	want, _ := seedEvents(t, from)
 	file := from.Export(t, "orders")
@@ -65,10 +65,10 @@ func TestReflexExported(t *testing.T) {
 			t.Fatalf("imported (-want +got):\n%s", diff)
 		}
 	}
-	if got := to.Reflex(t, "GET", "streams/orders/events", ""); got != want["events"] {
+	if got := to.Automation(t, "GET", "streams/orders/events", ""); got != want["events"] {
 		t.Errorf("events: source has %s, target has %s", want["events"], got)
 	}
-	if got := to.Reflex(t, "POST", "streams/orders/events", `{"event":{"type":"b"},"id":"7"}`); got != want["duplicate"] {
+	if got := to.Automation(t, "POST", "streams/orders/events", `{"event":{"type":"b"},"id":"7"}`); got != want["duplicate"] {
 		t.Errorf("duplicate: source answers %s, target answers %s", want["duplicate"], got)
 	}
 	to.Append(t, "notes", 1, []byte("one"))

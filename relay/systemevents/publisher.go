@@ -2,7 +2,7 @@
 // stream of each space.
 //
 // A [Publisher] coalesces and rate-limits its events and may drop them; a
-// left_out event counts the drops. [Notices] from rules are written durably,
+// left_out event counts the drops. [Notifications] from rules are written durably,
 // and the [Inbox] lists them until they are dismissed. A [ProblemReporter] sends
 // problems to push channels, bypassing the stream.
 package systemevents

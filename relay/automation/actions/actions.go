@@ -73,8 +73,8 @@ func (e *Failure) Error() string { return e.Err.Error() }
 
 func (e *Failure) Unwrap() error { return e.Err }
 
-// Notice is a notification from a rule to the owner.
-type Notice struct {
+// Notification is a message from a rule to the owner.
+type Notification struct {
 	ID        string // the same for all attempts
 	store.Ref        // the stream in which the rule fired
 	Title     string

@@ -36,7 +36,7 @@ func contextUntil(t *testing.T, signal <-chan struct{}) (context.Context, contex
 	return ctx, cancel
 }
 
-// A notice has the same ID in every attempt, a one-line title and no control characters.
+// A notification has the same ID in every attempt, a one-line title and no control characters.
 func TestNotify(t *testing.T) {
 	p := newFixture(t, Settings{})
 	run := p.newRun(`{"type":"error","text":"a\nb\u001b"}`)
@@ -50,7 +50,7 @@ func TestNotify(t *testing.T) {
 	if _, err := p.try(&other, "notify", `{"text":"a"}`); err != nil {
 		t.Fatal(err)
 	}
-	first, again, elsewhere := p.notices[0], p.notices[1], p.notices[2]
+	first, again, elsewhere := p.notifications[0], p.notifications[1], p.notifications[2]
 	if first != again || first.Title != "a b" || first.Text != "a\nb fir_1" || first.Cause.Depth != 1 || first.Actor.Rule != "errors" {
 		t.Errorf("unexpected notices %+v, %+v", first, again)
 	}
@@ -65,7 +65,7 @@ func TestFailedExpressionBecomesPlaceholder(t *testing.T) {
 	if _, err := p.try(&run, "notify", `{"title":"Down {{ 1/0 }}","text":"{{ event.data.msg }} ({{ event.data.monitor.name }})"}`); err != nil {
 		t.Fatal(err)
 	}
-	if n := p.notices[0]; n.Title != "Down [unknown]" || n.Text != "no reply ([unknown])" || len(p.warnings) != 1 {
+	if n := p.notifications[0]; n.Title != "Down [unknown]" || n.Text != "no reply ([unknown])" || len(p.warnings) != 1 {
 		t.Errorf("got %+v and warnings %q", n, p.warnings)
 	}
 }
@@ -105,7 +105,7 @@ func TestDefaultText(t *testing.T) {
 		if _, err := p.Do(t.Context(), &Task{Run: c.run, Action: rule.Then, Rule: &rule}); err != nil {
 			t.Fatal(err)
 		}
-		if got := p.notices[len(p.notices)-1].Text; !regexp.MustCompile(`^` + c.want + `\.$`).MatchString(got) {
+		if got := p.notifications[len(p.notifications)-1].Text; !regexp.MustCompile(`^` + c.want + `\.$`).MatchString(got) {
 			t.Errorf("got %q, want %s", got, c.want)
 		}
 	}
@@ -163,8 +163,8 @@ func TestExpressionLimits(t *testing.T) {
 		t.Error(f)
 	}
 	_, err = p.try(&run, "notify", `{"text":`+costly+`}`)
-	if err != nil || p.notices[0].Text != placeholder || !strings.Contains(p.warnings[0], "cost limit") {
-		t.Errorf("got %+v, %q, %v", p.notices, p.warnings, err)
+	if err != nil || p.notifications[0].Text != placeholder || !strings.Contains(p.warnings[0], "cost limit") {
+		t.Errorf("got %+v, %q, %v", p.notifications, p.warnings, err)
 	}
 }
 

@@ -137,7 +137,7 @@ func TestLongLateMessage(t *testing.T) {
 	if len(sent) > maxPushText || !strings.HasSuffix(sent, footer) {
 		t.Errorf("got %d bytes ending in %q", len(sent), sent[len(sent)-100:])
 	}
-	for _, text := range []string{strings.TrimSuffix(sent, footer), p.notices[0].Text} {
+	for _, text := range []string{strings.TrimSuffix(sent, footer), p.notifications[0].Text} {
 		if !strings.HasPrefix(text, "start\n") || !strings.HasSuffix(text, "größe\nerror") || !strings.Contains(text, "[…]") || !utf8.ValidString(text) {
 			t.Errorf("got %q", text)
 		}
@@ -169,8 +169,8 @@ func TestRetrySkipsReachedChannels(t *testing.T) {
 	const params = `{"text":"x","channels":["down","up","up"]}`
 	run := p.newRun(`{"type":"door"}`)
 	_, err := p.try(&run, "notify", params)
-	if text := wantFailure(t, err, "http_503", false).Error(); !strings.HasPrefix(text, `channel "down"`) || strings.Contains(text, "hidden") || len(p.notices) != 1 {
-		t.Errorf("got %d notices and error %s", len(p.notices), text)
+	if text := wantFailure(t, err, "http_503", false).Error(); !strings.HasPrefix(text, `channel "down"`) || strings.Contains(text, "hidden") || len(p.notifications) != 1 {
+		t.Errorf("got %d notices and error %s", len(p.notifications), text)
 	}
 	down.status.Store(http.StatusForbidden)
 	_, err = p.try(&run, "notify", params)

@@ -29,15 +29,15 @@ type sendResult struct {
 	err     error
 }
 
-// deliver stores a notice and sends its message to the channels that have neither accepted
+// deliver stores a notification and sends its message to the channels that have neither accepted
 // nor refused it. A failing destination does not delay the others. It records the progress in
 // a.Delivery.
-func (a *attempt) deliver(ctx context.Context, notice Notice, m message, channels []string) error {
+func (a *attempt) deliver(ctx context.Context, notification Notification, m message, channels []string) error {
 	var earlier outbox.Delivery
-	if a.Earlier.Notice == notice.ID { // otherwise it belongs to another step
+	if a.Earlier.AlertID == notification.ID { // otherwise it belongs to another step
 		earlier = a.Earlier
 	}
-	d := outbox.Delivery{Notice: notice.ID, Stored: earlier.Stored, Channels: make(map[string]outbox.Status)}
+	d := outbox.Delivery{AlertID: notification.ID, Stored: earlier.Stored, Channels: make(map[string]outbox.Status)}
 	if raised := a.Run.CreatedAt; !raised.IsZero() && time.Since(raised) >= lateAlert {
 		m.footer = "\n\nDelayed. This happened on " + raised.Local().Format("Mon 2 Jan 15:04:05 MST") + "."
 	}
@@ -61,7 +61,7 @@ func (a *attempt) deliver(ctx context.Context, notice Notice, m message, channel
 
 	var storeErr error
 	if !d.Stored {
-		storeErr = a.options.Notify(ctx, notice)
+		storeErr = a.options.Notify(ctx, notification)
 		d.Stored = storeErr == nil
 	}
 

@@ -71,13 +71,13 @@ func (n node) priority() textTemplate {
 func (n notifyAction) do(ctx context.Context, a *attempt) ([]byte, error) {
 	m := n.message(ctx, a)
 	caller := a.caller("notify")
-	notice := Notice{
+	notification := Notification{
 		ID: a.idempotencyID("ntc_"), Ref: a.Run.Ref, Title: m.title, Text: clipText(m.text, maxText), Actor: caller.Actor, Cause: *caller.Cause,
 	}
 	if len(n.channels) == 0 {
-		return nil, a.options.Notify(ctx, notice)
+		return nil, a.options.Notify(ctx, notification)
 	}
-	if err := a.deliver(ctx, notice, m, n.channels); err != nil {
+	if err := a.deliver(ctx, notification, m, n.channels); err != nil {
 		return nil, err
 	}
 	return automation.PlainJSON(map[string][]string{"channels": n.channels})

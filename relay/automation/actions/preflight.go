@@ -90,7 +90,7 @@ func (s *Set) Test(ctx context.Context, rule *rules.Rule, in store.Ref, event []
 	var title, warning string
 	options := s.options
 	options.Log = log
-	options.Notify = func(_ context.Context, n Notice) error {
+	options.Notify = func(_ context.Context, n Notification) error {
 		title = n.Title
 		return nil
 	}

@@ -35,7 +35,7 @@ func TestPreviewAlert(t *testing.T) {
 	if alert, _, err := p.PreviewAlert(t.Context(), rule, run.Ref, firing); err == nil {
 		t.Errorf("a text that reads a secret has the preview %q", alert)
 	}
-	if len(p.notices) > 0 || len(p.warnings) > 0 {
-		t.Errorf("the previews recorded the alerts %v and the warnings %q", p.notices, p.warnings)
+	if len(p.notifications) > 0 || len(p.warnings) > 0 {
+		t.Errorf("the previews recorded the alerts %v and the warnings %q", p.notifications, p.warnings)
 	}
 }

@@ -31,7 +31,7 @@ type Options struct {
 
 	// Notify durably records a notification. It ignores an ID that it has already
 	// recorded.
-	Notify func(ctx context.Context, n Notice) error
+	Notify func(ctx context.Context, n Notification) error
 
 	// Warn, if set, reports a mistake in a rule that did not stop its run.
 	Warn func(ctx context.Context, run *store.RuleRun, warning string)

@@ -82,9 +82,9 @@ type fixture struct {
 	store    *sqlite.Store
 	settings Settings
 
-	mu       sync.Mutex
-	notices  []Notice
-	warnings []string
+	mu            sync.Mutex
+	notifications []Notification
+	warnings      []string
 }
 
 // newFixture returns a fixture whose store is closed when the test ends.
@@ -98,10 +98,10 @@ func newFixture(t *testing.T, settings Settings) *fixture {
 	p := &fixture{t: t, store: s, settings: settings}
 	p.Set = New(Options{
 		Log: s, Publish: automation.New(automation.Options{Store: s, Hub: hub, Pages: guard.NewBudget(64 << 20)}),
-		Notify: func(_ context.Context, n Notice) error {
+		Notify: func(_ context.Context, n Notification) error {
 			p.mu.Lock()
 			defer p.mu.Unlock()
-			p.notices = append(p.notices, n)
+			p.notifications = append(p.notifications, n)
 			return nil
 		},
 		Warn:     func(_ context.Context, _ *store.RuleRun, warning string) { p.warnings = append(p.warnings, warning) },

@@ -50,7 +50,7 @@ func TestDefaultTextOfState(t *testing.T) {
 		if _, err := p.Do(t.Context(), &Task{Run: run, Action: newAction(t, "notify", `{}`), Rule: new(rules.Rule)}); err != nil {
 			t.Fatal(err)
 		}
-		if got := p.notices[len(p.notices)-1].Text; got != want {
+		if got := p.notifications[len(p.notifications)-1].Text; got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

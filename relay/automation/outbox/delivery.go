@@ -11,7 +11,7 @@ import (
 // Delivery is the progress of one alert. A run that has not succeeded stores it as its
 // output, so it commits with the attempt and survives a restart.
 type Delivery struct {
-	Notice   string            `json:"notice"`           // the alert's ID
+	AlertID  string            `json:"notice"`
 	Stored   bool              `json:"stored,omitempty"` // the alert is on Overview
 	Channels map[string]Status `json:"delivery"`         // by channel name
 }
@@ -53,7 +53,7 @@ func DeliveryOf(run *store.RuleRun) Delivery {
 
 // Output encodes d for storing in a run. It returns nil for the zero value.
 func (d Delivery) Output() []byte {
-	if d.Notice == "" {
+	if d.AlertID == "" {
 		return nil
 	}
 	output, _ := json.Marshal(d) // strings always encode

@@ -33,7 +33,7 @@ func stepActions(phone *pushServer, publish publishFunc) testActions {
 			return actions.Settings{Channels: map[string]actions.Channel{"phone": {Type: "ntfy", URL: phone.url, Topic: "topic"}}}
 		},
 		Publish: publish, Logger: slog.New(slog.DiscardHandler),
-		Notify: func(context.Context, actions.Notice) error { return nil },
+		Notify: func(context.Context, actions.Notification) error { return nil },
 	})
 	return testActions{"steps": set.Do, "notify": set.Do, "publish": set.Do}
 }

@@ -37,7 +37,7 @@ func (p *Pool) waitForChannel(run *store.RuleRun, failure *actions.Failure) (ret
 // attempt failed before or without an alert, so the run no longer waits for a channel.
 func setDelivery(run *store.RuleRun, rule *rules.Rule, d outbox.Delivery) {
 	stored := outbox.DeliveryOf(run)
-	if d.Notice == "" {
+	if d.AlertID == "" {
 		d = stored.WithoutWaiting()
 	}
 	if stored.Waiting() && len(d.Undelivered()) == 0 && rule != nil && !rule.SetsRetry() {

@@ -84,7 +84,7 @@ func alertActions(channels map[string]*pushServer) (do testActions, desktop *pus
 			Settings: func() actions.Settings { return settings },
 			Publish:  failingPublisher{},
 			Logger:   slog.New(slog.DiscardHandler),
-			Notify: func(_ context.Context, n actions.Notice) error {
+			Notify: func(_ context.Context, n actions.Notification) error {
 				desktop.mu.Lock()
 				defer desktop.mu.Unlock()
 				desktop.titles = append(desktop.titles, n.Title)

@@ -242,7 +242,7 @@ func (a *attempt) finish(ctx context.Context, r result) {
 		if r.err == nil {
 			return succeed(run, at, r.output)
 		}
-		if r.delivery.Notice != "" || !errors.Is(r.err, errStopped) {
+		if r.delivery.AlertID != "" || !errors.Is(r.err, errStopped) {
 			setDelivery(run, a.rule, r.delivery)
 		}
 		return a.pool.fail(ctx, run, a.rule, at, r.err)

@@ -281,7 +281,7 @@ func TestErasedNameIsBlocked(t *testing.T) {
 	if len(refusals) != 1 || !strings.Contains(refusal.Explain(refusals[0]).Title, "was erased") {
 		t.Errorf("refusals = %+v, want one that is explained as an erasure", refusals)
 	}
-	wantRefusal("event", srv.Reflex(t, http.MethodPost, "streams/doors/events", `{"event":{"type":"opened"}}`))
+	wantRefusal("event", srv.Automation(t, http.MethodPost, "streams/doors/events", `{"event":{"type":"opened"}}`))
 
 	response, err := srv.Client.Post(srv.URL+hook.URL, "application/json", strings.NewReader("{}"))
 	noError(t, err)

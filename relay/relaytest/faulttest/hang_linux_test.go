@@ -111,7 +111,7 @@ func TestShareThatHangs(t *testing.T) {
 
 			relaytest.Eventually(t, "an alert", reported)
 			relaytest.Eventually(t, "an event", func() bool {
-				events := r.Reflex(t, http.MethodGet, "streams/_relay/events", "")
+				events := r.Automation(t, http.MethodGet, "streams/_relay/events", "")
 				return strings.Contains(events, `"backup_failed"`) && strings.Contains(events, `"folder_missing"`)
 			})
 			if o, err := r.owner.Overview(ctx); err != nil || !strings.Contains(o.BackupFailed, "is not responding") {

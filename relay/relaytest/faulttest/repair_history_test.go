@@ -173,7 +173,7 @@ func publishWithIDs(t *testing.T, srv *relaytest.Server, stream string, events .
 		list = append(list, fmt.Sprintf(`{"id":%q,"event":%s}`, rand.Text(), event))
 	}
 
-	response := srv.Reflex(t, http.MethodPost, "streams/"+stream+"/events", `{"events":[`+strings.Join(list, ",")+`]}`)
+	response := srv.Automation(t, http.MethodPost, "streams/"+stream+"/events", `{"events":[`+strings.Join(list, ",")+`]}`)
 	if !strings.HasPrefix(response, "200") {
 		t.Fatalf("publishing to %s: %s", stream, response)
 	}
@@ -184,7 +184,7 @@ func settleRules(t *testing.T, srv *relaytest.Server, streams ...string) {
 	t.Helper()
 	for _, stream := range streams {
 		relaytest.Eventually(t, "the rules of "+stream+" are idle", func() bool {
-			response := srv.Reflex(t, http.MethodGet, "streams/"+stream+"/rules", "")
+			response := srv.Automation(t, http.MethodGet, "streams/"+stream+"/rules", "")
 			var list []automation.RuleStatus
 			noError(t, json.Unmarshal([]byte(strings.TrimPrefix(response, "200 ")), &list))
 			return !slices.ContainsFunc(list, func(s automation.RuleStatus) bool { return s.Enabled && s.Lag+uint64(s.Waiting+s.Running) > 0 })

@@ -130,7 +130,7 @@ func writeEntries(t *testing.T, srv *relaytest.Server, round int) {
 func waitForCreation(t *testing.T, srv *relaytest.Server, stream string) {
 	t.Helper()
 	relaytest.Eventually(t, stream+" is announced", func() bool {
-		return strings.Contains(srv.Reflex(t, http.MethodGet, "streams/_relay/events", ""), `"stream":"`+stream+`","holds"`)
+		return strings.Contains(srv.Automation(t, http.MethodGet, "streams/_relay/events", ""), `"stream":"`+stream+`","holds"`)
 	})
 }
 

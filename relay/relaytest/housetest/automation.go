@@ -60,7 +60,7 @@ func startAutomation(ctx context.Context, db *sqlite.Store, hub *store.Hub, star
 	set := actions.New(actions.Options{
 		Log:      db,
 		Logger:   logger,
-		Notify:   func(context.Context, actions.Notice) error { return nil },
+		Notify:   func(context.Context, actions.Notification) error { return nil },
 		Settings: func() actions.Settings { return actions.Settings{} },
 	})
 

@@ -193,9 +193,9 @@ func TestJobThatNeverReports(t *testing.T) {
 			if _, err := addJob(t.Context(), f.owner, jobs.Spec{Name: name, Limit: 100 * time.Millisecond}, channel); err != nil {
 				t.Fatal(err)
 			}
-			var notices []admin.Notice
+			var notices []admin.Notification
 			f.WaitFor("the alert in the window and on the phone", func() bool {
-				notices, _ = f.owner.Notices(t.Context(), 0)
+				notices, _ = f.owner.Notifications(t.Context(), 0)
 				return len(notices) > 0 && len(f.messages) > 0
 			})
 			if !strings.HasPrefix(notices[0].Text, name+" has not succeeded since ") {

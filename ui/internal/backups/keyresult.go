@@ -112,10 +112,10 @@ func (r keyResult) copyTo(path string) (keyResult, error) {
 func (r keyResult) fileNote() string {
 	note := "Restoring needs the recovery file of key " + recovery.KeyID(r.publicKey) + "."
 	if r.path != "" {
-		note = "The recovery file is " + format.ShortenMiddle(r.path, format.MaxNoticeLen) + "."
+		note = "The recovery file is " + format.ShortenMiddle(r.path, format.MaxNotificationLen) + "."
 	}
 
-	places := format.ShortenMiddle(r.places.Describe(), format.MaxNoticeLen)
+	places := format.ShortenMiddle(r.places.Describe(), format.MaxNotificationLen)
 	switch {
 	case places == "":
 		return note
@@ -139,7 +139,7 @@ func (r keyResult) coverageNote() string {
 	if i := slices.IndexFunc(r.coverage.Folders, uncovered); i >= 0 {
 		sentences = append(sentences, "A restore still needs the passphrase of "+folderList(folderNames(r.coverage, uncovered))+".")
 		if r.cover && r.wrapErr == nil {
-			sentences = append(sentences, wording.Sentence(format.ShortenMiddle(r.coverage.Folders[i].Reason, format.MaxNoticeLen)))
+			sentences = append(sentences, wording.Sentence(format.ShortenMiddle(r.coverage.Folders[i].Reason, format.MaxNotificationLen)))
 		}
 	}
 

@@ -125,7 +125,7 @@ func (r *phoneRow) set(p computer.Phone, now time.Time) {
 
 	r.phone = p
 	r.name.Set(p.Name)
-	r.access.Set(render.Line(access, format.MaxNoticeLen))
+	r.access.Set(render.Line(access, format.MaxNotificationLen))
 	r.use.Set(use)
 	r.problem.SetOrHide(wording.Sentence(p.Problem))
 	r.note.SetOrHide(p.Note)

@@ -252,7 +252,7 @@ func describeUpload(p computer.FolderPreview, join bool) string {
 func describeWarnings(warnings string) string {
 	lines := strings.Split(warnings, "\n")
 	for i, line := range lines {
-		lines[i] = wording.Sentence(format.Shorten(printable(line), format.MaxNoticeLen))
+		lines[i] = wording.Sentence(format.Shorten(printable(line), format.MaxNotificationLen))
 	}
 	if more := len(lines) - firstRows; more > 0 {
 		lines = append(lines[:firstRows], "And "+format.Number(more)+" more.")

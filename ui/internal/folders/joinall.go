@@ -326,5 +326,5 @@ func describeMerge(p computer.FolderPreview) string {
 }
 
 func shortError(err error) string {
-	return format.ShortenMiddle(printable(format.Error(err)), format.MaxNoticeLen)
+	return format.ShortenMiddle(printable(format.Error(err)), format.MaxNotificationLen)
 }

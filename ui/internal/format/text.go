@@ -11,8 +11,8 @@ import (
 // MaxTitleLen is the number of characters of a name that fit in a title.
 const MaxTitleLen = 40
 
-// MaxNoticeLen is the number of characters shown of an alert. It exceeds what desktops display.
-const MaxNoticeLen = 300
+// MaxNotificationLen is the number of characters shown of an alert. It exceeds what desktops display.
+const MaxNotificationLen = 300
 
 // MaxLineLen is the number of characters shown of a type or name.
 const MaxLineLen = 60

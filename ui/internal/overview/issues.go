@@ -331,7 +331,7 @@ func (s Inbox) dateAndCount(repeats []admin.Alert) string {
 
 // alertLine shortens text to one line, so that it cannot pass for another alert.
 func alertLine(text string) string {
-	return format.Shorten(strings.Join(strings.Fields(text), " "), format.MaxNoticeLen)
+	return format.Shorten(strings.Join(strings.Fields(text), " "), format.MaxNotificationLen)
 }
 
 func dismissLink(alerts []admin.Alert) shell.Link {

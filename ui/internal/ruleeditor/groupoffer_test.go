@@ -54,7 +54,7 @@ func TestAlertNamesTheOpenDoor(t *testing.T) {
 			s.Publish(report("garage", false), report("front", false), report("front", true))
 			var text string
 			s.WaitFor("the alert", func() bool {
-				notices, _ := s.Env.Owner.Notices(t.Context(), 0)
+				notices, _ := s.Env.Owner.Notifications(t.Context(), 0)
 				for _, n := range notices {
 					text += n.Text
 				}

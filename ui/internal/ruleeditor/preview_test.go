@@ -60,7 +60,7 @@ func TestPreviewShowsTheAlert(t *testing.T) {
 	uitest.WantText(t, v.footer.content, "Would not have fired")
 	uitest.WantNoText(t, v.footer.content, "Alert")
 
-	if notices, err := s.Env.Owner.Notices(t.Context(), 0); err != nil || len(notices) > 0 {
+	if notices, err := s.Env.Owner.Notifications(t.Context(), 0); err != nil || len(notices) > 0 {
 		t.Errorf("alerts = %v, %v; want none", notices, err)
 	}
 }

@@ -15,7 +15,7 @@ func (s *fixture[D]) wantAlerts(want ...string) {
 	s.T.Helper()
 	var got []string
 	s.WaitFor("the alerts", func() bool {
-		notices, err := s.Env.Owner.Notices(s.T.Context(), 0)
+		notices, err := s.Env.Owner.Notifications(s.T.Context(), 0)
 		got = nil
 		for _, n := range notices {
 			got = append(got, n.Title+": "+n.Text)

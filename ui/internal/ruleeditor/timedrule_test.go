@@ -44,7 +44,7 @@ func TestTimedRule(t *testing.T) {
 	s.mustSave()
 	wantSchedules(1)
 	s.WaitFor("a notification", func() bool {
-		notices, err := a.Notices(ctx, 0)
+		notices, err := a.Notifications(ctx, 0)
 		return err == nil && len(notices) > 0 && notices[0].Title == "Wake up ⏰"
 	})
 

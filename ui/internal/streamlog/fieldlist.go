@@ -37,7 +37,7 @@ func newFieldNames(r browse.Record, q browse.Query) fieldNames {
 }
 
 // nameLabel returns a whole field name or type that is safe to display.
-func nameLabel(name string) string { return render.Line(name, format.MaxNoticeLen) }
+func nameLabel(name string) string { return render.Line(name, format.MaxNotificationLen) }
 
 func shortLabel(text string) string { return format.ShortenMiddle(nameLabel(text), maxShortLabel) }
 

@@ -55,7 +55,7 @@ func newToolbar(v *View) *fyne.Container {
 func (l *toolbarLayout) lines(width float32) [][]control {
 	v := l.v
 	menu := func(b *pickerButton) control { return control{b, dropDownMargin, labelWidth(b.Selected)} }
-	searchWidth := labelWidth(format.Shorten(v.filter.text.Text, format.MaxNoticeLen)) + 2*style.Gap
+	searchWidth := labelWidth(format.Shorten(v.filter.text.Text, format.MaxNotificationLen)) + 2*style.Gap
 	fields := []control{
 		{v.backButton, v.backButton.MinSize().Width, 0},
 		{v.filter.text, minSearchWidth, max(0, searchWidth-minSearchWidth)},

@@ -9,9 +9,9 @@ import (
 	"testing"
 )
 
-// Reflex sends a reflexr.v1 request as the owner and returns the status and the body,
+// Automation sends a reflexr.v1 request as the owner and returns the status and the body,
 // separated by a space.
-func (srv *Server) Reflex(t *testing.T, method, path, body string) string {
+func (srv *Server) Automation(t *testing.T, method, path, body string) string {
 	t.Helper()
 	request, err := http.NewRequestWithContext(t.Context(), method, srv.URL+"/reflex/v1/"+path, strings.NewReader(body))
 	if err != nil {

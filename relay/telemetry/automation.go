@@ -17,12 +17,12 @@ import (
 	"hearth/relay/store"
 )
 
-// reflexObserver overrides Refused, whose signature differs between the two
+// automationObserver overrides Refused, whose signature differs between the two
 // observer interfaces.
-type reflexObserver struct{ *Observer }
+type automationObserver struct{ *Observer }
 
-// Reflex returns o as an observer of reflexr.v1 requests.
-func (o *Observer) Reflex() eventhttp.Observer { return reflexObserver{o} }
+// Automation returns o as an observer of reflexr.v1 requests.
+func (o *Observer) Automation() eventhttp.Observer { return automationObserver{o} }
 
 // Published implements [eventhttp.Observer].
 func (o *Observer) Published(ctx context.Context, v access.Client, ref store.Ref, events []store.Published, bytes int, took time.Duration) {
@@ -118,7 +118,7 @@ var eventActions = map[eventhttp.Action]admin.Action{
 }
 
 // Refused implements [eventhttp.Observer].
-func (o reflexObserver) Refused(ctx context.Context, r eventhttp.Refusal) {
+func (o automationObserver) Refused(ctx context.Context, r eventhttp.Refusal) {
 	out := admin.Refusal{
 		Code: string(r.Rejection.Type), Status: r.Rejection.Type.Status(), Message: r.Rejection.Message, Cause: r.Rejection.Cause,
 		Action: eventActions[r.Action], Stream: r.Stream, Hook: r.Hook, Limit: uint64(r.Rejection.Limit),
@@ -150,7 +150,7 @@ func (o *Observer) ToolCalled(ctx context.Context, v access.Client, c eventmcp.C
 		v.Grant.AddTraffic(len(c.Result))
 	}
 	if c.Rejection != nil {
-		o.Reflex().Refused(ctx, eventhttp.Refusal{
+		o.Automation().Refused(ctx, eventhttp.Refusal{
 			Visitor: v, Action: action, Stream: c.Stream, Rejection: c.Rejection, Err: c.Err,
 			Method: http.MethodPost, Path: eventmcp.Path,
 		})
