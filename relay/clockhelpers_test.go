@@ -79,8 +79,7 @@ func (c *clockTest) must(err error) {
 }
 
 func (c *clockTest) sleep(d time.Duration) {
-	time.Sleep(d)
-	synctest.Wait()
+	synctest.Sleep(d)
 }
 
 func inSpace(name string) admin.StreamRef { return admin.StreamRef{Space: "default", Name: name} }

@@ -250,8 +250,7 @@ func (r *recipeTest) hold(state string, minutes int, want ...string) {
 // wait lets time pass, and checks the new commands or alerts. No recipe has both.
 func (r *recipeTest) wait(minutes int, want ...string) {
 	r.t.Helper()
-	time.Sleep(time.Duration(minutes) * reportInterval)
-	synctest.Wait()
+	synctest.Sleep(time.Duration(minutes) * reportInterval)
 
 	actions := slices.Concat(r.device.received(), r.alerts())
 	if got := actions[r.checked:]; !slices.Equal(got, want) {

@@ -32,8 +32,7 @@ func startRefreshLoop(t *testing.T, changed <-chan struct{}, requests chan struc
 func TestNoReloadWhenIdle(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		reloads, timeRefreshes := startRefreshLoop(t, make(chan struct{}), nil, 0)
-		time.Sleep(time.Hour)
-		synctest.Wait()
+		synctest.Sleep(time.Hour)
 		if reloads.Load() != 1 || timeRefreshes.Load() != int64(time.Hour/timeRefreshInterval) {
 			t.Errorf("got %d reloads and %d time refreshes in an hour, want 1 and 360", reloads.Load(), timeRefreshes.Load())
 		}
@@ -63,12 +62,10 @@ func TestReloadRateLimit(t *testing.T) {
 			if reloads.Load() > test.want || reloads.Load() < test.want-2 {
 				t.Errorf("got %d reloads of %v in 10 s, want %d", reloads.Load(), test.took, test.want)
 			}
-			time.Sleep(5 * time.Second)
-			synctest.Wait()
+			synctest.Sleep(5 * time.Second)
 			before := reloads.Load()
 			changed <- struct{}{}
-			time.Sleep(time.Second)
-			synctest.Wait()
+			synctest.Sleep(time.Second)
 			if reloads.Load() != before+1 {
 				t.Errorf("got %d reloads after the last change, want 1", reloads.Load()-before)
 			}
@@ -94,8 +91,7 @@ func TestClosedChanges(t *testing.T) {
 		changed := make(chan struct{})
 		close(changed)
 		reloads, _ := startRefreshLoop(t, changed, nil, 0)
-		time.Sleep(time.Hour)
-		synctest.Wait()
+		synctest.Sleep(time.Hour)
 		if reloads.Load() > 2 {
 			t.Errorf("got %d reloads, want at most 2", reloads.Load())
 		}

@@ -30,14 +30,21 @@ func (r *listRelay) Refusals(context.Context) ([]admin.Refusal, error) { return 
 func serveLists(t *testing.T, r *listRelay) (*Client, *atomic.Int64) {
 	moved := new(atomic.Int64)
 	handler := Handler(r, func(*http.Request) error { return nil })
-	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
+	s := httptest.NewTestServer(t, http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
 		response := httptest.NewRecorder()
 		handler.ServeHTTP(response, req)
 		moved.Add(int64(len(req.Header.Get(knownHeader)) + response.Body.Len()))
 		w.Write(response.Body.Bytes())
 	}))
-	t.Cleanup(s.Close)
-	return NewClient(At(s.URL, "")), moved
+	return clientOf(s), moved
+}
+
+// clientOf returns a client of a server that works in memory.
+func clientOf(s *httptest.Server) *Client {
+	transport := s.Client().Transport // sets the URL
+	c := NewClient(At(s.URL, ""))
+	c.http.Transport = transport
+	return c
 }
 
 func TestKnownListFollowsAnyChange(t *testing.T) {

@@ -107,7 +107,7 @@ func TestClientNamesBothVersions(t *testing.T) {
 		"same name":     {"", "dev", http.StatusBadRequest, false, "different builds of Hearth dev" + same},
 		"invalid name":  {"", "\x1b[2J", http.StatusBadRequest, false, "runs Hearth 0.11 or earlier and"},
 	} {
-		relay := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		relay := httptest.NewTestServer(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			w.Header().Set(revisionHeader, c.revision)
 			if r.URL.RequestURI() == Prefix+"overview" {
 				json.NewEncoder(w).Encode(map[string]string{"version": c.version})
@@ -116,7 +116,7 @@ func TestClientNamesBothVersions(t *testing.T) {
 			w.WriteHeader(c.status)
 			io.WriteString(w, `{"code":"not_found"}`)
 		}))
-		client := NewClient(At(relay.URL, ""))
+		client := clientOf(relay)
 		client.Local = c.local
 
 		_, err := client.Stream(t.Context(), admin.StreamRef{Name: "notes"})
@@ -124,6 +124,5 @@ func TestClientNamesBothVersions(t *testing.T) {
 		if !ok || !strings.Contains(mismatch.Error(), c.want) || errors.Is(err, admin.ErrNotFound) {
 			t.Errorf("%s: got %v, want %q", name, err, c.want)
 		}
-		relay.Close()
 	}
 }

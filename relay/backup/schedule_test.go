@@ -28,8 +28,7 @@ func start(t *testing.T, mgr *backup.Manager) (stop func()) {
 // advance advances the synctest clock, waits for due backups and returns the number of
 // backups.
 func advance(mgr *backup.Manager, d time.Duration) int {
-	time.Sleep(d)
-	synctest.Wait()
+	synctest.Sleep(d)
 	return len(mgr.State().Kept)
 }
 

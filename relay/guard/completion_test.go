@@ -27,9 +27,9 @@ func TestCompletionRequiresStatus(t *testing.T) {
 		"status":        {func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusNoContent) }, 204},
 		"body":          {func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, "ok") }, 200},
 	} {
-		server := httptest.NewServer(&guard.Completion{Next: tt.handler, IsWrite: isPost, Life: t.Context()})
+		server := httptest.NewTestServer(t, &guard.Completion{Next: tt.handler, IsWrite: isPost, Life: t.Context()})
 		for _, method := range []string{http.MethodGet, http.MethodPost} {
-			r, _ := http.NewRequest(method, server.URL, http.NoBody)
+			r, _ := http.NewRequest(method, "http://localhost", http.NoBody)
 			got := 0
 			if response, err := server.Client().Do(r); err == nil {
 				got = response.StatusCode
@@ -39,7 +39,6 @@ func TestCompletionRequiresStatus(t *testing.T) {
 				t.Errorf("%s, %s: got status %d, want %d", name, method, got, tt.want)
 			}
 		}
-		server.Close()
 	}
 }
 

@@ -224,8 +224,7 @@ func TestStalledReader(t *testing.T) {
 			b.t.Fatalf("got status %d, want 200", a.status)
 		}
 		c.send(b.t, "GET /v1/streams/notes/entries HTTP/1.1\r\nHost: localhost\r\n\r\n")
-		time.Sleep(time.Minute)
-		synctest.Wait()
+		synctest.Sleep(time.Minute)
 		if _, err := io.Copy(io.Discard, c.in); err != nil && !errors.Is(err, io.EOF) {
 			b.t.Errorf("drain connection: %v", err)
 		}

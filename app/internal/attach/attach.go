@@ -30,7 +30,8 @@ func Owner(ctx context.Context, folder string) (*adminhttp.Client, *RunFile, err
 // refusal. linked describes the link that runs on the folder, if any.
 func IfOwner(ctx context.Context, folder string) (client *adminhttp.Client, linked *LinkedError) {
 	client, _, err := Running(ctx, folder)
-	if errors.As(err, &linked) && linked.State.Report.Admin {
+	linked, isLinked := errors.AsType[*LinkedError](err)
+	if isLinked && linked.State.Report.Admin {
 		client = linked.client()
 	}
 	return client, linked

@@ -145,8 +145,7 @@ func TestOnlyIdleUsageIsSavedLater(t *testing.T) {
 			{"stop", stop, 0, true},
 		} {
 			step.act()
-			time.Sleep(step.wait + time.Second)
-			synctest.Wait()
+			synctest.Sleep(step.wait + time.Second)
 
 			stored, _ := s.AccessKeys(t.Context())
 			current, _ := k.Keys(t.Context())

@@ -105,7 +105,8 @@ func OfMassChange(f computer.Folder, m computer.MassChange) Problem {
 // from home, another network is no problem.
 func OfPhones(source interface {
 	Phones() ([]computer.Phone, error)
-}, away bool) (l List) {
+}, away bool,
+) (l List) {
 	phones, err := source.Phones()
 	if err != nil {
 		l.add(PhoneUnserved, "Phones cannot connect.", sentence(err.Error()))

@@ -66,8 +66,7 @@ func TestAnalystMatchesEngine(t *testing.T) {
 					}
 					changed = p.put(edited)
 				}
-				time.Sleep(50 * time.Second)
-				synctest.Wait() // a deadline can fall on this instant
+				synctest.Sleep(50 * time.Second) // a deadline can fall on this instant
 			}
 			diff = p.diffAnalyst(specs, changed)
 		})

@@ -73,11 +73,9 @@ func TestAbsenceOnTime(t *testing.T) {
 		p.publish(`{"type":"ping"}`)
 		synctest.Wait()
 		published := p.log()[0].TS
-		time.Sleep(29 * time.Second)
-		synctest.Wait()
+		synctest.Sleep(29 * time.Second)
 		equal(t, "before the deadline", []string{"ping"}, p.types())
-		time.Sleep(2 * time.Second)
-		synctest.Wait()
+		synctest.Sleep(2 * time.Second)
 		equal(t, "after the deadline", []string{"ping", "rule_due", "rule_fired"}, p.types())
 		if late := p.log()[2].TS.Sub(published.Add(30 * time.Second)); late < 0 || late > time.Second {
 			t.Errorf("fired %v late, want at most 1s", late)
@@ -134,11 +132,9 @@ func TestAbsenceWithClockSetBack(t *testing.T) {
 		p.Engine = New(Options{Store: p.store, Hub: p.hub, Now: clock.Now, Logger: p.logger})
 		stop = p.start()
 		defer stop()
-		time.Sleep(9 * time.Second)
-		synctest.Wait()
+		synctest.Sleep(9 * time.Second)
 		equal(t, "before the deadline", []string{"ping", "rule_due"}, p.types())
-		time.Sleep(2 * time.Second)
-		synctest.Wait()
+		synctest.Sleep(2 * time.Second)
 		equal(t, "after the deadline", []string{"ping", "rule_due", "rule_due", "rule_fired"}, p.types())
 	})
 }
@@ -157,8 +153,7 @@ func TestManyDueScopes(t *testing.T) {
 			events = append(events, fmt.Sprintf(`{"type":"ping","n":%d}`, i))
 		}
 		p.publish(events...)
-		time.Sleep(31 * time.Second)
-		synctest.Wait()
+		synctest.Sleep(31 * time.Second)
 		seen := make(map[string]bool)
 		for _, r := range p.runs() {
 			seen[r.ScopeKey] = true
@@ -259,12 +254,10 @@ func TestReinstallArchivedRule(t *testing.T) {
 		p.put(quiet)
 		stop := p.start()
 		defer stop()
-		time.Sleep(time.Hour)
-		synctest.Wait()
+		synctest.Sleep(time.Hour)
 		equal(t, "log", []string{"ping", "ping", "rule_reset", "rule_due", "rule_fired"}, p.types())
 		p.publish(`{"type":"ping"}`)
-		time.Sleep(time.Hour)
-		synctest.Wait()
+		synctest.Sleep(time.Hour)
 		equal(t, "log", []string{"ping", "ping", "rule_reset", "rule_due", "rule_fired", "ping", "rule_due", "rule_fired"}, p.types())
 	})
 }
@@ -328,8 +321,7 @@ func TestRetryAfterError(t *testing.T) {
 			if p.Troubles()[home] == nil {
 				t.Error("Troubles reports no error")
 			}
-			time.Sleep(2 * minBackoff)
-			synctest.Wait()
+			synctest.Sleep(2 * minBackoff)
 			equal(t, "errors after the retry", 0, len(p.Troubles()))
 		}
 		equal(t, "log", []string{"other", "ping", "rule_fired", "ping", "rule_fired"}, p.types())

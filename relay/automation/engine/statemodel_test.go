@@ -178,8 +178,7 @@ func (s *stateTrial) live() {
 
 // feed shows the model the new events.
 func (s *stateTrial) feed(silent bool) {
-	time.Sleep(time.Second)
-	synctest.Wait()
+	synctest.Sleep(time.Second)
 	log := s.log()
 	for _, m := range s.rooms {
 		for _, e := range log[s.seen:] {

@@ -37,8 +37,7 @@ func sleepUntil(t *testing.T, moment string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	time.Sleep(time.Until(at))
-	synctest.Wait()
+	synctest.Sleep(time.Until(at))
 }
 
 // A fixed time ticks once a day, even if it is skipped or repeated. A wildcard schedule
@@ -88,25 +87,20 @@ func TestTicksWithClockChanges(t *testing.T) {
 		do(t, s, "2", `{"type":"put_schedule","schedule":{"name":"skip","cron":"0 * * * *"}}`)
 		do(t, s, "3", `{"type":"put_schedule","schedule":{"name":"every","every":"PT1H"}}`)
 		synctest.Wait()
-		time.Sleep(time.Hour) // to 13:10
-		synctest.Wait()
+		synctest.Sleep(time.Hour) // to 13:10
 		set(-30 * time.Minute)
-		time.Sleep(90*time.Minute + time.Second) // to 14:10, passing 13:00 again
-		synctest.Wait()
+		synctest.Sleep(90*time.Minute + time.Second) // to 14:10, passing 13:00 again
 		set(3 * time.Hour)
-		time.Sleep(maxSleep)
-		synctest.Wait()
+		synctest.Sleep(maxSleep)
 		equal(t, "all", []string{"01T13:00", "01T14:00", "01T15:00", "01T16:00", "01T17:00"}, p.ticks("all"))
 		equal(t, "skip", []string{"01T13:00", "01T14:00", "01T17:00"}, p.ticks("skip"))
 		equal(t, "every", []string{"01T13:10", "01T14:10", "01T17:10"}, p.ticks("every"))
 
 		// Ticks resume after a clock that was a year ahead is corrected.
 		set(365 * 24 * time.Hour)
-		time.Sleep(maxSleep)
-		synctest.Wait()
+		synctest.Sleep(maxSleep)
 		set(-365 * 24 * time.Hour)
-		time.Sleep(time.Hour + maxSleep)
-		synctest.Wait()
+		synctest.Sleep(time.Hour + maxSleep)
 		equal(t, "tick after the correction", "01T18:00", p.ticks("skip")[4])
 		list, err := s.Schedules(t.Context(), caller, p.now())
 		if err != nil {

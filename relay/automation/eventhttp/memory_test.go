@@ -108,8 +108,7 @@ func TestReplayMemory(t *testing.T) {
 
 		c := b.follow("")
 		for received := uint64(0); received < events; received += step {
-			time.Sleep(time.Minute + time.Millisecond) // offset from the socket's timers
-			synctest.Wait()
+			synctest.Sleep(time.Minute + time.Millisecond) // offset from the socket's timers
 			b.checkBudgetReleased()
 			if readTo := b.readTo.Load(); readTo <= received || readTo > received+maxAhead {
 				b.t.Errorf("the replay has read %d events for a client that has %d", readTo, received)

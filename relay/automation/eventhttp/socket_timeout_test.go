@@ -67,8 +67,7 @@ func TestNoHello(t *testing.T) {
 			inBubble(t, func(b *bubble) {
 				c := b.dial().handshake(t, "localhost", liveOf("build"))
 				c.write(t, sent)
-				time.Sleep(9 * time.Second)
-				synctest.Wait()
+				synctest.Sleep(9 * time.Second)
 				if n := len(b.refusals.list); n > 0 {
 					t.Errorf("got refusals %+v, want none", b.refusals.list)
 				}
@@ -116,8 +115,7 @@ func TestStalledReplay(t *testing.T) {
 		b.publish(large, 300_000)
 		c := b.follow("")
 		for range 3 {
-			time.Sleep(time.Hour)
-			synctest.Wait()
+			synctest.Sleep(time.Hour)
 			b.checkBudgetReleased()
 			after := uint64(0)
 			for range 10 {
@@ -150,8 +148,7 @@ func TestSlowLive(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
-				time.Sleep(time.Minute)
-				synctest.Wait()
+				synctest.Sleep(time.Minute)
 				if size < 1000 {
 					b.checkBudgetReleased()
 				}
@@ -181,8 +178,7 @@ func TestSlowLiveWithResults(t *testing.T) {
 		}
 		c.send(t, fin|pingCode, "x")
 		c.send(t, fin|textMessage, "junk")
-		time.Sleep(time.Minute)
-		synctest.Wait()
+		synctest.Sleep(time.Minute)
 		c.in.Reset(io.MultiReader(bytes.NewReader(part[:n]), c.Conn))
 		if code, events := c.awaitClose(t); code != 4429 || events != 1 {
 			t.Errorf("got close code %d after %d events, want 4429 after 1", code, events)
@@ -204,8 +200,7 @@ func TestUnreadResults(t *testing.T) {
 				time.Sleep(10 * time.Millisecond) // lets the fake clock advance while the server discards input
 			}
 		}()
-		time.Sleep(time.Hour)
-		synctest.Wait()
+		synctest.Sleep(time.Hour)
 		b.checkBudgetReleased()
 	})
 }
@@ -260,8 +255,7 @@ func TestSlowCloseTimeout(t *testing.T) {
 		c := b.follow("")
 		c.readReplay(t, 0)
 		b.publish(1, 10)
-		time.Sleep(5 * time.Minute)
-		synctest.Wait()
+		synctest.Sleep(5 * time.Minute)
 		b.checkBudgetReleased()
 		if _, _, err := c.frame(); err == nil {
 			t.Error("the connection is still open")

@@ -119,8 +119,7 @@ func wantAlerts(t *testing.T, where string, s *pushServer, want []string) {
 
 // sleep advances the bubble's clock to an instant at which no timer fires.
 func sleep(d time.Duration) {
-	time.Sleep(d + time.Microsecond)
-	synctest.Wait()
+	synctest.Sleep(d + time.Microsecond)
 }
 
 // Alerts wait for a channel across a restart, and reach each destination once, in order.

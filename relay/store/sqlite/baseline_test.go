@@ -12,6 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"hearth/internal/base/cause"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 	"hearth/relay/store/sqlite"
@@ -180,13 +181,9 @@ func (o baseline) classify(t *testing.T, path string, allowRollback bool) outcom
 // checkRefusal checks the type of Open's error and that the files are unchanged.
 func (o baseline) checkRefusal(t *testing.T, path string, before map[string]string, err error) {
 	t.Helper()
-	var (
-		notOurs *sqlite.NotOursError
-		newer   *sqlite.NewerError
-		schema  *sqlite.SchemaError
-		corrupt *sqlite.CorruptFileError
-	)
-	if !errors.As(err, &notOurs) && !errors.As(err, &newer) && !errors.As(err, &schema) && !errors.As(err, &corrupt) {
+	isForeign := cause.Has[*sqlite.NotOursError](err) || cause.Has[*sqlite.NewerError](err)
+	isDamaged := cause.Has[*sqlite.SchemaError](err) || cause.Has[*sqlite.CorruptFileError](err)
+	if !isForeign && !isDamaged {
 		t.Errorf("unexpected %T: %v", err, err)
 	}
 	if diff := cmp.Diff(before, fileHashes(t, path)); diff != "" {

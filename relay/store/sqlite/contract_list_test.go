@@ -1,7 +1,6 @@
 package sqlite_test
 
 import (
-	"errors"
 	"fmt"
 	"runtime"
 	"slices"
@@ -9,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/testutil/needtest"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
@@ -293,7 +293,7 @@ func testEpochs(t *testing.T, open opener) {
 		}
 		equal(t, fmt.Sprintf("up to %d epochs", limit), want[:min(limit, len(want))], got)
 	}
-	if _, err := s.Epochs(t.Context(), named("none"), 1); !errors.As(err, new(*store.NotFoundError)) {
+	if _, err := s.Epochs(t.Context(), named("none"), 1); !cause.Has[*store.NotFoundError](err) {
 		t.Errorf("got %v, want a NotFoundError", err)
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
+	"hearth/internal/base/cause"
 	"hearth/relay/admin/computer"
 	"hearth/relay/backup/recovery"
 	"hearth/ui/internal/format"
@@ -219,7 +220,7 @@ func (d *joinAllDialog) newRow(c *joinChoice) fyne.CanvasObject {
 	case c.renamed:
 		row.Add(widgets.NewParagraph("The name is taken in your home folder. To merge with the files there, choose Change.", style.ColorMuted))
 	}
-	if errors.As(c.err, new(choiceError)) {
+	if cause.Has[choiceError](c.err) {
 		row.Add(widgets.NewParagraph(shortError(c.err)+" Choose Directories.", theme.ColorNameWarning))
 	} else if c.err != nil {
 		row.Add(widgets.NewParagraph(shortError(c.err), theme.ColorNameError))
@@ -249,7 +250,7 @@ func (d *joinAllDialog) chooseDirectories(c *joinChoice) {
 	}
 
 	d.start("Reading the list of files…", func(ctx context.Context) func() {
-		if !errors.As(pending.err, new(choiceError)) { // which has the list already
+		if !cause.Has[choiceError](pending.err) { // which has the list already
 			pending.err = join(ctx, stopAlways)
 		}
 

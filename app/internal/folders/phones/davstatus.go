@@ -6,6 +6,7 @@ import (
 	"net/http"
 
 	"hearth/app/internal/folders/foldersync"
+	"hearth/internal/base/cause"
 	"hearth/relay/guard"
 )
 
@@ -42,18 +43,18 @@ func statusOf(err error) (status int, message string) {
 		if !errors.Is(err, known.err) {
 			continue
 		}
-		if cause, ok := errors.AsType[*fs.PathError](err); ok {
-			return known.status, known.err.Error() + ": " + cause.Err.Error()
+		if pathErr, ok := errors.AsType[*fs.PathError](err); ok {
+			return known.status, known.err.Error() + ": " + pathErr.Err.Error()
 		}
 		return known.status, err.Error()
 	}
 
 	switch {
-	case errors.As(err, new(*guard.TooLargeError)):
+	case cause.Has[*guard.TooLargeError](err):
 		return http.StatusRequestEntityTooLarge, err.Error()
-	case errors.As(err, new(*guard.EncodingError)):
+	case cause.Has[*guard.EncodingError](err):
 		return http.StatusUnsupportedMediaType, err.Error()
-	case errors.As(err, new(*guard.BodyError)):
+	case cause.Has[*guard.BodyError](err):
 		return http.StatusBadRequest, "The upload was interrupted. Send it again."
 	}
 	return http.StatusServiceUnavailable, "The computer could not read or write the file. Try again later."
