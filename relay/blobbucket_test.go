@@ -13,7 +13,7 @@ import (
 	"hearth/internal/bucket"
 	"hearth/internal/bucket/buckettest"
 	"hearth/relay"
-	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 	"hearth/relay/relaytest"
 )
 
@@ -52,7 +52,7 @@ func TestBucketBlobRequests(t *testing.T) {
 
 	r.s3.Delete(r.key(digits))
 	r.want(r.do("GET", r.url(digits), nil), "404 blob_not_found")
-	r.wantWarnings(admin.WarningBlobsLost)
+	r.wantWarnings(problem.BlobsLost)
 	r.put(digits, "200")
 	r.wantWarnings()
 }
@@ -65,7 +65,7 @@ func TestMoveBlobs(t *testing.T) {
 	wantUnchanged := r.freeze()
 	r = r.restart()
 	r.wantBusy("first")
-	r.waitWarning(admin.WarningBlobsOffline, "lacks 1 of 1 blobs")
+	r.waitWarning(problem.BlobsOffline, "lacks 1 of 1 blobs")
 	wantUnchanged()
 
 	r.copyToBucket()
@@ -84,8 +84,8 @@ func TestMoveBlobs(t *testing.T) {
 	r.configure(r.s3.Config("live"))
 	r = r.restart()
 	r.wantBusy("third")
-	r.waitWarning(admin.WarningBlobsOffline, "lacks 1 of 3 blobs")
-	r.waitWarning(admin.WarningBlobsOffline, "restore a backup")
+	r.waitWarning(problem.BlobsOffline, "lacks 1 of 3 blobs")
+	r.waitWarning(problem.BlobsOffline, "restore a backup")
 	wantUnchanged()
 	r.check(r.takeOver(false))
 	r.wantServed("first", "second", "third")
@@ -101,7 +101,7 @@ func TestStaleBlobsFolder(t *testing.T) {
 	r.check(os.Remove(r.settings()))
 	r = r.restart()
 	r.verify()
-	r.wantWarnings(admin.WarningBlobsLost)
+	r.wantWarnings(problem.BlobsLost)
 
 	r.configure(r.s3.Config("live"))
 	r = r.restart()
@@ -151,12 +151,12 @@ func TestUnusableBucket(t *testing.T) {
 			defer r.freeze()()
 			if !test.atNextOpen {
 				r.wantBusy("old")
-				r.waitWarning(admin.WarningBlobsOffline, test.cause)
+				r.waitWarning(problem.BlobsOffline, test.cause)
 			}
 
 			r = r.restart()
 			r.wantBusy("old")
-			r.waitWarning(admin.WarningBlobsOffline, test.cause)
+			r.waitWarning(problem.BlobsOffline, test.cause)
 			if _, err := r.delete(r.Cursor(t, "photos"), "old"); err == nil {
 				t.Error("deleted a blob")
 			}
@@ -173,7 +173,7 @@ func TestRefilledBucket(t *testing.T) {
 	marker := r.s3.Objects("")[ownerMarker]
 	r.emptyBucket()
 	r.wantBusy("old")
-	r.waitWarning(admin.WarningBlobsOffline, "lacks 1 of 1")
+	r.waitWarning(problem.BlobsOffline, "lacks 1 of 1")
 
 	r.s3.Put(ownerMarker, marker)
 	r.restart().wantBusy("old")
@@ -209,7 +209,7 @@ func TestBucketOutage(t *testing.T) {
 		}
 
 		r.want(r.do("GET", r.url("old"), nil), "503 busy")
-		r.waitWarning(admin.WarningBlobsOffline, "unreachable")
+		r.waitWarning(problem.BlobsOffline, "unreachable")
 		r.wantBusy("old")
 		r.want(r.do("GET", r.path, nil), "503 busy")
 		r.want(r.do("GET", "/v1/streams/photos/entries", nil), "200")
@@ -260,7 +260,7 @@ func TestBucketRefusesPuts(t *testing.T) {
 	} {
 		r.s3.Intercept(refusing("PUT", http.StatusForbidden, test.code, "refused"))
 		r.put("new", test.want)
-		r.waitWarning(admin.WarningBlobsOffline, test.cause)
+		r.waitWarning(problem.BlobsOffline, test.cause)
 		r.wantServed("old")
 		r.wantListed("old")
 

@@ -11,6 +11,7 @@ import (
 	"hearth/internal/testutil/needtest"
 	"hearth/relay"
 	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 	"hearth/relay/backup"
 	"hearth/relay/relaytest"
 )
@@ -147,7 +148,7 @@ func TestRestoreBesideLiveBucket(t *testing.T) {
 
 			restored := r.startIn(dir)
 			restored.wantBusy("a")
-			restored.waitWarning(admin.WarningTakeover, "another copy")
+			restored.waitWarning(problem.Takeover, "another copy")
 			wantUnchanged()
 
 			r.check(restored.takeOver(false))
@@ -168,7 +169,7 @@ func TestTakeOverWithNewID(t *testing.T) {
 	relaytest.Restore(t, relay.Restore{File: r.BackUp(t)}, restored.dir)
 
 	restored = restored.startIn(restored.dir)
-	restored.waitWarning(admin.WarningBlobsOffline, "hearth takeover")
+	restored.waitWarning(problem.BlobsOffline, "hearth takeover")
 	r.check(restored.takeOver(false))
 	restored.wantServed("old")
 	r.put("late", "503 busy")

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"hearth/relay"
-	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 )
 
 func TestCopiedDataFolder(t *testing.T) {
@@ -22,7 +22,7 @@ func TestCopiedDataFolder(t *testing.T) {
 	wantUnchanged := r.freeze()
 	second := r.startIn(dir)
 	second.wantBusy("old")
-	second.waitWarning(admin.WarningTakeover, "another copy")
+	second.waitWarning(problem.Takeover, "another copy")
 	wantUnchanged()
 
 	second.check(second.takeOver(false))
@@ -33,7 +33,7 @@ func TestCopiedDataFolder(t *testing.T) {
 	_, err := r.delete(r.Cursor(t, "photos"), "old")
 	r.wantError(err, "another copy")
 	r.put("late", "503 busy")
-	r.waitWarning(admin.WarningTakeover, "another copy")
+	r.waitWarning(problem.Takeover, "another copy")
 	wantUnchanged()
 
 	// A takeover can be undone.
@@ -66,7 +66,7 @@ func TestTakeOverRefusals(t *testing.T) {
 
 	r.check(r.takeOver(true))
 	r.wantListed("kept")
-	r.wantWarnings(admin.WarningBlobsLost)
+	r.wantWarnings(problem.BlobsLost)
 
 	r.s3.Put(ownerMarker, []byte(`{"purpose": "backups"}`))
 	r.wantError(r.takeOver(true), "holds a relay's backups")
@@ -82,7 +82,7 @@ func TestForcedTakeoverOfStoppedRelay(t *testing.T) {
 
 	r = r.startIn(r.dir)
 	r.verify()
-	r.wantWarnings(admin.WarningBlobsLost)
+	r.wantWarnings(problem.BlobsLost)
 	r.put("lost", "200")
 	r.wantWarnings()
 }

@@ -20,6 +20,7 @@ import (
 	"hearth/internal/base/testhook"
 	"hearth/relay"
 	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 	"hearth/relay/adminhttp"
 	"hearth/relay/protocol"
 	"hearth/relay/relaytest"
@@ -270,7 +271,7 @@ func TestLostBlobs(t *testing.T) {
 		}
 	}
 	r.wantListed("intact")
-	r.wantWarnings(admin.WarningBlobsLost)
+	r.wantWarnings(problem.BlobsLost)
 
 	r.put("corrupt", "200")
 	r.put("read", "200")
@@ -304,7 +305,7 @@ func TestBlobStoreOutage(t *testing.T) {
 		if _, err := r.owner.Verify(t.Context(), admin.StreamRef{}, nil); err == nil || !strings.Contains(err.Error(), "unavailable") {
 			t.Errorf("Verify: got %v, want the outage", err)
 		}
-		r.wantWarnings(admin.WarningBlobsOffline)
+		r.wantWarnings(problem.BlobsOffline)
 
 		if err := os.Remove(root); (err == nil) != mountPoint {
 			t.Fatalf("the relay wrote to the missing store: %v", err)

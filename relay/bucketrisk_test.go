@@ -9,6 +9,7 @@ import (
 	"hearth/internal/bucket/buckettest"
 	"hearth/relay"
 	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 	"hearth/relay/backup"
 )
 
@@ -18,12 +19,12 @@ func TestContentAtRisk(t *testing.T) {
 
 	r.s3.Intercept(r.s3.Archive("DEEP_ARCHIVE"))
 	r.verify()
-	r.waitWarning(admin.WarningBlobsAtRisk, "cold storage")
+	r.waitWarning(problem.BlobsAtRisk, "cold storage")
 
 	r.s3.Intercept(buckettest.Expire)
 	r.verify()
 	r.put("video", "200")
-	r.waitWarning(admin.WarningBlobsAtRisk, "expires current objects")
+	r.waitWarning(problem.BlobsAtRisk, "expires current objects")
 
 	r.s3.Intercept(nil)
 	r.put("note", "200")
@@ -52,13 +53,13 @@ func TestOffsiteBackupAtRisk(t *testing.T) {
 	}
 
 	backUp(buckettest.Expire, bucket.Expiring)
-	r.waitWarning(admin.WarningOffsiteFailed, "expires current objects")
+	r.waitWarning(problem.OffsiteFailed, "expires current objects")
 
 	// The warning outlasts a restart.
 	backUp(s3.Archive("DEEP_ARCHIVE"), bucket.Cold)
 	r.Stop(t)
 	r = startBlobRelay(t, r.dir, options)
-	r.waitWarning(admin.WarningOffsiteFailed, "cold storage")
+	r.waitWarning(problem.OffsiteFailed, "cold storage")
 
 	backUp(nil, "")
 	r.wantWarnings()

@@ -12,6 +12,7 @@ import (
 
 	"hearth/internal/base/testhook"
 	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 	"hearth/relay/store"
 )
 
@@ -150,7 +151,7 @@ func (c *clockTest) clockWarning() string {
 	o, err := c.service.Overview(c.t.Context())
 	c.must(err)
 	for _, w := range o.Warnings {
-		if w.Code == admin.WarningClock {
+		if w.Code == problem.Clock {
 			return w.Title
 		}
 	}

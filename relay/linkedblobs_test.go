@@ -12,7 +12,7 @@ import (
 	"github.com/dustin/go-humanize"
 
 	"hearth/relay"
-	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 	"hearth/relay/relaytest"
 )
 
@@ -46,7 +46,7 @@ func TestCopyDeletesNothingInLinkedBlobs(t *testing.T) {
 	r.wantError(r.erase(copied), `run "hearth takeover"`)
 
 	second := startBlobRelay(t, copied, relay.Options{})
-	second.waitWarning(admin.WarningTakeover, "Clean-ups cannot free space")
+	second.waitWarning(problem.Takeover, "Clean-ups cannot free space")
 	second.put("note", "200")
 	_, err := second.delete(second.Cursor(t, "photos"), "photo")
 	r.wantError(err, `run "hearth takeover"`)
@@ -92,7 +92,7 @@ func TestRestoreLeavesLinkedBlobsToTheirOwner(t *testing.T) {
 
 	relaytest.Restore(t, relay.Restore{File: filepath.Join(folder, b.Name), Force: true}, copied)
 	r.wantWarnings()
-	startBlobRelay(t, copied, relay.Options{}).wantWarnings(admin.WarningTakeover)
+	startBlobRelay(t, copied, relay.Options{}).wantWarnings(problem.Takeover)
 }
 
 func TestLinkedBlobsWithoutStampGoToTheFirstStart(t *testing.T) {

@@ -169,10 +169,10 @@ func TestWaitingEndIsReported(t *testing.T) {
 		}
 
 		c.reopen()
-		c.wantCode(admin.WarningEndWaiting, true)
+		c.wantCode(problem.EndWaiting, true)
 		answers.Store(true)
 		c.sleep(6 * time.Minute)
-		c.wantCode(admin.WarningEndWaiting, false)
+		c.wantCode(problem.EndWaiting, false)
 		c.wantCode(problem.DeadLetters, false)
 	})
 }
@@ -193,17 +193,17 @@ func TestUnsentProblemWaits(t *testing.T) {
 		p.down.Store(true)
 		c.breakRule("lamp")
 		p.want(c)
-		c.wantCode(admin.WarningAlertsWaiting, true)
+		c.wantCode(problem.AlertsWaiting, true)
 
 		c.acknowledgeAll()
 		c.reopen()
-		c.wantCode(admin.WarningAlertsWaiting, true)
+		c.wantCode(problem.AlertsWaiting, true)
 		p.want(c)
 
 		p.down.Store(false)
 		c.sleep(5 * time.Minute)
 		p.want(c, "The problem may have ended since.\n1 event could not be evaluated by “lamp”.")
-		c.wantCode(admin.WarningAlertsWaiting, false)
+		c.wantCode(problem.AlertsWaiting, false)
 		c.reopen()
 		p.want(c)
 	})
@@ -224,7 +224,7 @@ func TestEachIncidentOfAnOutageWaits(t *testing.T) {
 		p.down.Store(false)
 		c.sleep(5 * time.Minute)
 		p.want(c, "valve", "freezer", "lamp")
-		c.wantCode(admin.WarningAlertsWaiting, false)
+		c.wantCode(problem.AlertsWaiting, false)
 	})
 }
 
@@ -236,14 +236,14 @@ func TestTestOrRemovalOfChannelEndsWaiting(t *testing.T) {
 		p.down.Store(false)
 		c.must(c.service.TestChannel(c.t.Context(), admin.ChannelRequest{Name: "phone", Type: admin.ChannelNtfy, URL: p.url}))
 		p.want(c, "This channel works.", "automation failed\n1 event")
-		c.wantCode(admin.WarningAlertsWaiting, false)
+		c.wantCode(problem.AlertsWaiting, false)
 
 		p.down.Store(true)
 		c.breakRule("valve")
 		p.want(c)
-		c.wantCode(admin.WarningAlertsWaiting, true)
+		c.wantCode(problem.AlertsWaiting, true)
 		c.SetActionSettings(actions.Settings{})
-		c.wantCode(admin.WarningAlertsWaiting, false)
+		c.wantCode(problem.AlertsWaiting, false)
 	})
 }
 

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 	"hearth/relay/backup"
 )
 
@@ -37,7 +38,7 @@ func (c *clockTest) backUpElsewhere(every time.Duration) *overdueLog {
 }
 
 // wantBackups checks the state of the protection and the title of the only problem, if any.
-func (c *clockTest) wantBackups(state, problem string) {
+func (c *clockTest) wantBackups(state, title string) {
 	c.t.Helper()
 	p, err := c.service.Protection(c.t.Context(), admin.ProtectionQuery{})
 	c.must(err)
@@ -48,9 +49,9 @@ func (c *clockTest) wantBackups(state, problem string) {
 	for _, p := range c.service.Messages(c.t.Context(), c.problems()) {
 		titles = append(titles, strings.TrimPrefix(p.Title, "Hearth: "))
 	}
-	warned := len(o.Warnings) > 0 && o.Warnings[0].Code == admin.WarningBackupOverdue
-	if p.State != state || strings.Join(titles, ",") != problem || warned != (problem == "backup overdue") {
-		c.t.Errorf("got %+v, problems %q and warnings %v; want %s and %q", p, titles, o.Warnings, state, problem)
+	warned := len(o.Warnings) > 0 && o.Warnings[0].Code == problem.BackupOverdue
+	if p.State != state || strings.Join(titles, ",") != title || warned != (title == "backup overdue") {
+		c.t.Errorf("got %+v, problems %q and warnings %v; want %s and %q", p, titles, o.Warnings, state, title)
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 	"hearth/internal/bucket/buckettest"
 	"hearth/relay"
 	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 	"hearth/relay/backup"
 	"hearth/relay/relaytest"
 )
@@ -88,7 +89,7 @@ func TestRepair(t *testing.T) {
 		r.wantServed("flipped", "removed")
 		r.want(r.do("GET", r.url("only damaged"), nil), "200 only Damaged")
 		r.want(r.do("GET", r.url("both damaged"), nil), "200 Both damaged")
-		r.wantWarnings(admin.WarningBlobsLost)
+		r.wantWarnings(problem.BlobsLost)
 		r.wantFile(copyOf(file, "both damaged"), inBackup)
 
 		// Another relay's backup has them in another stream.

@@ -17,6 +17,7 @@ import (
 	"hearth/internal/base/testhook"
 	"hearth/relay/access/keyring"
 	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 	"hearth/relay/automation"
 	"hearth/relay/automation/actions"
 	"hearth/relay/protocol"
@@ -103,7 +104,7 @@ func (c *clockTest) wantSilent(names ...string) {
 	c.must(err)
 	var got []string
 	for _, w := range o.Warnings {
-		if w.Code == admin.WarningDeviceSilent {
+		if w.Code == problem.DeviceSilent {
 			got = append(got, strings.TrimSuffix(strings.TrimPrefix(w.Title, "“"), "” has not synced for 14 days or more."))
 		}
 	}

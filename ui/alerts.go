@@ -13,7 +13,7 @@ type alert struct {
 // alertsOf returns the alerts for the problems.
 func alertsOf(list problem.List) (found []alert) {
 	for _, p := range list {
-		if p.On(problem.Desktop) {
+		if problem.KindOf(p.Code).On(problem.Desktop) {
 			found = append(found, alert{key: p.Code + p.Stream.Name, title: "Hearth: " + problem.KindOf(p.Code).Title, text: p.String(), issue: p.Title})
 		}
 	}

@@ -101,7 +101,7 @@ func runTroubledRelay(t *testing.T) *relayOutput {
 	var lastSent string
 	for _, k := range problem.Catalog {
 		owner.warnings = append(owner.warnings, admin.Warning{Code: k.Code, Title: detail(k)})
-		if k.Surfaces&problem.Channels != 0 {
+		if k.On(problem.Channels) {
 			lastSent = detail(k)
 		}
 	}
@@ -157,7 +157,6 @@ func TestProblemsReachTheirSurfaces(t *testing.T) {
 				t.Errorf("%s in %s: got %t, want %t", k.Code, surface, got, want)
 			}
 		}
-		on := func(s problem.Surfaces) bool { return k.Surfaces&s != 0 }
 		needsOwner := k.Severity != problem.Notice
 		want("the docs", strings.Contains(string(docs), docsRow(k)), true)
 
@@ -172,14 +171,14 @@ func TestProblemsReachTheirSurfaces(t *testing.T) {
 		want("status --check", list.Check() != nil, needsOwner)
 
 		gauge := fmt.Sprintf("hearth_problem{code=%q,severity=%q} 1", k.Code, k.Severity)
-		want("the metrics", strings.Contains(out.metrics, gauge), !on(problem.StatusOnly))
+		want("the metrics", strings.Contains(out.metrics, gauge), !k.On(problem.StatusOnly))
 		want("the log", out.log.has(title), true)
-		want("the report", strings.Contains(out.report, k.Summary), on(problem.Devices))
+		want("the report", strings.Contains(out.report, k.Summary), k.On(problem.Devices))
 		want("the report, in detail", strings.Contains(out.report, title), false)
-		want("a linked computer", problem.OfReport(list.Report(), true).Has(k.Code), on(problem.Devices))
-		want("a notification", notified.has(title), on(problem.Desktop))
-		if k.Code != admin.WarningDeviceSilent { // sent for each real device; see TestSilentComputerRaisesOneAlert
-			want("a channel", out.channel.has(title), on(problem.Channels))
+		want("a linked computer", problem.OfReport(list.Report(), true).Has(k.Code), k.On(problem.Devices))
+		want("a notification", notified.has(title), k.On(problem.Desktop))
+		if k.Code != problem.DeviceSilent { // sent for each real device; see TestSilentComputerRaisesOneAlert
+			want("a channel", out.channel.has(title), k.On(problem.Channels))
 		}
 
 		if k.Code == problem.MassChange { // a window shows those of its own folders

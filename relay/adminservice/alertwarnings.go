@@ -8,6 +8,7 @@ import (
 	"strconv"
 
 	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 	"hearth/relay/automation/outbox"
 	"hearth/relay/store"
 )
@@ -47,7 +48,7 @@ func (svc *Service) waitingWarnings(ctx context.Context) (list []admin.Warning) 
 			title = fmt.Sprintf("The server of “%s” limits the rate of alerts; still trying.", name)
 		}
 		list = append(list, admin.Warning{
-			Code:   admin.WarningAlertsWaiting,
+			Code:   problem.AlertsWaiting,
 			Title:  title,
 			Advice: fmt.Sprintf("%s waiting. Last error: %s.", count, causes[name].Error),
 		})
@@ -92,7 +93,7 @@ func (svc *Service) undeliveredWarnings(ctx context.Context) (list []admin.Warni
 			count = "1 alert was"
 		}
 		list = append(list, admin.Warning{
-			Code:   admin.WarningAlertsUndelivered,
+			Code:   problem.AlertsUndelivered,
 			Title:  fmt.Sprintf("%s not delivered to “%s”.", count, name),
 			Advice: causes[name] + "Retry or skip the dead letters, in the window or with hearth runs retry --all or skip --all.",
 		})

@@ -186,7 +186,7 @@ func (sv StoreView) addAdopted(ctx context.Context, o *admin.Overview, current [
 	// Computers recreate a removed stream at once, and "hearth erase" would erase the new one too.
 	for _, a := range removed {
 		w := admin.Warning{
-			Code:   admin.WarningBlobsLeft,
+			Code:   problem.BlobsLeft,
 			Title:  fmt.Sprintf("A restore removed %s, but kept its stored files (%s).", cmp.Or(a.Name, "a folder"), humanize.Bytes(a.Bytes)),
 			Advice: fmt.Sprintf("Once you no longer need the data from before the restore, delete the folder %s.", sv.blobs.Path(a.Dir)),
 		}

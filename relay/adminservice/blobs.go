@@ -67,7 +67,7 @@ func (sv StoreView) addBlobStatus(ctx context.Context, o *admin.Overview, list [
 			advice += admin.CleanupAdvice + " As a last resort, hearth cleanup DIR --give-up lists what is still lost, and gives it up."
 		}
 		o.Warnings = append(o.Warnings, admin.Warning{
-			Code:   admin.WarningBlobsLost,
+			Code:   problem.BlobsLost,
 			Title:  fmt.Sprintf("Stored files of %s are missing or corrupt (blobs affected: %d).", listNames(names), lost),
 			Advice: advice,
 		})
@@ -75,7 +75,7 @@ func (sv StoreView) addBlobStatus(ctx context.Context, o *admin.Overview, list [
 
 	if risk := blobstore.Risk(sv.blobs.Store); risk != "" {
 		o.Warnings = append(o.Warnings, admin.Warning{
-			Code:   admin.WarningBlobsAtRisk,
+			Code:   problem.BlobsAtRisk,
 			Title:  "The stored files in " + sv.blobs.URL() + " are at risk.",
 			Advice: risk.Advice(),
 		})
@@ -85,7 +85,7 @@ func (sv StoreView) addBlobStatus(ctx context.Context, o *admin.Overview, list [
 	}
 
 	err := blobstore.Status(ctx, sv.blobs.Store)
-	offline := admin.Warning{Code: admin.WarningBlobsOffline, Title: "Folders cannot sync, because the relay cannot find their stored files."}
+	offline := admin.Warning{Code: problem.BlobsOffline, Title: "Folders cannot sync, because the relay cannot find their stored files."}
 	switch {
 	case err == nil && blobstore.PropertiesOf(sv.blobs.Store).OnDisk:
 		dir := sv.blobs.Path("")

@@ -8,6 +8,7 @@ import (
 	"hearth/internal/base/cause"
 	"hearth/internal/bucket"
 	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 	"hearth/relay/backup"
 	"hearth/relay/store/blobstore"
 )
@@ -165,19 +166,19 @@ func (svc *Service) TakeOver(ctx context.Context, t admin.Takeover) ([]string, e
 
 // offsiteWarnings returns the current problem of the off-site backups, if any.
 func offsiteWarnings(s backup.State) []admin.Warning {
-	problem := backupProblem(s)
+	failure := backupProblem(s)
 	switch {
 	case errors.Is(s.Failed, bucket.ErrOtherCopy):
 		return []admin.Warning{takeoverWarning("Off-site backups are paused", s.Bucket.URL)}
-	case problem != "":
-		return []admin.Warning{{Code: admin.WarningOffsiteFailed, Title: "The off-site backup has a problem.", Advice: problem}}
+	case failure != "":
+		return []admin.Warning{{Code: problem.OffsiteFailed, Title: "The off-site backup has a problem.", Advice: failure}}
 	}
 	return nil
 }
 
 func takeoverWarning(effect, url string) admin.Warning {
 	return admin.Warning{
-		Code:  admin.WarningTakeover,
+		Code:  problem.Takeover,
 		Title: effect + ", because another copy of this relay owns " + url + ".",
 		Advice: "This happens after the data folder is restored, copied or moved. If the other copy is out of use, " +
 			"choose Take over on the Backups screen, or run hearth takeover.",

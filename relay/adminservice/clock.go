@@ -14,6 +14,7 @@ import (
 	"hearth/internal/base/clock"
 	"hearth/relay/access"
 	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 	"hearth/relay/store"
 )
 
@@ -146,7 +147,7 @@ func (m *ClockMonitor) head(ctx context.Context, ref store.Ref) (_ clock.Stream,
 func clockWarning(names []string, newest, now time.Time) admin.Warning {
 	lead := strings.TrimSpace(humanize.RelTime(now, newest.Add(newest.Sub(now)/50), "", "")) // RelTime rounds down
 	return admin.Warning{
-		Code:  admin.WarningClock,
+		Code:  problem.Clock,
 		Title: fmt.Sprintf("Events in %s are dated up to %s in the future.", listNames(names), lead),
 		Advice: "If this computer's clock is wrong, set it. Otherwise it was ahead earlier. Event times never go back, so new " +
 			"events stay ahead too, by 14 minutes less each day. Rules still wait for the right durations, but see these dates in ts. " +

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 	"hearth/relay/datafolder"
 	"hearth/relay/store/sqlite"
 )
@@ -19,7 +20,7 @@ func LossWarnings(ctx context.Context, dir string, db *sqlite.Reader) []admin.Wa
 
 	if loss.Timeline == "" {
 		return []admin.Warning{{
-			Code:  admin.WarningDatabaseLost,
+			Code:  problem.DatabaseLost,
 			Title: "The relay once started without its database, and the record of that is damaged.",
 			Advice: "If data is still missing, stop the relay, and put " + datafolder.DatabaseFile + " back or restore a backup. " +
 				"To end this warning, delete " + datafolder.LossFile + " in the data folder.",
@@ -31,7 +32,7 @@ func LossWarnings(ctx context.Context, dir string, db *sqlite.Reader) []admin.Wa
 		return nil
 	}
 	return []admin.Warning{{
-		Code:  admin.WarningDatabaseLost,
+		Code:  problem.DatabaseLost,
 		Title: "The database was missing on " + loss.Time.Local().Format(time.DateOnly) + ", so the relay started empty.",
 		Advice: "Stop the relay, and put " + datafolder.DatabaseFile + " back or restore a backup. The earlier backups are being kept. " +
 			"If you meant to start empty, delete " + datafolder.LossFile + " in the data folder.",

@@ -24,7 +24,7 @@ func (svc *Service) Messages(ctx context.Context, list problem.List) (messages [
 	prefix := cmp.Or(svc.relay.Name, "Hearth") + ": "
 	for i, p := range list {
 		switch {
-		case !p.On(problem.Channels | problem.ChannelsLater), p.Code == admin.WarningDeviceSilent:
+		case !problem.KindOf(p.Code).On(problem.Channels | problem.ChannelsLater), p.Code == problem.DeviceSilent:
 		case i > 0 && list[i-1].Code == p.Code:
 			messages[len(messages)-1].Text += "\n" + p.String()
 		default:
@@ -32,7 +32,7 @@ func (svc *Service) Messages(ctx context.Context, list problem.List) (messages [
 			messages = append(messages, systemevents.Message{Title: title, Text: p.String(), Incidents: svc.incidents(ctx, p.Code)})
 		}
 	}
-	if list.Has(admin.WarningDeviceSilent) {
+	if list.Has(problem.DeviceSilent) {
 		messages = append(messages, svc.silenceMessages(ctx, prefix)...)
 	}
 	return messages
@@ -50,7 +50,7 @@ func (svc *Service) incidents(ctx context.Context, code string) (list []systemev
 		for _, d := range svc.store.Damaged() {
 			add(qualifiedName(d.Ref), foldername.Readable(d.Name))
 		}
-	case admin.WarningBlobsLost:
+	case problem.BlobsLost:
 		streams, _ := svc.store.BlobStreams(ctx)
 		for _, s := range streams {
 			if s.Lost > 0 {
@@ -64,7 +64,7 @@ func (svc *Service) incidents(ctx context.Context, code string) (list []systemev
 				add(r.Space+"/"+r.Name, r.Name)
 			}
 		}
-	case admin.WarningAlertsUndelivered:
+	case problem.AlertsUndelivered:
 		runs, _ := svc.deadRuns(ctx)
 		for i := range runs {
 			d := outbox.DeliveryOf(&runs[i])
@@ -72,7 +72,7 @@ func (svc *Service) incidents(ctx context.Context, code string) (list []systemev
 				add(runs[i].Space+"/"+runs[i].Rule, runs[i].Rule)
 			}
 		}
-	case admin.WarningEndWaiting:
+	case problem.EndWaiting:
 		for _, end := range svc.relay.Runs.OverdueEnds(ctx) {
 			add(end.Space+"/"+end.Rule, end.Rule)
 		}

@@ -7,6 +7,7 @@ import (
 
 	"hearth/internal/bucket"
 	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 	"hearth/relay/backup"
 	"hearth/relay/datafolder"
 )
@@ -64,7 +65,7 @@ func otherBackupWarnings(s backup.State) []admin.Warning {
 		command += " " + s.Bucket.URL
 	}
 	return []admin.Warning{{
-		Code:  admin.WarningOtherBackups,
+		Code:  problem.OtherBackups,
 		Title: "Backups in " + s.Folder + " hold data that this relay lacks.",
 		Advice: fmt.Sprintf("They are of a lost database, or from before a restore or a repair (%d in total; the newest is %s). "+
 			"Hearth keeps them until you restore one, or delete them on the Backups screen or with %s.", len(s.Others), s.Others[0].Name, command),

@@ -10,6 +10,7 @@ import (
 	"hearth/internal/base/clock"
 	"hearth/internal/bucket"
 	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 	"hearth/relay/backup"
 )
 
@@ -112,7 +113,7 @@ func overdueWarning(s backup.State, awake time.Duration) admin.Warning {
 	if len(s.Kept) > 0 {
 		advice = "The last one " + describeAge(s) + ". " + advice
 	}
-	return admin.Warning{Code: admin.WarningBackupOverdue, Title: "The backup to " + s.Folder + " is overdue.", Advice: advice}
+	return admin.Warning{Code: problem.BackupOverdue, Title: "The backup to " + s.Folder + " is overdue.", Advice: advice}
 }
 
 // overdueAdvice returns the likely cause of a late backup and the next step, in sentences.

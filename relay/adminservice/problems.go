@@ -52,7 +52,7 @@ func (svc *Service) storageWarnings(o admin.Overview, readErr error) (warnings [
 		failure = nil
 	}
 
-	explained := stalled || failure != nil || known.Has(problem.Corrupt, admin.WarningBlobsLost)
+	explained := stalled || failure != nil || known.Has(problem.Corrupt, problem.BlobsLost)
 	if !explained && svc.refusedSince(protocol.Internal, svc.relay.Started) {
 		const advice = "A request has failed with an internal error in the last hour. Check the disk and the log. " +
 			"If a disk quota is used up, raise it instead of repairing. " +
@@ -67,7 +67,7 @@ func (svc *Service) storageWarnings(o admin.Overview, readErr error) (warnings [
 	}
 
 	// A write can also fail on a disk that reports free space. A full bucket counts as offline.
-	full := known.Has(problem.DiskFull, admin.WarningBlobsOffline)
+	full := known.Has(problem.DiskFull, problem.BlobsOffline)
 	low := full || known.Has(problem.DiskLow)
 	wasLow := svc.diskLow.Swap(low)
 	wasFull := svc.diskFull.Swap(full)

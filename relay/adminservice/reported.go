@@ -113,10 +113,8 @@ func (r *reportedProblems) current() (codes, massChanges []string) {
 
 func (r *reportedProblems) warnings() (list []admin.Warning) {
 	codes, _ := r.current()
-	for _, code := range problem.ComputerCodes {
-		if slices.Contains(codes, code) {
-			list = append(list, problem.Summary(code).Warning())
-		}
+	for _, code := range problem.ComputerCodes(codes) {
+		list = append(list, problem.Summary(code).Warning())
 	}
 	return list
 }

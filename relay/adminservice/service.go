@@ -155,7 +155,7 @@ func (svc *Service) Overview(ctx context.Context) (admin.Overview, error) {
 }
 
 var forwarderWarning = admin.Warning{
-	Code:  admin.WarningForwarded,
+	Code:  problem.Forwarded,
 	Title: "Other computers may be able to read and write without a key.",
 	Advice: "A program on this computer, such as Tailscale, a container or an SSH tunnel, seems to forward connections to Hearth. " +
 		"Its clients can pose as local apps, which need no key. " +

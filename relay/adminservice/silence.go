@@ -129,7 +129,7 @@ func silenceWarning(key admin.Key) admin.Warning {
 		advice = "It last synced on " + key.Synced.Local().Format("2 Jan 2006") + ". " + advice
 	}
 	title := fmt.Sprintf("“%s” has not synced for %d days or more.", key.Name, admin.SilentDays)
-	return admin.Warning{Code: admin.WarningDeviceSilent, Title: title, Advice: advice}
+	return admin.Warning{Code: problem.DeviceSilent, Title: title, Advice: advice}
 }
 
 // silenceMessages returns the silent devices that no channel has been told about.

@@ -155,7 +155,7 @@ func (r *ProblemReporter) check(ctx context.Context) {
 	r.track(ctx, list)
 	awake := r.options.Awake()
 	list = slices.DeleteFunc(list, func(p problem.Problem) bool {
-		return p.On(problem.ChannelsLater) && min(time.Since(r.began[p.Code]), awake) < problemDelay
+		return problem.KindOf(p.Code).On(problem.ChannelsLater) && min(time.Since(r.began[p.Code]), awake) < problemDelay
 	})
 
 	channels := maps.Clone(r.options.Settings().Channels)

@@ -13,6 +13,7 @@ import (
 	"hearth/discovery/locate"
 	"hearth/internal/base/wake"
 	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 )
 
 const (
@@ -159,7 +160,7 @@ func (n *Node) Warnings() []admin.Warning {
 		return nil
 	}
 	return []admin.Warning{{
-		Code:   admin.WarningDuplicateID,
+		Code:   problem.DuplicateID,
 		Title:  "Another computer runs a copy of this relay at " + n.current.copies.list(", ") + ".",
 		Advice: copyAdvice,
 	}}

@@ -24,9 +24,9 @@ func readJobs(ctx context.Context, r jobs.Relay, hooks []admin.Hook) []jobs.Job 
 func (l *List) addAutomations(f Facts) {
 	for i, p := range *l {
 		switch p.Code {
-		case admin.WarningAlertsWaiting:
+		case AlertsWaiting:
 			(*l)[i].Hint = "Correct the channel with hearth channels add, or try it again with hearth channels test NAME."
-		case admin.WarningEndWaiting:
+		case EndWaiting:
 			(*l)[i].Hint = "If you have switched it off yourself, use hearth runs cancel --all --rule NAME."
 		}
 	}
@@ -87,7 +87,7 @@ func (l *List) addDeadLetters(letters []admin.DeadLetter) {
 	}
 
 	// An undelivered alert is a dead letter too.
-	if n := len(runs); n > 1 || n == 1 && !l.Has(admin.WarningAlertsUndelivered) {
+	if n := len(runs); n > 1 || n == 1 && !l.Has(AlertsUndelivered) {
 		p := l.add(DeadLetters, atLeast+english.Plural(n, "action", "actions")+" of "+ruleNames(runs)+" failed.", "")
 		p.Hint = "See hearth rules dead-letters, then use hearth runs retry --all or skip --all."
 	}
@@ -101,7 +101,7 @@ func (l *List) addDeadLetters(letters []admin.DeadLetter) {
 // OfOverdueEnds returns the problem of the rules whose ends keep failing. It does not name the
 // errors, which can quote parameters.
 func OfOverdueEnds(rules []string) Problem {
-	return New(admin.WarningEndWaiting, "The action of "+ruleNames(rules)+" keeps failing at the end of a state, so a device may still be on.", "")
+	return New(EndWaiting, "The action of "+ruleNames(rules)+" keeps failing at the end of a state, so a device may still be on.", "")
 }
 
 // ruleNames quotes the first distinct names.

@@ -14,7 +14,7 @@ func (l *List) addBackups(f Facts) {
 	if f.Overview.BackupFailed != "" {
 		l.add(BackupFailed, "", sentence(strings.TrimPrefix(f.Overview.BackupFailed, BackupFailedPrefix)))
 	}
-	explained := l.Has(BackupFailed, admin.WarningOffsiteFailed, admin.WarningBackupOverdue, admin.WarningTakeover, DatabaseFailing)
+	explained := l.Has(BackupFailed, OffsiteFailed, BackupOverdue, Takeover, DatabaseFailing)
 
 	p := f.Protection
 	if p == nil {

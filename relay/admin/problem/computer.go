@@ -12,9 +12,6 @@ import (
 	"hearth/relay/admin/render"
 )
 
-// ComputerCodes lists the codes of [OfFolder] and [OfPhones]. It must not be modified.
-var ComputerCodes = []string{MassChange, FolderStopped, FilesDropped, FilesFailed, FolderNoSpace, FilesOnlyHere, Conflicts, PhoneRefused, PhoneUnserved}
-
 // OfFolder returns the problems of a synced folder. An unreachable relay is not one of them.
 func OfFolder(f computer.Folder) (l List) {
 	for _, m := range slices.Backward(f.MassChanges) {

@@ -54,11 +54,11 @@ func (r ComputerReport) Query() url.Values {
 	return url.Values{"source": {r.Source}, "code": r.Codes, "if_silent": r.IfSilent, "mass_change": r.MassChanges}
 }
 
-// ParseComputerReport decodes a [ComputerReport.Query]. It drops all codes but [ComputerCodes],
+// ParseComputerReport decodes a [ComputerReport.Query]. It drops all codes but those of the surface [Computer],
 // so that no text of the sender reaches the owner.
 func ParseComputerReport(query url.Values) (ComputerReport, error) {
-	r := ComputerReport{Source: query.Get("source"), Codes: computerCodesIn(query["code"])}
-	r.IfSilent = computerCodesIn(query["if_silent"])
+	r := ComputerReport{Source: query.Get("source"), Codes: ComputerCodes(query["code"])}
+	r.IfSilent = ComputerCodes(query["if_silent"])
 	r.MassChanges = query["mass_change"]
 	if len(r.MassChanges) > MaxMassChanges {
 		return ComputerReport{}, fmt.Errorf("a report can have at most %d mass changes", MaxMassChanges)
@@ -71,10 +71,11 @@ func ParseComputerReport(query url.Values) (ComputerReport, error) {
 	return r, nil
 }
 
-func computerCodesIn(codes []string) (known []string) {
-	for _, code := range ComputerCodes {
-		if slices.Contains(codes, code) {
-			known = append(known, code)
+// ComputerCodes returns the distinct codes of the surface [Computer] among codes, in display order.
+func ComputerCodes(codes []string) (known []string) {
+	for _, k := range Catalog {
+		if k.On(Computer) && slices.Contains(codes, k.Code) {
+			known = append(known, k.Code)
 		}
 	}
 	return known

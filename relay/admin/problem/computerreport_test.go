@@ -24,7 +24,7 @@ func FuzzParseComputerReport(f *testing.F) {
 		}
 
 		for _, code := range slices.Concat(r.Codes, r.IfSilent) {
-			if !slices.Contains(ComputerCodes, code) {
+			if !KindOf(code).On(Computer) {
 				t.Errorf("accepted the code %q", code)
 			}
 		}

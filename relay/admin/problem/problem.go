@@ -47,9 +47,6 @@ func Summary(code string) Problem {
 	return New(code, "", advice)
 }
 
-// On reports whether p appears on any of the surfaces.
-func (p Problem) On(s Surfaces) bool { return KindOf(p.Code).Surfaces&s != 0 }
-
 // String returns all texts of p.
 func (p Problem) String() string { return strings.TrimSpace(p.Title + " " + p.Advice + " " + p.Hint) }
 
@@ -99,7 +96,7 @@ func (l List) Summaries() (summaries List) {
 func (l List) Report() admin.DeviceStatus {
 	s := admin.DeviceStatus{Problems: []string{}}
 	for _, p := range l.Summaries() {
-		if p.On(Devices) {
+		if KindOf(p.Code).On(Devices) {
 			s.Problems = append(s.Problems, p.Title)
 			s.Codes = append(s.Codes, p.Code)
 		}

@@ -22,7 +22,7 @@ func codes(l List) string {
 
 func TestRelayProblems(t *testing.T) {
 	run := admin.DeadLetter{Run: "fir_1"}
-	undelivered := admin.Overview{Warnings: []admin.Warning{{Code: admin.WarningAlertsUndelivered}}}
+	undelivered := admin.Overview{Warnings: []admin.Warning{{Code: AlertsUndelivered}}}
 	for _, c := range []struct {
 		facts Facts
 		want  string
@@ -128,7 +128,13 @@ func TestComputerProblems(t *testing.T) {
 	}
 	list = list.With(OfPhones(phones, false))
 
-	want := strings.Join(ComputerCodes, " ")
+	var declared List
+	for _, k := range Catalog {
+		if k.On(Computer) {
+			declared.add(k.Code, "", "")
+		}
+	}
+	want := codes(declared)
 	summaries := list.Summaries()
 	if codes(list) != want || codes(summaries) != want || strings.Contains(fmt.Sprint(summaries), "secret") {
 		t.Errorf("got %q with the summaries %v", codes(list), summaries)

@@ -99,10 +99,10 @@ const RepairDatabaseHint = "Choose Repair on the relay's Overview, or stop the r
 
 // repairHints holds the hints of the problems that have a Repair button in the window.
 var repairHints = map[string]string{
-	Corrupt:                RepairDatabaseHint,
-	DatabaseFailing:        RepairDatabaseHint,
-	admin.WarningBlobsLost: "Before you give anything up, run hearth verify --repair.",
-	IdentityChanged:        "To repair, stop the relay and run hearth verify --repair --restore-identity. To accept, run hearth status --accept-identity.",
+	Corrupt:         RepairDatabaseHint,
+	DatabaseFailing: RepairDatabaseHint,
+	BlobsLost:       "Before you give anything up, run hearth verify --repair.",
+	IdentityChanged: "To repair, stop the relay and run hearth verify --repair --restore-identity. To accept, run hearth status --accept-identity.",
 }
 
 // Problems returns the relay's problems in display order.

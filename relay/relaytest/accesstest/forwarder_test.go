@@ -18,6 +18,7 @@ import (
 	"hearth/internal/connect/certs"
 	"hearth/relay"
 	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 )
 
 // vpnHost is the relay's address in a VPN that forwards connections to loopback.
@@ -67,7 +68,7 @@ func (f fixture) wantForwarderWarning(want bool) {
 	o, err := f.Owner().Overview(f.ctx)
 	f.check(err)
 	got := slices.ContainsFunc(o.Warnings, func(w admin.Warning) bool {
-		return w.Code == admin.WarningForwarded && strings.Contains(w.Advice, "require_keys")
+		return w.Code == problem.Forwarded && strings.Contains(w.Advice, "require_keys")
 	})
 	if got != want {
 		f.t.Errorf("warning about a forwarder: got %t, want %t", got, want)

@@ -146,7 +146,7 @@ func (h Health) issueOf(p problem.Problem) shell.Issue {
 	case problem.BackupDiskAway:
 		issue.Severity = shell.Expected
 	}
-	if h.Device != nil && p.On(problem.Devices) { // the cure needs an administrator
+	if h.Device != nil && problem.KindOf(p.Code).On(problem.Devices) { // the cure needs an administrator
 		return issue
 	}
 	if p == problem.Summary(p.Code) { // this window does not have the folder or phone
@@ -192,7 +192,7 @@ func toTab(title string) shell.Link { return shell.Link{To: shell.ToSettings, Ta
 // fix returns the place where the owner can act on a problem.
 func (h Health) fix(p problem.Problem) (button string, link shell.Link) {
 	switch p.Code {
-	case problem.Corrupt, admin.WarningClock:
+	case problem.Corrupt, problem.Clock:
 		if p.Stream.Name != "" {
 			return "Details", shell.Link{To: shell.ToStream, Stream: p.Stream}
 		}
@@ -211,28 +211,28 @@ func (h Health) fix(p problem.Problem) (button string, link shell.Link) {
 		return "Set up backups", shell.Link{To: shell.ToBackups}
 	case problem.RecoveryOnRelay:
 		return "Keep a copy…", shell.Link{To: shell.CopyRecoveryFile}
-	case problem.JobFailed, problem.HookBroken, admin.WarningEndWaiting:
+	case problem.JobFailed, problem.HookBroken, problem.EndWaiting:
 		return "View automations", shell.Link{To: shell.ToAutomations}
 	case problem.HeldRuns:
 		return "View runs", shell.Link{To: shell.ToHeldRuns}
-	case admin.WarningAlertsWaiting, problem.ChannelBroken:
+	case problem.AlertsWaiting, problem.ChannelBroken:
 		return "Channels", toTab(settings.AlertsTab)
-	case admin.WarningAlertsUndelivered, problem.DeadLetters:
+	case problem.AlertsUndelivered, problem.DeadLetters:
 		return "View dead letters", shell.Link{To: shell.ToDeadLetters}
-	case admin.WarningOffsiteFailed, admin.WarningBackupOverdue, admin.WarningTakeover, admin.WarningOtherBackups, admin.WarningDatabaseLost,
+	case problem.OffsiteFailed, problem.BackupOverdue, problem.Takeover, problem.OtherBackups, problem.DatabaseLost,
 		problem.BackupFailed, problem.BackupDiskDue, problem.BackupDiskAway, problem.Unprotected, problem.Uncovered:
 		return "Open Backups", shell.Link{To: shell.ToBackups}
 	case problem.IdentityChanged:
 		return "Repair…", shell.Link{To: shell.RepairIdentity}
-	case admin.WarningBlobsLost:
+	case problem.BlobsLost:
 		return "Repair…", shell.Link{To: shell.RepairBlobs}
 	case problem.PhoneRefused, problem.PhoneUnserved:
 		return "View phones", shell.Link{To: shell.ToPhones}
-	case admin.WarningDeviceSilent:
+	case problem.DeviceSilent:
 		return "View devices", shell.Link{To: shell.ToDevices}
-	case admin.WarningForwarded, problem.EveryAccount, problem.Open, problem.Exposed:
+	case problem.Forwarded, problem.EveryAccount, problem.Open, problem.Exposed:
 		return "Settings", toTab(settings.AdvancedTab)
-	case admin.WarningDuplicateID, problem.NoLANAddress, problem.NotAnnounced:
+	case problem.DuplicateID, problem.NoLANAddress, problem.NotAnnounced:
 		return "View network", shell.Link{To: shell.ToNetwork}
 	default:
 		return "View log", shell.Link{To: shell.ToLog}

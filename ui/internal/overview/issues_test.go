@@ -138,13 +138,13 @@ func TestBackupFailureIssue(t *testing.T) {
 
 func TestWarningIssues(t *testing.T) {
 	for code, want := range map[string]shell.Issue{
-		admin.WarningAlertsWaiting:     {Button: "Channels", Link: shell.Link{To: shell.ToSettings, Tab: settings.AlertsTab}},
-		admin.WarningAlertsUndelivered: {Button: "View dead letters", Link: shell.Link{To: shell.ToDeadLetters}},
-		admin.WarningClock:             {Button: "Details", Link: shell.Link{To: shell.ToStreams}},
-		admin.WarningEndWaiting:        {Button: "View automations", Link: shell.Link{To: shell.ToAutomations}},
-		admin.WarningForwarded:         {Button: "Settings", Link: shell.Link{To: shell.ToSettings, Tab: settings.AdvancedTab}},
-		admin.WarningDuplicateID:       {Button: "View network", Link: shell.Link{To: shell.ToNetwork}},
-		"unknown":                      {Button: "View log", Link: shell.Link{To: shell.ToLog}},
+		problem.AlertsWaiting:     {Button: "Channels", Link: shell.Link{To: shell.ToSettings, Tab: settings.AlertsTab}},
+		problem.AlertsUndelivered: {Button: "View dead letters", Link: shell.Link{To: shell.ToDeadLetters}},
+		problem.Clock:             {Button: "Details", Link: shell.Link{To: shell.ToStreams}},
+		problem.EndWaiting:        {Button: "View automations", Link: shell.Link{To: shell.ToAutomations}},
+		problem.Forwarded:         {Button: "Settings", Link: shell.Link{To: shell.ToSettings, Tab: settings.AdvancedTab}},
+		problem.DuplicateID:       {Button: "View network", Link: shell.Link{To: shell.ToNetwork}},
+		"unknown":                 {Button: "View log", Link: shell.Link{To: shell.ToLog}},
 	} {
 		want.Severity = shell.Warning
 		want.Title = "Title."

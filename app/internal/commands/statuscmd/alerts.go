@@ -92,7 +92,7 @@ func (c alertsListCommand) Run(ctx context.Context, out io.Writer) error {
 		overview, err := o.Overview(ctx)
 		for _, w := range overview.Warnings {
 			switch w.Code {
-			case admin.WarningAlertsWaiting, admin.WarningAlertsUndelivered, problem.QuotaFull, problem.QuotaLow:
+			case problem.AlertsWaiting, problem.AlertsUndelivered, problem.QuotaFull, problem.QuotaLow:
 				terminal.PrintWarning(os.Stderr, w.Title+" "+w.Advice)
 			}
 		}
