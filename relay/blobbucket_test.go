@@ -302,8 +302,8 @@ func TestEraseFromBucket(t *testing.T) {
 	r.wantError(r.erase(r.dir), "erase it again")
 	r.check(r.stopped(r.dir, func(s *relay.ReadOnlyRelay) error {
 		o, err := s.Overview(t.Context())
-		if len(o.Warnings) != 1 || !strings.Contains(o.Warnings[0].Title, "still in the bucket") {
-			t.Errorf("got warnings %v, want one about the blobs that are left", o.Warnings)
+		if len(o.JSON().Warnings) != 1 || !strings.Contains(o.JSON().Warnings[0].Title, "still in the bucket") {
+			t.Errorf("got warnings %v, want one about the blobs that are left", o.JSON().Warnings)
 		}
 		return err
 	}))

@@ -97,7 +97,7 @@ func (r blobRelay) waitWarning(code, text string) {
 	relaytest.Eventually(r.t, "a warning with "+text, func() bool {
 		o, err := r.owner.Overview(r.t.Context())
 		r.check(err)
-		return len(o.Warnings) == 1 && o.Warnings[0].Code == code && strings.Contains(o.Warnings[0].Title+o.Warnings[0].Advice, text)
+		return len(o.JSON().Warnings) == 1 && o.JSON().Warnings[0].Code == code && strings.Contains(o.JSON().Warnings[0].Title+o.JSON().Warnings[0].Advice, text)
 	})
 
 	list := adminservice.Problems(r.t.Context(), r.Owner())

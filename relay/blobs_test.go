@@ -105,8 +105,8 @@ func (r blobRelay) wantWarnings(codes ...string) {
 	r.t.Helper()
 	o, err := r.owner.Overview(r.t.Context())
 	r.check(err)
-	if !slices.EqualFunc(o.Warnings, codes, func(w admin.Warning, code string) bool { return w.Code == code }) {
-		r.t.Errorf("got warnings %v, want %q", o.Warnings, codes)
+	if !slices.EqualFunc(o.JSON().Warnings, codes, func(w admin.WarningJSON, code string) bool { return w.Code == code }) {
+		r.t.Errorf("got warnings %v, want %q", o.JSON().Warnings, codes)
 	}
 }
 

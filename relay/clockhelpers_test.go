@@ -150,7 +150,7 @@ func (c *clockTest) count(text string) (n int) {
 func (c *clockTest) clockWarning() string {
 	o, err := c.service.Overview(c.t.Context())
 	c.must(err)
-	for _, w := range o.Warnings {
+	for _, w := range o.JSON().Warnings {
 		if w.Code == problem.Clock {
 			return w.Title
 		}

@@ -136,7 +136,7 @@ func (r *Relay) openStorage(ctx context.Context) error {
 		o.Logger.Info("created a new relay", "data", dir, "id", r.ID())
 	}
 	access.AdoptID(dir, r.ID(), o.Logger)
-	for _, w := range adminservice.LossWarnings(ctx, dir, r.store.Reader) {
+	for _, w := range adminservice.LossProblems(ctx, dir, r.store.Reader) {
 		o.Logger.Warn("the database was missing, so the relay started empty", "advice", w.Advice)
 	}
 

@@ -49,9 +49,9 @@ func (c *clockTest) wantBackups(state, title string) {
 	for _, p := range c.service.Messages(c.t.Context(), c.problems()) {
 		titles = append(titles, strings.TrimPrefix(p.Title, "Hearth: "))
 	}
-	warned := len(o.Warnings) > 0 && o.Warnings[0].Code == problem.BackupOverdue
+	warned := len(o.JSON().Warnings) > 0 && o.JSON().Warnings[0].Code == problem.BackupOverdue
 	if p.State != state || strings.Join(titles, ",") != title || warned != (title == "backup overdue") {
-		c.t.Errorf("got %+v, problems %q and warnings %v; want %s and %q", p, titles, o.Warnings, state, title)
+		c.t.Errorf("got %+v, problems %q and warnings %v; want %s and %q", p, titles, o.JSON().Warnings, state, title)
 	}
 }
 

@@ -73,7 +73,7 @@ func OpenReadOnly(ctx context.Context, dir string) (_ *ReadOnlyRelay, err error)
 func (r *ReadOnlyRelay) Overview(ctx context.Context) (admin.Overview, error) {
 	_ = r.blobs.Store.Check(ctx) // the overview reports it
 	o, err := r.StoreView.Overview(ctx)
-	o.Warnings = append(adminservice.LossWarnings(ctx, r.dir, r.reader), o.Warnings...)
+	o.Problems = append(adminservice.LossProblems(ctx, r.dir, r.reader), o.Problems...)
 	adminservice.AddBackupStatus(r.StoreView, &o)
 	return o, err
 }

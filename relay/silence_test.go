@@ -103,7 +103,7 @@ func (c *clockTest) wantSilent(names ...string) {
 	o, err := c.service.Overview(c.t.Context())
 	c.must(err)
 	var got []string
-	for _, w := range o.Warnings {
+	for _, w := range o.JSON().Warnings {
 		if w.Code == problem.DeviceSilent {
 			got = append(got, strings.TrimSuffix(strings.TrimPrefix(w.Title, "“"), "” has not synced for 14 days or more."))
 		}

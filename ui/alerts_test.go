@@ -25,7 +25,7 @@ func TestAlerts(t *testing.T) {
 		{full, []string{"Hearth: disk full"}},
 		{noBackup, []string{"Hearth: backup failed"}},
 		{noBackup, nil},
-		{admin.Overview{Warnings: []admin.Warning{{Code: problem.OffsiteFailed}}}, []string{"Hearth: off-site backup failed"}},
+		{admin.Overview{Problems: problem.List{problem.New(problem.OffsiteFailed, "", "")}}, []string{"Hearth: off-site backup failed"}},
 	} {
 		var got []string
 		for _, alert := range a.unsent(alertsOf(problem.Facts{Overview: step.overview}.Problems())) {

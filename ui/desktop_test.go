@@ -223,7 +223,7 @@ func TestNotificationOpensItsIssue(t *testing.T) {
 		click = onClick
 		return nil
 	}
-	s.Env.Owner = &troubled{Owner: s.Env.Owner, warnings: []admin.Warning{{Code: problem.BackupFailed}}}
+	s.Env.Owner = &troubled{Owner: s.Env.Owner, problems: problem.List{problem.New(problem.BackupFailed, "", "")}}
 	s.Reload()
 
 	click()

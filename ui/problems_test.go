@@ -29,14 +29,14 @@ import (
 // troubled is a relay with extra problems.
 type troubled struct {
 	admin.Owner
-	warnings []admin.Warning
+	problems problem.List
 }
 
 func (r *troubled) Overview(ctx context.Context) (admin.Overview, error) {
 	o, err := r.Owner.Overview(ctx)
 	o.DiskFree, o.DiskSize = 0, 0 // the test's own disk may be low
 	o.Problem = ""
-	o.Warnings = append(o.Warnings, r.warnings...)
+	o.Problems = append(o.Problems, r.problems...)
 	return o, err
 }
 
@@ -100,7 +100,7 @@ func runTroubledRelay(t *testing.T) *relayOutput {
 	owner.Owner = r.Owner()
 	var lastSent string
 	for _, k := range problem.Catalog {
-		owner.warnings = append(owner.warnings, admin.Warning{Code: k.Code, Title: detail(k)})
+		owner.problems = append(owner.problems, problem.New(k.Code, detail(k), ""))
 		if k.On(problem.Channels) {
 			lastSent = detail(k)
 		}
@@ -157,11 +157,11 @@ func TestProblemsReachTheirSurfaces(t *testing.T) {
 				t.Errorf("%s in %s: got %t, want %t", k.Code, surface, got, want)
 			}
 		}
-		needsOwner := k.Severity != problem.Notice
+		needsOwner := k.Severity != admin.SeverityNotice
 		want("the docs", strings.Contains(string(docs), docsRow(k)), true)
 
 		title := detail(k)
-		owner.warnings = []admin.Warning{{Code: k.Code, Title: title}}
+		owner.problems = problem.List{problem.New(k.Code, title, "")}
 		s.Reload()
 
 		var status transcript
@@ -193,7 +193,7 @@ func TestProblemsReachTheirSurfaces(t *testing.T) {
 		want("the tray's icon", strings.Contains(host.icon, "attention"), needsOwner)
 	}
 
-	owner.warnings = nil
+	owner.problems = nil
 	s.Reload()
 	uitest.WantText(t, s.window.content, "Running normally")
 }
@@ -207,14 +207,14 @@ func docsRow(k problem.Kind) string {
 }
 
 func (r *troubled) AcceptIdentity(ctx context.Context) error {
-	r.warnings = nil
+	r.problems = nil
 	return r.Owner.AcceptIdentity(ctx)
 }
 
 func TestAcceptChangedIdentity(t *testing.T) {
 	h := screentest.New(t)
 	changed := problem.New(problem.IdentityChanged, "", "")
-	h.Env.Owner = &troubled{Owner: h.Env.Owner, warnings: []admin.Warning{changed.Warning()}}
+	h.Env.Owner = &troubled{Owner: h.Env.Owner, problems: problem.List{changed}}
 	s := openWindow(t, h, Options{})
 	s.window.showScreen(s.window.overview)
 	s.Reload()

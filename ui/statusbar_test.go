@@ -9,6 +9,7 @@ import (
 	"fyne.io/fyne/v2/test"
 
 	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 	"hearth/ui/internal/overview"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
@@ -26,7 +27,7 @@ func TestStatusBar(t *testing.T) {
 	if got := fyne.CurrentApp().Clipboard().Content(); got != "http://127.0.0.1:2451" {
 		t.Errorf("copied %q", got)
 	}
-	show(admin.Overview{Open: true, Warnings: []admin.Warning{{Code: "exposed", Advice: "192.0.2.1 connected."}}})
+	show(admin.Overview{Open: true, Problems: problem.List{problem.New(problem.Exposed, "", "192.0.2.1 connected.")}})
 	uitest.WantText(t, h.content, "Something is wrong", "192.0.2.1 connected.", "Open to this network")
 	test.Tap(uitest.FindButton(t, h.content, "Settings"))
 	if s.window.currentScreen() != s.window.settings {
@@ -39,7 +40,7 @@ func TestStatusBar(t *testing.T) {
 	uitest.WantText(t, h.content, "Shared, but without a LAN address")
 	show(admin.Overview{Shared: true, URLs: []string{"https://192.168.1.5:2451"}})
 	uitest.WantText(t, h.content, "Running normally", "Shared on this network")
-	show(admin.Overview{Shared: true, URLs: []string{"https://192.168.1.5:2451"}, Notices: []admin.Warning{{Code: "not_announced"}}})
+	show(admin.Overview{Shared: true, URLs: []string{"https://192.168.1.5:2451"}, Problems: problem.List{problem.New(problem.NotAnnounced, "", "")}})
 	uitest.WantText(t, h.content, "1 issue needs attention", "Shared, but not announced")
 	h.showUnreachable(errors.New("it has stopped"))
 	uitest.WantText(t, h.content, "Not reachable", "it has stopped.")

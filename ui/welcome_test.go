@@ -42,7 +42,7 @@ type mac struct{ admin.Owner }
 
 func (m mac) Overview(ctx context.Context) (admin.Overview, error) {
 	o, err := m.Owner.Overview(ctx)
-	o.Notices = append(o.Notices, problem.New(problem.EveryAccount, "", "").Warning())
+	o.Problems = append(o.Problems, problem.New(problem.EveryAccount, "", ""))
 	return o, err
 }
 

@@ -202,9 +202,9 @@ func (v *mainWindow) showUnreachable(err error) {
 }
 
 func (v *mainWindow) showOverview(o admin.Overview) {
-	o.Warnings = slices.Clone(o.Warnings)
-	for i, w := range o.Warnings {
-		o.Warnings[i].Advice = v.env.AboutRelay(w.Advice)
+	o.Problems = slices.Clone(o.Problems)
+	for i, p := range o.Problems {
+		o.Problems[i].Advice = v.env.AboutRelay(p.Advice)
 	}
 	v.facts.Overview = o
 	v.reachable = true

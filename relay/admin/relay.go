@@ -79,12 +79,8 @@ type Overview struct {
 	// Problem describes a full disk, a public client, or both. It is only for scripts.
 	Problem string `json:"problem,omitempty"`
 
-	// Warnings lists the conditions that need the owner's attention.
-	Warnings []Warning `json:"warnings,omitempty"`
-
-	// Notices lists conditions that the owner may have chosen. Unlike a warning,
-	// none of them fails "hearth status --check".
-	Notices []Warning `json:"notices,omitempty"`
+	// Problems lists the problems that only the relay can observe. Package problem finds the others.
+	Problems []Problem `json:"problem_details,omitempty"`
 
 	Name    string    `json:"name"`    // name announced on the network
 	ID      string    `json:"id"`      // relay ID in lowercase hexadecimal

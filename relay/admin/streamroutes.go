@@ -21,11 +21,15 @@ func splitList[S ~string](text, separator string) (list []S) {
 	return list
 }
 
-var getOverview = declareQuery(Route{Pattern: "GET /overview"}, Owner.Overview)
+var getOverview = declareQuery(Route{Pattern: "GET /overview"}, func(owner Owner, ctx context.Context) (OverviewJSON, error) {
+	o, err := owner.Overview(ctx)
+	return o.JSON(), err
+})
 
 // Overview implements [Owner].
 func (c Client) Overview(ctx context.Context) (Overview, error) {
-	return getOverview.call(ctx, c, none{})
+	j, err := getOverview.call(ctx, c, none{})
+	return j.Overview, err
 }
 
 var getActivity = declareQuery(Route{Pattern: "GET /activity"}, Owner.Activity)

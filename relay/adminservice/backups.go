@@ -84,8 +84,7 @@ func toBackup(k backup.Kept) admin.Backup {
 func backupProblem(s backup.State) string {
 	switch {
 	case errors.Is(s.Failed, bucket.ErrOtherCopy) && s.Bucket.URL == "":
-		w := folderTakeoverWarning(s.Folder)
-		return w.Title + " " + w.Advice
+		return folderTakeoverProblem(s.Folder).String()
 	case s.Failed != nil:
 		text := s.Failed.Error()
 		return problem.BackupFailedPrefix + strings.TrimSuffix(text, ".") + "."
@@ -104,8 +103,8 @@ func backupProblem(s backup.State) string {
 	}
 }
 
-func folderTakeoverWarning(folder string) admin.Warning {
-	return takeoverWarning("Automatic backups are paused", folder)
+func folderTakeoverProblem(folder string) admin.Problem {
+	return takeoverProblem("Automatic backups are paused", folder)
 }
 
 // AddBackupStatus adds the time and the known problems of the backups to o. It lists no destination.
@@ -114,11 +113,11 @@ func AddBackupStatus(sv StoreView, o *admin.Overview) {
 	offsite := sv.offsite.State()
 	o.BackedUp = sv.lastBackup()
 	if errors.Is(local.Failed, bucket.ErrOtherCopy) {
-		o.Warnings = append(o.Warnings, folderTakeoverWarning(local.Folder))
+		o.Problems = append(o.Problems, folderTakeoverProblem(local.Folder))
 	} else {
 		o.BackupFailed = backupProblem(local)
 	}
-	o.Warnings = slices.Concat(o.Warnings, offsiteWarnings(offsite), otherBackupWarnings(local), otherBackupWarnings(offsite))
+	o.Problems = slices.Concat(o.Problems, offsiteProblems(offsite), otherBackupProblems(local), otherBackupProblems(offsite))
 }
 
 // checkBackupFolder accepts an absolute path, or "" for the saved folder.
@@ -185,18 +184,15 @@ func (sv StoreView) addAdopted(ctx context.Context, o *admin.Overview, current [
 
 	// Computers recreate a removed stream at once, and "hearth erase" would erase the new one too.
 	for _, a := range removed {
-		w := admin.Warning{
-			Code:   problem.BlobsLeft,
-			Title:  fmt.Sprintf("A restore removed %s, but kept its stored files (%s).", cmp.Or(a.Name, "a folder"), humanize.Bytes(a.Bytes)),
-			Advice: fmt.Sprintf("Once you no longer need the data from before the restore, delete the folder %s.", sv.blobs.Path(a.Dir)),
-		}
+		title := fmt.Sprintf("A restore removed %s, but kept its stored files (%s).", cmp.Or(a.Name, "a folder"), humanize.Bytes(a.Bytes))
+		advice := fmt.Sprintf("Once you no longer need the data from before the restore, delete the folder %s.", sv.blobs.Path(a.Dir))
 		if slices.ContainsFunc(current, func(u blobstore.Usage) bool { return u.Ref == a.Ref }) {
-			w.Title = fmt.Sprintf("A restore kept the stored files of another stream named %s (%s).", a.Name, humanize.Bytes(a.Bytes))
+			title = fmt.Sprintf("A restore kept the stored files of another stream named %s (%s).", a.Name, humanize.Bytes(a.Bytes))
 		}
 		if len(a.IDs) == 0 {
-			w.Title = fmt.Sprintf("%s is erased, but its stored files (%s) are still in the bucket.", a.Name, humanize.Bytes(a.Bytes))
-			w.Advice = fmt.Sprintf("Erase it again, or delete %s.", sv.blobs.Path(a.Dir))
+			title = fmt.Sprintf("%s is erased, but its stored files (%s) are still in the bucket.", a.Name, humanize.Bytes(a.Bytes))
+			advice = fmt.Sprintf("Erase it again, or delete %s.", sv.blobs.Path(a.Dir))
 		}
-		o.Warnings = append(o.Warnings, w)
+		o.Problems = append(o.Problems, problem.New(problem.BlobsLeft, title, advice))
 	}
 }

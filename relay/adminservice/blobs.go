@@ -66,44 +66,38 @@ func (sv StoreView) addBlobStatus(ctx context.Context, o *admin.Overview, list [
 		} else {
 			advice += admin.CleanupAdvice + " As a last resort, hearth cleanup DIR --give-up lists what is still lost, and gives it up."
 		}
-		o.Warnings = append(o.Warnings, admin.Warning{
-			Code:   problem.BlobsLost,
-			Title:  fmt.Sprintf("Stored files of %s are missing or corrupt (blobs affected: %d).", listNames(names), lost),
-			Advice: advice,
-		})
+
+		title := fmt.Sprintf("Stored files of %s are missing or corrupt (blobs affected: %d).", listNames(names), lost)
+		p := problem.New(problem.BlobsLost, title, advice)
+		p.Hint = "Before you give anything up, run hearth verify --repair."
+		o.Problems = append(o.Problems, p)
 	}
 
 	if risk := blobstore.Risk(sv.blobs.Store); risk != "" {
-		o.Warnings = append(o.Warnings, admin.Warning{
-			Code:   problem.BlobsAtRisk,
-			Title:  "The stored files in " + sv.blobs.URL() + " are at risk.",
-			Advice: risk.Advice(),
-		})
+		o.Problems = append(o.Problems, problem.New(problem.BlobsAtRisk, "The stored files in "+sv.blobs.URL()+" are at risk.", risk.Advice()))
 	}
 	if link := sv.blobs.ForeignLink(); link != "" {
-		o.Warnings = append(o.Warnings, takeoverWarning("Clean-ups cannot free space", link))
+		o.Problems = append(o.Problems, takeoverProblem("Clean-ups cannot free space", link))
 	}
 
 	err := blobstore.Status(ctx, sv.blobs.Store)
-	offline := admin.Warning{Code: problem.BlobsOffline, Title: "Folders cannot sync, because the relay cannot find their stored files."}
+	offline := problem.New(problem.BlobsOffline, "Folders cannot sync, because the relay cannot find their stored files.", "")
 	switch {
 	case err == nil && blobstore.PropertiesOf(sv.blobs.Store).OnDisk:
 		dir := sv.blobs.Path("")
 		free, size := diskspace.Of(dir)
-		for _, p := range problem.OfBlobDisk(dir, free, size, *o) {
-			o.Warnings = append(o.Warnings, p.Warning())
-		}
+		o.Problems = append(o.Problems, problem.OfBlobDisk(dir, free, size, *o)...)
 	case !errors.Is(err, blobstore.ErrOffline):
 	case errors.Is(err, bucket.ErrOtherCopy):
-		o.Warnings = append(o.Warnings, takeoverWarning("Folders cannot sync", sv.blobs.URL()))
+		o.Problems = append(o.Problems, takeoverProblem("Folders cannot sync", sv.blobs.URL()))
 	case !blobstore.PropertiesOf(sv.blobs.Store).OnDisk:
 		offline.Title = "Folders cannot sync, because the relay cannot use its bucket."
 		offline.Advice = "Cause: " + strings.TrimPrefix(err.Error(), blobstore.ErrOffline.Error()+": ") + "."
-		o.Warnings = append(o.Warnings, offline)
+		o.Problems = append(o.Problems, offline)
 	case o.Blobs > 0:
 		offline.Advice = fmt.Sprintf("Connect or mount the disk that holds %s. If it is lost for good, create the empty file %s there, "+
 			"and run hearth verify --repair. Computers then upload what no backup has.", sv.blobs.Path(""), blobstore.MarkerFile)
-		o.Warnings = append(o.Warnings, offline)
+		o.Problems = append(o.Problems, offline)
 	}
 }
 

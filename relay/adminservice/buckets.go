@@ -164,23 +164,21 @@ func (svc *Service) TakeOver(ctx context.Context, t admin.Takeover) ([]string, e
 	return svc.StoreView.TakeOver(ctx, t)
 }
 
-// offsiteWarnings returns the current problem of the off-site backups, if any.
-func offsiteWarnings(s backup.State) []admin.Warning {
+// offsiteProblems returns the current problem of the off-site backups, if any.
+func offsiteProblems(s backup.State) problem.List {
 	failure := backupProblem(s)
 	switch {
 	case errors.Is(s.Failed, bucket.ErrOtherCopy):
-		return []admin.Warning{takeoverWarning("Off-site backups are paused", s.Bucket.URL)}
+		return problem.List{takeoverProblem("Off-site backups are paused", s.Bucket.URL)}
 	case failure != "":
-		return []admin.Warning{{Code: problem.OffsiteFailed, Title: "The off-site backup has a problem.", Advice: failure}}
+		return problem.List{problem.New(problem.OffsiteFailed, "The off-site backup has a problem.", failure)}
 	}
 	return nil
 }
 
-func takeoverWarning(effect, url string) admin.Warning {
-	return admin.Warning{
-		Code:  problem.Takeover,
-		Title: effect + ", because another copy of this relay owns " + url + ".",
-		Advice: "This happens after the data folder is restored, copied or moved. If the other copy is out of use, " +
-			"choose Take over on the Backups screen, or run hearth takeover.",
-	}
+func takeoverProblem(effect, url string) admin.Problem {
+	title := effect + ", because another copy of this relay owns " + url + "."
+	advice := "This happens after the data folder is restored, copied or moved. If the other copy is out of use, " +
+		"choose Take over on the Backups screen, or run hearth takeover."
+	return problem.New(problem.Takeover, title, advice)
 }

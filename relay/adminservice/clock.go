@@ -62,13 +62,13 @@ func (m *ClockMonitor) Run(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		case <-time.After(clockCheckInterval):
-			m.Warnings(ctx)
+			m.Problems(ctx)
 		}
 	}
 }
 
-// Warnings returns a warning if streams are dated in the future, and logs it once.
-func (m *ClockMonitor) Warnings(ctx context.Context) []admin.Warning {
+// Problems returns a problem if streams are dated in the future, and logs it once.
+func (m *ClockMonitor) Problems(ctx context.Context) problem.List {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
@@ -102,7 +102,7 @@ func (m *ClockMonitor) Warnings(ctx context.Context) []admin.Warning {
 	if len(names) == 0 {
 		return nil
 	}
-	return []admin.Warning{clockWarning(names, newest, now)}
+	return problem.List{clockProblem(names, newest, now)}
 }
 
 // scan collects the streams that are dated after limit or can get such events.
@@ -144,15 +144,13 @@ func (m *ClockMonitor) head(ctx context.Context, ref store.Ref) (_ clock.Stream,
 	return clock.Stream{Last: e.TS, Wall: list[0].WrittenAt}, err == nil
 }
 
-func clockWarning(names []string, newest, now time.Time) admin.Warning {
+func clockProblem(names []string, newest, now time.Time) admin.Problem {
 	lead := strings.TrimSpace(humanize.RelTime(now, newest.Add(newest.Sub(now)/50), "", "")) // RelTime rounds down
-	return admin.Warning{
-		Code:  problem.Clock,
-		Title: fmt.Sprintf("Events in %s are dated up to %s in the future.", listNames(names), lead),
-		Advice: "If this computer's clock is wrong, set it. Otherwise it was ahead earlier. Event times never go back, so new " +
-			"events stay ahead too, by 14 minutes less each day. Rules still wait for the right durations, but see these dates in ts. " +
-			"For correct dates at once, publish under a new name, or restore a backup from before the change.",
-	}
+	title := fmt.Sprintf("Events in %s are dated up to %s in the future.", listNames(names), lead)
+	advice := "If this computer's clock is wrong, set it. Otherwise it was ahead earlier. Event times never go back, so new " +
+		"events stay ahead too, by 14 minutes less each day. Rules still wait for the right durations, but see these dates in ts. " +
+		"For correct dates at once, publish under a new name, or restore a backup from before the change."
+	return problem.New(problem.Clock, title, advice)
 }
 
 // qualifiedName returns a stream's name, with its space unless that is the default.

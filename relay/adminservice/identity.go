@@ -6,13 +6,12 @@ import (
 	"fmt"
 
 	"hearth/relay/access"
-	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
 	"hearth/relay/datafolder"
 )
 
-// identityWarnings reports that the relay's key is not the accepted key, or will not be after the next start.
-func (sv StoreView) identityWarnings() []admin.Warning {
+// identityProblems reports that the relay's key is not the accepted key, or will not be after the next start.
+func (sv StoreView) identityProblems() problem.List {
 	accepted := access.AcceptedID(sv.dir)
 
 	var title string
@@ -26,7 +25,10 @@ func (sv StoreView) identityWarnings() []admin.Warning {
 	default:
 		return nil
 	}
-	return []admin.Warning{problem.New(problem.IdentityChanged, title, "").Warning()}
+
+	p := problem.New(problem.IdentityChanged, title, "")
+	p.Hint = "To repair, stop the relay and run hearth verify --repair --restore-identity. To accept, run hearth status --accept-identity."
+	return problem.List{p}
 }
 
 // hasKeyFile reports whether the identity file holds the key that the relay uses.

@@ -53,9 +53,9 @@ func (svc *Service) DeleteOtherBackups(ctx context.Context, d admin.BackupDeleti
 	return svc.StoreView.DeleteOtherBackups(ctx, d)
 }
 
-// otherBackupWarnings reports the backups of other lineages, unless another copy of the relay
+// otherBackupProblems reports the backups of other lineages, unless another copy of the relay
 // looks after them.
-func otherBackupWarnings(s backup.State) []admin.Warning {
+func otherBackupProblems(s backup.State) problem.List {
 	if len(s.Others) == 0 || errors.Is(s.Failed, bucket.ErrOtherCopy) {
 		return nil
 	}
@@ -64,10 +64,9 @@ func otherBackupWarnings(s backup.State) []admin.Warning {
 	if s.Bucket.URL != "" {
 		command += " " + s.Bucket.URL
 	}
-	return []admin.Warning{{
-		Code:  problem.OtherBackups,
-		Title: "Backups in " + s.Folder + " hold data that this relay lacks.",
-		Advice: fmt.Sprintf("They are of a lost database, or from before a restore or a repair (%d in total; the newest is %s). "+
-			"Hearth keeps them until you restore one, or delete them on the Backups screen or with %s.", len(s.Others), s.Others[0].Name, command),
-	}}
+
+	title := "Backups in " + s.Folder + " hold data that this relay lacks."
+	advice := fmt.Sprintf("They are of a lost database, or from before a restore or a repair (%d in total; the newest is %s). "+
+		"Hearth keeps them until you restore one, or delete them on the Backups screen or with %s.", len(s.Others), s.Others[0].Name, command)
+	return problem.List{problem.New(problem.OtherBackups, title, advice)}
 }

@@ -98,22 +98,22 @@ func (svc *Service) overdueBackups(ctx context.Context) []backup.State {
 	return overdue
 }
 
-// overdueWarnings leaves out the destinations whose failure or takeover has its own warning.
-func (svc *Service) overdueWarnings(ctx context.Context) (list []admin.Warning) {
+// overdueProblems leaves out the destinations whose failure or takeover has its own problem.
+func (svc *Service) overdueProblems(ctx context.Context) (list problem.List) {
 	for _, s := range svc.overdueBackups(ctx) {
 		if s.Failed == nil {
-			list = append(list, overdueWarning(s, svc.uptime.get()))
+			list = append(list, overdueProblem(s, svc.uptime.get()))
 		}
 	}
 	return list
 }
 
-func overdueWarning(s backup.State, awake time.Duration) admin.Warning {
+func overdueProblem(s backup.State, awake time.Duration) admin.Problem {
 	advice := overdueAdvice(s, awake)
 	if len(s.Kept) > 0 {
 		advice = "The last one " + describeAge(s) + ". " + advice
 	}
-	return admin.Warning{Code: problem.BackupOverdue, Title: "The backup to " + s.Folder + " is overdue.", Advice: advice}
+	return problem.New(problem.BackupOverdue, "The backup to "+s.Folder+" is overdue.", advice)
 }
 
 // overdueAdvice returns the likely cause of a late backup and the next step, in sentences.
@@ -124,7 +124,7 @@ func overdueAdvice(s backup.State, awake time.Duration) string {
 	case s.Running:
 		return "The next one makes no progress: check the destination, and restart Hearth."
 	case errors.Is(s.Failed, bucket.ErrOtherCopy):
-		return takeoverWarning("", "").Advice
+		return takeoverProblem("", "").Advice
 	case s.Failed != nil:
 		return sentence(s.Failed)
 	case s.Every == 0:

@@ -42,9 +42,9 @@ func failing(err error) problem.List {
 	return problem.List{p}
 }
 
-// storageWarnings reports the failures of background work and of recent requests. readErr is the
+// storageProblems reports the failures of background work and of recent requests. readErr is the
 // error of reading o, or nil.
-func (svc *Service) storageWarnings(o admin.Overview, readErr error) (warnings []admin.Warning) {
+func (svc *Service) storageProblems(o admin.Overview, readErr error) (list problem.List) {
 	known := problem.Facts{Overview: o}.Problems()
 	failure := cmp.Or(readErr, svc.relay.Failure())
 	stalled := cause.Has[*store.FullError](failure)
@@ -57,13 +57,15 @@ func (svc *Service) storageWarnings(o admin.Overview, readErr error) (warnings [
 		const advice = "A request has failed with an internal error in the last hour. Check the disk and the log. " +
 			"If a disk quota is used up, raise it instead of repairing. " +
 			"This problem ends an hour after the last failure."
-		warnings = append(warnings, problem.New(problem.DatabaseFailing, "", advice).Warning())
+		p := problem.New(problem.DatabaseFailing, "", advice)
+		p.Hint = problem.RepairDatabaseHint
+		list = append(list, p)
 	}
 	for _, p := range failing(failure) {
 		if readErr != nil {
 			p.Title = "The relay cannot read its database."
 		}
-		warnings = append(warnings, p.Warning())
+		list = append(list, p)
 	}
 
 	// A write can also fail on a disk that reports free space. A full bucket counts as offline.
@@ -76,9 +78,9 @@ func (svc *Service) storageWarnings(o admin.Overview, readErr error) (warnings [
 	}
 	refused := svc.refusedSince(protocol.StorageFull, time.Unix(0, svc.diskFreed.Load()))
 	if !full && (refused || stalled) {
-		warnings = append(warnings, problem.New(problem.DiskFull, "", "").Warning())
+		list = append(list, problem.New(problem.DiskFull, "", ""))
 	}
-	return warnings
+	return list
 }
 
 // refusedSince reports whether a recent request was refused with code after the time of a cure.

@@ -183,7 +183,7 @@ func isGap(p admin.Protection, s backup.State, awake time.Duration) bool {
 	if s.Bucket.URL == "" { // a folder without a backup gets one at once
 		return p.State == admin.ProtectionUnavailable && s.Failed == nil && !late(s)
 	}
-	if len(offsiteWarnings(s)) > 0 {
+	if len(offsiteProblems(s)) > 0 {
 		return false
 	}
 	if awake == stopped {
@@ -202,7 +202,7 @@ func judge(s backup.State, awake time.Duration) verdict {
 	case s.InsideData:
 		return unprotected(admin.ProtectionInsideData, "the backups are inside the data folder", "Schedule backups to another disk or to a bucket.")
 	case errors.Is(s.Failed, bucket.ErrOtherCopy):
-		return unprotected(admin.ProtectionTakeover, "backups to "+s.Folder+" wait for a takeover", takeoverWarning("", "").Advice)
+		return unprotected(admin.ProtectionTakeover, "backups to "+s.Folder+" wait for a takeover", takeoverProblem("", "").Advice)
 	case s.Every == 0:
 		return unprotected(admin.ProtectionUnscheduled, "backups are not scheduled, and the last one "+describeAge(s), "Choose a schedule. Hearth needs one even if a cron job makes the backups.")
 	case s.Unlisted != nil:

@@ -14,18 +14,18 @@ import (
 // quotaRefusalAge is how long a refused write counts as a problem. It covers an app that writes once a day.
 const quotaRefusalAge = 25 * time.Hour
 
-// quotaWarnings reports the spaces whose quota is used up, or nearly so.
-func (svc *Service) quotaWarnings() (warnings []admin.Warning) {
+// quotaProblems reports the spaces whose quota is used up, or nearly so.
+func (svc *Service) quotaProblems() (list problem.List) {
 	for _, space := range svc.relay.QuotaSpaces {
 		if p, ok := svc.quotaProblem(space); ok {
-			warnings = append(warnings, p.Warning())
+			list = append(list, p)
 		}
 	}
-	return warnings
+	return list
 }
 
 // quotaProblem returns the problem of a space with a quota, if it has one.
-func (svc *Service) quotaProblem(space string) (problem.Problem, bool) {
+func (svc *Service) quotaProblem(space string) (admin.Problem, bool) {
 	limit, used, _ := svc.Store.Quota(space)
 	usage := fmt.Sprintf("The space “%s” uses %s of its quota of %s", space, humanize.Bytes(used), humanize.Bytes(limit))
 
@@ -40,5 +40,5 @@ func (svc *Service) quotaProblem(space string) (problem.Problem, bool) {
 	case used >= limit-limit/10:
 		return problem.New(problem.QuotaLow, usage+".", ""), true
 	}
-	return problem.Problem{}, false
+	return admin.Problem{}, false
 }

@@ -111,10 +111,10 @@ func (r *reportedProblems) current() (codes, massChanges []string) {
 	return codes, massChanges
 }
 
-func (r *reportedProblems) warnings() (list []admin.Warning) {
+func (r *reportedProblems) summaries() (list problem.List) {
 	codes, _ := r.current()
 	for _, code := range problem.ComputerCodes(codes) {
-		list = append(list, problem.Summary(code).Warning())
+		list = append(list, problem.Summary(code))
 	}
 	return list
 }

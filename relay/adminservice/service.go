@@ -114,18 +114,18 @@ func New(r Relay) *Service {
 	}
 }
 
-// Overview implements [admin.Relay]. It reports a failing database as a warning.
+// Overview implements [admin.Relay]. It reports a failing database as a problem.
 func (svc *Service) Overview(ctx context.Context) (admin.Overview, error) {
 	o, err := svc.StoreView.Overview(ctx)
 	if errors.Is(err, store.ErrClosed) || errors.Is(err, context.Canceled) {
 		return admin.Overview{}, err
 	}
-	o.Warnings = append(LossWarnings(ctx, svc.dir, svc.Store.Reader), o.Warnings...)
-	o.Warnings = append(o.Warnings, svc.undeliveredWarnings(ctx)...)
-	o.Warnings = append(o.Warnings, svc.waitingWarnings(ctx)...)
-	o.Warnings = append(o.Warnings, svc.endWarnings(ctx)...)
-	o.Warnings = append(o.Warnings, svc.quotaWarnings()...)
-	o.Warnings = append(o.Warnings, svc.reported.warnings()...)
+	o.Problems = append(LossProblems(ctx, svc.dir, svc.Store.Reader), o.Problems...)
+	o.Problems = append(o.Problems, svc.undeliveredProblems(ctx)...)
+	o.Problems = append(o.Problems, svc.waitingProblems(ctx)...)
+	o.Problems = append(o.Problems, svc.endProblems(ctx)...)
+	o.Problems = append(o.Problems, svc.quotaProblems()...)
+	o.Problems = append(o.Problems, svc.reported.summaries()...)
 	o.Name = svc.relay.Name
 	o.Started = svc.relay.Started
 	o.Open = svc.relay.IsOpen()
@@ -135,32 +135,29 @@ func (svc *Service) Overview(ctx context.Context) (admin.Overview, error) {
 		o.Checked = *checked
 	}
 	AddBackupStatus(svc.StoreView, &o)
-	o.Warnings = append(o.Warnings, svc.overdueWarnings(ctx)...)
-	o.Warnings = append(o.Warnings, svc.relay.Clock.Warnings(ctx)...)
+	o.Problems = append(o.Problems, svc.overdueProblems(ctx)...)
+	o.Problems = append(o.Problems, svc.relay.Clock.Problems(ctx)...)
 	o.Incomplete = err != nil && !cause.Has[*store.FullError](err)
 
 	exposure := svc.relay.Observer.Exposure()
 	o.Problem = strings.TrimSpace(diskProblem(o) + " " + exposure)
 	if exposure != "" {
-		o.Warnings = append(o.Warnings, problem.New(problem.Exposed, "", exposure).Warning())
+		o.Problems = append(o.Problems, problem.New(problem.Exposed, "", exposure))
 	}
 	if svc.relay.Observer.SawForwarder() && !svc.relay.RequiresKeys() {
-		o.Warnings = append(o.Warnings, forwarderWarning)
+		o.Problems = append(o.Problems, forwarderProblem)
 	}
 	if svc.relay.AdmitsEveryAccount() {
-		o.Notices = append(o.Notices, problem.New(problem.EveryAccount, "", "").Warning())
+		o.Problems = append(o.Problems, problem.New(problem.EveryAccount, "", ""))
 	}
-	o.Warnings = append(o.Warnings, svc.storageWarnings(o, err)...)
+	o.Problems = append(o.Problems, svc.storageProblems(o, err)...)
 	return o, nil
 }
 
-var forwarderWarning = admin.Warning{
-	Code:  problem.Forwarded,
-	Title: "Other computers may be able to read and write without a key.",
-	Advice: "A program on this computer, such as Tailscale, a container or an SSH tunnel, seems to forward connections to Hearth. " +
-		"Its clients can pose as local apps, which need no key. " +
-		`Require a key from every client in Settings, Advanced, or set "require_keys": true in settings.json and restart Hearth.`,
-}
+var forwarderProblem = problem.New(problem.Forwarded, "Other computers may be able to read and write without a key.",
+	"A program on this computer, such as Tailscale, a container or an SSH tunnel, seems to forward connections to Hearth. "+
+		"Its clients can pose as local apps, which need no key. "+
+		`Require a key from every client in Settings, Advanced, or set "require_keys": true in settings.json and restart Hearth.`)
 
 // diskProblem returns a warning if disk space is low, or "".
 func diskProblem(o admin.Overview) string {

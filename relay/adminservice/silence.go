@@ -122,14 +122,14 @@ func (sv StoreView) silentKeys(ctx context.Context) []store.AccessKey {
 	})
 }
 
-func silenceWarning(key admin.Key) admin.Warning {
+func silenceProblem(key admin.Key) admin.Problem {
 	advice := "Start Hearth on that computer, and check its folders. If it is rarely used, turn this alert off in Devices, " +
 		"or with hearth keys alert " + key.ID + " --off."
 	if !key.Synced.IsZero() {
 		advice = "It last synced on " + key.Synced.Local().Format("2 Jan 2006") + ". " + advice
 	}
 	title := fmt.Sprintf("“%s” has not synced for %d days or more.", key.Name, admin.SilentDays)
-	return admin.Warning{Code: problem.DeviceSilent, Title: title, Advice: advice}
+	return problem.New(problem.DeviceSilent, title, advice)
 }
 
 // silenceMessages returns the silent devices that no channel has been told about.
@@ -139,9 +139,9 @@ func (svc *Service) silenceMessages(ctx context.Context, titlePrefix string) (li
 			continue
 		}
 		key := keyring.Describe(stored)
-		w := silenceWarning(key)
+		p := silenceProblem(key)
 		list = append(list, systemevents.Message{
-			Title: titlePrefix + key.Name + " " + problem.KindOf(w.Code).Title, Text: w.Title + " " + w.Advice,
+			Title: titlePrefix + key.Name + " " + problem.KindOf(p.Code).Title, Text: p.String(),
 			Sent: func(ctx context.Context) error { return svc.MarkReported(ctx, key.ID) },
 		})
 	}

@@ -175,7 +175,7 @@ func (sv StoreView) Overview(ctx context.Context) (admin.Overview, error) {
 	o := admin.Overview{
 		ID: sv.id, Version: sv.version,
 		Streams: t.Streams, Entries: t.Entries, Bytes: t.Bytes, DiskUsed: t.Disk,
-		Damaged: toDamage(sv.store.Damaged()), Warnings: sv.identityWarnings(),
+		Damaged: toDamage(sv.store.Damaged()), Problems: sv.identityProblems(),
 	}
 	o.DiskFree, o.DiskSize = datafolder.DatabaseDisk(sv.dir)
 	list, err := sv.store.BlobStreams(ctx)
@@ -185,7 +185,7 @@ func (sv StoreView) Overview(ctx context.Context) (admin.Overview, error) {
 	sv.addBlobStatus(ctx, &o, list)
 	sv.addAdopted(ctx, &o, list)
 	for _, key := range sv.silentKeys(ctx) {
-		o.Warnings = append(o.Warnings, silenceWarning(keyring.Describe(key)))
+		o.Problems = append(o.Problems, silenceProblem(keyring.Describe(key)))
 	}
 	return o, nil
 }

@@ -192,9 +192,9 @@ func TestRestoreAdoptsBlobs(t *testing.T) {
 	wantAdopted := func(size int, protected ...string) {
 		t.Helper()
 		o := r.overview()
-		if o.AdoptedBytes != uint64(size) || len(o.Warnings) != 1 || !strings.Contains(o.Warnings[0].Title, "videos") ||
-			!strings.Contains(o.Warnings[0].Advice, videos.Dir()) || strings.Contains(o.Warnings[0].Advice, "erase") {
-			t.Errorf("adopted %d bytes with the warnings %v, want %d and the directory of videos", o.AdoptedBytes, o.Warnings, size)
+		if o.AdoptedBytes != uint64(size) || len(o.JSON().Warnings) != 1 || !strings.Contains(o.JSON().Warnings[0].Title, "videos") ||
+			!strings.Contains(o.JSON().Warnings[0].Advice, videos.Dir()) || strings.Contains(o.JSON().Warnings[0].Advice, "erase") {
+			t.Errorf("adopted %d bytes with the warnings %v, want %d and the directory of videos", o.AdoptedBytes, o.JSON().Warnings, size)
 		}
 		got, err := maintenance.ProtectedBlobs(t.Context(), r.dir, photos)
 		if err != nil || len(got) != len(protected) || slices.ContainsFunc(protected, func(c string) bool { return !got[blobID(c)] }) {
@@ -224,8 +224,8 @@ func TestRestoreAdoptsBlobs(t *testing.T) {
 	wantAdopted(len("film"))
 
 	r.must(maintenance.OpenBlobs(r.dir, nil).Store.DeleteDir(t.Context(), videos.Dir()))
-	if o := r.overview(); o.AdoptedBytes != 0 || len(o.Warnings) > 0 {
-		t.Errorf("adopted %d bytes with the warnings %v, want none", o.AdoptedBytes, o.Warnings)
+	if o := r.overview(); o.AdoptedBytes != 0 || len(o.JSON().Warnings) > 0 {
+		t.Errorf("adopted %d bytes with the warnings %v, want none", o.AdoptedBytes, o.JSON().Warnings)
 	}
 	r.want(map[string][]string{"photos": {"corrupt", "missing", "newer"}, "videos": {"again"}})
 }

@@ -11,6 +11,7 @@ import (
 	"hearth/internal/base/clock"
 	"hearth/internal/base/testhook"
 	"hearth/internal/base/wake"
+	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
 	"hearth/relay/automation/actions"
 )
@@ -154,7 +155,7 @@ func (r *ProblemReporter) check(ctx context.Context) {
 	}
 	r.track(ctx, list)
 	awake := r.options.Awake()
-	list = slices.DeleteFunc(list, func(p problem.Problem) bool {
+	list = slices.DeleteFunc(list, func(p admin.Problem) bool {
 		return problem.KindOf(p.Code).On(problem.ChannelsLater) && min(time.Since(r.began[p.Code]), awake) < problemDelay
 	})
 

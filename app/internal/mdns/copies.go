@@ -152,16 +152,14 @@ func (n *Node) setCopies(ctx context.Context, c copies) {
 	wake.Signal(n.Changed)
 }
 
-// Warnings returns a warning while another computer runs a copy of this relay.
-func (n *Node) Warnings() []admin.Warning {
+// Problems returns a problem while another computer runs a copy of this relay.
+func (n *Node) Problems() problem.List {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if len(n.current.copies.running) == 0 {
 		return nil
 	}
-	return []admin.Warning{{
-		Code:   problem.DuplicateID,
-		Title:  "Another computer runs a copy of this relay at " + n.current.copies.list(", ") + ".",
-		Advice: copyAdvice,
-	}}
+
+	title := "Another computer runs a copy of this relay at " + n.current.copies.list(", ") + "."
+	return problem.List{problem.New(problem.DuplicateID, title, copyAdvice)}
 }

@@ -38,7 +38,7 @@ func waitWarnings(t *testing.T, srv *Server, parts ...string) {
 	t.Helper()
 	apptest.Eventually(t, fmt.Sprintf("the warnings %q", parts), func() bool {
 		o, err := srv.Overview(t.Context())
-		return err == nil && slices.EqualFunc(o.Warnings, parts, func(w admin.Warning, part string) bool {
+		return err == nil && slices.EqualFunc(o.JSON().Warnings, parts, func(w admin.WarningJSON, part string) bool {
 			return strings.Contains(w.Code+": "+w.Title+" "+w.Advice, part)
 		})
 	})

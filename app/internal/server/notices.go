@@ -12,7 +12,6 @@ import (
 	"hearth/discovery"
 	"hearth/internal/base/macos"
 	"hearth/internal/connect/netkit"
-	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
 )
 
@@ -70,7 +69,7 @@ func (srv *Server) listensOn(o discovery.Options) bool {
 }
 
 // notices explains why devices cannot find the relay. The caller must hold srv.mu.
-func (srv *Server) notices() []admin.Warning {
+func (srv *Server) notices() problem.List {
 	lan := netkit.LANAddress(srv.run.URLs)
 	if lan == "" {
 		return srv.skippedNotice()
@@ -84,12 +83,12 @@ func (srv *Server) notices() []admin.Warning {
 		return nil
 	}
 	advice := notAnnouncedAdvice(runtime.GOOS, failure, lan, srv.node.Snapshot().PortTaken)
-	return []admin.Warning{problem.New(problem.NotAnnounced, "", advice).Warning()}
+	return problem.List{problem.New(problem.NotAnnounced, "", advice)}
 }
 
 // skippedNotice names the skipped interfaces that would give the relay a LAN address. It returns
 // nil if there are none. The caller must hold srv.mu.
-func (srv *Server) skippedNotice() []admin.Warning {
+func (srv *Server) skippedNotice() problem.List {
 	var skipped []string
 	for _, u := range srv.node.Snapshot().Status.Unused {
 		if len(skipped) < maxSkipped && srv.listensOn(discovery.Options{Interfaces: []string{u.Interface}}) {
@@ -102,7 +101,7 @@ func (srv *Server) skippedNotice() []admin.Warning {
 
 	advice := "Hearth skips " + strings.Join(skipped, ", ") + ". If your LAN is on a skipped interface, enter its name under " +
 		"“Discovery interfaces” in Settings > Advanced, or start the relay with --interface NAME. Otherwise connect the relay to your network."
-	return []admin.Warning{problem.New(problem.NoLANAddress, "", advice).Warning()}
+	return problem.List{problem.New(problem.NoLANAddress, "", advice)}
 }
 
 // notAnnouncedAdvice returns the cause and the cure for a relay with the LAN address lan.

@@ -18,18 +18,16 @@ import (
 // problems as summaries, so that no name of a file reaches the relay.
 func (srv *Server) Overview(ctx context.Context) (admin.Overview, error) {
 	o, err := srv.Service.Overview(ctx)
-	o.Warnings = append(o.Warnings, srv.node.Warnings()...)
-	for _, p := range problem.OfCopy(datafolder.Original(srv.folder)) {
-		o.Warnings = append(o.Warnings, p.Warning())
-	}
+	o.Problems = append(o.Problems, srv.node.Problems()...)
+	o.Problems = append(o.Problems, problem.OfCopy(datafolder.Original(srv.folder))...)
 	if err := input.CheckZone(); err != nil {
 		advice := wording.ErrorSentence(err) + " Then restart Hearth."
-		o.Warnings = append(o.Warnings, problem.New(problem.TimeZone, "", advice).Warning())
+		o.Problems = append(o.Problems, problem.New(problem.TimeZone, "", advice))
 	}
 	if srv.problems != nil {
 		for _, p := range srv.problems().Summaries() {
-			if !slices.Contains(o.Warnings, p.Warning()) {
-				o.Warnings = append(o.Warnings, p.Warning())
+			if !problem.List(o.Problems).Has(p.Code) {
+				o.Problems = append(o.Problems, p)
 			}
 		}
 	}
@@ -38,7 +36,7 @@ func (srv *Server) Overview(ctx context.Context) (admin.Overview, error) {
 	defer srv.mu.Unlock()
 	o.Name, o.Open, o.Shared = srv.run.Name, srv.run.Open, srv.run.Shared
 	o.URLs = slices.Clone(srv.run.URLs)
-	o.Notices = append(o.Notices, srv.notices()...)
+	o.Problems = append(o.Problems, srv.notices()...)
 	return o, err
 }
 

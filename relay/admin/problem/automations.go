@@ -22,15 +22,6 @@ func readJobs(ctx context.Context, r jobs.Relay, hooks []admin.Hook) []jobs.Job 
 }
 
 func (l *List) addAutomations(f Facts) {
-	for i, p := range *l {
-		switch p.Code {
-		case AlertsWaiting:
-			(*l)[i].Hint = "Correct the channel with hearth channels add, or try it again with hearth channels test NAME."
-		case EndWaiting:
-			(*l)[i].Hint = "If you have switched it off yourself, use hearth runs cancel --all --rule NAME."
-		}
-	}
-
 	l.addDeadLetters(f.DeadLetters)
 	l.addJobs(f.Jobs)
 	l.addHooks(f.brokenHooks)
@@ -100,8 +91,10 @@ func (l *List) addDeadLetters(letters []admin.DeadLetter) {
 
 // OfOverdueEnds returns the problem of the rules whose ends keep failing. It does not name the
 // errors, which can quote parameters.
-func OfOverdueEnds(rules []string) Problem {
-	return New(EndWaiting, "The action of "+ruleNames(rules)+" keeps failing at the end of a state, so a device may still be on.", "")
+func OfOverdueEnds(rules []string) admin.Problem {
+	p := New(EndWaiting, "The action of "+ruleNames(rules)+" keeps failing at the end of a state, so a device may still be on.", "")
+	p.Hint = "If you have switched it off yourself, use hearth runs cancel --all --rule NAME."
+	return p
 }
 
 // ruleNames quotes the first distinct names.

@@ -8,6 +8,7 @@ import (
 	"github.com/dustin/go-humanize"
 	"github.com/dustin/go-humanize/english"
 
+	"hearth/relay/admin"
 	"hearth/relay/admin/computer"
 	"hearth/relay/admin/render"
 )
@@ -64,18 +65,18 @@ func OfFolder(f computer.Folder) (l List) {
 }
 
 // OfAbandonedFolder describes a folder that "hearth sync --all" ran, and that no process syncs now.
-func OfAbandonedFolder(dir string) Problem {
+func OfAbandonedFolder(dir string) admin.Problem {
 	const advice = "Its sync has ended. Start hearth sync --all or its service again. If you ended it for good, run hearth status --dismiss-stopped."
 	return New(FolderStopped, quote(filepath.Base(dir))+" is not syncing.", advice)
 }
 
 // OfUnreadableFolders describes a failure to list the synced folders.
-func OfUnreadableFolders(err error) Problem {
+func OfUnreadableFolders(err error) admin.Problem {
 	return New(FolderStopped, "The list of synced folders cannot be read.", sentence(err.Error()))
 }
 
 // OfUnwritableData describes a data folder in which no sync can save its state.
-func OfUnwritableData(data string) Problem {
+func OfUnwritableData(data string) admin.Problem {
 	const advice = "Make the disk writable, or free some space outside the synced folders."
 	return New(FolderStopped, "Folders cannot sync, because the disk with "+data+" is full or read-only.", advice)
 }
@@ -84,7 +85,7 @@ func OfUnwritableData(data string) Problem {
 func NeedsUser(p computer.FileProblem) bool { return !p.Skipped || p.TooLarge }
 
 // OfMassChange describes a mass change of a folder.
-func OfMassChange(f computer.Folder, m computer.MassChange) Problem {
+func OfMassChange(f computer.Folder, m computer.MassChange) admin.Problem {
 	what := "overwrote " + english.Plural(m.Changed, "file", "files")
 	if m.Changed == 0 {
 		what = "deleted " + english.Plural(m.Deleted, "file", "files")

@@ -16,9 +16,9 @@ type Obstacle struct {
 // Obstacles returns what is shown beside a pairing code: the relay's notice or else the failed checks
 // of the network test, and then the firewall's rule. checks is nil while the test runs.
 func Obstacles(o admin.Overview, checks []admin.Check) (list []Obstacle) {
-	for _, n := range o.Notices {
-		if n.Code == NotAnnounced || n.Code == NoLANAddress {
-			list = append(list, Obstacle{Text: n.Title + " " + n.Advice, Certain: true})
+	for _, p := range o.Problems {
+		if p.Code == NotAnnounced || p.Code == NoLANAddress {
+			list = append(list, Obstacle{Text: p.String(), Certain: true})
 		}
 	}
 	hasNotice := len(list) > 0

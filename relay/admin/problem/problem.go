@@ -2,7 +2,7 @@
 // [Facts.Problems] finds those of a relay, and [OfFolder] and [OfPhones] those of a computer.
 // The window, the commands, the log, the metrics and the channels only render the result.
 //
-// Problems that only the relay can observe arrive in [admin.Overview.Warnings]. The relay gets only
+// Problems that only the relay can observe arrive in [admin.Overview.Problems]. The relay gets only
 // summaries of the problems of its computer's folders and phones. The window adds the refused
 // devices, and hides [NoBackup] until [TrialEnd].
 package problem
@@ -18,28 +18,14 @@ import (
 	"hearth/relay/admin"
 )
 
-// Problem is a condition that the owner should know of. Its texts are untrusted.
-type Problem struct {
-	Code     string   `json:"code"`
-	Severity Severity `json:"severity"`
-	Title    string   `json:"title"`          // one sentence
-	Advice   string   `json:"advice"`         // the cause and the cure
-	Hint     string   `json:"hint,omitempty"` // names the commands for which the window has a button
-
-	Stream admin.StreamRef `json:"-"` // set if it concerns one stream
-
-	// MassChangeID tells mass changes apart. It stays the same while a mass change grows.
-	MassChangeID string `json:"-"`
-}
-
 // New returns a problem. The title and the advice default to the summary and the advice of its kind.
-func New(code, title, advice string) Problem {
+func New(code, title, advice string) admin.Problem {
 	k := KindOf(code)
-	return Problem{Code: code, Severity: k.Severity, Title: cmp.Or(title, k.Summary), Advice: cmp.Or(advice, k.Advice)}
+	return admin.Problem{Code: code, Severity: k.Severity, Title: cmp.Or(title, k.Summary), Advice: cmp.Or(advice, k.Advice)}
 }
 
 // Summary returns a problem of the relay's computer without its details.
-func Summary(code string) Problem {
+func Summary(code string) admin.Problem {
 	advice := "For details, open Hearth or run hearth status on the relay's computer, as the user who syncs the folders."
 	if code == FolderStopped {
 		advice += " If that shows no problem, a sync has stopped reporting. Restart it, or run hearth status --dismiss-stopped with the relay's --data."
@@ -47,38 +33,30 @@ func Summary(code string) Problem {
 	return New(code, "", advice)
 }
 
-// String returns all texts of p.
-func (p Problem) String() string { return strings.TrimSpace(p.Title + " " + p.Advice + " " + p.Hint) }
-
-// Warning returns p for [admin.Overview], through which a relay reports what only it can observe.
-func (p Problem) Warning() admin.Warning {
-	return admin.Warning{Code: p.Code, Title: p.Title, Advice: p.Advice}
-}
-
 // List is a list of problems.
-type List []Problem
+type List []admin.Problem
 
 // add appends a [New] problem. The result is valid until the next call.
-func (l *List) add(code, title, advice string) *Problem {
+func (l *List) add(code, title, advice string) *admin.Problem {
 	*l = append(*l, New(code, title, advice))
 	return &(*l)[len(*l)-1]
 }
 
 // Has reports whether l has a problem with any of the codes.
 func (l List) Has(codes ...string) bool {
-	return slices.ContainsFunc(l, func(p Problem) bool { return slices.Contains(codes, p.Code) })
+	return slices.ContainsFunc(l, func(p admin.Problem) bool { return slices.Contains(codes, p.Code) })
 }
 
 // With returns the problems of both lists in display order.
 func (l List) With(more List) List {
 	l = slices.Concat(l, more)
-	slices.SortStableFunc(l, func(a, b Problem) int { return rank(a.Code) - rank(b.Code) })
+	slices.SortStableFunc(l, func(a, b admin.Problem) int { return rank(a.Code) - rank(b.Code) })
 	return l
 }
 
 // WithDetails is like With on the relay's computer, whose own problems replace their summaries in l.
 func (l List) WithDetails(own List) List {
-	l = slices.DeleteFunc(slices.Clone(l), func(p Problem) bool { return own.Has(p.Code) })
+	l = slices.DeleteFunc(slices.Clone(l), func(p admin.Problem) bool { return own.Has(p.Code) })
 	return l.With(own)
 }
 
@@ -136,7 +114,7 @@ func (l List) Print(table io.Writer) {
 func (l List) Check() error {
 	var codes []string
 	for _, p := range l.Summaries() {
-		if p.Severity != Notice {
+		if p.Severity != admin.SeverityNotice {
 			codes = append(codes, p.Code)
 		}
 	}

@@ -1,6 +1,7 @@
 package problem
 
 import (
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -22,7 +23,7 @@ func codes(l List) string {
 
 func TestRelayProblems(t *testing.T) {
 	run := admin.DeadLetter{Run: "fir_1"}
-	undelivered := admin.Overview{Warnings: []admin.Warning{{Code: AlertsUndelivered}}}
+	undelivered := admin.Overview{Problems: List{{Code: AlertsUndelivered}}}
 	for _, c := range []struct {
 		facts Facts
 		want  string
@@ -30,10 +31,10 @@ func TestRelayProblems(t *testing.T) {
 		{Facts{Overview: admin.Overview{DiskFree: diskspace.Low}, HasData: true, Protection: &admin.Protection{Protected: true}}, ""},
 		{Facts{Overview: admin.Overview{DiskFree: 419e6}}, "disk_low"},
 		{Facts{Overview: admin.Overview{DiskSize: 1e9}}, "disk_full"},
-		{Facts{Overview: admin.Overview{DiskSize: 1e9, Warnings: []admin.Warning{{Code: Exposed}}}}, "disk_full exposed"},
+		{Facts{Overview: admin.Overview{DiskSize: 1e9, Problems: List{{Code: Exposed}}}}, "disk_full exposed"},
 		{Facts{Overview: admin.Overview{BackupFailed: "x", Damaged: make([]admin.Damage, 1), Open: true}}, "corrupt backup_failed open"},
 		{Facts{Overview: admin.Overview{Shared: true, URLs: []string{"http://127.0.0.1:1"}}}, "no_lan_address"},
-		{Facts{Overview: admin.Overview{Warnings: []admin.Warning{{Code: "later"}}}}, "later"},
+		{Facts{Overview: admin.Overview{Problems: List{{Code: "later"}}}}, "later"},
 		{Facts{Protection: &admin.Protection{State: admin.ProtectionNoBackup}}, "no_backup"},
 		{Facts{Protection: &admin.Protection{State: admin.ProtectionInsideData}}, "backup_unscheduled"},
 		{Facts{Protection: &admin.Protection{State: admin.ProtectionKeyOnRelay, OnlyCopy: &admin.RecoveryCopy{}}}, "recovery_on_relay"},
@@ -49,6 +50,18 @@ func TestRelayProblems(t *testing.T) {
 		if codes(list) != c.want || strings.Contains(fmt.Sprint(list), "0 B") {
 			t.Errorf("got %q (%v), want %q", codes(list), list, c.want)
 		}
+	}
+}
+
+func TestWarningsAndNoticesForScripts(t *testing.T) {
+	list := List{New(Exposed, "t", "a"), New(EveryAccount, "t", "a"), New(CopiedFolder, "t", "a")}
+	list[0].Hint = "h"
+	got, err := json.Marshal(admin.Overview{Problems: list}.JSON())
+
+	const want = `"warnings":[{"code":"exposed","title":"t","advice":"a"},{"code":"copied_folder","title":"t","advice":"a"}],` +
+		`"notices":[{"code":"every_account","title":"t","advice":"a"}]`
+	if err != nil || !strings.Contains(string(got), want) {
+		t.Errorf("got %s, %v; want %s", got, err, want)
 	}
 }
 

@@ -97,23 +97,10 @@ func hasData(ctx context.Context, owner admin.Owner, n int) bool {
 // RepairDatabaseHint says how to start a repair of the database.
 const RepairDatabaseHint = "Choose Repair on the relay's Overview, or stop the relay and run hearth verify --repair."
 
-// repairHints holds the hints of the problems that have a Repair button in the window.
-var repairHints = map[string]string{
-	Corrupt:         RepairDatabaseHint,
-	DatabaseFailing: RepairDatabaseHint,
-	BlobsLost:       "Before you give anything up, run hearth verify --repair.",
-	IdentityChanged: "To repair, stop the relay and run hearth verify --repair --restore-identity. To accept, run hearth status --accept-identity.",
-}
-
 // Problems returns the relay's problems in display order.
-func (f Facts) Problems() (l List) {
-	for _, w := range f.Overview.Warnings {
-		l.add(w.Code, w.Title, w.Advice)
-	}
+func (f Facts) Problems() List {
+	l := List(slices.Clone(f.Overview.Problems))
 	l.addStorage(f.Overview)
-	for i, p := range l {
-		l[i].Hint = repairHints[p.Code]
-	}
 	l.addDisk(f.Overview, f.largest)
 	l.addNetwork(f.Overview)
 	l.addBackups(f)
@@ -133,8 +120,10 @@ func (l *List) addStorage(o admin.Overview) {
 	for _, d := range o.Damaged[:min(len(o.Damaged), maxNamed)] {
 		p := l.add(Corrupt, "The data of "+quote(foldername.Readable(d.Name))+" is corrupt.", "")
 		p.Stream = d.StreamRef
+		p.Hint = RepairDatabaseHint
 	}
 	if more := len(o.Damaged) - maxNamed; more > 0 {
-		l.add(Corrupt, "The data of "+english.Plural(more, "more folder or app", "more folders or apps")+" is corrupt.", "")
+		p := l.add(Corrupt, "The data of "+english.Plural(more, "more folder or app", "more folders or apps")+" is corrupt.", "")
+		p.Hint = RepairDatabaseHint
 	}
 }

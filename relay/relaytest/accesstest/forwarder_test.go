@@ -67,7 +67,7 @@ func (f fixture) wantForwarderWarning(want bool) {
 	f.t.Helper()
 	o, err := f.Owner().Overview(f.ctx)
 	f.check(err)
-	got := slices.ContainsFunc(o.Warnings, func(w admin.Warning) bool {
+	got := slices.ContainsFunc(o.JSON().Warnings, func(w admin.WarningJSON) bool {
 		return w.Code == problem.Forwarded && strings.Contains(w.Advice, "require_keys")
 	})
 	if got != want {

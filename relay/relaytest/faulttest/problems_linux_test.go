@@ -157,7 +157,7 @@ func TestQuotaIsNamedAsCause(t *testing.T) {
 	owner := adminhttp.NewClient(func() (url, token string, err error) { return "http://" + p.address, p.token, nil })
 	defer owner.Close()
 	relaytest.Eventually(t, "advice about a quota", func() bool {
-		return slices.ContainsFunc(adminservice.Problems(t.Context(), owner), func(p problem.Problem) bool {
+		return slices.ContainsFunc(adminservice.Problems(t.Context(), owner), func(p admin.Problem) bool {
 			return p.Code == problem.DatabaseFailing && strings.Contains(p.Advice, "quota")
 		})
 	})

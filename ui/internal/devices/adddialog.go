@@ -7,6 +7,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 
 	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -71,7 +72,7 @@ func (d *AddDialog) NeedsPolling() bool { return d.step == stepCode }
 
 // Update sets the relay's status and checks whether a device has paired.
 func (d *AddDialog) Update(o admin.Overview) {
-	networkChanged := !slices.Equal(o.Notices, d.status.Notices) || !slices.Equal(o.URLs, d.status.URLs)
+	networkChanged := !slices.Equal(problem.Obstacles(o, nil), problem.Obstacles(d.status, nil)) || !slices.Equal(o.URLs, d.status.URLs)
 	d.status = o
 	if d.step == stepShare && d.onNetwork() || d.step == stepCode && !d.onNetwork() {
 		d.start()

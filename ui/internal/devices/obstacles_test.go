@@ -22,7 +22,7 @@ func TestCodePageShowsObstacles(t *testing.T) {
 		t.Errorf("copied %q", got)
 	}
 
-	d.Update(admin.Overview{Shared: true, Notices: []admin.Warning{problem.New(problem.NotAnnounced, "", "").Warning()}})
+	d.Update(admin.Overview{Shared: true, Problems: problem.List{problem.New(problem.NotAnnounced, "", "")}})
 	uitest.WantText(t, h.Dialog(), "Valid once", "not announced", "the code and the address") // before the next test has finished
 	h.Drain()
 

@@ -59,7 +59,7 @@ func (h Health) Problems() problem.List {
 		list = problem.OfReport(*h.Device, !h.Offline)
 	}
 	if h.OnTrial {
-		list = slices.DeleteFunc(list, func(p problem.Problem) bool { return p.Code == problem.NoBackup })
+		list = slices.DeleteFunc(list, func(p admin.Problem) bool { return p.Code == problem.NoBackup })
 	}
 	if h.Device != nil && h.Device.Admin && !h.Offline { // the report stands in until the facts arrive
 		for i := range list {
@@ -135,10 +135,10 @@ func refusalIssue(f admin.Fetch) shell.Issue {
 	return shell.Issue{Severity: shell.Warning, Title: format.Plain(title), Advice: advice}
 }
 
-var severities = map[problem.Severity]shell.Severity{problem.Critical: shell.Critical, problem.Warning: shell.Warning, problem.Notice: shell.Notice}
+var severities = map[admin.Severity]shell.Severity{admin.SeverityCritical: shell.Critical, admin.SeverityWarning: shell.Warning, admin.SeverityNotice: shell.Notice}
 
 // issueOf adds the buttons to a problem.
-func (h Health) issueOf(p problem.Problem) shell.Issue {
+func (h Health) issueOf(p admin.Problem) shell.Issue {
 	issue := shell.Issue{Severity: severities[p.Severity], Title: format.Plain(p.Title), Advice: format.Plain(p.Advice)}
 	switch p.Code {
 	case problem.Open:
@@ -190,7 +190,7 @@ func (l *issues) add(severity shell.Severity, title, advice, button string, link
 func toTab(title string) shell.Link { return shell.Link{To: shell.ToSettings, Tab: title} }
 
 // fix returns the place where the owner can act on a problem.
-func (h Health) fix(p problem.Problem) (button string, link shell.Link) {
+func (h Health) fix(p admin.Problem) (button string, link shell.Link) {
 	switch p.Code {
 	case problem.Corrupt, problem.Clock:
 		if p.Stream.Name != "" {

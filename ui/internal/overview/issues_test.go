@@ -37,7 +37,7 @@ func TestIssues(t *testing.T) {
 		want   []summary
 	}{
 		{"healthy", Health{Overview: admin.Overview{DiskFree: 1e12}}, nil},
-		{"a problem", Health{Overview: admin.Overview{Warnings: []admin.Warning{{Code: "other", Title: "It is broken."}}}}, []summary{{"It is broken.", shell.Warning, shell.ToLog}}},
+		{"a problem", Health{Overview: admin.Overview{Problems: problem.List{problem.New("other", "It is broken.", "")}}}, []summary{{"It is broken.", shell.Warning, shell.ToLog}}},
 		{
 			"full disk is reported once",
 			Health{Overview: admin.Overview{Problem: "The disk is full.", DiskFree: 1000}},
@@ -149,7 +149,7 @@ func TestWarningIssues(t *testing.T) {
 		want.Severity = shell.Warning
 		want.Title = "Title."
 		want.Advice = "Advice."
-		h := Health{Overview: admin.Overview{Warnings: []admin.Warning{{Code: code, Title: want.Title, Advice: want.Advice}}}}
+		h := Health{Overview: admin.Overview{Problems: problem.List{problem.New(code, want.Title, want.Advice)}}}
 		if diff := cmp.Diff([]shell.Issue{want}, h.Issues()); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", code, diff)
 		}
@@ -178,7 +178,7 @@ func TestAlertsDifferByTitleOrText(t *testing.T) {
 
 func TestOwnProblemHidesOnlyItsSummary(t *testing.T) {
 	h := Health{Phones: problem.List{problem.New(problem.PhoneRefused, "Own.", "")}}
-	h.Overview.Warnings = []admin.Warning{problem.Summary(problem.PhoneRefused).Warning()}
+	h.Overview.Problems = problem.List{problem.Summary(problem.PhoneRefused)}
 	if got := h.Issues(); len(got) != 1 || got[0].Title != "Own." {
 		t.Errorf("on the relay's computer: got %v", got)
 	}

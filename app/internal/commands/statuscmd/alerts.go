@@ -90,10 +90,10 @@ func (c alertsListCommand) Run(ctx context.Context, out io.Writer) error {
 
 	return server.WithOwner(ctx, c.FolderFlag, server.Read, func(o admin.Owner) error {
 		overview, err := o.Overview(ctx)
-		for _, w := range overview.Warnings {
-			switch w.Code {
+		for _, p := range overview.Problems {
+			switch p.Code {
 			case problem.AlertsWaiting, problem.AlertsUndelivered, problem.QuotaFull, problem.QuotaLow:
-				terminal.PrintWarning(os.Stderr, w.Title+" "+w.Advice)
+				terminal.PrintWarning(os.Stderr, p.Title+" "+p.Advice)
 			}
 		}
 

@@ -55,8 +55,8 @@ type StatusJSON struct {
 	Folder  string `json:"folder"`
 	PID     int    `json:"pid,omitempty"`
 	Held    int    `json:"held_runs,omitempty"` // up to 1,000
-	admin.Overview
-	problemsJSON
+	admin.OverviewJSON
+	problemsJSON // its problem_details replaces that of the overview
 
 	// Protection is nil for a relay of another revision.
 	Protection *admin.Protection `json:"protection,omitempty"`
@@ -65,16 +65,17 @@ type StatusJSON struct {
 	readErr error           // the status is incomplete
 }
 
-// problemsJSON has the problems as sentences, and in the same order as objects.
+// problemsJSON has the problems as sentences, and in the same order as objects with the fields for scripts.
 type problemsJSON struct {
 	Problems []string     `json:"problems"`
 	Details  problem.List `json:"problem_details"`
 }
 
 func newProblemsJSON(list problem.List) problemsJSON {
-	j := problemsJSON{Problems: []string{}, Details: append(problem.List{}, list...)}
+	j := problemsJSON{Problems: []string{}, Details: problem.List{}}
 	for _, p := range list {
 		j.Problems = append(j.Problems, p.String())
+		j.Details = append(j.Details, admin.Problem{Code: p.Code, Severity: p.Severity, Title: p.Title, Advice: p.Advice, Hint: p.Hint})
 	}
 	return j
 }
@@ -142,7 +143,7 @@ func (c Status) read(ctx context.Context, folder string) (*StatusJSON, error) {
 	state := &StatusJSON{Folder: folder}
 	err := server.WithOwner(ctx, c.FolderFlag, server.Read, func(owner admin.Owner) error {
 		o, err := owner.Overview(ctx)
-		state.Overview = o
+		state.OverviewJSON = o.JSON()
 		state.Running = !o.Started.IsZero()
 		if err != nil {
 			return err
@@ -186,7 +187,7 @@ func (c Status) read(ctx context.Context, folder string) (*StatusJSON, error) {
 }
 
 // hasLine reports whether the line "relay", "network" or "protection" states a problem already.
-func (s *StatusJSON) hasLine(p problem.Problem) bool {
+func (s *StatusJSON) hasLine(p admin.Problem) bool {
 	isProtection := s.Protection != nil && (p.Code == problem.NoBackup || p.Title == s.Protection.Summary)
 	return isProtection || p.Code == problem.RelayStopped || p.Code == problem.Open
 }

@@ -15,6 +15,7 @@ import (
 	"hearth/app/internal/server"
 	"hearth/internal/base/cause"
 	"hearth/internal/data/appstate"
+	"hearth/relay/admin"
 	"hearth/relay/admin/computer"
 	"hearth/relay/admin/problem"
 	"hearth/relay/client"
@@ -48,7 +49,7 @@ func TestProblemsReachRelayOfAnotherDataFolder(t *testing.T) {
 		localrelay.NewReporter(f.data, report).Send(t.Context())
 		o, err := srv.Overview(t.Context())
 		check(t, err)
-		return slices.Contains(o.Warnings, problem.Summary(problem.PhoneRefused).Warning())
+		return slices.Contains(o.Problems, problem.Summary(problem.PhoneRefused))
 	}
 	if reaches(f.server) {
 		t.Error("the data folder's own relay got a report, which would outlast the cure")
@@ -169,7 +170,7 @@ func TestProxyLimitGetsNoAdviceToForget(t *testing.T) {
 
 	folder := f.folders[0]
 	folder.report(foldersync.Status{Phase: foldersync.Retrying, Err: cause.With(cause.ProxyLimit, errors.New("too large"))})
-	for _, p := range []problem.Problem{savedProblems(folder.state)[0], problem.OfFolder(folder.snapshot())[0]} {
+	for _, p := range []admin.Problem{savedProblems(folder.state)[0], problem.OfFolder(folder.snapshot())[0]} {
 		if strings.Contains(p.Hint, "--forget") || !strings.Contains(p.Hint, "proxy") {
 			t.Errorf("got the hint %q", p.Hint)
 		}

@@ -12,6 +12,7 @@ import (
 	"hearth/app/internal/folders/foldersync"
 	"hearth/internal/base/cause"
 	"hearth/internal/data/appstate"
+	"hearth/relay/admin"
 	"hearth/relay/admin/computer"
 	"hearth/relay/admin/problem"
 )
@@ -28,11 +29,10 @@ const outageFile = "outage.json"
 // outageGrace covers a restart of the relay, and a network that is not up after a sleep.
 const outageGrace = 15 * time.Minute
 
-// savedProblem is an element of problemsFile. Only a mass change has ID and Found.
+// savedProblem is an element of problemsFile. Only a mass change has Found.
 type savedProblem struct {
-	problem.Problem
-	ID    string `json:"id,omitempty"`
-	Found int64  `json:"found,omitempty"` // when it was first saved, in Unix seconds
+	admin.Problem
+	Found int64 `json:"found,omitempty"` // when it was first saved, in Unix seconds
 }
 
 // RecordStatus saves what a status says about the folder at dir, for [Problems].
@@ -117,7 +117,6 @@ func readProblems(state string) []savedProblem {
 
 	saved := appstate.ReadOptional[[]savedProblem](state, problemsFile, nil)
 	for i, p := range saved {
-		saved[i].MassChangeID = p.ID
 		if p.Code == problem.MassChange && p.Found == 0 { // saved by release 0.5
 			saved[i].Found = info.ModTime().Unix()
 		}
@@ -131,7 +130,7 @@ func saveProblems(state string, list problem.List) {
 
 	var saved []savedProblem
 	for _, p := range list {
-		next := savedProblem{Problem: p, ID: p.MassChangeID}
+		next := savedProblem{Problem: p}
 		if p.Code == problem.MassChange {
 			next.Found = firstFound(before, p)
 		}
@@ -143,10 +142,10 @@ func saveProblems(state string, list problem.List) {
 }
 
 // firstFound returns the time of a mass change in saved, or else the current time.
-func firstFound(saved []savedProblem, change problem.Problem) int64 {
+func firstFound(saved []savedProblem, change admin.Problem) int64 {
 	for _, p := range saved {
-		same := p.ID == change.MassChangeID
-		if p.ID == "" { // saved by release 0.5; the hint has the number of the change
+		same := p.MassChangeID == change.MassChangeID
+		if p.MassChangeID == "" { // saved by release 0.5; the hint has the number of the change
 			same = p.Code == problem.MassChange && strings.HasPrefix(change.Hint, p.Hint)
 		}
 		if same {

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strconv"
 
-	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
 	"hearth/relay/automation/outbox"
 	"hearth/relay/store"
@@ -17,9 +16,9 @@ import (
 // for alerts. The window asks after every change.
 const maxUndelivered = 200
 
-// waitingWarnings reports each failing channel that has alerts or problems waiting. The runs of a
+// waitingProblems reports each failing channel that has alerts or problems waiting. The runs of a
 // disabled rule are paused and do not count.
-func (svc *Service) waitingWarnings(ctx context.Context) (list []admin.Warning) {
+func (svc *Service) waitingProblems(ctx context.Context) (list problem.List) {
 	counts := make(map[string]int)
 	causes := make(map[string]outbox.Status)
 	for _, b := range svc.relay.Outbox.Backlogs() {
@@ -47,11 +46,10 @@ func (svc *Service) waitingWarnings(ctx context.Context) (list []admin.Warning) 
 		if causes[name].State == outbox.Limited {
 			title = fmt.Sprintf("The server of “%s” limits the rate of alerts; still trying.", name)
 		}
-		list = append(list, admin.Warning{
-			Code:   problem.AlertsWaiting,
-			Title:  title,
-			Advice: fmt.Sprintf("%s waiting. Last error: %s.", count, causes[name].Error),
-		})
+
+		p := problem.New(problem.AlertsWaiting, title, fmt.Sprintf("%s waiting. Last error: %s.", count, causes[name].Error))
+		p.Hint = "Correct the channel with hearth channels add, or try it again with hearth channels test NAME."
+		list = append(list, p)
 	}
 	return list
 }
@@ -69,8 +67,8 @@ func (svc *Service) deadRuns(ctx context.Context) (all []store.RuleRun, capped b
 	return all, capped
 }
 
-// undeliveredWarnings reports each channel that dead-lettered alerts did not reach.
-func (svc *Service) undeliveredWarnings(ctx context.Context) (list []admin.Warning) {
+// undeliveredProblems reports each channel that dead-lettered alerts did not reach.
+func (svc *Service) undeliveredProblems(ctx context.Context) (list problem.List) {
 	counts := make(map[string]int)
 	causes := make(map[string]string)
 	runs, capped := svc.deadRuns(ctx)
@@ -92,11 +90,10 @@ func (svc *Service) undeliveredWarnings(ctx context.Context) (list []admin.Warni
 		case counts[name] == 1:
 			count = "1 alert was"
 		}
-		list = append(list, admin.Warning{
-			Code:   problem.AlertsUndelivered,
-			Title:  fmt.Sprintf("%s not delivered to “%s”.", count, name),
-			Advice: causes[name] + "Retry or skip the dead letters, in the window or with hearth runs retry --all or skip --all.",
-		})
+
+		title := fmt.Sprintf("%s not delivered to “%s”.", count, name)
+		advice := causes[name] + "Retry or skip the dead letters, in the window or with hearth runs retry --all or skip --all."
+		list = append(list, problem.New(problem.AlertsUndelivered, title, advice))
 	}
 	return list
 }

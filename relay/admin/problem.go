@@ -1,0 +1,59 @@
+package admin
+
+import "strings"
+
+// Problem is a condition that the owner should know of. Package problem declares the codes and
+// creates the values. The texts are untrusted.
+type Problem struct {
+	Code     string   `json:"code"`
+	Severity Severity `json:"severity"`
+	Title    string   `json:"title"`          // one sentence
+	Advice   string   `json:"advice"`         // the cause and the cure
+	Hint     string   `json:"hint,omitempty"` // names the commands for which the window has a button
+
+	Stream StreamRef `json:"stream,omitzero"` // set if it concerns one stream
+
+	// MassChangeID tells mass changes apart. It stays the same while a mass change grows.
+	MassChangeID string `json:"id,omitempty"`
+}
+
+// String returns all texts of p.
+func (p Problem) String() string { return strings.TrimSpace(p.Title + " " + p.Advice + " " + p.Hint) }
+
+// Severity says how soon the owner must act.
+type Severity string
+
+// Severities, highest first.
+const (
+	SeverityCritical Severity = "critical"
+	SeverityWarning  Severity = "warning"
+	SeverityNotice   Severity = "notice" // the owner may have chosen it
+)
+
+// OverviewJSON is an [Overview] with the two lists in which scripts read its problems.
+type OverviewJSON struct {
+	Overview
+	Warnings []WarningJSON `json:"warnings,omitempty"`
+	Notices  []WarningJSON `json:"notices,omitempty"`
+}
+
+// WarningJSON is the part of a [Problem] that [OverviewJSON] lists.
+type WarningJSON struct {
+	Code   string `json:"code"`
+	Title  string `json:"title"`
+	Advice string `json:"advice"`
+}
+
+// JSON returns o as scripts read it.
+func (o Overview) JSON() OverviewJSON {
+	j := OverviewJSON{Overview: o}
+	for _, p := range o.Problems {
+		w := WarningJSON{Code: p.Code, Title: p.Title, Advice: p.Advice}
+		if p.Severity == SeverityNotice && p.Code != "copied_folder" { // scripts expect that notice among the warnings
+			j.Notices = append(j.Notices, w)
+		} else {
+			j.Warnings = append(j.Warnings, w)
+		}
+	}
+	return j
+}
