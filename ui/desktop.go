@@ -44,7 +44,7 @@ type desktopIntegration struct {
 	viewport *viewport
 	env      *shell.Env // of the current mode
 	tray     *tray.Tray // nil if no tray is possible
-	alerts   alertFilter
+	notified notificationFilter
 
 	sendNotification func(a fyne.App, title, text string, onClick func()) error
 	notifyFailed     bool        // the last notification was not shown
@@ -57,7 +57,7 @@ type desktopIntegration struct {
 	hidden    atomic.Bool
 	maximized bool // when it was hidden
 	values    admin.Values
-	issues    []shell.Issue
+	issues    []shell.Issue // as the tray lists them
 
 	question *widgets.Dialog // the last one about closing; may be nil
 
@@ -165,10 +165,10 @@ func alertNoWindow(a fyne.App, text string) {
 	}
 }
 
-// showIssue shows the screen of the issue with a title, or Overview if there is no such issue.
-func (di *desktopIntegration) showIssue(title string) {
+// showIssue shows the screen of di.issues[i], or Overview if there is no such issue.
+func (di *desktopIntegration) showIssue(i int) {
 	link := shell.Link{To: shell.ToOverview}
-	if i := slices.IndexFunc(di.issues, func(issue shell.Issue) bool { return issue.Title == title }); i >= 0 {
+	if i >= 0 && i < len(di.issues) {
 		link = di.issues[i].Screen()
 	}
 
@@ -230,7 +230,7 @@ func (di *desktopIntegration) applySettings(values admin.Values) {
 	di.values = values
 }
 
-// onOverview updates the tray and sends new alerts.
+// onOverview updates the tray and notifies of new problems.
 func (di *desktopIntegration) onOverview(o admin.Overview, list problem.List) {
 	if di.tray != nil {
 		setting := di.values.Share
@@ -239,29 +239,30 @@ func (di *desktopIntegration) onOverview(o admin.Overview, list problem.List) {
 		}
 		di.tray.Update(o, setting.Fixed())
 	}
-	di.sendAlerts(alertsOf(list))
+	di.notifyOfProblems(notificationsOf(list))
 }
 
-// onLinkState updates the tray, and sends new alerts and a revocation. An unreachable relay is
+// onLinkState updates the tray, and notifies of new problems and a revocation. An unreachable relay is
 // normal for a laptop, so it causes no notification.
 func (di *desktopIntegration) onLinkState(s computer.LinkState, list problem.List) {
 	if di.tray != nil {
 		di.tray.UpdateLink(s)
 	}
-	alerts := alertsOf(list)
+	current := notificationsOf(list)
 	if s.Status == computer.LinkRevoked {
-		alerts = []alert{{key: "revoked", title: "Hearth has stopped syncing", text: wording.Sentence(s.Message)}}
+		current = []problemNotification{{code: "revoked", title: "Hearth has stopped syncing", text: wording.Sentence(s.Message)}}
 	}
-	di.sendAlerts(alerts)
+	di.notifyOfProblems(current)
 }
 
 // onIssues lists the issues in the tray. It omits reminders and notices, whose causes the user may have chosen.
 func (di *desktopIntegration) onIssues(list []shell.Issue) {
-	di.issues = list
+	di.issues = nil
 
 	var titles []string
 	for _, issue := range list {
 		if issue.Severity != shell.Reminder && issue.Severity != shell.Notice {
+			di.issues = append(di.issues, issue)
 			titles = append(titles, issue.Title)
 		}
 	}
@@ -270,9 +271,9 @@ func (di *desktopIntegration) onIssues(list []shell.Issue) {
 	}
 }
 
-func (di *desktopIntegration) sendAlerts(current []alert) {
-	for _, a := range di.alerts.unsent(current) {
-		di.notifyOfIssue(a.issue, a.title, a.text)
+func (di *desktopIntegration) notifyOfProblems(current []problemNotification) {
+	for _, n := range di.notified.unsent(current) {
+		di.notifyOfIssue(n.code, n.title, n.text)
 	}
 }
 
@@ -308,9 +309,10 @@ func (di *desktopIntegration) showFailureDialog() {
 // notify sends a notification that opens Overview.
 func (di *desktopIntegration) notify(title, text string) { di.notifyOfIssue("", title, text) }
 
-// notifyOfIssue sends a notification that opens the issue with the title issue.
-func (di *desktopIntegration) notifyOfIssue(issue, title, text string) {
-	onClick := widgets.Guard(func() { di.showIssue(issue) })
+// notifyOfIssue sends a notification that opens the issue with a problem's code, or else Overview.
+func (di *desktopIntegration) notifyOfIssue(code, title, text string) {
+	hasCode := func(issue shell.Issue) bool { return code != "" && issue.Code == code }
+	onClick := widgets.Guard(func() { di.showIssue(slices.IndexFunc(di.issues, hasCode)) })
 
 	// Sending can block, so keep it off the UI thread.
 	di.env.RunAsync(func(context.Context) (func(), error) {

@@ -193,27 +193,27 @@ func TestNotification(t *testing.T) {
 func TestIssueOpensItsScreen(t *testing.T) {
 	s, l := newDesktopFixture(t, screentest.DefaultSettings)
 	issues := []shell.Issue{
-		{Title: "screen", Button: "View", Link: shell.Link{To: shell.ToRefusals}},
-		{Title: "action", Button: "Accept…", Link: shell.Link{To: shell.AcceptIdentity}},
-		{Title: "no button"},
+		{Title: "same", Button: "View", Link: shell.Link{To: shell.ToRefusals}},
+		{Title: "same", Button: "Accept…", Link: shell.Link{To: shell.AcceptIdentity}},
+		{Title: "same"},
 	}
-	wantScreen := func(title, want string) {
+	wantScreen := func(i int, want string) {
 		t.Helper()
 		s.window.showTitle(settingsTitle)
 		l.hide()
 		l.onIssues(issues)
-		l.showIssue(title)
+		l.showIssue(i)
 		if got := s.window.currentScreen().Title(); got != want || l.hidden.Load() {
-			t.Errorf("%q opens %s (hidden: %t), want %s", title, got, l.hidden.Load(), want)
+			t.Errorf("issue %d opens %s (hidden: %t), want %s", i, got, l.hidden.Load(), want)
 		}
 	}
 
-	wantScreen("screen", refusalsTitle)
-	wantScreen("action", overviewTitle)
-	wantScreen("no button", overviewTitle)
-	wantScreen("ended", overviewTitle)
+	wantScreen(0, refusalsTitle)
+	wantScreen(1, overviewTitle)
+	wantScreen(2, overviewTitle)
+	wantScreen(3, overviewTitle) // it has ended
 	s.window.showHelp()
-	wantScreen("screen", settingsTitle)
+	wantScreen(0, settingsTitle)
 }
 
 func TestNotificationOpensItsIssue(t *testing.T) {
@@ -224,6 +224,8 @@ func TestNotificationOpensItsIssue(t *testing.T) {
 		return nil
 	}
 	s.Env.Owner = &troubled{Owner: s.Env.Owner, problems: problem.List{problem.New(problem.BackupFailed, "", "")}}
+	s.Reload()
+	s.Env.Owner.(*troubled).problems[0].Title = "The title has changed."
 	s.Reload()
 
 	click()

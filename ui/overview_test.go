@@ -138,7 +138,7 @@ func TestStuckDeviceAfterRestore(t *testing.T) {
 func TestLinkedComputerAgreesWithTheRelay(t *testing.T) {
 	h := screentest.New(t)
 	l := h.Link(false)
-	l.Report = admin.DeviceStatus{Time: h.Now, Problems: []string{problem.Summary(problem.NoBackup).Title}, OnTrial: true}
+	l.Report = admin.DeviceStatus{Time: h.Now, Problems: []string{"Any words."}, Codes: []string{problem.NoBackup}, OnTrial: true}
 	s := openWindow(t, h, Options{})
 	s.Reload()
 	uitest.WantText(t, s.window.statusBar.content, "Running normally")

@@ -15,6 +15,9 @@ type Problem struct {
 
 	// MassChangeID tells mass changes apart. It stays the same while a mass change grows.
 	MassChangeID string `json:"id,omitempty"`
+
+	IsSummary    bool `json:"is_summary,omitempty"`    // only the relay's computer has the details
+	IsProtection bool `json:"is_protection,omitempty"` // Title repeats [Protection.Summary]
 }
 
 // String returns all texts of p.

@@ -154,7 +154,7 @@ func bestProtection(states []backup.State, awake time.Duration, covered ...cover
 	for i, p := range all {
 		covers := p.State == best.State
 		if best.AbsentDisk != nil { // it explains the folder, and hides nothing about the bucket
-			covers = i == 0 || p.Summary == best.Summary
+			covers = i == 0 || all[0].State != best.State
 		}
 		if covers || p.reason == "" || !isGap(p.Protection, states[i], awake) {
 			continue

@@ -26,9 +26,9 @@ func (l *List) addBackups(f Facts) {
 	case p.State == admin.ProtectionNoBackup:
 		l.add(NoBackup, "Your data has no backup.", "")
 	case p.State == admin.ProtectionInsideData, p.State == admin.ProtectionUnscheduled:
-		l.add(Unscheduled, p.Summary, p.Advice)
+		l.add(Unscheduled, p.Summary, p.Advice).IsProtection = true
 	case p.Loss, p.State == admin.ProtectionKeyPending, !explained:
-		l.add(Unprotected, p.Summary, p.Advice)
+		l.add(Unprotected, p.Summary, p.Advice).IsProtection = true
 	}
 	if p.AbsentDisk != nil {
 		l.addAbsentDisk(*p.AbsentDisk)

@@ -30,7 +30,10 @@ func Summary(code string) admin.Problem {
 	if code == FolderStopped {
 		advice += " If that shows no problem, a sync has stopped reporting. Restart it, or run hearth status --dismiss-stopped with the relay's --data."
 	}
-	return New(code, "", advice)
+
+	p := New(code, "", advice)
+	p.IsSummary = true
+	return p
 }
 
 // List is a list of problems.
@@ -82,21 +85,16 @@ func (l List) Report() admin.DeviceStatus {
 	return s
 }
 
-// OfReport converts a [List.Report]. A stored report may lack the codes, which then follow from the sentences.
+// OfReport converts a [List.Report].
 func OfReport(s admin.DeviceStatus, connected bool) (l List) {
 	advice := "Ask an administrator to check the relay."
 	if !connected {
 		advice = "The relay reported this before it went out of reach."
 	}
 	for i, title := range s.Problems {
-		matches := func(k Kind) bool { return k.Summary == title }
-		if i < len(s.Codes) {
-			matches = func(k Kind) bool { return k.Code == s.Codes[i] }
-		}
-
 		code := other
-		if k := slices.IndexFunc(Catalog, matches); k >= 0 {
-			code = Catalog[k].Code
+		if i < len(s.Codes) {
+			code = KindOf(s.Codes[i]).Code
 		}
 		l.add(code, title, advice)
 	}

@@ -36,7 +36,8 @@ func TestRelayProblems(t *testing.T) {
 		{Facts{Overview: admin.Overview{Shared: true, URLs: []string{"http://127.0.0.1:1"}}}, "no_lan_address"},
 		{Facts{Overview: admin.Overview{Problems: List{{Code: "later"}}}}, "later"},
 		{Facts{Protection: &admin.Protection{State: admin.ProtectionNoBackup}}, "no_backup"},
-		{Facts{Protection: &admin.Protection{State: admin.ProtectionInsideData}}, "backup_unscheduled"},
+		{Facts{Protection: &admin.Protection{State: admin.ProtectionInsideData, Summary: "Not protected."}}, "backup_unscheduled"},
+		{Facts{Protection: &admin.Protection{State: admin.ProtectionOverdue, Summary: "Not protected.", Gap: "x"}}, "unprotected unprotected"},
 		{Facts{Protection: &admin.Protection{State: admin.ProtectionKeyOnRelay, OnlyCopy: &admin.RecoveryCopy{}}}, "recovery_on_relay"},
 		{Facts{Protection: &admin.Protection{Protected: true, Gap: "x", Uncovered: make([]admin.UncoveredFolder, 1)}}, "unprotected uncovered"},
 		{Facts{Overview: undelivered, DeadLetters: []admin.DeadLetter{run}}, "alerts_undelivered"},
@@ -47,6 +48,11 @@ func TestRelayProblems(t *testing.T) {
 		{Facts{HeldRuns: 1, Channels: []admin.Channel{{Warning: "x"}, {}}}, "channel_broken held_runs"},
 	} {
 		list := c.facts.Problems()
+		for _, p := range list {
+			if want := p.Title == "Not protected."; p.IsProtection != want {
+				t.Errorf("%s: IsProtection is %t for %q", p.Code, p.IsProtection, p.Title)
+			}
+		}
 		if codes(list) != c.want || strings.Contains(fmt.Sprint(list), "0 B") {
 			t.Errorf("got %q (%v), want %q", codes(list), list, c.want)
 		}
@@ -87,12 +93,9 @@ func TestErasureIsAdvisedOnlyIfItMatters(t *testing.T) {
 
 func TestReportIgnoresWords(t *testing.T) {
 	report := List{New(BackupFailed, "", ""), New(DiskFull, "", "")}.Report()
-	stored := admin.DeviceStatus{Problems: report.Problems}
-	report.Problems = []string{"Other words.", "More words."}
-	for _, s := range []admin.DeviceStatus{report, stored} {
-		if got := codes(OfReport(s, true)); got != "backup_failed disk_full" {
-			t.Errorf("%q: got %q", s.Problems, got)
-		}
+	report.Problems = []string{"Other words.", "More words.", KindOf(Corrupt).Summary}
+	if got := codes(OfReport(report, true)); got != "backup_failed disk_full other" {
+		t.Errorf("got %q", got)
 	}
 }
 

@@ -23,6 +23,7 @@ func MassChanges(folders ...computer.Folder) (list []shell.Issue) {
 		for _, m := range slices.Backward(f.MassChanges) {
 			p := problem.OfMassChange(f, m)
 			list = append(list, shell.Issue{
+				Code:     p.Code,
 				Severity: shell.Warning,
 				Title:    p.Title,
 				Advice:   format.When(m.Time, time.Now()) + ". " + p.Advice,

@@ -102,7 +102,7 @@ func (v *Screen) linkLines() []line {
 	relayColor := color
 	switch {
 	case s.Status != computer.LinkConnected, report.Time.IsZero(), v.stale(report):
-	case v.health.OnTrial && slices.Equal(report.Problems, []string{problem.Summary(problem.NoBackup).Title}):
+	case v.health.OnTrial && slices.Equal(report.Codes, []string{problem.NoBackup}):
 		// The backup is still a next step.
 	case len(report.Problems) > 0:
 		relay, relayColor = "Needs attention", theme.ColorNameWarning

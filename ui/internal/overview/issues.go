@@ -139,7 +139,7 @@ var severities = map[admin.Severity]shell.Severity{admin.SeverityCritical: shell
 
 // issueOf adds the buttons to a problem.
 func (h Health) issueOf(p admin.Problem) shell.Issue {
-	issue := shell.Issue{Severity: severities[p.Severity], Title: format.Plain(p.Title), Advice: format.Plain(p.Advice)}
+	issue := shell.Issue{Code: p.Code, Severity: severities[p.Severity], Title: format.Plain(p.Title), Advice: format.Plain(p.Advice)}
 	switch p.Code {
 	case problem.Open:
 		issue.Severity = shell.Reminder
@@ -149,7 +149,7 @@ func (h Health) issueOf(p admin.Problem) shell.Issue {
 	if h.Device != nil && problem.KindOf(p.Code).On(problem.Devices) { // the cure needs an administrator
 		return issue
 	}
-	if p == problem.Summary(p.Code) { // this window does not have the folder or phone
+	if p.IsSummary { // this window does not have the folder or phone
 		return issue
 	}
 

@@ -130,7 +130,7 @@ func TestNoBackupIssue(t *testing.T) {
 
 func TestBackupFailureIssue(t *testing.T) {
 	list := Health{Overview: admin.Overview{BackupFailed: "Backup failed: the share is not mounted."}}.Issues()
-	want := []shell.Issue{{Severity: shell.Warning, Title: "The last backup failed.", Advice: "The share is not mounted.", Button: "Open Backups", Link: shell.Link{To: shell.ToBackups}}}
+	want := []shell.Issue{{Code: problem.BackupFailed, Severity: shell.Warning, Title: "The last backup failed.", Advice: "The share is not mounted.", Button: "Open Backups", Link: shell.Link{To: shell.ToBackups}}}
 	if diff := cmp.Diff(want, list); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
@@ -146,6 +146,7 @@ func TestWarningIssues(t *testing.T) {
 		problem.DuplicateID:       {Button: "View network", Link: shell.Link{To: shell.ToNetwork}},
 		"unknown":                 {Button: "View log", Link: shell.Link{To: shell.ToLog}},
 	} {
+		want.Code = code
 		want.Severity = shell.Warning
 		want.Title = "Title."
 		want.Advice = "Advice."

@@ -258,8 +258,8 @@ func (v *Screen) showStorage() {
 
 func (v *Screen) showProtection() {
 	p := v.health.Protection
-	isIssue := func(i shell.Issue) bool { return i.Title == format.Plain(p.Summary) }
-	v.protectionRow.Hidden = p == nil || slices.ContainsFunc(v.issues.last, isIssue)
+	isProtection := func(found admin.Problem) bool { return found.IsProtection }
+	v.protectionRow.Hidden = p == nil || slices.ContainsFunc(v.health.Facts.Problems(), isProtection)
 	if p != nil {
 		v.protection.SetColored(format.Plain(p.Summary), protectionColor(*p))
 	}

@@ -12,6 +12,7 @@ import (
 
 	"hearth/relay/admin"
 	"hearth/relay/admin/computer"
+	"hearth/relay/admin/problem"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/streams"
 	"hearth/ui/internal/style"
@@ -122,7 +123,8 @@ func TestDevices(t *testing.T) {
 	uitest.WantNoText(t, card, "more")
 
 	// On the first day, a missing backup needs no attention here either.
-	l.Report.Problems = []string{"The relay's data has no backup."}
+	l.Report.Problems = []string{"Any words."}
+	l.Report.Codes = []string{problem.NoBackup}
 	health := s.View.health
 	for onTrial, want := range map[bool]string{true: "relay Online Phone", false: "relay Needs attention"} {
 		health.OnTrial = onTrial

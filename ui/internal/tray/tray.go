@@ -34,9 +34,9 @@ type Tray struct {
 // Actions holds the callbacks of the tray menu.
 type Actions struct {
 	Show       func()
-	ShowIssue  func(title string) // title may also be the line that counts further issues
-	Share      func(on bool)      // turns sharing on, or all network access off
-	Disconnect func()             // ends the link
+	ShowIssue  func(i int)   // i is an index for [Tray.UpdateIssues], or -1 for the line that counts further issues
+	Share      func(on bool) // turns sharing on, or all network access off
+	Disconnect func()        // ends the link
 	Quit       func()
 
 	PauseFolders func(pause bool) // pauses all folders, or resumes the folders that it has paused
@@ -64,6 +64,7 @@ type trayState struct {
 type trayNotes struct {
 	folders Folders
 	issues  [4]string // the first lines; more would crowd the menu
+	hasMore bool      // the last line counts the further issues
 }
 
 // iconStatus returns the status that selects the icon.
@@ -126,7 +127,8 @@ func (t *Tray) UpdateIssues(titles []string) {
 	s := t.state
 	clear(s.issues[:])
 	shown := copy(s.issues[:], titles)
-	if shown < len(titles) {
+	s.hasMore = shown < len(titles)
+	if s.hasMore {
 		s.issues[shown-1] = format.Number(len(titles)-shown+1) + " more issues"
 	}
 	t.set(s)
@@ -186,9 +188,12 @@ func (t *Tray) items() []*fyne.MenuItem {
 		folders.Disabled = true
 		items = append(items, folders)
 	}
-	for _, title := range s.issues {
+	for i, title := range s.issues {
+		if s.hasMore && i == len(s.issues)-1 {
+			i = -1
+		}
 		if title != "" {
-			items = append(items, widgets.NewMenuItem(render.Line(title, format.MaxLineLen), func() { t.actions.ShowIssue(title) }))
+			items = append(items, widgets.NewMenuItem(render.Line(title, format.MaxLineLen), func() { t.actions.ShowIssue(i) }))
 		}
 	}
 	items = append(items, fyne.NewMenuItemSeparator(), window)

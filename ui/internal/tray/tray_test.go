@@ -28,7 +28,7 @@ func TestTrayMenu(t *testing.T) {
 	var calls []string
 	tr := New(host, Actions{
 		Show:      func() { calls = append(calls, "show") },
-		ShowIssue: func(title string) { calls = append(calls, title) },
+		ShowIssue: func(i int) { calls = append(calls, strconv.Itoa(i)) },
 		Share:     func(on bool) { calls = append(calls, map[bool]string{true: "open", false: "close"}[on]) },
 		Quit:      func() { calls = append(calls, "quit") },
 	}, false)
@@ -84,7 +84,7 @@ func TestTrayMenu(t *testing.T) {
 	if got := fyne.CurrentApp().Clipboard().Content(); got != "http://127.0.0.1:2451" {
 		t.Errorf("copied %q", got)
 	}
-	if want := []string{"show", "open", "quit", "show", "close", "quit", "a", "show", "quit", "a", "b", "c", "2 more issues", "show", "quit", "show", "open", "quit"}; !slices.Equal(slices.Compact(calls), want) {
+	if want := []string{"show", "open", "quit", "show", "close", "quit", "0", "show", "quit", "0", "1", "2", "-1", "show", "quit", "show", "open", "quit"}; !slices.Equal(slices.Compact(calls), want) {
 		t.Errorf("actions = %q", calls)
 	}
 	tr.ShowUnreachable()

@@ -61,6 +61,7 @@ type StatusJSON struct {
 	// Protection is nil for a relay of another revision.
 	Protection *admin.Protection `json:"protection,omitempty"`
 
+	found   problem.List    // the relay's problems
 	plans   []admin.Backups // the scheduled ones of a running relay
 	readErr error           // the status is incomplete
 }
@@ -128,7 +129,7 @@ func (c Status) print(ctx context.Context, out io.Writer, folder string) (proble
 		own = append(own, problem.New(problem.RelayStopped, "", ""))
 	}
 
-	list := state.Details.WithDetails(own)
+	list := state.found.WithDetails(own)
 	if c.JSON {
 		state.problemsJSON = newProblemsJSON(list)
 		err = terminal.PrintJSON(out, state)
@@ -154,11 +155,11 @@ func (c Status) read(ctx context.Context, folder string) (*StatusJSON, error) {
 		state.Held = facts.HeldRuns
 		state.readErr = facts.ReadErr
 
-		problems := facts.Problems()
-		for i, p := range problems {
-			problems[i].Hint = config.WithDataFlag(p.Hint, folder)
+		state.found = facts.Problems()
+		for i, p := range state.found {
+			state.found[i].Hint = config.WithDataFlag(p.Hint, folder)
 		}
-		state.problemsJSON = newProblemsJSON(problems)
+		state.problemsJSON = newProblemsJSON(state.found)
 		if !state.Running {
 			return nil
 		}
@@ -187,9 +188,8 @@ func (c Status) read(ctx context.Context, folder string) (*StatusJSON, error) {
 }
 
 // hasLine reports whether the line "relay", "network" or "protection" states a problem already.
-func (s *StatusJSON) hasLine(p admin.Problem) bool {
-	isProtection := s.Protection != nil && (p.Code == problem.NoBackup || p.Title == s.Protection.Summary)
-	return isProtection || p.Code == problem.RelayStopped || p.Code == problem.Open
+func hasLine(p admin.Problem) bool {
+	return p.IsProtection || slices.Contains([]string{problem.RelayStopped, problem.Open, problem.NoBackup}, p.Code)
 }
 
 func printStatus(out io.Writer, state *StatusJSON, list problem.List) error {
@@ -230,7 +230,7 @@ func printStatus(out io.Writer, state *StatusJSON, list problem.List) error {
 		}
 		line("protection", "%s", terminal.Printable(strings.TrimSpace(text)))
 	}
-	slices.DeleteFunc(slices.Clone(list), state.hasLine).Print(t)
+	slices.DeleteFunc(slices.Clone(list), hasLine).Print(t)
 	if state.readErr != nil { // zeros would look like an empty relay
 		return t.Flush()
 	}

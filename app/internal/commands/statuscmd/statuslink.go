@@ -45,7 +45,7 @@ func (c Status) printLink(ctx context.Context, out io.Writer, folder string, lin
 
 	list := problem.OfReport(s.Report, connected)
 	if relay != nil {
-		list = relay.Details
+		list = relay.found
 	}
 	list = list.With(own)
 

@@ -8,12 +8,12 @@ import (
 	"hearth/relay/admin/problem"
 )
 
-// An alert repeats only after its problem has cleared.
-func TestAlerts(t *testing.T) {
+// A notification repeats only after its problem has cleared.
+func TestProblemNotifications(t *testing.T) {
 	full := admin.Overview{DiskFree: 1000}
 	corrupt := admin.Overview{DiskFree: 900, Damaged: []admin.Damage{{Name: "notes"}}}
 	noBackup := admin.Overview{BackupFailed: "the share is not mounted"}
-	var a alertFilter
+	var filter notificationFilter
 	for i, step := range []struct {
 		overview admin.Overview
 		want     []string
@@ -28,10 +28,10 @@ func TestAlerts(t *testing.T) {
 		{admin.Overview{Problems: problem.List{problem.New(problem.OffsiteFailed, "", "")}}, []string{"Hearth: off-site backup failed"}},
 	} {
 		var got []string
-		for _, alert := range a.unsent(alertsOf(problem.Facts{Overview: step.overview}.Problems())) {
-			got = append(got, alert.title)
-			if alert.text == "" {
-				t.Errorf("alert %q has no text", alert.title)
+		for _, n := range filter.unsent(notificationsOf(problem.Facts{Overview: step.overview}.Problems())) {
+			got = append(got, n.title)
+			if n.text == "" {
+				t.Errorf("notification %q has no text", n.title)
 			}
 		}
 		if !slices.Equal(got, step.want) {
