@@ -177,8 +177,5 @@ func offsiteProblems(s backup.State) problem.List {
 }
 
 func takeoverProblem(effect, url string) admin.Problem {
-	title := effect + ", because another copy of this relay owns " + url + "."
-	advice := "This happens after the data folder is restored, copied or moved. If the other copy is out of use, " +
-		"choose Take over on the Backups screen, or run hearth takeover."
-	return problem.New(problem.Takeover, title, advice)
+	return problem.New(problem.Takeover, effect+", because another copy of this relay owns "+url+".", "")
 }

@@ -78,7 +78,7 @@ func (svc *Service) incidents(ctx context.Context, code string) (list []systemev
 		}
 	case problem.QuotaFull, problem.QuotaLow:
 		for _, space := range svc.relay.QuotaSpaces {
-			if p, _ := svc.quotaProblem(space); p.Code == code {
+			if svc.quotaProblem(space).Has(code) {
 				add(space, space)
 			}
 		}

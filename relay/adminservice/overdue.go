@@ -124,7 +124,7 @@ func overdueAdvice(s backup.State, awake time.Duration) string {
 	case s.Running:
 		return "The next one makes no progress: check the destination, and restart Hearth."
 	case errors.Is(s.Failed, bucket.ErrOtherCopy):
-		return takeoverProblem("", "").Advice
+		return problem.KindOf(problem.Takeover).Advice
 	case s.Failed != nil:
 		return sentence(s.Failed)
 	case s.Every == 0:

@@ -11,6 +11,7 @@ import (
 	"hearth/internal/base/clock"
 	"hearth/internal/bucket"
 	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 	"hearth/relay/backup"
 	"hearth/relay/datafolder"
 	"hearth/relay/store"
@@ -202,7 +203,7 @@ func judge(s backup.State, awake time.Duration) verdict {
 	case s.InsideData:
 		return unprotected(admin.ProtectionInsideData, "the backups are inside the data folder", "Schedule backups to another disk or to a bucket.")
 	case errors.Is(s.Failed, bucket.ErrOtherCopy):
-		return unprotected(admin.ProtectionTakeover, "backups to "+s.Folder+" wait for a takeover", takeoverProblem("", "").Advice)
+		return unprotected(admin.ProtectionTakeover, "backups to "+s.Folder+" wait for a takeover", problem.KindOf(problem.Takeover).Advice)
 	case s.Every == 0:
 		return unprotected(admin.ProtectionUnscheduled, "backups are not scheduled, and the last one "+describeAge(s), "Choose a schedule. Hearth needs one even if a cron job makes the backups.")
 	case s.Unlisted != nil:

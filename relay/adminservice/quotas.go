@@ -6,7 +6,6 @@ import (
 
 	"github.com/dustin/go-humanize"
 
-	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
 	"hearth/relay/protocol"
 )
@@ -17,15 +16,13 @@ const quotaRefusalAge = 25 * time.Hour
 // quotaProblems reports the spaces whose quota is used up, or nearly so.
 func (svc *Service) quotaProblems() (list problem.List) {
 	for _, space := range svc.relay.QuotaSpaces {
-		if p, ok := svc.quotaProblem(space); ok {
-			list = append(list, p)
-		}
+		list = append(list, svc.quotaProblem(space)...)
 	}
 	return list
 }
 
 // quotaProblem returns the problem of a space with a quota, if it has one.
-func (svc *Service) quotaProblem(space string) (admin.Problem, bool) {
+func (svc *Service) quotaProblem(space string) problem.List {
 	limit, used, _ := svc.Store.Quota(space)
 	usage := fmt.Sprintf("The space “%s” uses %s of its quota of %s", space, humanize.Bytes(used), humanize.Bytes(limit))
 
@@ -34,11 +31,11 @@ func (svc *Service) quotaProblem(space string) (admin.Problem, bool) {
 	cured := limit > refusal.Limit || used < refusal.Used
 	switch {
 	case !cured && time.Since(refusal.Last).Abs() < quotaRefusalAge:
-		return problem.New(problem.QuotaFull, usage+", and a write did not fit.", ""), true
+		return problem.List{problem.New(problem.QuotaFull, usage+", and a write did not fit.", "")}
 	case used >= limit:
-		return problem.New(problem.QuotaFull, usage+".", ""), true
+		return problem.List{problem.New(problem.QuotaFull, usage+".", "")}
 	case used >= limit-limit/10:
-		return problem.New(problem.QuotaLow, usage+".", ""), true
+		return problem.List{problem.New(problem.QuotaLow, usage+".", "")}
 	}
-	return admin.Problem{}, false
+	return nil
 }

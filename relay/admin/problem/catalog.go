@@ -28,7 +28,7 @@ type Kind struct {
 	Severity admin.Severity
 	Surfaces Surfaces
 	Title    string // of a message or notification
-	Summary  string // a sentence that names nothing; stored reports without codes are recognized by it
+	Summary  string // a sentence that names nothing
 	Advice   string // empty if it depends on the cause
 }
 
@@ -71,7 +71,7 @@ var (
 	BlobsLost    = declare("blobs_lost", admin.SeverityWarning, Devices|Channels, "stored files missing", "Some stored files are missing or corrupt.", "")
 	BlobsOffline = declare("blobs_offline", admin.SeverityWarning, Devices|ChannelsLater, "stored files unavailable", "The relay cannot find its stored files.", "")
 	BlobsAtRisk  = declare("blobs_at_risk", admin.SeverityWarning, Devices|Channels, "stored files at risk", "The relay's bucket archives or deletes stored files.", "")
-	Takeover     = declare("takeover", admin.SeverityWarning, everywhere, "takeover needed", "Another copy of the relay owns its backups or stored files.", "")
+	Takeover     = declare("takeover", admin.SeverityWarning, everywhere, "takeover needed", "Another copy of the relay owns its backups or stored files.", "This happens after the data folder is restored, copied or moved. If the other copy is out of use, choose Take over on the Backups screen, or run hearth takeover.")
 	DuplicateID  = declare("duplicate_id", admin.SeverityWarning, Devices|Channels, "second copy running", "Another computer runs a copy of the relay.", "")
 	Forwarded    = declare("forwarded", admin.SeverityWarning, Devices|Channels, "connections forwarded", "Other computers may be able to use the relay without a key.", "")
 

@@ -10,6 +10,7 @@ import (
 
 	"hearth/internal/base/cause"
 	"hearth/internal/base/wording"
+	"hearth/internal/connect/netkit"
 	"hearth/internal/data/foldername"
 	"hearth/relay/admin"
 	"hearth/relay/admin/jobs"
@@ -125,5 +126,13 @@ func (l *List) addStorage(o admin.Overview) {
 	if more := len(o.Damaged) - maxNamed; more > 0 {
 		p := l.add(Corrupt, "The data of "+english.Plural(more, "more folder or app", "more folders or apps")+" is corrupt.", "")
 		p.Hint = RepairDatabaseHint
+	}
+}
+
+func (l *List) addNetwork(o admin.Overview) {
+	if o.Open {
+		l.add(Open, "", "")
+	} else if o.Shared && netkit.LANAddress(o.URLs) == "" && !l.Has(NoLANAddress) {
+		l.add(NoLANAddress, "", "")
 	}
 }
