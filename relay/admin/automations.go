@@ -86,9 +86,10 @@ type Rule struct {
 	Description string         `json:"description,omitempty"`
 	Version     uint64         `json:"version"`
 	On          bool           `json:"on"`
-	Action      string         `json:"action"`         // action name
-	Text        string         `json:"text,omitempty"` // indented JSON; omitted from lists
-	Summary     string         `json:"told"`           // one-sentence summary
+	Action      string         `json:"action"`          // action name
+	Text        string         `json:"text,omitempty"`  // indented JSON; omitted from lists
+	Summary     string         `json:"told"`            // one-sentence summary
+	Timed       bool           `json:"timed,omitempty"` // the rule selects the ticks of a schedule
 	ChangedAt   time.Time      `json:"changed_at"`
 	Streams     []RuleInStream `json:"streams"`
 }

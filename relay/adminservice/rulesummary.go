@@ -82,6 +82,7 @@ func summarize(ref admin.RuleRef, version uint64, at time.Time, spec []byte) *ru
 	}
 	summary.Description, summary.On, summary.Action = rule.Description, rule.Enabled, rule.Then.Name
 	summary.Summary = render.Line(describe.Rule(rule), maxSummaryLen)
+	summary.Timed = rule.SelectsTicks()
 	summary.streams, summary.fromStart = rule.Streams, rule.Start == rules.StartBeginning
 	return summary
 }

@@ -9,11 +9,11 @@ func (r *Rule) CatchesUp() bool {
 	_, isAbsence := r.When.Pattern.(Absence)
 	_, isState := r.When.Pattern.(Holds)
 	isAlarm := isAbsence || isState && r.Then.Name == "notify" // a leak sensor may not report again
-	return isAlarm || r.selectsTicks() || passesWorkOn(r.Then.Name, r.Then.Params)
+	return isAlarm || r.SelectsTicks() || passesWorkOn(r.Then.Name, r.Then.Params)
 }
 
-// selectsTicks reports whether the filter names the type tick or, without any type, a tick's field schedule.
-func (r *Rule) selectsTicks() bool {
+// SelectsTicks reports whether the filter names the type tick or, without any type, a tick's field schedule.
+func (r *Rule) SelectsTicks() bool {
 	if types := outline(r.When.Filter).types(); types != nil {
 		return types["tick"]
 	}

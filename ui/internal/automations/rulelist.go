@@ -140,7 +140,7 @@ func addScheduleSummaries(rules []admin.Rule, schedules []admin.Schedule) {
 		summaries[format.ScheduleRef(s)] = s.Summary
 	}
 	for i, r := range rules {
-		if summary := summaries[r.RuleRef]; summary != "" && strings.Contains(r.Summary, "tick") {
+		if summary := summaries[r.RuleRef]; summary != "" && r.Timed {
 			rules[i].Summary += "\nSchedule: " + summary
 		}
 	}

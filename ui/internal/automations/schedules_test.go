@@ -21,6 +21,14 @@ func TestTimedRuleShowsAndDeletesItsSchedule(t *testing.T) {
 	uitest.WantText(t, v.body, "No schedules yet")
 }
 
+func TestRuleForOtherEventsHidesScheduleOfSameName(t *testing.T) {
+	s, v := openAutomations(t)
+	s.SaveRule(`[{name: desk, every: 2h, streams: [clock]},
+  {name: desk, streams: [clock], then: {action: worker}, when: {filter: {kind: on, types: [ticket.opened]}}}]`)
+	uitest.WantText(t, v.body, "ticket.opened")
+	uitest.WantNoText(t, v.body, "Schedule:")
+}
+
 // A schedule can be created from a template, edited and deleted.
 func TestSchedules(t *testing.T) {
 	s, v := openAutomations(t)
