@@ -95,7 +95,7 @@ func newStatusBar(showIssues, addDevice func(), navigate func(shell.Link), servi
 func (b *statusBar) show(o admin.Overview, list []shell.Issue) {
 	b.showIssues(list)
 
-	notAnnounced := problem.Facts{Overview: o}.Problems().Has(problem.NotAnnounced)
+	notAnnounced := problem.List(o.Problems).Has(problem.NotAnnounced)
 	access, color := "Not shared", style.ColorMuted
 	switch {
 	case o.Open:

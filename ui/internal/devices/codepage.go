@@ -103,8 +103,7 @@ func (p *codePage) show(source *codeSource, status admin.Overview, now time.Time
 
 // showSteps says what to do on the other computer, which lists only an announced relay.
 func (p *codePage) showSteps(status admin.Overview) {
-	problems := problem.Facts{Overview: status}.Problems()
-	if problems.Has(problem.NotAnnounced) {
+	if problem.List(status.Problems).Has(problem.NotAnnounced) {
 		p.steps.SetColored("The other computer cannot find this relay. Choose “Connect to my Hearth” there, and enter the code and the address. Keep this dialog open.", theme.ColorNameWarning)
 		return
 	}
