@@ -49,6 +49,7 @@ type automations struct {
 	engine        *engine.Engine      // evaluates rules and schedules
 	runs          *runs.Pool          // executes runs
 	outbox        *outbox.Outbox      // orders the alerts that wait for a channel
+	hold          *datafolder.Hold    // keeps a test restore or a copy from calling devices
 	notifications *systemevents.Notifications
 	inbox         *systemevents.Inbox
 	problems      *systemevents.ProblemReporter
@@ -68,6 +69,7 @@ func (r *Relay) initAutomation(pages guard.Room) {
 		Store: r.eventStore(), Hub: r.hub, Pages: pages, Caused: r.systemEvents.ReportCause, Moves: r.systemEvents, Fetched: r.fetches.Note,
 	})
 	a.inbox = systemevents.NewInbox(r.store, filepath.Join(r.dir, datafolder.AlertsFile), r.hub.Nudge)
+	a.hold = datafolder.LoadHold(r.dir, r.options.Logger)
 	a.settings.Store(&r.options.Automations.Actions)
 	a.actions = actions.New(actions.Options{
 		Log: r.store, Publish: a.service, Notify: a.notify, Warn: r.warnRule, Settings: a.actionSettings,
@@ -88,7 +90,7 @@ func (r *Relay) initAutomation(pages guard.Room) {
 	engineOptions := engine.Options{
 		Store: r.store, Hub: r.hub, Now: clock.Now, Logger: r.options.Logger, Actions: a.actions,
 		PreviewAlert: withoutSecrets.PreviewAlert,
-		Restored:     datafolder.RestoreTime(r.dir, r.options.Logger),
+		Restored:     a.hold.Restored(),
 		Fired:        func() { a.runs.Wake() },
 		Changed: func(string) {
 			a.hasRules.Store(true)
@@ -103,7 +105,7 @@ func (r *Relay) initAutomation(pages guard.Room) {
 	a.outbox = outbox.New(r.options.Logger, r.hub.Nudge)
 	a.runs = runs.New(runs.Options{
 		Store: r.eventStore(), Rules: a.engine, Actions: a.actions, Now: clock.Now, Logger: r.options.Logger, Retention: r.retention,
-		Outbox: a.outbox,
+		Outbox: a.outbox, Hold: a.hold,
 	})
 	a.service.Automate(automation.Automations{Rules: a.engine, Runs: a.runs, WorkQueue: a.runs, Inspector: engine.NewInspector(engineOptions)})
 }

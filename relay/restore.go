@@ -101,6 +101,9 @@ type Restored struct {
 	// HeldRules names the rules whose runs are held for ticks between the backup and the restore.
 	HeldRules []string
 
+	// OnHold reports that the backup's rules call no device by themselves until a takeover.
+	OnHold bool
+
 	// PairAgain reports that all devices must pair again, because the relay lacks the
 	// identity that they pinned.
 	PairAgain bool
@@ -313,6 +316,7 @@ func describeRestore(dir string, job restoreJob) Restored {
 	}
 	r.StateRules = job.Rules.States()
 	r.HeldRules = job.Rules.Held()
+	r.OnHold = job.Rules.OnHold()
 	r.DemotedKeys = job.Keys.Demoted
 	r.ActiveKeys = job.Keys.Active
 

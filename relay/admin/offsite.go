@@ -19,7 +19,8 @@ type Buckets interface {
 	TestBucket(ctx context.Context, b Bucket) (notes []string, err error)
 
 	// TakeOver makes this data folder the owner of buckets and folders, and returns their URLs
-	// and paths. The previous owner stops writing and deleting.
+	// and paths. The previous owner stops writing and deleting. It also ends the hold of a restore.
+	// If t names no place, the hold ends even if a place fails.
 	TakeOver(ctx context.Context, t Takeover) (urls []string, err error)
 
 	// ListOtherBackups reads the backups that [Backups.Others] describes from a place, newest first.
@@ -44,6 +45,9 @@ type Offsite struct {
 
 	// Foreign lists the buckets and folders, for backups or content, that need a takeover.
 	Foreign []string `json:"foreign,omitempty"`
+
+	// OnHold reports that rules call no device by themselves until a takeover.
+	OnHold bool `json:"on_hold,omitempty"`
 }
 
 // OffsiteChange updates the plan of the off-site backups. Nil fields are left unchanged.
@@ -73,6 +77,9 @@ type Takeover struct {
 
 	// Force accepts a bucket that lacks some of the relay's content.
 	Force bool `json:"force,omitempty"`
+
+	// HoldOnly, without a place, ends the hold of a restore and takes nothing over.
+	HoldOnly bool `json:"hold_only,omitempty"`
 }
 
 var getOffsite = declareQuery(Route{Pattern: "GET /offsite"}, Owner.Offsite)

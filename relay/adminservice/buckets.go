@@ -13,7 +13,10 @@ import (
 	"hearth/relay/store/blobstore"
 )
 
-var errNoBucket = errors.New("no bucket is set up")
+var (
+	errNoBucket = errors.New("no bucket is set up")
+	errNoPlace  = errors.New("no backup folder or bucket is set up: name the folder or bucket to take over; if you have just set blob_store, restart the relay first")
+)
 
 // Offsite implements [admin.Reader].
 func (sv StoreView) Offsite(ctx context.Context) (admin.Offsite, error) {
@@ -38,6 +41,7 @@ func (sv StoreView) Offsite(ctx context.Context) (admin.Offsite, error) {
 	o.Limit = s.Limit
 	o.Backups = toBackups(s)
 	o.Note = s.Note
+	o.OnHold = sv.holdAwaitsTakeover(ctx)
 	return o, nil
 }
 
@@ -86,8 +90,31 @@ func (sv StoreView) TestBucket(ctx context.Context, b admin.Bucket) ([]string, e
 	return sv.offsite.TestBucket(ctx, c)
 }
 
-// TakeOver implements [admin.Reader]. The content goes first, because it can be refused.
-func (sv StoreView) TakeOver(ctx context.Context, t admin.Takeover) (places []string, err error) {
+// TakeOver implements [admin.Reader]. A takeover of everything ends the hold first, because the
+// house must not wait for an unreachable backup. A named place may be a mistake, so it must succeed.
+func (sv StoreView) TakeOver(ctx context.Context, t admin.Takeover) ([]string, error) {
+	if t.Folder != "" || t.Bucket.URL != "" {
+		places, err := sv.takePlaces(ctx, t)
+		if err != nil {
+			return places, err
+		}
+		return places, sv.hold.End()
+	}
+
+	wasOnHold := sv.holdAwaitsTakeover(ctx)
+	if err := sv.hold.End(); err != nil || t.HoldOnly {
+		return nil, err
+	}
+
+	places, err := sv.takePlaces(ctx, t)
+	if wasOnHold && errors.Is(err, errNoPlace) {
+		return nil, nil
+	}
+	return places, err
+}
+
+// takePlaces takes over buckets and folders. The content goes first, because it can be refused.
+func (sv StoreView) takePlaces(ctx context.Context, t admin.Takeover) (places []string, err error) {
 	take := func(place string, takeOver func() error) error {
 		err := takeOver()
 		if err == nil {
@@ -146,7 +173,7 @@ func (sv StoreView) TakeOver(ctx context.Context, t admin.Takeover) (places []st
 	}
 	err = errors.Join(linkErr, folderErr, offsiteErr)
 	if err == nil && len(places) == 0 {
-		err = errors.New("no backup folder or bucket is set up: name the folder or bucket to take over; if you have just set blob_store, restart the relay first")
+		err = errNoPlace
 	}
 	return places, err
 }
@@ -161,7 +188,11 @@ func (sv StoreView) foreignFolder() bool {
 func (svc *Service) TakeOver(ctx context.Context, t admin.Takeover) ([]string, error) {
 	ctx, cancel := svc.untilShutdown(ctx)
 	defer cancel()
-	return svc.StoreView.TakeOver(ctx, t)
+
+	places, err := svc.StoreView.TakeOver(ctx, t)
+	svc.relay.Runs.RulesChanged() // the hold may have ended, also after an error
+	svc.relay.Hub.Nudge()
+	return places, err
 }
 
 // offsiteProblems returns the current problem of the off-site backups, if any.

@@ -19,6 +19,7 @@ import (
 	"hearth/relay/automation/outbox"
 	"hearth/relay/automation/runs"
 	"hearth/relay/backup"
+	"hearth/relay/datafolder"
 	"hearth/relay/maintenance"
 	"hearth/relay/store"
 	"hearth/relay/store/blobstore"
@@ -48,6 +49,7 @@ type Relay struct {
 	Automation    *automation.Service
 	Engine        *engine.Engine
 	Runs          *runs.Pool
+	Hold          *datafolder.Hold
 	Outbox        *outbox.Outbox
 	Clock         *ClockMonitor
 	Syncs         *SyncMonitor
@@ -100,6 +102,7 @@ func New(r Relay) *Service {
 	view := NewStoreView(r.ID, r.Dir, r.Editor.Store, r.Live, r.Backups, r.Offsite)
 	view.version = r.Version
 	view.fetches = r.Fetches
+	view.hold = r.Hold
 	view.workers = runtime.GOMAXPROCS(0)/2 - 1 // Verify leaves half of the CPUs for clients
 	return &Service{
 		StoreView:    view,

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log/slog"
 	"runtime"
 	"slices"
 	"time"
@@ -57,6 +58,7 @@ type StoreView struct {
 	backups     *backup.Manager
 	offsite     *backup.Manager
 	fetches     *fetches.Table // nil for a stopped relay
+	hold        *datafolder.Hold
 	adopted     func() []maintenance.AdoptedBlobs
 }
 
@@ -66,6 +68,7 @@ func NewStoreView(id, dir string, r Reader, blobs *maintenance.LiveBlobs, backup
 	return StoreView{
 		id: id, dir: dir, store: r, workers: runtime.GOMAXPROCS(0),
 		blobs: blobs, backups: backups, offsite: offsite, adopted: readAdopted(dir),
+		hold: datafolder.LoadHold(dir, slog.New(slog.DiscardHandler)),
 	}
 }
 

@@ -22,7 +22,7 @@ const (
 	FetchesFile    = "fetches.json"
 	UnsentFile     = "unsent.json"      // the problems that a channel has not accepted
 	SuspectsFile   = "corrupt.json"     // what the next start verifies first
-	HeldTicksFile  = "held-ticks.json"  // see RestoreTime
+	HeldTicksFile  = "held-ticks.json"  // see Hold
 	AcceptedFile   = "accepted-id.json" // see AcceptedID
 
 	// SettingsFile belongs to the program. The relay backs it up, restores it and reads blob_store.

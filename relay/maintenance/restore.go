@@ -206,6 +206,7 @@ func (r *RestoreJob) verify(ctx context.Context, current *currentData) error {
 	}
 
 	r.planSettings(current)
+	r.Rules.hold = r.needsHold()
 
 	r.Streams, err = current.diff(ctx, c)
 	r.passes++
@@ -250,7 +251,7 @@ func (r *RestoreJob) stage(ctx context.Context) error {
 	}
 
 	r.Rules.restored = clock.Now()
-	if err := datafolder.SetRestoreTime(r.stagingDir(), r.Rules.restored); err != nil {
+	if err := datafolder.RecordRestore(r.stagingDir(), r.Rules.restored, r.Rules.hold); err != nil {
 		return err
 	}
 

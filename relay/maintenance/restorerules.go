@@ -9,6 +9,7 @@ import (
 	"hearth/relay/access"
 	"hearth/relay/automation"
 	"hearth/relay/automation/rules"
+	"hearth/relay/datafolder"
 	"hearth/relay/store"
 )
 
@@ -18,6 +19,7 @@ type RestoredRules struct {
 	schedules []store.Schedule      // of the backup
 	replaced  []store.Rule          // of the current data
 	restored  time.Time             // zero in a preview
+	hold      bool                  // the restore starts a [datafolder.Hold]
 }
 
 // add records a rule or a schedule of the backup. The versions of a rule arrive in ascending order.
@@ -52,6 +54,27 @@ func (r *RestoredRules) States() (names []string) {
 
 	slices.Sort(names)
 	return slices.Compact(names)
+}
+
+// needsHold reports whether the restore may be a test, because the data folder is not the backup's.
+func (r *RestoreJob) needsHold() bool {
+	if datafolder.MayBeTestRestore(r.dir) {
+		return true
+	}
+	if r.Contents.Relay == "" { // a backup of the data that an earlier restore has set aside
+		return !HasAside(r.dir)
+	}
+
+	id, _ := access.RelayID(r.dir) // the accepted ID stands in for a lost key
+	return r.Contents.Relay != id && r.Contents.Relay != access.AcceptedID(r.dir)
+}
+
+// OnHold reports whether the restore starts a [datafolder.Hold] that affects a rule of the backup.
+func (r *RestoredRules) OnHold() bool {
+	return r.hold && slices.ContainsFunc(slices.Collect(maps.Values(r.latest)), func(stored store.Rule) bool {
+		rule, _ := rules.Parse(stored.Spec) // an invalid rule does not run
+		return !stored.Archived && rule.CallsDevice()
+	})
 }
 
 // Held returns the sorted names of the rules that match a tick between the backup and the restore.

@@ -33,6 +33,12 @@
 // and records unfinished attempts as interrupted; these do not count toward the limit.
 // External workers hold leases, which survive a restart.
 //
+// # Holds
+//
+// A held run starts only after a retry command. A restore holds the unfinished runs of its
+// backup. While a [datafolder.Hold] is active, the pool also holds the runs that would call a
+// device by themselves. When that hold ends, it releases the newest start or end of each state.
+//
 // # Rule changes
 //
 // An attempt uses the rule version that is current when it starts. Runs of a disabled

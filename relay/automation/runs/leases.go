@@ -27,8 +27,8 @@ const (
 	abandonBatchSize = 64
 )
 
-// checkLeases abandons orphaned and expired attempts and applies rule changes. It does
-// nothing before nextLeaseCheck.
+// checkLeases abandons orphaned and expired attempts, applies rule changes, and resumes the
+// states after a hold. It does nothing before nextLeaseCheck.
 func (p *Pool) checkLeases(ctx context.Context) error {
 	now := p.now()
 	p.mu.Lock()
@@ -84,7 +84,7 @@ func (p *Pool) checkRunning(ctx context.Context, now time.Time) error {
 			return err
 		}
 	}
-	return nil
+	return p.resumeStates(ctx)
 }
 
 // leaseValid reports whether a lease has not expired.

@@ -14,6 +14,7 @@ import (
 	"hearth/relay/automation"
 	"hearth/relay/automation/outbox"
 	"hearth/relay/automation/rules"
+	"hearth/relay/datafolder"
 	"hearth/relay/store"
 )
 
@@ -52,6 +53,9 @@ type Options struct {
 
 	// Outbox orders the alerts that wait for a channel. Nil means a private one.
 	Outbox *outbox.Outbox
+
+	// Hold keeps a test restore or a copy from calling devices by itself. Nil holds no run.
+	Hold *datafolder.Hold
 }
 
 // Pool executes runs and leases them to external workers. It is safe for concurrent use.
@@ -64,6 +68,7 @@ type Pool struct {
 	retention func() store.Retention
 	random    func() float64
 	outbox    *outbox.Outbox
+	hold      *datafolder.Hold
 
 	alertsLoaded bool // used only by Run
 
@@ -108,7 +113,7 @@ func New(o Options) *Pool {
 		outbox: o.Outbox, wakeup: make(chan struct{}, 1), stopped: make(chan struct{}), claims: make(chan struct{}, maxConcurrentClaims),
 		needScan: true, queues: make(map[ruleStream]*ruleQueue), blocking: make(map[ruleStream]bool), busy: make(map[slotKey]*attempt),
 		writeErrors: make(map[*attempt]error), offers: make(map[ruleStream]uint64), newOffer: make(chan struct{}),
-		sweeping: make(map[ruleStream]bool),
+		sweeping: make(map[ruleStream]bool), hold: o.Hold,
 	}
 }
 
@@ -167,7 +172,7 @@ func (p *Pool) Wake() {
 	p.signal()
 }
 
-// RulesChanged notifies the pool of changed rules.
+// RulesChanged notifies the pool of changed rules, or of the end of a hold.
 func (p *Pool) RulesChanged() {
 	p.mu.Lock()
 	p.nextLeaseCheck = time.Time{}

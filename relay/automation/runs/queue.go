@@ -220,8 +220,14 @@ func (p *Pool) startRuns(ctx context.Context, q *ruleQueue, rule *rules.Rule) er
 		if err != nil {
 			return err
 		}
+		more := len(list) == dueBatchSize
+
+		list, err = p.withoutHeld(ctx, rule, list)
+		if err != nil {
+			return err
+		}
 		p.mu.Lock()
-		q.due, q.more = list, len(list) == dueBatchSize
+		q.due, q.more = list, more
 		p.mu.Unlock()
 	}
 	p.mu.Lock()

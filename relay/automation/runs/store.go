@@ -15,6 +15,7 @@ type Store interface {
 	PruneRuns(ctx context.Context, r store.Retention) (pruned int, err error)
 
 	Record(ctx context.Context, ref store.Ref, seq uint64) (store.Record, error)
+	ScopeState(ctx context.Context, ref store.Ref, rule, scope string) (store.ScopeState, error)
 	RuleRun(ctx context.Context, ref store.Ref, id string) (store.RuleRun, error)
 	RuleRuns(ctx context.Context, ref store.Ref, f store.RunFilter, limit int) ([]store.RuleRun, error)
 	DueRuns(ctx context.Context, d store.Due) (list []store.RuleRun, next time.Time, err error)

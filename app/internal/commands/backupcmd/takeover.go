@@ -26,7 +26,9 @@ type Takeover struct {
 func (Takeover) Help() string {
 	return `A backup folder, a bucket and a blobs folder behind a symbolic link each belong to one data folder. A restored, copied or moved relay backs up there on schedule, and deletes there, only after a takeover. The previous owner then stops, until it takes the place back. Do not take over from a test restore. The relay may be running.
 
-For the bucket of the setting blob_store, this also uploads the blobs that are only in the data folder. If some are in neither place, it changes nothing unless you add --force.
+A takeover also ends the hold of a restore, so that schedules and timers call webhooks and programs again. Without a place, the hold ends even if no backup can be reached.
+
+For the bucket of the setting blob_store, this also uploads the blobs that are only in the data folder. If some are in neither place, it takes over no place unless you add --force.
 
 Examples:
 
@@ -78,6 +80,20 @@ func (c Takeover) Run(ctx context.Context, out io.Writer) error {
 		for _, url := range urls {
 			fmt.Fprintf(out, "%s now belongs to this data folder.\n", terminal.Printable(url))
 		}
+		if saved.OnHold {
+			reportHoldEnd(ctx, out, o, data)
+		}
 		return err
 	})
+}
+
+// reportHoldEnd says so if the hold has ended, which a takeover that fails can do too.
+func reportHoldEnd(ctx context.Context, out io.Writer, o admin.Owner, data string) {
+	now, err := o.Offsite(ctx)
+	if err != nil || now.OnHold {
+		return
+	}
+
+	const text = `The hold has ended, so automations call devices again. To see the runs that still wait, use "hearth runs list --held".`
+	fmt.Fprintln(out, config.WithDataFlag(text, data))
 }

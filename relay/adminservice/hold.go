@@ -1,0 +1,23 @@
+package adminservice
+
+import (
+	"context"
+	"slices"
+
+	"hearth/relay/automation/rules"
+	"hearth/relay/store"
+)
+
+// holdAwaitsTakeover reports whether the hold of a restore affects a rule.
+func (sv StoreView) holdAwaitsTakeover(ctx context.Context) bool {
+	return sv.hold.AwaitsTakeover() && sv.callsDevices(ctx)
+}
+
+// callsDevices reports whether an installed rule calls a device. If in doubt, it reports true.
+func (sv StoreView) callsDevices(ctx context.Context) bool {
+	list, _, err := sv.store.Rules(ctx, "")
+	return err != nil || slices.ContainsFunc(list, func(stored store.Rule) bool {
+		rule, _ := rules.Parse(stored.Spec) // an invalid rule does not run
+		return !stored.Archived && rule.CallsDevice()
+	})
+}
