@@ -4,9 +4,19 @@ import (
 	"context"
 	"slices"
 
+	"hearth/relay/admin/problem"
 	"hearth/relay/automation/rules"
 	"hearth/relay/store"
 )
+
+// holdProblems reports an active hold, also before it has held a run, unless it affects no rule.
+func (sv StoreView) holdProblems(ctx context.Context) problem.List {
+	list := problem.OfHold(sv.hold.AwaitsTakeover(), sv.hold.RunningOriginal())
+	if len(list) == 0 || !sv.callsDevices(ctx) {
+		return nil
+	}
+	return list
+}
 
 // holdAwaitsTakeover reports whether the hold of a restore affects a rule.
 func (sv StoreView) holdAwaitsTakeover(ctx context.Context) bool {

@@ -190,6 +190,7 @@ func (sv StoreView) Overview(ctx context.Context) (admin.Overview, error) {
 	for _, key := range sv.silentKeys(ctx) {
 		o.Problems = append(o.Problems, silenceProblem(keyring.Describe(key)))
 	}
+	o.Problems = append(o.Problems, sv.holdProblems(ctx)...)
 	return o, nil
 }
 

@@ -33,8 +33,21 @@ func (l *List) addAutomations(f Facts) {
 	}
 }
 
+// OfHold returns the problems of a relay whose rules call no device by themselves, because a restore
+// awaits its takeover, or because a relay runs in the folder original, unless that is "".
+func OfHold(awaitsTakeover bool, original string) (l List) {
+	if awaitsTakeover {
+		p := l.add(OnHold, "", "")
+		p.Hint = "To end the hold, use hearth takeover."
+	}
+	if original != "" {
+		l.add(CopyOnHold, "Runs are held while the original in "+original+" runs, so schedules and timers call no device.", "")
+	}
+	return l
+}
+
 func (l *List) addHeldRuns(f Facts) {
-	if f.HeldRuns == 0 {
+	if f.HeldRuns == 0 || l.Has(OnHold, CopyOnHold) { // a test must not be advised to retry its runs
 		return
 	}
 

@@ -105,7 +105,9 @@ var (
 	DeadLetters       = declare("dead_letters", admin.SeverityWarning, Devices|Channels, "automation failed", "Some automations failed.", "Failed actions are kept as dead letters until you retry or skip them.")
 	JobFailed         = declare("job_failed", admin.SeverityWarning, Devices, "job failed", "A watched job has failed or is late.", "Check the job. This problem ends when the job reports a success.")
 	HookBroken        = declare("hook_broken", admin.SeverityWarning, Devices|Channels, "hook cannot publish", "A hook cannot publish its events.", "Delete the hook. If you still need it, add it with another stream, and give its sender the new URL.")
-	HeldRuns          = declare("held_runs", admin.SeverityWarning, Devices, "runs on hold", "Some automations are on hold since a restore.", "Resume or skip the held runs.")
+	OnHold            = declare("on_hold", admin.SeverityWarning, everywhere, "automations on hold", "Runs are held since a restore, so schedules and timers call no device.", "If this is the relay in use, end the hold. If the restore is only a test, do not.")
+	CopyOnHold        = declare("copy_on_hold", admin.SeverityWarning, Devices|Channels, "copy on hold", "Runs are held while the original of this data folder runs, so schedules and timers call no device.", "Stop the relay that you do not use.")
+	HeldRuns          = declare("held_runs", admin.SeverityWarning, Devices|Channels, "runs on hold", "Some automations are on hold since a restore.", "Resume or skip the held runs.")
 	Clock             = declare("clock", admin.SeverityWarning, Devices|Channels, "wrong clock", "The relay's clock is or was wrong.", "")
 	TimeZone          = declare("time_zone", admin.SeverityWarning, Channels, "unknown time zone", "The relay does not know its time zone, and uses UTC.", "Set the variable TZ to a name such as Europe/Berlin, and restart Hearth.")
 
@@ -114,7 +116,7 @@ var (
 	VersionMismatch = declare("version_mismatch", admin.SeverityWarning, StatusOnly, "other version", "This program cannot check or manage the relay.", "")
 	other           = declare("other", admin.SeverityWarning, Devices, "needs attention", "The relay has a warning.", "")
 
-	CopiedFolder   = declare("copied_folder", admin.SeverityNotice, 0, "copied data folder", "This data folder is a copy.", "It has the same access keys, and a running relay repeats the original's automations. To use only this copy, stop the original, rename its data folder, and restart this copy.")
+	CopiedFolder   = declare("copied_folder", admin.SeverityNotice, 0, "copied data folder", "This data folder is a copy.", "It has the same access keys and automations. To use only this copy, stop the original, rename its data folder, and restart this copy.")
 	BackupDiskAway = declare("backup_disk_away", admin.SeverityNotice, 0, "backup disk not connected", "The backup disk is not connected.", "Connect it for the next backup.")
 	NoLANAddress   = declare("no_lan_address", admin.SeverityNotice, 0, "no LAN address", "The relay is shared, but has no LAN address.", "Connect it to your network, and check the address on which it listens.")
 	NotAnnounced   = declare("not_announced", admin.SeverityNotice, 0, "not announced", "The relay is not announced, so devices cannot find it.", "")
