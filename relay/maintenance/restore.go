@@ -333,6 +333,7 @@ func (r *RestoreJob) load(ctx context.Context, path string) (err error) {
 	}
 
 	var bytes uint64
+	var space string // of the latest stream, which precedes its runs
 	for {
 		record, err := in.Next()
 		if errors.Is(err, io.EOF) {
@@ -353,12 +354,14 @@ func (r *RestoreJob) load(ctx context.Context, path string) (err error) {
 				return err
 			}
 			last = nil
+			r.Rules.unblock(record.Automation.Run, space)
 			err = loader.Automation(*record.Automation)
 		case record.Stream != nil:
 			if err := end(); err != nil {
 				return err
 			}
 			last = record.Stream
+			space = last.Space
 			blobs = nil
 			blobsEnabled = record.BlobsEnabled
 			r.blobs.names[blobstore.StreamOf(*last).Dir()] = last.Ref

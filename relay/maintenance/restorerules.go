@@ -71,10 +71,22 @@ func (r *RestoreJob) needsHold() bool {
 
 // OnHold reports whether the restore starts a [datafolder.Hold] that affects a rule of the backup.
 func (r *RestoredRules) OnHold() bool {
-	return r.hold && slices.ContainsFunc(slices.Collect(maps.Values(r.latest)), func(stored store.Rule) bool {
-		rule, _ := rules.Parse(stored.Spec) // an invalid rule does not run
-		return !stored.Archived && rule.CallsDevice()
-	})
+	return r.hold && slices.ContainsFunc(slices.Collect(maps.Values(r.latest)), callsDevice)
+}
+
+// unblock keeps a run that the hold affects from blocking its scope. The runs behind it would never
+// become due, so the relay would not hold them, and all of them would start later. run may be nil.
+func (r *RestoredRules) unblock(run *store.RuleRun, space string) {
+	if !r.hold || run == nil || !run.Blocks || !run.Status.Unfinished() {
+		return
+	}
+	name := ruleName(store.Rule{Space: space, Name: run.Rule})
+	run.Blocks = !callsDevice(r.latest[name])
+}
+
+func callsDevice(stored store.Rule) bool {
+	rule, _ := rules.Parse(stored.Spec) // an invalid rule does not run
+	return !stored.Archived && rule.CallsDevice()
 }
 
 // Held returns the sorted names of the rules that match a tick between the backup and the restore.

@@ -143,24 +143,19 @@ func (p *Pool) resumeStatesOf(ctx context.Context, key ruleStream) error {
 	}
 }
 
-// resumeEdge releases a held run if it is the newest start or end of its state. An older start or
-// end stays held, but no longer blocks its scope.
+// resumeEdge releases a held run if it is the newest start or end of its state.
 func (p *Pool) resumeEdge(ctx context.Context, held *store.RuleRun) error {
 	if held.Active == nil {
 		return nil
 	}
 	newest, err := p.isNewestEdge(ctx, held)
-	if err != nil || !newest && !held.Blocks {
+	if err != nil || !newest {
 		return err
 	}
 
 	_, _, err = p.update(ctx, held.Ref, held.ID, nil, func(run *store.RuleRun) (store.ReservedEvent, error) {
 		if !run.Held {
 			return store.ReservedEvent{}, errUnchanged
-		}
-		if !newest {
-			run.Blocks = false
-			return store.ReservedEvent{}, nil
 		}
 
 		run.Status = store.Pending

@@ -81,19 +81,18 @@ func (c Takeover) Run(ctx context.Context, out io.Writer) error {
 			fmt.Fprintf(out, "%s now belongs to this data folder.\n", terminal.Printable(url))
 		}
 		if saved.OnHold {
-			reportHoldEnd(ctx, out, o, data)
+			reportHoldEnd(ctx, out, o)
 		}
 		return err
 	})
 }
 
 // reportHoldEnd says so if the hold has ended, which a takeover that fails can do too.
-func reportHoldEnd(ctx context.Context, out io.Writer, o admin.Owner, data string) {
+func reportHoldEnd(ctx context.Context, out io.Writer, o admin.Owner) {
 	now, err := o.Offsite(ctx)
 	if err != nil || now.OnHold {
 		return
 	}
 
-	const text = `The hold has ended, so automations call devices again. To see the runs that still wait, use "hearth runs list --held".`
-	fmt.Fprintln(out, config.WithDataFlag(text, data))
+	fmt.Fprintln(out, `The hold has ended, so automations call devices again. To see the runs that still wait, use "hearth runs list --held".`)
 }
