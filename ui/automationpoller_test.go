@@ -151,14 +151,14 @@ func TestHeldRunsAreResumed(t *testing.T) {
 	test.Tap(uitest.FindButton(t, s.window.overview.Content(), "View runs"))
 	s.Reload()
 	v := s.window.automations
-	uitest.WantText(t, v.Content(), "3 restored runs are held", "Held after a restore")
+	uitest.WantText(t, v.Content(), "3 runs are held", "Held after a restore")
 	if got := uitest.FindAll[*widgets.RowList](v.Content())[0].Length(); got != 3 {
 		t.Errorf("got %d runs, want 3", got)
 	}
 	test.Tap(uitest.FindButton(t, v.Content(), "Resume all"))
 	s.Drain()
 	s.Reload()
-	uitest.WantText(t, v.Content(), "1 restored run is held because it may already have run. The run b cannot be resumed.")
+	uitest.WantText(t, v.Content(), "1 run is held because it may already have run. The run b cannot be resumed.")
 	if len(held.ops) != 3 {
 		t.Errorf("operations = %v, want 3", held.ops)
 	}

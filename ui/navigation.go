@@ -69,6 +69,8 @@ func (v *mainWindow) navigate(l shell.Link) {
 		v.declineRecovery()
 	case shell.AcceptIdentity:
 		v.acceptIdentity()
+	case shell.EndHold:
+		v.endHold()
 	case shell.CopyRecoveryFile:
 		v.copyRecoveryFile()
 	case shell.ToLog:

@@ -211,6 +211,33 @@ func (r *troubled) AcceptIdentity(ctx context.Context) error {
 	return r.Owner.AcceptIdentity(ctx)
 }
 
+func (r *troubled) TakeOver(ctx context.Context, t admin.Takeover) ([]string, error) {
+	if t.HoldOnly {
+		r.problems = nil
+	}
+	return r.Owner.TakeOver(ctx, t)
+}
+
+func TestEndHold(t *testing.T) {
+	h := screentest.New(t)
+	hold := problem.New(problem.OnHold, "", "")
+	h.Env.Owner = &troubled{Owner: h.Env.Owner, problems: problem.List{hold}}
+	s := openWindow(t, h, Options{})
+	s.window.showScreen(s.window.overview)
+	s.Reload()
+
+	uitest.TapText(t, s.window.content, "End hold…")
+	s.Reload()
+	uitest.WantText(t, s.window.content, hold.Title)
+
+	s.TapDialog("End hold")
+	s.Drain()
+	s.Reload()
+	if s.window.facts.Problems().Has(problem.OnHold) {
+		t.Error("the problem has not ended")
+	}
+}
+
 func TestAcceptChangedIdentity(t *testing.T) {
 	h := screentest.New(t)
 	changed := problem.New(problem.IdentityChanged, "", "")

@@ -1,8 +1,11 @@
 package ui
 
 import (
+	"context"
+
 	"fyne.io/fyne/v2"
 
+	"hearth/relay/admin"
 	"hearth/ui/internal/backups"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -27,6 +30,19 @@ func (m *modeSwitcher) continueRestore(restored *backups.Restored) {
 		if v.folders != nil {
 			v.folders.JoinRestored(restored.RecoveryFile, restored.Folders)
 		}
+	})
+}
+
+// endHold asks whether a restored relay calls devices by itself again. It leaves the backups as they are.
+func (v *mainWindow) endHold() {
+	const text = "Schedules and timers then call your devices, and each state's newest start or end runs at once. " +
+		"The other held runs wait under Automations. If this restore is only a test, cancel."
+	shell.Confirm(v.window, "End the hold?", text, "End hold", func() {
+		v.env.RunAsync(func(ctx context.Context) (func(), error) {
+			_, err := v.env.Owner.TakeOver(ctx, admin.Takeover{HoldOnly: true})
+			return v.reload, err
+		},
+			func(err error) { widgets.ShowError(v.window, "Cannot end the hold", err) })
 	})
 }
 

@@ -133,7 +133,7 @@ func HeldQuery(limit int) admin.RunQuery {
 
 // DescribeHeld describes a number of [Facts.HeldRuns] in a sentence.
 func DescribeHeld(n int) string {
-	text := english.Plural(n, "restored run is held because it", "restored runs are held because they") + " may already have run."
+	text := english.Plural(n, "run is held because it", "runs are held because they") + " may already have run."
 	if n == maxHeld {
 		return "At least " + text
 	}

@@ -228,7 +228,7 @@ func attemptTitle(a admin.Attempt, now time.Time) string {
 func runInfo(r admin.Run, now time.Time) string {
 	var lines []string
 	if r.Held {
-		lines = append(lines, "This run may already have run before a backup was restored. It is held until you resume or skip it.")
+		lines = append(lines, "This run may already have run before a restore, or on another copy of the relay. It is held until you resume or skip it.")
 	}
 	if r.Reason != "" {
 		lines = append(lines, "Reason: "+r.Reason)

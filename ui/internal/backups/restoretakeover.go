@@ -32,6 +32,7 @@ type takeoverStep struct {
 	login  *widget.Check // hidden and unchecked unless start at login is off
 
 	blobsForeign bool       // the relay's content is in a bucket that it cannot use yet
+	onHold       bool       // rules call no device by themselves until the takeover
 	move         folderMove // zero unless the backup folder has another path on this computer
 }
 
@@ -89,6 +90,7 @@ func OfferTakeover(env *shell.Env, w fyne.Window, restored *Restored, next func(
 		offerLogin := offersLogin(env, settings)
 		return func() {
 			s.move = move
+			s.onHold = offsite.OnHold
 			s.blobsForeign = slices.ContainsFunc(places, isBlobStore)
 			s.login = newLoginCheck(offerLogin)
 			s.ask(places, nil)
@@ -123,6 +125,10 @@ func (s *takeoverStep) ask(places []string, problem error) {
 	if s.blobsForeign {
 		effect = "Until this computer takes over, the folders' files cannot be downloaded, and automatic backups there are paused."
 		forTest = "If this restore is only a test, choose Not now, and read the files with “Get files…” in Backups."
+	}
+
+	if s.onHold {
+		effect += " Until then, schedules and timers call no device."
 	}
 
 	again := "The Backups screen offers the takeover again."

@@ -213,7 +213,9 @@ func (h Health) fix(p admin.Problem) (button string, link shell.Link) {
 		return "Keep a copy…", shell.Link{To: shell.CopyRecoveryFile}
 	case problem.JobFailed, problem.HookBroken, problem.EndWaiting:
 		return "View automations", shell.Link{To: shell.ToAutomations}
-	case problem.HeldRuns:
+	case problem.OnHold:
+		return "End hold…", shell.Link{To: shell.EndHold}
+	case problem.HeldRuns, problem.CopyOnHold:
 		return "View runs", shell.Link{To: shell.ToHeldRuns}
 	case problem.AlertsWaiting, problem.ChannelBroken:
 		return "Channels", toTab(settings.AlertsTab)

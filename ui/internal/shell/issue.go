@@ -115,6 +115,7 @@ const (
 	DeclineRecovery   // opens a dialog
 	CopyRecoveryFile  // opens a dialog
 	AcceptIdentity    // opens a dialog
+	EndHold           // opens a dialog
 	AddFolder         // opens a dialog
 	ToLastingRefusals // opens a dialog
 )
