@@ -29,7 +29,7 @@ func (svc *Service) Messages(ctx context.Context, list problem.List) (messages [
 			messages[len(messages)-1].Text += "\n" + p.String()
 		default:
 			title := prefix + problem.KindOf(p.Code).Title
-			messages = append(messages, systemevents.Message{Title: title, Text: p.String(), Incidents: svc.incidents(ctx, p.Code)})
+			messages = append(messages, systemevents.Message{Kind: p.Code, Title: title, Text: p.String(), Incidents: svc.incidents(ctx, p.Code)})
 		}
 	}
 	if list.Has(problem.DeviceSilent) {

@@ -1,6 +1,7 @@
 package systemevents
 
 import (
+	"cmp"
 	"log/slog"
 	"path/filepath"
 	"slices"
@@ -27,7 +28,7 @@ func (u Unsent) late() Message {
 }
 
 func (u Unsent) sameKind(other Unsent) bool {
-	return u.Channel == other.Channel && u.Title == other.Title
+	return u.Channel == other.Channel && u.Kind == other.Kind
 }
 
 // covers reports whether u tells the same channel about every incident of other.
@@ -48,7 +49,11 @@ type unsentQueue struct {
 }
 
 func loadUnsent(dir string, log *slog.Logger) *unsentQueue {
-	return &unsentQueue{dir: dir, messages: appstate.ReadOptional[[]Unsent](dir, datafolder.UnsentFile, log)}
+	messages := appstate.ReadOptional[[]Unsent](dir, datafolder.UnsentFile, log)
+	for i, u := range messages {
+		messages[i].Kind = cmp.Or(u.Kind, u.Title) // 0.12 and earlier store no kind
+	}
+	return &unsentQueue{dir: dir, messages: messages}
 }
 
 func (q *unsentQueue) list() []Unsent {

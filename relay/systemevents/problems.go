@@ -27,7 +27,8 @@ const (
 
 // Message tells a channel of a problem.
 type Message struct {
-	Title     string     `json:"title"` // constant for each kind of problem
+	Kind      string     `json:"kind"` // the problem's code, and its subject if each has its own message
+	Title     string     `json:"title"`
 	Text      string     `json:"text"`
 	Incidents []Incident `json:"incidents,omitempty"` // empty if the kind has only one
 
@@ -66,7 +67,7 @@ type ProblemReporter struct {
 
 type problemKey struct {
 	channel actions.Channel // by value, so that a corrected channel is tried immediately
-	title   string
+	kind    string
 }
 
 // NewProblemReporter returns a reporter that is idle until Run is called.
@@ -238,7 +239,7 @@ func (r *ProblemReporter) send(ctx context.Context, channel actions.Channel, m M
 }
 
 func (r *ProblemReporter) limit(channel actions.Channel, m Message) *messageLimit {
-	key := problemKey{channel, m.Title}
+	key := problemKey{channel, m.Kind}
 	if r.limits[key] == nil {
 		r.limits[key] = &messageLimit{incidents: make(map[string]time.Time)}
 	}

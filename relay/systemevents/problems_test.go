@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"os"
+	"path/filepath"
 	"slices"
 	"testing"
 	"testing/synctest"
@@ -49,9 +51,23 @@ func TestProblemsDoNotFlood(t *testing.T) {
 
 func messages(_ context.Context, list problem.List) (all []Message) {
 	for _, p := range list {
-		all = append(all, Message{Title: p.Code, Text: p.Title})
+		all = append(all, Message{Kind: p.Code, Title: p.Title})
 	}
 	return all
+}
+
+func TestUnsentMessagesWithoutKindStayApart(t *testing.T) {
+	dir := t.TempDir()
+	stored := `[{"channel":"phone","title":"Hearth: disk full"},{"channel":"phone","title":"Hearth: backup failed"}]`
+	if err := os.WriteFile(filepath.Join(dir, "unsent.json"), []byte(stored), 0o600); err != nil {
+		t.Fatal(err)
+	}
+
+	q := loadUnsent(dir, slog.New(slog.DiscardHandler))
+	q.remove(q.list()[0])
+	if left := q.list(); len(left) != 1 || left[0].Title != "Hearth: backup failed" {
+		t.Errorf("got %v, want only the second message", left)
+	}
 }
 
 // A problem that often ends by itself is sent only once it has lasted without a break.
