@@ -28,6 +28,10 @@ type Task struct {
 	// error ends the attempt and must be returned unchanged.
 	Save func(ctx context.Context, step string, state []byte) error
 
+	// BeforeSend is set if the rule forbids repeating a request. It durably records that such a
+	// request is about to leave.
+	BeforeSend func() error
+
 	// The remaining fields are optional and serve the notify action.
 
 	Rule *rules.Rule // for the default text

@@ -105,7 +105,7 @@ func (w webhookAction) do(ctx context.Context, a *attempt) ([]byte, error) {
 	if err != nil {
 		return nil, &Failure{Reason: "unreachable", Err: err}
 	}
-	transport := &http.Transport{ // no shared connections, and no proxy from the environment
+	transport := &http.Transport{ // no shared connections (see roundTripOnce), and no proxy from the environment
 		DialContext:            dialer{a.settings, w.url.host, w.url.port, a.options.LookupLocal}.dial,
 		TLSClientConfig:        tlsConfig,
 		TLSHandshakeTimeout:    dialTimeout,
@@ -113,9 +113,9 @@ func (w webhookAction) do(ctx context.Context, a *attempt) ([]byte, error) {
 		DisableKeepAlives:      true,
 		DisableCompression:     true, // prevents decompression bombs
 	}
-	response, err := transport.RoundTrip(request) // does not follow redirects
+	response, err := w.send(ctx, a, transport, request)
 	if err != nil {
-		return nil, w.transportFailure(ctx, err)
+		return nil, err
 	}
 	defer response.Body.Close()
 	succeeded := w.classify(response.StatusCode) == outcomeSuccess
@@ -131,6 +131,27 @@ func (w webhookAction) do(ctx context.Context, a *attempt) ([]byte, error) {
 		body = []byte("null")
 	}
 	return fmt.Appendf(nil, `{"status":%d,"body":%s}`, response.StatusCode, body), nil
+}
+
+// send sends a request, and returns the response or a failure.
+func (w webhookAction) send(ctx context.Context, a *attempt, transport *http.Transport, request *http.Request) (*http.Response, error) {
+	once, err := a.sendsOnce(ctx, w.method)
+	if err != nil {
+		return nil, err
+	}
+	if once {
+		return w.roundTripOnce(transport, request, a.BeforeSend)
+	}
+	return w.roundTrip(transport, request)
+}
+
+// roundTrip sends a request without following redirects.
+func (w webhookAction) roundTrip(transport *http.Transport, request *http.Request) (*http.Response, error) {
+	response, err := transport.RoundTrip(request)
+	if err != nil {
+		return nil, w.transportFailure(request.Context(), err)
+	}
+	return response, nil
 }
 
 // request builds the HTTP request.

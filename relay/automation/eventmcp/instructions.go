@@ -23,4 +23,4 @@ when.dedupe {"key":["field"],"within":"PT1M"} drops duplicates; when.throttle li
 then.action: notify {title, text}; webhook {url, method, headers, body}; publish {stream, event}; exec {program, args}; steps {steps:[{name, action, params}]}; worker.
 Strings in params may contain {{…}} expressions: event is the latest match, events lists all matches, scope holds the scope's fields.
 Optional fields: description, streams (default: the call's stream_id), retry {max_attempts, backoff, multiplier, max_backoff}, ordering "scope|none", on_dead_letter "continue|block", ` +
-	`start "now|beginning", timeout, expires, enabled. Durations are like "90m", "1d" or "PT5M", or seconds.`
+	`start "now|beginning", timeout, expires, safe_to_repeat, enabled. Durations are like "90m", "1d" or "PT5M", or seconds.`

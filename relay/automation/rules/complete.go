@@ -30,8 +30,9 @@ var (
 // The stored form omits false flags, so a text in that form is complete.
 func (r *Rule) Complete(text, stored []byte) (chosen []Default) {
 	given := decodeObject(text)
+	chosen = r.completeRepeat(given, stored)
 	if isStoredForm(given) {
-		return nil
+		return chosen
 	}
 
 	old, err := Parse(stored)

@@ -94,6 +94,67 @@ func TestComplete(t *testing.T) {
 	}
 }
 
+func TestCompleteRepeat(t *testing.T) {
+	const (
+		each  = `"when":{"filter":` + beats + `},`
+		ticks = `"when":{"filter":{"kind":"on","types":["tick"]}},`
+		state = `"when":{"filter":` + beats + `,"pattern":{"kind":"state","is":` + beats + `}},`
+		puts  = `"then":{"action":"webhook","params":{"method":"PUT"}}`
+		steps = `"then":{"action":"steps","params":{"steps":[{"action":"notify"},{"action":"webhook"}]}}`
+	)
+	rule := func(members string) string { return `{"name":"a",` + members + `}` }
+	toggle := rule(each + calls)
+	safe := rule(each + calls + `,"safe_to_repeat":true`)
+	once := rule(each + calls + `,"safe_to_repeat":false`)
+	fieldless := storedForm(t, toggle)
+
+	for name, test := range map[string]struct{ text, stored, want string }{
+		"new":                  {toggle, "", "false"},
+		"steps":                {rule(each + steps), "", "false"},
+		"says so":              {safe, "", "true"},
+		"own retry":            {rule(each + calls + `,"retry":{"max_attempts":9}`), "", "true"},
+		"own default retry":    {rule(each + calls + `,"retry":{"max_attempts":5}`), "", "true"},
+		"PUT":                  {rule(each + puts), "", ""},
+		"ticks":                {rule(ticks + calls), "", ""},
+		"state":                {rule(state + calls), "", ""},
+		"timer":                {absenceText(beats, "", calls), "", ""},
+		"unchanged file":       {toggle, fieldless, ""},
+		"shown and applied":    {fieldless, fieldless, ""},
+		"edited":               {rule(each + steps), fieldless, ""},
+		"opts in":              {once, fieldless, "false"},
+		"copied":               {fieldless, "", "false"},
+		"alert becomes a call": {fieldless, storedForm(t, rule(each+alerts)), "false"},
+		"state becomes each":   {toggle, storedForm(t, rule(state+calls)), "false"},
+		"no longer says so":    {toggle, storedForm(t, safe), "false"},
+		"gains a retry":        {rule(each + calls + `,"retry":{"max_attempts":9}`), storedForm(t, once), "true"},
+	} {
+		complete := func(text string) string {
+			r, err := Parse([]byte(text))
+			if err != nil {
+				t.Fatalf("%s: %v", name, err)
+			}
+			r.Complete([]byte(text), []byte(test.stored))
+			spec, _ := r.MarshalJSON()
+			return string(spec)
+		}
+
+		spec := complete(test.text)
+		_, got, _ := strings.Cut(strings.TrimSuffix(spec, "}"), `"safe_to_repeat":`)
+		if got != test.want {
+			t.Errorf("%s: safe_to_repeat = %q, want %q", name, got, test.want)
+		}
+		if second := complete(spec); second != spec { // apply sends the completed rule
+			t.Errorf("%s: the relay changes %s to %s", name, spec, second)
+		}
+	}
+
+	for text, want := range map[string]int{once: 0, rule(ticks + calls + `,"safe_to_repeat":false`): 1} {
+		if r, _ := Parse([]byte(text)); len(r.Warnings) != want {
+			t.Errorf("%s: warnings = %v, want %d", text, r.Warnings, want)
+		}
+	}
+}
+
 func TestCompleteSchedule(t *testing.T) {
 	const cron, every = `{"name":"s","cron":"0 6 * * *"}`, `{"name":"s","every":"1h"}`
 	inZone := func(text, zone string) string { return strings.Replace(text, "{", `{"timezone":"`+zone+`",`, 1) }

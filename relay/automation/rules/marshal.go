@@ -24,6 +24,9 @@ func (r Rule) MarshalJSON() ([]byte, error) {
 	if r.MaxAge != 0 { // omitted otherwise, so that stored rules keep their JSON
 		members = append(members, record{{"expires", r.MaxAge.String()}}...)
 	}
+	if r.SafeToRepeat != nil {
+		members = append(members, record{{"safe_to_repeat", *r.SafeToRepeat}}...)
+	}
 	return readable.append(nil, members), nil
 }
 

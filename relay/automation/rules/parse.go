@@ -60,7 +60,7 @@ func parse[T any](what string, text []byte, read func(node) T) (result T, err er
 func (p node) rule() Rule {
 	rule := defaults()
 	member, ok := p.object("name", "description", "streams", "when", "scope", "then", "retry", "ordering", "on_dead_letter",
-		"start", "timeout", "expires", "enabled")
+		"start", "timeout", "expires", "safe_to_repeat", "enabled")
 	if !ok {
 		return rule
 	}
@@ -94,6 +94,9 @@ func (p node) rule() Rule {
 	if m := member("expires"); m.value != nil {
 		rule.MaxAge = m.duration()
 	}
+	if m := member("safe_to_repeat"); m.present {
+		rule.SafeToRepeat = new(m.boolean())
+	}
 	if m := member("enabled"); m.present {
 		rule.Enabled = m.boolean()
 	}
@@ -105,6 +108,7 @@ func (p node) rule() Rule {
 	}
 	if len(p.v.errors) == 0 {
 		rule.ofJob = jobrule.Is(rule.Name, rule.Streams, rule.When.Filter.types().sorted())
+		member("safe_to_repeat").warnOfRepeats(rule)
 		p.warnOfReports(&rule)
 		member("then").warnOfActive(&rule)
 		member("then").warnOfUTCInAction(&rule)

@@ -19,6 +19,9 @@ type Rule struct {
 	MaxAge       Duration  // a run expires this long after its cause; 0 means never
 	Enabled      bool
 
+	// SafeToRepeat allows repeating a request that got no response; see repeat.go. Nil allows it too.
+	SafeToRepeat *bool
+
 	// Warnings lists values that are valid but probably mistakes.
 	Warnings []FieldError
 

@@ -169,6 +169,9 @@ func (a *attempt) runAction(ctx context.Context) result {
 		Run: a.run, Action: a.rule.Then, Attempt: lastAttempt(&a.run).Number, Key: actions.Key(&a.run, a.rule), Save: a.save,
 		Rule: a.rule, Earlier: outbox.DeliveryOf(&a.run), Send: a.pool.outbox.Send,
 	}
+	if a.rule.SendsOnce() {
+		task.BeforeSend = a.markSending
+	}
 	if usesQueues(a.rule) {
 		task.Ahead = func(channel string) int { return a.pool.outbox.Ahead(&task.Run, channel) }
 		task.Slow = a.detach
@@ -189,13 +192,18 @@ func (a *attempt) runAction(ctx context.Context) result {
 			r.err = ctx.Err()
 		}
 	}
-	switch {
-	case r.err == nil || ctx.Err() == nil:
-	case errors.Is(context.Cause(ctx), errTimeout):
-		r.err = &actions.Failure{Reason: "timeout", Err: fmt.Errorf("timed out after %v", limit)}
-	default:
-		r.err = errStopped
+	if r.err == nil || ctx.Err() == nil {
+		return r
 	}
+
+	var failure error = errStopped
+	if errors.Is(context.Cause(ctx), errTimeout) {
+		failure = &actions.Failure{Reason: "timeout", Err: fmt.Errorf("timed out after %v", limit)}
+	}
+	if a.mayHaveActed(r.err) {
+		failure = actions.Unanswered(failure)
+	}
+	r.err = failure
 	return r
 }
 
@@ -227,6 +235,7 @@ func (a *attempt) save(ctx context.Context, step string, state []byte) error {
 	waited := false
 	err := a.update(ctx, func(run *store.RuleRun) (store.ReservedEvent, error) {
 		waited = outbox.DeliveryOf(run).Waiting()
+		setAttemptReason(run, "") // a retry resumes after this step's request
 		return checkpoint(run, step, state)
 	})
 	if err == nil && waited {

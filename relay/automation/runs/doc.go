@@ -33,6 +33,9 @@
 // and records unfinished attempts as interrupted; these do not count toward the limit.
 // External workers hold leases, which survive a restart.
 //
+// In both cases, a run becomes a dead letter instead if its attempt may have sent a request that
+// the rule forbids repeating. The attempt commits a mark before such a request leaves.
+//
 // # Holds
 //
 // A held run starts only after a retry command. A restore holds the unfinished runs of its

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"hearth/relay/automation"
+	"hearth/relay/automation/actions"
 	"hearth/relay/store"
 )
 
@@ -115,6 +116,9 @@ func (p *Pool) abandon(ctx context.Context, lost *store.RuleRun) error {
 	_, _, err = p.update(ctx, lost.Ref, lost.ID, nil, func(run *store.RuleRun) (store.ReservedEvent, error) {
 		if run.Epoch != lost.Epoch || !run.Lease.Equal(lost.Lease) {
 			return store.ReservedEvent{}, errUnchanged
+		}
+		if isSending(run) {
+			return p.fail(ctx, run, rule, p.now(), actions.Unanswered(cause))
 		}
 		return p.fail(ctx, run, rule, p.now(), cause)
 	})

@@ -20,7 +20,7 @@ var (
 			"dedupe":{"key":["a"],"within":"PT5M"},"pattern":{"kind":"count","at_least":3,"within":1.5},"throttle":{"at_most":1,"per":"1:30:00"}},
 			"scope":{"fields":["room"]},"then":{"action":"webhook","params":{"a":[1]}},
 			"retry":{"max_attempts":2,"backoff":"PT1S","multiplier":1.5,"max_backoff":"P1D"},
-			"ordering":"none","on_dead_letter":"block","start":"beginning","timeout":"PT30S","enabled":false}`,
+			"ordering":"none","on_dead_letter":"block","start":"beginning","timeout":"PT30S","safe_to_repeat":true,"enabled":false}`,
 		`{"name":"r","streams":null,"when":{"filter":{"kind":"where","field":"a","op":"matches","value":"x|y"},"dedupe":null,"throttle":null,
 			"pattern":{"kind":"sequence","within":"PT1H","steps":[{"kind":"on","types":["a"]},{"kind":"on","types":["b"]}]}},"then":{"action":"n"},"timeout":null}`,
 		`{"name":"r","when":{"filter":{"kind":"where","field":"a","op":"lt"},"pattern":{"kind":"absence","within":"P1D","grace":true}},"then":{"action":"n"},"expires":"5m"}`,

@@ -45,6 +45,8 @@ func ruleSchema() *jsonschema.Schema {
 		property{"start", choice("Where evaluation starts in an existing stream.", rules.StartNow, rules.StartBeginning)},
 		property{"timeout", orNull(durationSchema("The time limit for one attempt."))},
 		property{"expires", orNull(durationSchema("Skips a run that has not succeeded this long after its event, tick or deadline."))},
+		property{"safe_to_repeat", &jsonschema.Schema{Type: "boolean", Description: "Whether a webhook's request that an event has caused is sent again " +
+			"if it gets no response. If omitted, it is false for a new rule without its own retry."}},
 		property{"enabled", &jsonschema.Schema{Type: "boolean", Description: "If omitted, a new rule is enabled, and an installed rule keeps its value."}},
 	)
 	schema.Title = "Rule"
