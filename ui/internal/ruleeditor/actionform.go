@@ -39,7 +39,7 @@ const (
 	absenceTextHint = "By default, a sentence like “nightly job has not reported since Thu 03:00.”"
 	endTextHint     = "The all-clear, such as “The door is closed again.”"
 	activeHint      = "The action runs at the start and at the end. Where they differ, write {{ active ? 'on' : 'off' }}."
-	urlHint         = "Devices with a read key can see this URL. Write a secret part as {{secret.NAME}}."
+	urlHint         = "Unencrypted backups contain this URL. Write a secret part as {{secret.NAME}}."
 )
 
 // actionForm is the Then section of the rule form.
@@ -83,6 +83,7 @@ func newActionForm(env *shell.Env, f *form, r *simpleRule, sendTest func()) *act
 	method.shorten()
 	param(actionWebhook, "Headers", "headers").textArea(&a.headers, "One per line, such as Authorization: Bearer {{secret.token}}", 2)
 	v.body = param(actionWebhook, "Body", "body").textArea(&a.body, "", 4)
+	addRepeat(f, r)
 
 	param(actionPublish, "New type", "event").entry(&a.publish.Event.Type, "Such as alarm.raised")
 	v.message = param(actionPublish, "Message", "event.message").textArea(&a.publish.Event.Message, "", 2)

@@ -43,7 +43,7 @@ func TestWebhookToAPrivateAddress(t *testing.T) {
 			s.set("Headers", "X-Door")
 			s.set("Body", `{"door": {{event.data.door}}}`)
 			s.tap(button)
-			uitest.WantText(t, s.row("URL"), "Enter a URL", "read key", "{{secret.NAME}}")
+			uitest.WantText(t, s.row("URL"), "Enter a URL", "Unencrypted backups", "{{secret.NAME}}")
 			uitest.WantText(t, s.row("Headers"), "line 1")
 			uitest.WantText(t, s.row("Body"), "Invalid JSON")
 
@@ -73,6 +73,46 @@ func TestWebhookToAPrivateAddress(t *testing.T) {
 				uitest.WantText(t, v.Content, "Test failed", "404")
 			}
 		})
+	}
+}
+
+func TestSafeToRepeat(t *testing.T) {
+	url, _ := startReceiver(t)
+	s, v := newRuleFixture(t)
+	saveAndReopen := func(want string) {
+		t.Helper()
+		s.mustSave()
+		rule, err := Load(t.Context(), s.Env.Owner, s.saved)
+		if err != nil || !strings.Contains(rule.Text, want) {
+			t.Fatalf("got %s, %v; want %s", rule.Text, err, want)
+		}
+		v.Edit(rule)
+		s.Drain()
+	}
+
+	v.CreateFor(house, "bell")
+	s.set("Then", "Call a webhook")
+	s.set("URL", url)
+	s.tap("Send test")
+	s.TapDialog("Allow")
+	saveAndReopen(`"safe_to_repeat": false`)
+	s.tap("Safe to repeat")
+	saveAndReopen(`"safe_to_repeat": true`)
+	s.set("Method", "PUT")
+	uitest.WantNoText(t, v.Content, "Safe to repeat")
+}
+
+// A rule that was stored without safe_to_repeat shows that it repeats, and an edit keeps that.
+func TestRepeatOfAnEarlierRule(t *testing.T) {
+	r, ok := parseRule("default", `{"name":"a","when":{"filter":{"kind":"on","types":["bell"]}},`+
+		`"then":{"action":"webhook","params":{"url":"https://example.org"}},"retry":{}}`)
+	if !ok || !r.repeat.safe || strings.Contains(r.marshal(), "safe_to_repeat") {
+		t.Fatalf("got %+v, want a ticked box and no field", r)
+	}
+
+	r.name = "copy"
+	if text := r.marshal(); !strings.Contains(text, `"safe_to_repeat": true`) {
+		t.Errorf("a copy does not do what the form shows: %s", text)
 	}
 }
 

@@ -29,6 +29,7 @@ type simpleRule struct {
 	cooldown   string // minimum time between firings; may be empty
 	expires    string // age at which a run is skipped; may be empty
 	action     action
+	repeat     repeatChoice // applies if offersRepeat
 
 	base ruleJSON // supplies the fields that the form lacks
 }
@@ -58,6 +59,7 @@ type ruleJSON struct {
 	Start        jsontext.Value `json:"start,omitzero"`
 	Timeout      jsontext.Value `json:"timeout,omitzero"`
 	Expires      string         `json:"expires,omitempty"`
+	SafeToRepeat *bool          `json:"safe_to_repeat,omitzero"` // if nil, the relay chooses
 	Enabled      jsontext.Value `json:"enabled,omitzero"`
 }
 
@@ -131,8 +133,9 @@ func parseEventRule(space string, text []byte) (*simpleRule, bool) {
 	throttle := r.base.When.Throttle
 	r.cooldown = formatDuration(throttle.Per)
 	r.expires = formatDuration(r.base.Expires)
-	return r, isPlain(r.name) && streamsOK && scopeOK && actionOK && (throttle == throttleJSON{} || throttle.AtMost == 1) &&
-		r.parseWhen(r.base.When)
+	whenOK := r.parseWhen(r.base.When)
+	r.parseRepeat()
+	return r, isPlain(r.name) && streamsOK && scopeOK && actionOK && (throttle == throttleJSON{} || throttle.AtMost == 1) && whenOK
 }
 
 // parseWhen reports whether the form can show the filter and the pattern.
@@ -266,6 +269,7 @@ func (r *simpleRule) marshal() string {
 	if r.notifiesTwice() {
 		doc.Then = r.action.withEnd().marshal()
 	}
+	doc.SafeToRepeat = r.marshalRepeat()
 	doc.Expires = ""
 	if !r.isState() {
 		doc.Expires = strings.TrimSpace(r.expires)
