@@ -10,8 +10,11 @@ import (
 // an error page or standard error, which often repeat the URL or the arguments. It is
 // therefore hidden like the parameters.
 
-// ReasonUnanswered is the failure reason of a request that got no response and must not be repeated.
-const ReasonUnanswered = "unanswered"
+// Failure reasons.
+const (
+	ReasonUnanswered = "unanswered"  // a request got no response, and must not be repeated
+	ReasonStepOutput = "step_output" // an expression that reads a step failed; its error can quote a response
+)
 
 // errorSummaries maps the failure reasons of webhooks and programs to the texts that replace
 // their errors. It omits the reasons that hold an HTTP status. An error with any other reason,
@@ -20,6 +23,7 @@ var errorSummaries = map[string]string{
 	"address_refused": "the server's address is not allowed",
 	"unreachable":     "the server was unreachable",
 	ReasonUnanswered:  "the request may have been carried out, so it was not sent again",
+	ReasonStepOutput:  "an expression that reads an earlier step failed",
 	"not_allowed":     "the program is not allowed",
 	"not_started":     "the program did not start",
 	"exit":            "the program failed",

@@ -96,7 +96,7 @@ type RunRetrying struct {
 type RunSucceeded struct {
 	RunID  string `json:"run_id"`
 	Rule   string `json:"rule,omitempty"`
-	Output any    `json:"output,omitempty"` // the action's output
+	Output any    `json:"output,omitempty"` // the action's output, with a placeholder for that of a webhook or a program
 }
 
 // RunDeadLettered records that a run failed permanently. It can still be retried or

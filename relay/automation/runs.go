@@ -43,6 +43,9 @@ func (s *Service) Runs(ctx context.Context, c Caller, stream string, q RunQuery)
 	if err != nil {
 		return RunPage{}, err
 	}
+	if err := s.hideResponses(ctx, c, list); err != nil {
+		return RunPage{}, err
+	}
 	page := RunPage{Runs: make([]Run, len(list))}
 	for i, run := range list {
 		page.Runs[i] = c.ShowRun(run)
@@ -68,6 +71,12 @@ func (s *Service) Run(ctx context.Context, c Caller, stream, id string, full boo
 	if err != nil {
 		return Run{}, err
 	}
+	shown := []store.RuleRun{run}
+	if err := s.hideResponses(ctx, c, shown); err != nil {
+		return Run{}, err
+	}
+	run = shown[0]
+
 	out := c.ShowRun(run)
 	out.Attempts = make([]RunAttempt, len(run.Attempts))
 	for i, a := range run.Attempts {
@@ -86,7 +95,7 @@ func (s *Service) Run(ctx context.Context, c Caller, stream, id string, full boo
 }
 
 // ShowRun converts a stored run to its wire form, as c may see it, without attempts and
-// checkpoint.
+// checkpoint. It does not hide the [Responses] in the output of a successful run.
 func (c Caller) ShowRun(run store.RuleRun) Run {
 	run.Error = c.showRunError(run)
 	out := Run{

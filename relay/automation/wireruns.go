@@ -27,7 +27,7 @@ type Run struct {
 	Reason        *string         `json:"reason" jsonschema:"nullable"` // a machine-readable code, such as "timeout"
 	Step          *string         `json:"step" jsonschema:"nullable"`   // the last completed step
 	Checkpoints   int             `json:"checkpoints"`                  // the number of checkpoints saved
-	Output        json.RawMessage `json:"output"`                       // the output of a successful run, or null
+	Output        json.RawMessage `json:"output"`                       // the output of a successful run, or null; only the owner sees that of a webhook or a program
 
 	Attempts   []RunAttempt   `json:"attempts,omitempty"`   // oldest first; omitted from lists
 	Checkpoint *RunCheckpoint `json:"checkpoint,omitempty"` // the latest checkpoint, if any; omitted from lists

@@ -87,6 +87,9 @@ func (e *Engine) RuleHealth(ctx context.Context, ref store.Ref, rule string, las
 
 	e.recallWarnings(ctx, ref, v, set)
 	health.Warning, err = e.warning(ctx, ref, v, lastFired, lastReport)
+	if hidden := hiddenOutputWarning(v, set.streams[ref.Name]); hidden != "" { // it explains a missing field
+		health.Warning = hidden
+	}
 	if err != nil || !v.spec.Waits() {
 		return health, err
 	}

@@ -27,10 +27,14 @@ type hookedRelay struct {
 }
 
 // startHooked installs the rule with an action, in which URL stands for a server whose error
-// page and redirect repeat the request.
+// page and redirect repeat the request. Its path /login returns the credential.
 func startHooked(t *testing.T, then string) *hookedRelay {
 	t.Helper()
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/login" {
+			fmt.Fprintf(w, `{"token":%q}`, credential)
+			return
+		}
 		w.Header().Set("Location", r.URL.Path+"/")
 		http.Error(w, "cannot POST "+r.URL.Path, http.StatusServiceUnavailable)
 	}))
@@ -42,13 +46,23 @@ func startHooked(t *testing.T, then string) *hookedRelay {
 	}
 	h := &hookedRelay{testRelay: open(t, t.TempDir(), relay.Options{Automations: relay.AutomationOptions{Actions: settings}})}
 	h.owner = jsonHeaderWith("Authorization", "Bearer "+h.OwnerToken())
-
-	rule := `{"name":"chat","when":{"filter":{"kind":"on","types":["ring"]}},"retry":{"max_attempts":2,"backoff":0.1},"then":` +
-		strings.ReplaceAll(then, "URL", server.URL) + `}`
-	if a := h.send(t, h.owner, `{"type":"install_rule","rule":`+rule+`}`); a.status != http.StatusOK {
-		t.Fatalf("installing: %s", a.body)
-	}
+	h.putChat(t, "install_rule", strings.ReplaceAll(then, "URL", server.URL))
 	return h
+}
+
+// putChat installs or updates the rule.
+func (h *hookedRelay) putChat(t *testing.T, command, then string) {
+	t.Helper()
+	rule := `{"name":"chat","when":{"filter":{"kind":"on","types":["ring"]}},"retry":{"max_attempts":2,"backoff":0.1},"then":` + then + `}`
+	h.mustSend(t, fmt.Sprintf(`{"type":%q,"rule":%s}`, command, rule))
+}
+
+// mustSend sends a command as the owner.
+func (h *hookedRelay) mustSend(t *testing.T, command string) {
+	t.Helper()
+	if a := h.send(t, h.owner, command); a.status != http.StatusOK {
+		t.Fatalf("%s: %s", command, a.body)
+	}
 }
 
 // send sends a command with a new ID.

@@ -249,7 +249,7 @@ func (a *attempt) finish(ctx context.Context, r result) {
 	at := a.pool.now()
 	err := a.update(ctx, func(run *store.RuleRun) (store.ReservedEvent, error) {
 		if r.err == nil {
-			return succeed(run, at, r.output)
+			return a.succeed(ctx, run, at, r.output)
 		}
 		if r.delivery.AlertID != "" || !errors.Is(r.err, errStopped) {
 			setDelivery(run, a.rule, r.delivery)
@@ -259,6 +259,17 @@ func (a *attempt) finish(ctx context.Context, r result) {
 	if err != nil && !errors.Is(err, errSuperseded) {
 		a.logger().Warn("run result was not saved; the run will be retried", slog.Any("error", err))
 	}
+}
+
+// succeed is like the function succeed, with the responses of the attempt's rule.
+func (a *attempt) succeed(ctx context.Context, run *store.RuleRun, now time.Time, output []byte) (store.ReservedEvent, error) {
+	responses := automation.ResponsesOf(a.rule.Then)
+	if run.Checkpoints > 0 { // an earlier version of the rule may have completed a step
+		if err := responses.AddVersions(context.WithoutCancel(ctx), a.pool.store, run); err != nil {
+			return store.ReservedEvent{}, err
+		}
+	}
+	return succeed(run, now, output, responses)
 }
 
 // logger returns a logger that identifies the run.

@@ -86,7 +86,7 @@ func (p *Pool) applyCompletion(run *store.RuleRun, c automation.Completion) (sto
 		return store.ReservedEvent{}, &automation.Rejection{Type: automation.ValidationFailed, Message: fmt.Sprintf(
 			"output must be valid JSON of at most %d bytes without duplicate member names (got %d bytes)", store.MaxOutput, len(c.Output))}
 	}
-	return succeed(run, p.now(), c.Output)
+	return succeed(run, p.now(), c.Output, automation.Responses{})
 }
 
 func (p *Pool) applyFailure(ctx context.Context, run *store.RuleRun, b automation.Breakdown) (store.ReservedEvent, error) {

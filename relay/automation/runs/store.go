@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"hearth/relay/automation"
 	"hearth/relay/automation/actions"
 	"hearth/relay/automation/rules"
 	"hearth/relay/store"
@@ -11,6 +12,8 @@ import (
 
 // Store is the subset of [store.Store] that the pool uses.
 type Store interface {
+	automation.RuleHistory
+
 	UpdateAutomation(ctx context.Context, r store.AutomationUpdate) (store.AutomationResult, error)
 	PruneRuns(ctx context.Context, r store.Retention) (pruned int, err error)
 

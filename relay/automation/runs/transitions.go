@@ -70,13 +70,13 @@ func checkpoint(run *store.RuleRun, step string, state []byte) (store.ReservedEv
 	return runEvent(run, reactor, "run_progressed", automation.RunProgressed{RunID: run.ID, Rule: run.Rule, Step: run.Step})
 }
 
-// succeed completes the attempt and the run.
-func succeed(run *store.RuleRun, now time.Time, output []byte) (store.ReservedEvent, error) {
+// succeed completes the attempt and the run. The event omits the responses in output.
+func succeed(run *store.RuleRun, now time.Time, output []byte, responses automation.Responses) (store.ReservedEvent, error) {
 	endAttempt(run, now, "", "")
 	run.Status, run.Error, run.Reason, run.Output = store.Succeeded, "", "", normalizeOutput(output)
 	event := automation.RunSucceeded{RunID: run.ID, Rule: run.Rule}
 	if len(run.Output) > 0 {
-		event.Output = jsontext.Value(run.Output)
+		event.Output = jsontext.Value(responses.HideOutput(run.Output))
 	}
 	return runEvent(run, reactor, "run_succeeded", event)
 }

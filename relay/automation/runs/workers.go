@@ -196,7 +196,11 @@ func (p *Pool) loadWork(ctx context.Context, run *store.RuleRun, rule *rules.Rul
 		}
 	}
 	if run.Checkpoints > 0 {
-		work.Checkpoint = run.Checkpoint
+		var responses automation.Responses // of the steps that the rule had before it used workers
+		if err := responses.AddVersions(ctx, p.store, run); err != nil {
+			return nil, err
+		}
+		work.Checkpoint = responses.HideCheckpoint(run.Checkpoint)
 	}
 	return work, nil
 }

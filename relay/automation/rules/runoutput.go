@@ -1,0 +1,82 @@
+package rules
+
+import (
+	"slices"
+	"strings"
+)
+
+const runSucceeded = "run_succeeded"
+
+// OutputPaths returns what the rule reads of the field output in the event run_succeeded. Each path
+// starts with "output". The parents of a path are omitted.
+func (r *Rule) OutputPaths() []string {
+	if !r.matchesType(runSucceeded) {
+		return nil
+	}
+
+	paths := slices.DeleteFunc(r.readFields(), func(path string) bool { return !isWithin(path, "output") })
+	return slices.DeleteFunc(slices.Clone(paths), func(parent string) bool {
+		return slices.ContainsFunc(paths, func(path string) bool { return path != parent && isWithin(path, parent) })
+	})
+}
+
+// readFields returns the fields that the condition and the scope read, and those of the action's
+// expressions that mention an output.
+func (r *Rule) readFields() []string {
+	filters := []Filter{r.When.Filter}
+	switch p := r.When.Pattern.(type) {
+	case Sequence:
+		filters = append(filters, p.Steps...)
+	case Holds:
+		filters = append(filters, p.Is, p.Until)
+	}
+
+	fields := append(inputsOf(filters...).fields, r.Scope.Fields...)
+	if r.When.Dedupe != nil {
+		fields = append(fields, r.When.Dedupe.Key...)
+	}
+
+	params := node{value: r.Then.Params}
+	for _, template := range params.templates() {
+		for _, path := range template.pathsWith("output") {
+			if field, inEvent := strings.CutPrefix(path, "event."); inEvent {
+				fields = append(fields, field)
+			} else if path == "events" { // a path cannot express what is read of an element
+				fields = append(fields, "output")
+			}
+		}
+	}
+	return fields
+}
+
+// isWithin reports whether a dotted path is parent or lies below it.
+func isWithin(path, parent string) bool { return strings.HasPrefix(path+".", parent+".") }
+
+// MayMatchSuccess reports whether the filter can pass the event run_succeeded of the named rule, with
+// a suitable output.
+func (r *Rule) MayMatchSuccess(rule string) bool {
+	event, err := ReadEvent([]byte(Text(Object{"type": runSucceeded, "rule": rule})))
+	return err == nil && rule != r.Name && !rejectsAnyOutput(r.When.Filter, &Envelope{Type: runSucceeded, Event: event})
+}
+
+// rejectsAnyOutput reports whether f rejects e, which has no output, whatever output it gets. A
+// comparison with the missing output is unknown, so only a test for its presence needs care.
+func rejectsAnyOutput(f Filter, e *Envelope) bool {
+	switch f := f.(type) {
+	case All:
+		return slices.ContainsFunc(f.Of, func(part Filter) bool { return rejectsAnyOutput(part, e) })
+	case Any:
+		return !slices.ContainsFunc(f.Of, func(part Filter) bool { return !rejectsAnyOutput(part, e) })
+	case Where:
+		if isWithin(f.Field, "output") {
+			return false
+		}
+	case CEL:
+		if strings.Contains(f.Expression, "has(event.output") {
+			return false
+		}
+	}
+
+	result, err := f.test(e)
+	return result == isFalse && err == nil
+}
