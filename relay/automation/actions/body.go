@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"net/url"
 	"strings"
+	"unicode"
 
 	"hearth/internal/base/escape"
 	"hearth/relay/automation"
@@ -23,10 +24,13 @@ func encodeBody(body template, declared string, vars rules.Bindings) (data []byt
 	declared = strings.TrimSpace(declared)
 	if t, ok := body.(textTemplate); ok && !t.isOneExpression() {
 		encode := encodePlain
-		if declared == formType {
+		switch {
+		case declared == formType:
 			encode = encodeForm
-		} else if strings.HasSuffix(declared, "json") {
+		case strings.HasSuffix(declared, "json"):
 			encode = new(jsonEncoder).encode
+		case strings.HasSuffix(declared, "xml"):
+			encode = encodeXML
 		}
 		text, err := t.evalEncoded(vars, encode)
 		return []byte(text), textType, err
@@ -77,6 +81,29 @@ func encodeForm(before string, f fragment) string {
 	}
 	return escape.URLComponent(f.text)
 }
+
+// Delimiters of a CDATA section, in which XML has no escapes.
+const (
+	cdataStart = "<![CDATA["
+	cdataEnd   = "]]>"
+)
+
+// encodeXML is the encoder for XML.
+func encodeXML(before string, f fragment) string {
+	inCDATA := strings.LastIndex(before, cdataStart) > strings.LastIndex(before, cdataEnd)
+	switch {
+	case f.isLiteral(): // the owner's own syntax, such as an optional element
+		return f.text
+	case !inCDATA:
+		return escape.XML(f.text)
+	case strings.ContainsFunc(f.text, breaksCDATA):
+		return cdataEnd + escape.XML(f.text) + cdataStart
+	}
+	return f.text
+}
+
+// breaksCDATA reports whether r can be part of the end of a CDATA section, or may be invalid in it.
+func breaksCDATA(r rune) bool { return r == ']' || r == '>' || !unicode.IsGraphic(r) }
 
 // jsonEncoder is the encoder for JSON that is written as text.
 type jsonEncoder struct {

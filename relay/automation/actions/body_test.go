@@ -67,6 +67,7 @@ func TestURLEncoding(t *testing.T) {
 }
 
 func TestBodyEncoding(t *testing.T) {
+	const xmlType = "application/xml"
 	send := newSender(t)
 	for _, c := range []struct {
 		mediaType string
@@ -92,6 +93,12 @@ func TestBodyEncoding(t *testing.T) {
 		{formType, `a=1{{event.x ? '&b=2' : ''}}`, true, "a=1&b=2"},
 		{formType, "{{event.x}}\n", "a=1&b=2", "a=1&b=2\n"},
 		{formType, map[string]any{"a b": "{{event.x}}", "l": []int{1, 2}, "o": map[string]int{"n": 1}}, "&", "a+b=%26&l=1&l=2&o=%7B%22n%22%3A1%7D"},
+		{"text/xml; charset=utf-8", `<t>{{event.x}}</t>`, "Salt & Pepper <live>", `<t>Salt &amp; Pepper &lt;live&gt;</t>`},
+		{"application/soap+xml", `<t a="{{event.x}}" k='{{secret.plain}}'/>`, "12\"\n\x01'", "<t a=\"12&#34;&#xA;\ufffd&#39;\" k='hunter2+ &amp;&#34;'/>"},
+		{xmlType, `<t>{{event.x ? '<on/>' : ''}}</t>`, true, `<t><on/></t>`},
+		{xmlType, `<t><![CDATA[{{event.x}}]]>{{event.x}}</t>`, "R&D", `<t><![CDATA[R&D]]>R&amp;D</t>`},
+		{xmlType, `<t><![CDATA[{{event.x}}]]></t>`, "]]><u/>", `<t><![CDATA[]]>]]&gt;&lt;u/&gt;<![CDATA[]]></t>`},
+		{xmlType, `{{event.x}}`, `<t/>`, `<t/>`},
 		{textType, `m="{{event.x}}"`, `"&`, `m=""&"`},
 	} {
 		if got, err := send(c.x, "/", c.mediaType, c.body); err != nil || got.body != c.want {

@@ -21,8 +21,8 @@ type redactor struct {
 	longest  int // length of the longest encoded secret, in bytes
 }
 
-// redactor returns a redactor for the secrets in plain, JSON-escaped and URL-escaped
-// form.
+// redactor returns a redactor for the secrets in plain, JSON-escaped, XML-escaped and
+// URL-escaped form.
 func (s Settings) redactor() redactor {
 	if len(s.Secrets) == 0 {
 		return redactor{}
@@ -33,7 +33,7 @@ func (s Settings) redactor() redactor {
 		escaped, _ := json.Marshal(secret)
 		for _, form := range []string{
 			secret, string(quoted[1 : len(quoted)-1]), string(escaped[1 : len(escaped)-1]), url.PathEscape(secret), url.QueryEscape(secret),
-			escape.JSONString(secret), escape.URLComponent(secret), escape.URLPathAndQuery(secret),
+			escape.JSONString(secret), escape.XML(secret), escape.URLComponent(secret), escape.URLPathAndQuery(secret),
 			strings.ReplaceAll(escape.JSONString(secret), "/", `\/`), // as PHP encodes JSON
 		} {
 			if form != "" {
