@@ -119,10 +119,14 @@ func ToYAML(text []byte) ([]byte, error) {
 
 // resetStyle selects block style and removes unnecessary quotes.
 func resetStyle(n *yaml.Node) {
+	// The encoder quotes text that reads as a number, but not if that number overflows, as 123E456 does.
+	isNumberAsText := n.Style&quoted != 0 && jsonNumber().MatchString(n.Value)
+
 	n.Style = 0
 	// Only double quotes allow escapes. Without them, the encoder also garbles leading
 	// white space and takes << for a merge key.
-	if n.Value == "<<" || n.Value != escape.TerminalText(n.Value) || n.Value != strings.TrimLeft(n.Value, " \t\n") {
+	isGarbled := n.Value == "<<" || n.Value != strings.TrimLeft(n.Value, " \t\n")
+	if isNumberAsText || isGarbled || n.Value != escape.TerminalText(n.Value) {
 		n.Style = yaml.DoubleQuotedStyle
 	}
 	for _, part := range n.Content {
