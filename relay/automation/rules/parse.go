@@ -242,6 +242,12 @@ const namePattern = `[A-Za-z_]([A-Za-z0-9_]|[:-][0-9])*`
 
 var fieldRegexp = lazyregexp.New(PathPattern)
 
+	if o, _ := p.value.(Object); o["to_field"] != nil { // newer versions of reflexr have it
+		p.child("to_field", nil, true).fail("unknown_field",
+			`is not supported; compare two fields in CEL, as in {"kind": "cel", "expression": "event.inside > event.outside"}`)
+		return All{}
+	}
+
 func (p node) where() Filter {
 	get, ok := p.object("kind", "field", "op", "value")
 	if !ok {

@@ -98,7 +98,7 @@ func (p node) checkFinite() {
 	switch v := p.value.(type) {
 	case Number:
 		if v.infinite() {
-			p.fail("range", "number is out of range")
+			p.fail("range", "number is out of range; if it is an ID, put it in quotes")
 		}
 	case List:
 		for i, element := range v {
