@@ -33,7 +33,7 @@ func Rule(r rules.Rule) string {
 
 // trigger describes when r fires.
 func trigger(r rules.Rule) string {
-	selected := splitFilter(r.When.Filter)
+	selected := splitFilter(r.WrittenFilter())
 	grouping := scope(r.Scope.Fields)
 	switch p := r.When.Pattern.(type) {
 	case rules.Count:

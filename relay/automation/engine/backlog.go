@@ -83,9 +83,7 @@ func (b *backlogCount) addStream(ctx context.Context, ref store.Ref) error {
 
 	// Without its other stages, the rule fires for each event that passes its filter.
 	sim := simulation{version: newVersion(b.rule.Rule), maxDepth: rules.NoDepth}
-	sim.spec.When.Pattern = rules.Each{}
-	sim.spec.When.Dedupe = nil
-	sim.spec.When.Throttle = nil
+	sim.spec.When = rules.When{Filter: b.rule.spec.When.Filter, Pattern: rules.Each{}}
 
 	b.scanner.ref = ref
 	return b.scanner.scan(ctx, from, stream.Head, func(e *envelope) error {

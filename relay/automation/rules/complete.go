@@ -21,16 +21,23 @@ var (
 	staysDisabled   = Default{"enabled", false, "the rule stays off until you enable it"}
 	defaultFromSave = Default{"from_save", true, "it also fires if no event ever matches, and allows for the relay's downtime"}
 	defaultGrace    = Default{"grace", true, "it allows for the relay's downtime"}
+
+	defaultExclusion = Default{"filter", "not on rule_fired, run_started and the like", "it ignores the events about other rules, unless it names their types"}
 )
 
 // Complete sets enabled, from_save and grace if text, from which r was parsed, omits them. They keep
 // their values in stored, the rule's current version, which is nil for a new rule. Complete returns
 // the values that differ from those of [Parse].
 //
-// The stored form omits false flags, so a text in that form is complete.
+// The stored form omits false flags, so a text in that form keeps them. In any form, a new filter that
+// passes unrelated events gets a test that excludes the bookkeeping of rules.
 func (r *Rule) Complete(text, stored []byte) (chosen []Default) {
+	if r.excludeBookkeeping(stored) {
+		chosen = append(chosen, defaultExclusion)
+	}
+
 	given := decodeObject(text)
-	chosen = r.completeRepeat(given, stored)
+	chosen = append(chosen, r.completeRepeat(given, stored)...)
 	if isStoredForm(given) {
 		return chosen
 	}

@@ -134,7 +134,7 @@ func (t *Tally) AddEvent(e Envelope, text []byte) (err error) {
 			return err
 		}
 	}
-	if t.rule.ignores(&e) {
+	if t.rule.ignores(&e) || t.rule.skipsBookkeeping(&e) {
 		return nil
 	}
 
