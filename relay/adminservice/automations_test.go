@@ -186,6 +186,8 @@ func TestDefinitionErrors(t *testing.T) {
 		{tryRule, rule("{kind: on, types: [a]}") + "other: 1", admin.Mistake{Line: 6, Place: "other"}},
 		{putRule, strings.Replace(rule("{kind: on, types: [a]}"), "notify", "dance", 1), admin.Mistake{Line: 4, Place: "then"}},
 		{putRule, rule("{kind: on, types: [a]}") + "---\n" + rule("{kind: on, types: [a]}"), admin.Mistake{Line: 7}},
+		{putRule, rule("{kind: where, field: id, op: eq, value: 123E45}"), admin.Mistake{Line: 3, Place: "when.filter.value"}},
+		{tryRule, rule("{kind: cel, expression: event.c / 10 > 21}"), admin.Mistake{Line: 3, Place: "when.filter.expression"}},
 		{putSchedule, "name: s\ncron: 0 25 * * *", admin.Mistake{Line: 2, Place: "cron"}},
 		{trySchedule, "name: s\ncron: 0 4 * *", admin.Mistake{Line: 2, Place: "cron"}},
 		{putSchedule, "name: s\nevery: 60\nstreams: [_relay]", admin.Mistake{Line: 3, Place: "streams"}},

@@ -54,6 +54,68 @@ func onType(name, eventType, more string) string {
 	return fmt.Sprintf(`{"name":%q,"when":{"filter":{"kind":"on","types":[%q]}},"then":{"action":"note"}%s}`, name, eventType, more)
 }
 
+// A stored rule with a misleading spelling has a warning, and accepts no change but enabled.
+func TestMisleadingSpelling(t *testing.T) {
+	const refused = "validation_failed command.rule.when.filter.types.0"
+	rule := func(more string) string { return onType("old", "reflexr:tick", more) }
+	p := newTestEngine(t, 0)
+	s := p.service()
+	p.put(rule(""))
+
+	for i, test := range []struct{ command, rule, want string }{
+		{"install_rule", onType("new", "reflexr:tick", ""), refused},
+		{"update_rule", rule(`,"description":"d"`), refused},
+		{"update_rule", rule(`,"enabled":false`), `"version":2`},
+		{"update_rule", rule(`,"enabled":true`), `"version":3`},
+		{"install_rule", rule(""), `"duplicate":true`},
+	} {
+		got := do(t, s, fmt.Sprint(i), `{"type":"`+test.command+`","rule":`+test.rule+`}`)
+		if !strings.Contains(got, test.want) {
+			t.Errorf("%s %s: got %s, want %s", test.command, test.rule, got, test.want)
+		}
+	}
+
+	const warning = `write "tick"`
+	health, err := p.RuleHealth(t.Context(), home, "old", time.Time{})
+	if err != nil || !strings.Contains(health.Warning, warning) {
+		t.Errorf("health = %+v, %v; want a warning", health, err)
+	}
+
+	result, err := p.inspector().DryRun(t.Context(), caller, home.Name, automation.DryRunRequest{Rule: []byte(rule(""))})
+	if err != nil || !strings.Contains(fmt.Sprint(result.Warnings), warning) {
+		t.Errorf("dry run warns %q, %v; want a warning", result.Warnings, err)
+	}
+}
+
+// The relay stores no rule that it could not parse again.
+func TestDefaultCountsTowardFilterLimit(t *testing.T) {
+	filters := strings.Repeat(`,{"kind":"where","field":"a","op":"exists","value":false}`, rules.MaxFilters-1)
+	rule := `{"name":"r","when":{"filter":{"kind":"all","of":[` + filters[1:] + `]}},"then":{"action":"note"}}`
+
+	got := do(t, newTestEngine(t, 0).service(), "1", `{"type":"install_rule","rule":`+rule+`}`)
+	if !strings.HasPrefix(got, "validation_failed") {
+		t.Errorf("got %s, want a refusal", got)
+	}
+}
+
+// The backlog of an edited rule is counted with the rule's defaults.
+func TestBacklogOmitsBookkeeping(t *testing.T) {
+	rule := func(enabled bool) string {
+		return fmt.Sprintf(`{"name":"r","streams":[%q],"start":"beginning","enabled":%t,`+
+			`"when":{"filter":{"kind":"where","field":"a","op":"exists","value":false}},"then":{"action":"note"}}`, home.Name, enabled)
+	}
+	p := newTestEngine(t, 0)
+	s := p.service()
+	do(t, s, "1", `{"type":"install_rule","rule":`+rule(false)+`}`)
+	do(t, s, "2", `{"type":"install_rule","rule":`+onType("other", "b", "")+`}`)
+	p.publish(`{"type":"reading"}`)
+
+	backlog, err := p.inspector().Backlog(t.Context(), caller, "r", []byte(rule(true)))
+	if err != nil || backlog.Events != 1 {
+		t.Errorf("backlog = %+v, %v; want only the reading", backlog, err)
+	}
+}
+
 // A command that keeps an active state from firing its end says so.
 func TestWarningOfLostEnds(t *testing.T) {
 	rule := func(fire, more string) string {

@@ -29,6 +29,9 @@ func (a *Inspector) DryRun(ctx context.Context, c automation.Caller, stream stri
 		return automation.DryRunResult{}, err
 	}
 	rule.spec.Complete(r.Rule, installedSpec(newest))
+	if err := rule.spec.CheckSpelling(r.Rule, installedSpec(newest)); err != nil {
+		return automation.DryRunResult{}, err
+	}
 
 	release, err := a.acquire(ctx, c)
 	if err != nil {
@@ -117,7 +120,7 @@ func (r *dryRun) summarize(head uint64, now time.Time, unwatched []string, alert
 	}
 
 	r.Warnings = r.tally.Warnings()
-	for _, w := range r.sim.spec.Warnings {
+	for _, w := range r.sim.warnings() {
 		r.Warnings = append(r.Warnings, w.String())
 	}
 	if w, _ := r.log.latest(); w != "" {

@@ -254,6 +254,6 @@ func (x *explainer) setResult(pass *lookBack) error {
 	if x.Partial && x.rule.isState() && x.ScopeKey != "" {
 		x.Detail = fmt.Sprintf("assuming that the scope was inactive at event %d, %s", x.FromSeq, x.Detail)
 	}
-	x.Warning = cmp.Or(pass.outcome.Diagnostics.Warning, pass.outcome.Diagnostics.Missing, firstWarning(x.rule.spec.Warnings))
+	x.Warning = cmp.Or(pass.outcome.Diagnostics.Warning, pass.outcome.Diagnostics.Missing, firstWarning(x.rule.warnings()))
 	return nil
 }

@@ -210,14 +210,18 @@ func parseRule(text, provenance []byte) (submission, error) {
 // stream kind checks, so that disabling always works.
 func (o *request) propose(ctx context.Context, s submission, newest store.Rule, isNew bool) (*proposal, error) {
 	r := s.rule
-	r.Complete(s.text, installedSpec(newest))
+	defaults := r.Complete(s.text, installedSpec(newest))
 
 	var invalid []rules.FieldError
 	strict := r.Enabled || isNew
 	r.Streams, invalid = o.resolveStreams(ctx, r.Streams, strict)
 	if err := o.checkAction(r.Then, strict); err != nil {
-		invalid = append(invalid, actionErrors(err)...)
+		invalid = append(invalid, fieldErrors(err)...)
 	}
+	if err := r.CheckSpelling(s.text, installedSpec(newest)); err != nil {
+		invalid = append(invalid, fieldErrors(err)...)
+	}
+
 	p := &proposal{name: r.Name, provenance: s.provenance, event: automation.RuleInstalled{Rule: r.Name}}
 	var err error
 	if p.spec, err = r.MarshalJSON(); err != nil {
@@ -225,6 +229,10 @@ func (o *request) propose(ctx context.Context, s submission, newest store.Rule, 
 	}
 	if len(p.spec) > store.MaxSpec {
 		invalid = append(invalid, rules.FieldError{Msg: fmt.Sprintf("rule exceeds %d bytes with defaults applied", store.MaxSpec), Type: "too_long"})
+	} else if len(defaults) > 0 {
+		if _, err := rules.Parse(p.spec); err != nil { // a default can exceed the limits of a filter
+			invalid = append(invalid, fieldErrors(err)...)
+		}
 	}
 	if len(invalid) > 0 {
 		return nil, invalidSpec(&rules.InvalidError{What: "rule", Errors: invalid})
@@ -253,8 +261,8 @@ func (o *request) checkAction(a rules.Action, strict bool) error {
 	return automation.CheckNotHidden(a)
 }
 
-// actionErrors converts an error of checkAction to field errors.
-func actionErrors(err error) []rules.FieldError {
+// fieldErrors converts a validation error. An error without a location is about the action.
+func fieldErrors(err error) []rules.FieldError {
 	if invalid, ok := errors.AsType[*rules.InvalidError](err); ok {
 		return invalid.Errors
 	}

@@ -29,6 +29,9 @@ type version struct {
 	anyType bool
 	err     error // parse error
 
+	spellings     []rules.FieldError // found on first use, to keep the start fast
+	spellingsOnce sync.Once
+
 	statuses sync.Map // *streamStatus by stream name
 }
 
@@ -134,6 +137,17 @@ func newVersion(r store.Rule) *version {
 		v.types, v.anyType = v.spec.EventTypes()
 	}
 	return v
+}
+
+// warnings returns the probable mistakes in the rule's text, including the spellings that a new
+// rule may not have.
+func (v *version) warnings() []rules.FieldError {
+	if v.err != nil {
+		return nil
+	}
+
+	v.spellingsOnce.Do(func() { v.spellings = rules.MisleadingSpellings(v.Spec) })
+	return slices.Concat(v.spec.Warnings, v.spellings)
 }
 
 // active reports whether the rule should be evaluated.

@@ -166,7 +166,7 @@ func (e *Engine) warning(ctx context.Context, ref store.Ref, v *version, lastFir
 	}
 
 	warning, _ := log.latest()
-	return cmp.Or(warning, firstWarning(v.spec.Warnings)), nil
+	return cmp.Or(warning, firstWarning(v.warnings())), nil
 }
 
 // unarmedStatus returns the status of an absence rule without a deadline.

@@ -13,13 +13,29 @@ func TestDryRunWarnings(t *testing.T) {
 	for filter, want := range map[string]string{
 		`{"kind":"where","field":"c","op":"gt","value":"30°C"}`: "when.filter.value",
 		`{"kind":"where","field":"c","op":"eq","value":5}`:      "event 1",
-		`{"kind":"cel","expression":"event.n / 0 > 1"}`:         "division by zero",
+		`{"kind":"cel","expression":"int(event.n) / 0 > 1"}`:    "division by zero",
 	} {
 		var got struct{ Warnings json.RawMessage }
 		rule := `{"name":"r","when":{"filter":` + filter + `},"then":{"action":"worker"}}`
 		refused := r.call(s, "test_rule", `{"stream_id":"home","rule":`+rule+`}`, &got)
 		if !strings.Contains(string(got.Warnings), want) {
 			t.Errorf("%s: got %s, %v; want a warning with %q", filter, got.Warnings, refused, want)
+		}
+	}
+}
+
+func TestMisleadingSpellingIsRefused(t *testing.T) {
+	t.Parallel()
+	r := start(t)
+	s := r.connect(credentials{}, nil)
+	for filter, want := range map[string]string{
+		`{"kind":"where","field":"id","op":"eq","value":123E45}`: "for an ID",
+		`{"kind":"where","field":"a","op":"gt","to_field":"b"}`:  "in CEL",
+	} {
+		rule := `{"name":"r","when":{"filter":` + filter + `},"then":{"action":"worker"}}`
+		refused := r.call(s, "test_rule", `{"stream_id":"home","rule":`+rule+`}`, nil)
+		if refused == nil || !strings.Contains(refused.Message, want) {
+			t.Errorf("%s: got %v, want a refusal with %q", filter, refused, want)
 		}
 	}
 }

@@ -32,3 +32,14 @@ func CutExpression(s string) (expression, rest string, found bool) {
 	}
 	return "", "", false
 }
+
+// withoutExpressions returns the literal text of a string with expressions.
+func withoutExpressions(s string) string {
+	var literal strings.Builder
+	for s != "" {
+		before, rest, _ := strings.Cut(s, ExpressionStart)
+		literal.WriteString(before)
+		_, s, _ = CutExpression(rest)
+	}
+	return literal.String()
+}

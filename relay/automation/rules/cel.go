@@ -55,8 +55,6 @@ func (p node) cel() Filter {
 	f.bit = p.v.testBit()
 	if err := f.compile(cel.CustomDecoratorV2(p.v.addTestBit)); err != nil {
 		m.fail("expression", "invalid CEL condition: %v", err)
-	} else if strings.Contains(f.Expression, "get") { // most expressions need no second parse
-		m.warnOfUTC(filterLanguage.parse(f.Expression))
 	}
 	return f
 }

@@ -76,5 +76,5 @@
 // of a rule and its cost per event are limited. Exceeding the cost fails that rule for that event.
 //
 // [Parse] reads a rule from JSON, [Drafts] converts YAML to JSON, and [Rule.MarshalJSON] writes
-// a rule with all defaults.
+// a rule with all defaults. A submitted rule also passes [Rule.Complete] and [Rule.CheckSpelling].
 package rules

@@ -111,7 +111,6 @@ func (p node) rule() Rule {
 		member("safe_to_repeat").warnOfRepeats(rule)
 		p.warnOfReports(&rule)
 		member("then").warnOfActive(&rule)
-		member("then").warnOfUTCInAction(&rule)
 	}
 	rule.Warnings = p.v.warnings
 	return rule
@@ -242,13 +241,13 @@ const namePattern = `[A-Za-z_]([A-Za-z0-9_]|[:-][0-9])*`
 
 var fieldRegexp = lazyregexp.New(PathPattern)
 
+func (p node) where() Filter {
 	if o, _ := p.value.(Object); o["to_field"] != nil { // newer versions of reflexr have it
 		p.child("to_field", nil, true).fail("unknown_field",
 			`is not supported; compare two fields in CEL, as in {"kind": "cel", "expression": "event.inside > event.outside"}`)
 		return All{}
 	}
 
-func (p node) where() Filter {
 	get, ok := p.object("kind", "field", "op", "value")
 	if !ok {
 		return All{}

@@ -138,26 +138,6 @@ func TestTypographyWarnings(t *testing.T) {
 	}
 }
 
-func TestWarnsOfUTC(t *testing.T) {
-	t.Parallel()
-	for text, want := range map[string]string{
-		"ts.getHours() >= 22 || ts.getHours() < 6":  "getHours() uses UTC",
-		"ts.getDayOfWeek() == 0":                    "getDayOfWeek('Europe/Berlin')",
-		"timestamp(event.at).getDate() == 1":        "getDate() uses UTC",
-		"ts.getHours('Europe/Berlin') >= 22":        "",
-		"ts.getHours('UTC') >= 22":                  "",
-		"ts.getSeconds() == 0":                      "",
-		"(ts - timestamp(event.at)).getHours() > 2": "",
-		"(ts + duration('1h')).getHours() >= 22":    "",
-		"event.note == 'ts.getHours()'":             "",
-	} {
-		wantWarning(t, text, parseWithFilter(t, expression(text)).Warnings, want)
-
-		action := fmt.Sprintf("{action: notify, params: {text: %q}}", "{{ "+text+" }}")
-		wantWarning(t, action, parseYAML(t, "{name: r, when: {filter: {kind: on, types: [a]}}, then: "+action+"}").Warnings, want)
-	}
-}
-
 func TestCronWarnsOfDaysAndWeekdays(t *testing.T) {
 	t.Parallel()
 	for cron, want := range map[string]string{"0 7 1-7 * MON": "matches either", "0 7 * * MON#1": "", "0 7 1 * *": "", "0 7 */2 * MON": ""} {

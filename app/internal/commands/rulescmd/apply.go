@@ -198,11 +198,14 @@ func (def *definition) resolveStreams(before json.RawMessage) error {
 }
 
 // complete sets the omitted fields that depend on the existing definition or on this computer.
+// It also checks a rule's spelling, which the relay does not see in the completed form.
 func (def *definition) complete(before json.RawMessage) ([]rules.Default, error) {
 	if def.Schedule {
 		return def.schedule.Complete(def.JSON, before)
 	}
-	return def.rule.Complete(def.JSON, before), nil
+
+	chosen := def.rule.Complete(def.JSON, before)
+	return chosen, def.rule.CheckSpelling(def.JSON, before)
 }
 
 // compare returns the step that replaces before, which is nil for a new definition.

@@ -1,0 +1,198 @@
+package rules
+
+import (
+	"bytes"
+	"encoding/json"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"hearth/internal/base/lazyregexp"
+)
+
+// Some spellings are valid, but do not mean what they seem to. Parse must accept them, because it
+// also reads stored rules. So this file checks a rule when a client submits it.
+
+// CheckSpelling returns an *InvalidError if r is new or changed, and text, from which r was parsed,
+// has [MisleadingSpellings]. Enabling or disabling is no change. Call it after [Rule.Complete], with
+// the same arguments.
+func (r *Rule) CheckSpelling(text, stored []byte) error {
+	found := MisleadingSpellings(text)
+	if len(found) == 0 || r.isUnchanged(stored) {
+		return nil
+	}
+	return &InvalidError{What: "rule", Errors: found}
+}
+
+// MisleadingSpellings returns the misleading spellings in the JSON of a valid rule. Each message
+// gives the right spelling.
+func MisleadingSpellings(text []byte) []FieldError {
+	root := node{v: new(validator)}
+	decoder := json.NewDecoder(bytes.NewReader(text))
+	decoder.UseNumber()             // unlike a Number, a json.Number keeps its spelling
+	_ = decoder.Decode(&root.value) // the text is valid
+
+	root.at("when").checkCondition()
+	root.at("then").checkAction()
+	return slices.CompactFunc(root.v.errors, func(a, b FieldError) bool { return a.String() == b.String() })
+}
+
+// isUnchanged reports whether r differs from the stored rule at most in Enabled. A rule without
+// streams counts as having the stored streams.
+func (r *Rule) isUnchanged(stored []byte) bool {
+	old, err := Parse(stored)
+	if err != nil {
+		return false
+	}
+
+	old.Enabled = r.Enabled
+	streams := slices.Compact(slices.Sorted(slices.Values(r.Streams)))
+	if r.Streams == nil || slices.Equal(streams, slices.Sorted(slices.Values(old.Streams))) {
+		old.Streams = r.Streams
+	}
+
+	before, _ := old.MarshalJSON() // it never fails
+	after, _ := r.MarshalJSON()
+	return bytes.Equal(before, after)
+}
+
+// checkCondition checks the filters in p, at any depth.
+func (p node) checkCondition() {
+	expression, isCEL := p.at("expression").value.(string)
+	field, isWhere := p.at("field").value.(string)
+	op, _ := p.at("op").value.(string)
+
+	switch {
+	case isCEL:
+		p.at("expression").checkExpression(filterLanguage.parse(expression))
+	case p.at("types").present:
+		p.at("types").checkEventTypes()
+	case field == "type":
+		p.at("value").checkEventTypes()
+	case !isWhere:
+		for _, part := range p.parts() {
+			part.checkCondition()
+		}
+	case !Where{Op: op}.orders(): // nobody orders IDs
+		for _, value := range p.at("value").scalars() {
+			value.checkID()
+		}
+	}
+}
+
+// checkAction checks the action or step at p.
+func (p node) checkAction() {
+	action := p.at("action").value
+	params := p.at("params")
+	if action == "steps" {
+		for _, step := range params.at("steps").parts() {
+			step.checkAction()
+		}
+		return
+	}
+
+	if action == "webhook" {
+		params.checkBodyType()
+	}
+	for _, value := range params.scalars() {
+		value.checkID()
+		if action == "worker" { // its expressions are not evaluated
+			continue
+		}
+		for _, tree := range value.expressionsWith("") {
+			value.checkExpression(tree)
+		}
+	}
+}
+
+// hexadecimalID matches the JSON numbers with an exponent that have only hexadecimal digits.
+// A stored number never matches, because its exponent has a sign.
+var hexadecimalID = lazyregexp.New(`^\d+[eE]\d+$`)
+
+// checkID refuses a number that may be an ID without its quotes.
+func (p node) checkID() {
+	number, _ := p.value.(json.Number)
+	if id := string(number); hexadecimalID().MatchString(id) {
+		p.fail("unquoted_id", "%s is read as a number; write %[1]q for an ID, or %s for the number", excerpt(id), Text(parseNumber(id)))
+	}
+}
+
+// qualifiedType matches the names that newer versions of reflexr give to the relay's own events.
+var qualifiedType = lazyregexp.New(`^reflexr:(rule_\w*|run_\w*|tick|feedback_given)$`)
+
+func (p node) checkEventTypes() {
+	for _, value := range p.scalars() {
+		name, _ := value.value.(string)
+		value.checkEventType(name)
+	}
+}
+
+// checkEventType refuses a qualified name, which occurs at p.
+func (p node) checkEventType(name string) {
+	if m := qualifiedType().FindStringSubmatch(name); m != nil {
+		p.fail("event_type", "the relay's own events have no namespace; write %s instead of %s", formatValue(m[1]), formatValue(name))
+	}
+}
+
+// structuredText matches text that starts like a JSON object or like XML, or is a JSON array.
+// It does not match "[alarm] door" or "< 5".
+var structuredText = lazyregexp.New(`(?s)^\s*(\{|<[^\s\d=]|\[\s*["{]|\[.*\]\s*$)`)
+
+// checkBodyType refuses the parameters of a webhook if its body is JSON or XML in a string with
+// expressions, and it has no Content-Type. That header selects how the values are escaped.
+func (p node) checkBodyType() {
+	for _, header := range p.at("headers").parts() {
+		if strings.EqualFold(header.loc[len(header.loc)-1], "Content-Type") && header.value != "" {
+			return
+		}
+	}
+
+	body, _ := p.at("body").value.(string)
+	literal := withoutExpressions(body)
+	if literal == body || !structuredText().MatchString(literal) {
+		return
+	}
+
+	mediaType := "application/json"
+	if strings.HasPrefix(strings.TrimSpace(literal), "<") {
+		mediaType = "application/xml"
+	}
+	p.at("body").fail("content_type", "has no type, so a quote or an & in a value can break it; "+
+		"add the header Content-Type: %s, or Content-Type: text/plain to send the values unescaped", mediaType)
+}
+
+// at returns the named member of p, whose value comes from encoding/json.
+func (p node) at(name string) node {
+	object, _ := p.value.(map[string]any)
+	value, present := object[name]
+	return p.child(excerpt(name), value, present)
+}
+
+// parts returns the members or elements of p, whose value comes from encoding/json.
+func (p node) parts() (parts []node) {
+	switch v := p.value.(type) {
+	case []any:
+		for i, element := range v {
+			parts = append(parts, p.child(strconv.Itoa(i), element, true))
+		}
+	case map[string]any:
+		for _, name := range slices.Sorted(maps.Keys(v)) {
+			parts = append(parts, p.at(name))
+		}
+	}
+	return parts
+}
+
+// scalars returns p if it has no parts, and otherwise the scalars of its parts.
+func (p node) scalars() (scalars []node) {
+	parts := p.parts()
+	if len(parts) == 0 {
+		return []node{p}
+	}
+
+	for _, part := range parts {
+		scalars = append(scalars, part.scalars()...)
+	}
+	return scalars
+}
