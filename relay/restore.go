@@ -53,6 +53,8 @@ type Restored struct {
 	Streams []RestoredStream
 	Lacking []string // streams omitted from the backup because they were corrupt
 
+	Encrypted bool // only an encrypted backup has the secrets
+
 	// LackingBlobs lists the streams with blobs that neither the backup nor the relay has.
 	LackingBlobs []admin.StreamRef
 
@@ -302,6 +304,7 @@ func describeRestore(dir string, job restoreJob) Restored {
 		r.Streams = append(r.Streams, RestoredStream{admin.StreamRef(s.Ref), Fate(s.Change), s.Before, s.After})
 	}
 	r.LackingBlobs = lackingBlobs(job)
+	r.Encrypted = job.Encrypted
 	r.UnreadBlobs = job.UnreadBlobs
 	r.OmittedSettings = job.OmittedSettings
 	r.UnreadSettings = job.UnreadSettings

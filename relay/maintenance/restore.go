@@ -44,6 +44,7 @@ type Backup struct {
 // RestoreJob is a verified backup that is ready to replace a relay's data.
 type RestoreJob struct {
 	Contents   backup.Contents
+	Encrypted  bool
 	Streams    []StreamDiff // sorted by space and name
 	Keys       KeyDiff
 	Hooks      HookDiff
@@ -161,6 +162,7 @@ func (r *RestoreJob) verify(ctx context.Context, current *currentData) error {
 
 	var c comparison
 	var bytes uint64
+	r.Encrypted = in.Encrypted
 	r.Contents, err = in.Prove(ctx, func(record archive.Record) error {
 		if record.File != nil && record.File.Name == datafolder.SettingsFile && !r.hasSettings() {
 			if err := r.useSettings(ctx, record.File.Data); err != nil {

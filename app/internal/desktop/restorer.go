@@ -6,14 +6,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"os"
 	"path/filepath"
 	"runtime"
 	"time"
 
 	"hearth/app/internal/attach"
-	"hearth/app/internal/folders/localrelay"
 	"hearth/app/internal/restore"
 	"hearth/app/internal/server"
 	"hearth/internal/bucket"
@@ -38,7 +36,12 @@ func (r restorer) owner() admin.Owner {
 
 // PreviewRestore implements [computer.Restorer].
 func (r restorer) PreviewRestore(ctx context.Context, request computer.RestoreRequest, progress func(done, total uint64)) (computer.RestorePreview, error) {
-	source, job, err := r.open(ctx, request, progress)
+	source, err := restore.Locate(ctx, r.folder, request)
+	if err != nil {
+		return computer.RestorePreview{}, err
+	}
+
+	job, err := restore.Open(r.folder, source, progress)
 	if err != nil {
 		return computer.RestorePreview{}, err
 	}
@@ -84,17 +87,6 @@ func describeOther(source restore.Source) string {
 	return filepath.Dir(other.Location()) + " has a backup from " + made + ": choose “Other backup…”, then “Backup folder…”"
 }
 
-// open finds and opens the backup of a request. The caller must close the job's Source.
-func (r restorer) open(ctx context.Context, request computer.RestoreRequest, progress func(done, total uint64)) (restore.Source, relay.Restore, error) {
-	source, err := restore.Locate(ctx, r.folder, request)
-	if err != nil {
-		return source, relay.Restore{}, err
-	}
-
-	job, err := restore.Open(r.folder, source, progress)
-	return source, job, err
-}
-
 // preview compares a backup with the data of a running or stopped relay, or of a linked computer.
 func (r restorer) preview(ctx context.Context, job relay.Restore) (result relay.Restored, err error) {
 	if srv, ok := r.owner().(*server.Server); ok {
@@ -113,33 +105,15 @@ func (r restorer) preview(ctx context.Context, job relay.Restore) (result relay.
 
 // Restore implements [computer.Restorer].
 func (r restorer) Restore(ctx context.Context, request computer.RestoreRequest, progress func(done, total uint64)) error {
-	source, job, err := r.open(ctx, request, progress)
+	source, err := restore.Locate(ctx, r.folder, request)
 	if err != nil {
 		return err
 	}
-	defer job.Source.Close()
-	job.Force = true // the user has confirmed the preview
 
 	run := func() error {
-		result, err := restore.Run(ctx, job, r.folder)
-		if err != nil {
-			return err
-		}
-
-		// The restore is committed, so Cancel no longer applies.
-		ctx := context.WithoutCancel(ctx)
-		source.RefuseOldKey(r.folder, source.Newer(ctx, r.folder, result.OmittedSettings))
-
-		err = adoptBucketKey(ctx, r.folder, bucket.Config(request.Bucket))
-		if err != nil {
-			slog.Warn("the bucket's key is not saved for off-site backups", "error", err)
-		}
-
-		// The folders that synced with the restored relay continue here. Any others ask the user first.
-		if err := localrelay.RepinToLocal(r.folder, result.ID+"/default"); err != nil {
-			slog.Warn("a folder will ask before it syncs with the restored relay", "error", err)
-		}
-		return nil
+		// The user has confirmed the preview, so the restore is forced.
+		_, err := restore.Run(ctx, r.folder, source, restore.Options{Force: true, Progress: progress, TypedKey: bucket.Config(request.Bucket)})
+		return err
 	}
 
 	_, running := r.owner().(*server.Server)

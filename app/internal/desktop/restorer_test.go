@@ -126,9 +126,17 @@ func TestRestoreOnAnotherComputer(t *testing.T) {
 	old, fresh := startRestorer(t), startRestorer(t)
 	_, err := old.owner().AddKey(t.Context(), admin.KeyRequest{Name: "Phone"})
 	check(t, err)
+	const settings = `{"automations": {"secrets": {"token": "hidden"}, "channels": {"phone": {"type": "ntfy", "url": "http://127.0.0.1:9", "topic": "hidden"}}}}`
+	check(t, os.WriteFile(filepath.Join(old.folder, "settings.json"), []byte(settings), 0o600))
 	request := backUp(t, old.backend)
 	if p, err := fresh.PreviewRestore(t.Context(), request, nil); err != nil || !p.PairAgain {
 		t.Errorf("unencrypted: got %+v, %v; want PairAgain", p, err)
+	}
+
+	plain := startRestorer(t)
+	check(t, plain.Restore(t.Context(), request, nil))
+	if s := plain.LastRestore(); !s.NewRelay || !s.LacksSecrets || !slices.Equal(s.UnreadyChannels, []string{"phone"}) {
+		t.Errorf("unencrypted: got %+v, want a new relay without its secrets", s)
 	}
 
 	right, recipient := newRecoveryFile(t)
@@ -146,8 +154,8 @@ func TestRestoreOnAnotherComputer(t *testing.T) {
 	}
 	request.RecoveryFile = right
 	check(t, fresh.Restore(t.Context(), request, nil))
-	if fresh.LastRestore().PairAgain || relayID(t, fresh.backend) != relayID(t, old.backend) {
-		t.Error("the encrypted backup did not keep the relay's identity")
+	if s := fresh.LastRestore(); s.PairAgain || s.LacksSecrets || relayID(t, fresh.backend) != relayID(t, old.backend) {
+		t.Error("the encrypted backup did not keep the relay's identity and secrets")
 	}
 }
 
@@ -200,5 +208,10 @@ func TestDamagedBackupNamesOtherPlace(t *testing.T) {
 	check(t, err)
 	if len(list.Uncounted) != 1 || !list.Uncounted[0].Damaged {
 		t.Errorf("backups = %+v, want the relay to know of the damage", list)
+	}
+
+	err = r.Restore(t.Context(), p.Request, nil)
+	if err == nil || !strings.Contains(err.Error(), file) {
+		t.Errorf("restore: got %v, want the damaged file's name", err)
 	}
 }

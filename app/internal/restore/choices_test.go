@@ -64,7 +64,7 @@ func TestSummaryOmitsAsideOfUnusedRelay(t *testing.T) {
 	aside := filepath.Join(t.TempDir(), "before-restore-1")
 	for name, want := range map[string]string{admin.RelayStream: "", "notes": aside} {
 		result := relay.Restored{Aside: aside, Streams: []relay.RestoredStream{{StreamRef: stream(name), Fate: relay.FateReplaced, Before: 1}}}
-		if got := Summarize(result, t.TempDir()).Aside; got != want {
+		if got := summarize(result, t.TempDir()).Aside; got != want {
 			t.Errorf("with the stream %s: got %q, want %q", name, got, want)
 		}
 	}
@@ -82,17 +82,18 @@ func TestPreviewAdmitsUnreadBlobs(t *testing.T) {
 		server.Put(prefix+key, make([]byte, len(data)))
 	}
 
-	open := func(r computer.RestoreRequest) relay.Restore {
+	locate := func(r computer.RestoreRequest) Source {
 		source, err := h.locate(r)
 		h.must(err)
-		job, err := Open(h.reader.folder, source, nil)
-		h.must(err)
-		t.Cleanup(func() { job.Source.Close() })
-		return job
+		return source
 	}
 	wantUnread := func(r computer.RestoreRequest, dir string, want bool) {
 		t.Helper()
-		result, err := open(r).Preview(t.Context(), dir)
+		job, err := Open(dir, locate(r), nil)
+		h.must(err)
+		defer job.Source.Close()
+
+		result, err := job.Preview(t.Context(), dir)
 		if p := Describe(result); err != nil || p.UnreadBlobs != want || len(p.LackingBlobs) > 0 {
 			t.Errorf("got %+v, %v; want UnreadBlobs = %t", p, err, want)
 		}
@@ -101,10 +102,10 @@ func TestPreviewAdmitsUnreadBlobs(t *testing.T) {
 	dir := t.TempDir()
 	wantUnread(inFolder, dir, false)
 	wantUnread(inBucket, dir, true)
-	_, err := Run(t.Context(), open(inBucket), dir)
+	_, err := Run(t.Context(), dir, locate(inBucket), Options{})
 	h.wantError(err, `lacks files of the folders ["notes"], or they are damaged`)
 
-	_, err = Run(t.Context(), open(inFolder), dir)
+	_, err = Run(t.Context(), dir, locate(inFolder), Options{})
 	h.must(err)
 	wantUnread(inFolder, dir, true) // the relay has the blobs now
 }

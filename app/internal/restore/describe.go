@@ -2,6 +2,7 @@ package restore
 
 import (
 	"hearth/relay"
+	"hearth/relay/access"
 	"hearth/relay/admin"
 	"hearth/relay/admin/computer"
 )
@@ -16,7 +17,7 @@ var fateLabels = map[relay.Fate]string{
 	relay.FateGone:     "removed",
 }
 
-// Describe converts the result of a restore or a preview for the window.
+// Describe converts the result of a restore or a preview.
 func Describe(r relay.Restored) computer.RestorePreview {
 	var affected, others []computer.StreamChange
 	for _, s := range r.Streams {
@@ -29,7 +30,7 @@ func Describe(r relay.Restored) computer.RestorePreview {
 	}
 	var lacking []string
 	for _, ref := range r.LackingBlobs {
-		lacking = append(lacking, ref.Name)
+		lacking = append(lacking, StreamName(ref))
 	}
 	return computer.RestorePreview{
 		Made: r.Made, Aside: r.Aside, Affected: len(affected), PairAgain: r.PairAgain,
@@ -44,6 +45,14 @@ func Describe(r relay.Restored) computer.RestorePreview {
 		DamagedFile: r.DamagedFile,
 		UnreadBlobs: r.UnreadBlobs,
 	}
+}
+
+// StreamName returns the name of a stream, with its space unless that is the default space.
+func StreamName(ref admin.StreamRef) string {
+	if ref.Space == access.DefaultSpace {
+		return ref.Name
+	}
+	return ref.Name + " in " + ref.Space
 }
 
 func keyNames(keys []admin.Key) (names []string) {

@@ -12,9 +12,12 @@ import (
 	"time"
 
 	"hearth/app/internal/config"
+	"hearth/app/internal/folders/localrelay"
 	"hearth/app/internal/runas"
+	"hearth/internal/bucket"
 	"hearth/internal/data/appstate"
 	"hearth/relay"
+	"hearth/relay/access"
 	"hearth/relay/admin"
 	"hearth/relay/admin/computer"
 	"hearth/relay/backup"
@@ -60,41 +63,85 @@ func ReadIdentity(path string) ([]byte, error) {
 	return data, err
 }
 
-// Run restores a backup into the data folder of a stopped relay and saves a summary for
-// [Last].
-func Run(ctx context.Context, r relay.Restore, folder string) (relay.Restored, error) {
-	result, err := r.Run(ctx, folder)
-	if err != nil {
-		return result, err
-	}
-	if err := appstate.WriteJSON(folder, summaryName, Summarize(result, folder)); err != nil {
-		slog.Warn("the backup is restored, but its summary cannot be saved", "error", err)
-	}
-	return result, nil
+// Options configures [Run].
+type Options struct {
+	Force    bool // as in [relay.Restore]
+	Progress func(done, total uint64)
+
+	// TypedKey, if it has a key, may become the stored key of the off-site backups. The command
+	// leaves it empty, because a key from the environment must stay out of the settings.
+	TypedKey bucket.Config
 }
 
-// RefuseOldKey keeps new backups from using the recovery file of s, if a restore has brought its
-// key back although newer says that it was replaced. Call it before the relay starts.
-func (s Source) RefuseOldKey(folder string, newer computer.NewerBackups) {
-	if !newer.OldKey {
-		return
+// Result describes a finished restore.
+type Result struct {
+	relay.Restored
+	Summary computer.RestoreSummary // also saved for [Last]
+}
+
+// Run restores a backup into the data folder of a stopped relay, and prepares the folder for the
+// relay's start. Once the restore is committed, Run ignores the end of ctx, and only logs failures.
+func Run(ctx context.Context, folder string, s Source, o Options) (Result, error) {
+	job, err := Open(folder, s, o.Progress)
+	if err != nil {
+		return Result{}, err
+	}
+	defer job.Source.Close()
+
+	job.Force = o.Force
+	restored, err := job.Run(ctx, folder)
+	err = s.ReportRestore(ctx, folder, restored, err)
+	if err != nil {
+		return Result{}, err
 	}
 
+	ctx = context.WithoutCancel(ctx)
+	warn := func(message string, err error) {
+		if err != nil {
+			slog.Warn("the backup is restored, but "+message, "error", err)
+		}
+	}
+
+	summary := summarize(restored, folder)
+	summary.Newer = s.Newer(ctx, folder, restored.OmittedSettings)
+	if summary.Newer.OldKey {
+		err = s.refuseOldKey(folder)
+		warn("its replaced recovery key cannot be recorded", err)
+	}
+
+	err = appstate.WriteJSON(folder, summaryName, summary)
+	warn("its summary cannot be saved", err)
+
+	err = adoptBucketKey(ctx, folder, o.TypedKey)
+	warn("the bucket's key is not saved for off-site backups", err)
+
+	// The folders that synced with the restored relay continue here. Any others ask the user first.
+	err = localrelay.RepinToLocal(folder, restored.ID+"/"+access.DefaultSpace)
+	warn("a folder will ask before it syncs with the restored relay", err)
+
+	return Result{Restored: restored, Summary: summary}, nil
+}
+
+// refuseOldKey keeps new backups from using the recovery file of s, if the restore has brought its key back.
+func (s Source) refuseOldKey(folder string) error {
 	saved, err := config.ReadFile(folder)
 	key := config.Settings{Saved: saved}.BackupPlan().Recipient
-	if s.hasKey(key) {
-		err = backup.RefuseRecipient(folder, key)
+	if !s.hasKey(key) {
+		return err
 	}
-	if err != nil {
-		slog.Warn("the backup is restored, but its replaced recovery key cannot be recorded", "error", err)
-	}
+	return backup.RefuseRecipient(folder, key)
 }
 
-// Summarize describes a restore that has just finished.
-func Summarize(result relay.Restored, folder string) computer.RestoreSummary {
+// summarize describes a restore that has just finished.
+func summarize(result relay.Restored, folder string) computer.RestoreSummary {
 	preview := Describe(result)
 	summary := preview.RestoreSummary
 	summary.Restored = time.Now()
+	summary.ChangedCA = result.ID == result.OldID && result.Aside != "" && hasOtherCA(folder, result.Aside)
+
+	// An unencrypted backup has no identity key, so an unused relay keeps its own ID.
+	hasOtherID := result.ID != result.OldID || result.ID == ""
+	summary.NewRelay = hasOtherID || preview.Unused() && !result.Encrypted
 
 	aside, _ := os.ReadDir(result.Aside) // there may be none
 	summary.OnlySettingsAside = len(aside) == 1 && aside[0].Name() == config.FileName
@@ -105,7 +152,19 @@ func Summarize(result relay.Restored, folder string) computer.RestoreSummary {
 	saved, err := config.ReadFile(folder)
 	shared := saved.Share != nil && *saved.Share || saved.Open != nil && *saved.Open
 	summary.NotShared = err == nil && !shared && result.ActiveKeys > 0
-	summary.ChangedCA = result.ID == result.OldID && result.Aside != "" && hasOtherCA(folder, result.Aside)
+
+	hasStorage := saved.BackupFolder != nil || saved.OffsiteBucket != nil || saved.BlobStore != nil
+	summary.NeedsTakeover = summary.NewRelay && hasStorage
+
+	if err == nil && saved.Automations != nil {
+		resources := saved.Automations.Resources()
+		summary.LacksSecrets = summary.NewRelay && !result.Encrypted && len(resources.Secrets) == 0
+		for _, c := range resources.Channels {
+			if c.Warning != "" {
+				summary.UnreadyChannels = append(summary.UnreadyChannels, c.Name)
+			}
+		}
+	}
 	return summary
 }
 

@@ -65,6 +65,18 @@ type RestoreSummary struct {
 	// ChangedCA reports that the relay has kept its identity, but got another CA from the backup.
 	ChangedCA bool `json:"changed_ca,omitempty"`
 
+	// NewRelay reports that the data folder had no data, or the data of another relay.
+	NewRelay bool `json:"new_relay,omitempty"`
+
+	NeedsTakeover   bool     `json:"needs_takeover,omitempty"`   // the settings name storage that another data folder may own
+	LacksSecrets    bool     `json:"lacks_secrets,omitempty"`    // the settings are from an unencrypted backup
+	UnreadyChannels []string `json:"unready_channels,omitempty"` // names of channels that cannot send
+
+	// DamagedFile reports damaged blobs in the backup's file, whose checksum then confirms nothing.
+	DamagedFile bool `json:"damaged_file,omitempty"`
+
+	Newer NewerBackups `json:"newer,omitzero"` // in the same place
+
 	// Affected counts the streams that lose entries, except for system events.
 	Affected int `json:"affected"`
 
@@ -99,9 +111,6 @@ type RestorePreview struct {
 	Streams    []StreamChange // affected streams first
 	Unreadable bool           // the current data could not be compared
 
-	// DamagedFile reports damaged blobs in the backup's file, whose checksum then confirms nothing.
-	DamagedFile bool
-
 	// UnreadBlobs reports that the content of some blobs is unchecked. A restore verifies those that it copies.
 	UnreadBlobs bool
 
@@ -116,8 +125,6 @@ type RestorePreview struct {
 
 	// Alternative is the best other backup, if this backup is damaged or incomplete. It may be nil.
 	Alternative *BackupChoice
-
-	Newer NewerBackups // in the same place
 
 	// Choices lists the backups in the same place, newest first. It may also be set with an error.
 	Choices []BackupChoice

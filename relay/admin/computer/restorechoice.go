@@ -14,13 +14,12 @@ type BackupChoice struct {
 
 // NewerBackups describes the backups that follow a chosen one in its folder or bucket.
 type NewerBackups struct {
-	Count  int
-	Newest time.Time
-
-	Damaged int // how many of them are known to be damaged
+	Count   int       `json:"count"`
+	Newest  time.Time `json:"newest"`
+	Damaged int       `json:"damaged"` // how many of them are known to be damaged
 
 	// OldKey reports that the newest has another key, and that a restore returns to the earlier one.
-	OldKey bool
+	OldKey bool `json:"old_key"`
 }
 
 // ChoiceError is a failure of a restore that choosing one of the listed backups avoids.

@@ -7,6 +7,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
+	"hearth/internal/base/escape"
 	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/relay/admin/computer"
@@ -51,7 +52,7 @@ func (p preview) content(offer fyne.CanvasObject) fyne.CanvasObject {
 		color = theme.ColorNameError
 	}
 	warning := widgets.NewMessage(color)
-	warning.SetOrHide(strings.TrimSpace(p.linkNote() + " " + consequences(p.RestoreSummary)))
+	warning.SetOrHide(strings.TrimSpace(p.linkNote() + "\n" + consequences(p.RestoreSummary)))
 
 	newer := widgets.NewMessage(theme.ColorNameWarning)
 	newer.SetOrHide(p.newerNote())
@@ -108,8 +109,7 @@ func (p preview) verdict() string {
 	verdict := "The backup from " + made + " is intact."
 	switch {
 	case p.DamagedFile:
-		verdict = "Stored files in the backup from " + made + " are damaged. A restore keeps what is left of them, " +
-			"and everything else. Check the settings, devices and rules afterwards."
+		verdict = "Stored files in the backup from " + made + " are damaged. A restore keeps what is left of them, and everything else."
 	case len(p.LackingBlobs) > 0:
 		verdict = "The backup from " + made + " is incomplete. If you copied it, copy its whole backup folder instead."
 	case len(p.Lacking) > 0:
@@ -137,10 +137,6 @@ func (p preview) newerNote() string {
 	note := "This place has " + format.Plural(p.Newer.Count, "newer backup", "newer backups") + ", up to " + format.DateTime(p.Newer.Newest) + "."
 	if p.Newer.Damaged > 0 {
 		note += " " + format.Plural(p.Newer.Damaged, "newer backup is", "newer backups are") + " damaged."
-	}
-	if p.Newer.OldKey {
-		note += " This backup's recovery file was replaced later, so new backups need a new recovery file. " +
-			"After the restore, choose Backup settings > Recovery file… > New file… on the Backups screen."
 	}
 	return note
 }
@@ -170,59 +166,13 @@ func (p preview) linkNote() string {
 	return "This computer disconnects from " + p.replaces + ". Do not start that relay again: devices cannot tell two copies apart."
 }
 
-// consequences describes what a restore means for devices, in words that hold before and
-// after it. It returns "" if they are unaffected.
+// consequences returns the consequences of a restore, one on each line, or "" if it has none.
 func consequences(s computer.RestoreSummary) string {
-	var parts []string
-	if s.Affected > 0 {
-		parts = append(parts, "The backup lacks later changes of "+format.Plural(s.Affected, "folder or app", "folders or apps")+". Computers upload the files that they have, but not those that they have left off. Apps may have to sync again.")
+	var lines []string
+	for _, c := range s.Consequences(quoteNames) {
+		lines = append(lines, strings.TrimSpace(escape.TerminalLine(c.Text)+" "+c.Window))
 	}
-	switch {
-	case s.PairAgain:
-		parts = append(parts, "All devices must pair again, because only encrypted backups keep the relay's identity.")
-	case len(s.LostKeys) > 0:
-		parts = append(parts, "These devices must pair again: "+nameList(s.LostKeys)+".")
-	}
-	if len(s.ActivatedKeys) > 0 {
-		parts = append(parts, "The backup gives access to "+nameList(s.ActivatedKeys)+". If you revoked a device since, revoke it again.")
-	}
-	if len(s.DemotedKeys) > 0 {
-		parts = append(parts, "Administrators must be chosen again under Devices; the backup had "+nameList(s.DemotedKeys)+".")
-	}
-	if len(s.LostHooks) > 0 {
-		parts = append(parts, "These hooks are not in the backup and must be added again: "+nameList(s.LostHooks)+".")
-	}
-	if len(s.ActivatedHooks) > 0 {
-		parts = append(parts, "The backup activates these hooks: "+nameList(s.ActivatedHooks)+". If you deleted one since, delete it again.")
-	}
-	if len(s.Lacking) > 0 {
-		parts = append(parts, omittedNote(s.Lacking))
-	}
-	if len(s.LackingBlobs) > 0 {
-		parts = append(parts, "The backup has missing or damaged files in these folders: "+nameList(s.LackingBlobs)+". Computers that have the files upload them again. "+
-			"If none has, get them from a backup in another place or from an earlier one, with “Get files…” under Backups.")
-	}
-	if s.UnreadSettings != "" {
-		parts = append(parts, computer.UnreadSettingsAdvice(s.UnreadSettings))
-	}
-	if len(s.OmittedSettings) > 0 {
-		parts = append(parts, "These settings of the backup are left out: "+oneLine(strings.Join(s.OmittedSettings, ", "))+". "+
-			computer.OmittedSettingsAdvice(s.OmittedSettings))
-	}
-	return strings.TrimSpace(strings.Join(parts, " ") + "\n" + ruleConsequences(s))
-}
-
-// ruleConsequences names the rules whose devices the owner must check, or returns "".
-func ruleConsequences(s computer.RestoreSummary) string {
-	var parts []string
-	if len(s.StateRules) > 0 {
-		parts = append(parts, "These rules can have a wrong state, so check their devices: "+quoteNames(s.StateRules, len(s.StateRules))+".")
-	}
-	if len(s.HeldRules) > 0 {
-		parts = append(parts, "These rules may have run at their set times since the backup, so those runs are held under Automations: "+
-			quoteNames(s.HeldRules, len(s.HeldRules))+". Check their devices.")
-	}
-	return strings.Join(parts, "\n")
+	return strings.Join(lines, "\n")
 }
 
 // nameList quotes the first few names and counts the rest.

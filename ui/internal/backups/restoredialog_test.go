@@ -92,16 +92,16 @@ func (r summaryRestorer) LastRestore() computer.RestoreSummary { return r.summar
 
 func TestNoteNamesSharingAndAdministrators(t *testing.T) {
 	h := screentest.New(t)
-	h.Env.Restorer = summaryRestorer{summary: computer.RestoreSummary{Restored: time.Now(), DemotedKeys: []string{"laptop"}, NotShared: true}}
+	h.Env.Restorer = summaryRestorer{summary: computer.RestoreSummary{Restored: time.Now(), DemotedKeys: []string{"laptop"}, NotShared: true, NewRelay: true, LacksSecrets: true}}
 	note := NewRestoreNote(h.Env)
 	note.Load()()
 
 	w := uitest.NewWindow(t)
 	w.SetContent(note.Content)
 	w.Resize(fyne.NewSize(dialogWidth, 200))
-	uitest.WantText(t, w.Content(), "Share on this network", "chosen again under Devices; the backup had “laptop”")
+	uitest.WantText(t, w.Content(), "Share on this network", "chosen again; the backup had “laptop”. Choose them under Devices.")
 	uitest.WantNoText(t, w.Content(), "kept")
-	uitest.WantText(t, w.Content(), "left-off directories are not in backups")
+	uitest.WantText(t, w.Content(), "left-off directories are not in backups", "omit the secrets")
 
 	h.Env.Restorer = summaryRestorer{summary: computer.RestoreSummary{Restored: time.Now(), Aside: "before-restore-1"}}
 	note.Load()()

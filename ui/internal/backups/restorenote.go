@@ -8,7 +8,6 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/container"
 
-	"hearth/relay/admin/computer"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -40,18 +39,12 @@ func (n *RestoreNote) Load() (show func()) {
 		return func() {}
 	}
 	s := n.env.Restorer.LastRestore()
-	note := strings.TrimSpace("The backup from " + format.DateTime(s.Made) + " was restored on " + format.DateTime(s.Restored) + ". " + consequences(s))
-	if s.ChangedCA {
-		note += " The relay has the backup's CA again, which your devices may not trust. To undo that, quit Hearth and copy ca-key.pem back from the replaced data."
-	}
-	if s.NotShared {
-		note += " The restored settings admit no devices; if yours cannot connect, turn on “Share on this network” under Devices."
-	}
+	note := "The backup from " + format.DateTime(s.Made) + " was restored on " + format.DateTime(s.Restored) + "."
 	if s.Aside != "" {
 		note += " The replaced data is kept in the data folder, in " + filepath.Base(s.Aside) + "."
-	} else { // a new relay
-		note += " " + computer.NotInBackups
 	}
+	note = strings.TrimSpace(note + "\n" + consequences(s))
+
 	return func() {
 		if n.Content.Hidden = s.Restored.IsZero(); !n.Content.Hidden {
 			n.text.Set(note)

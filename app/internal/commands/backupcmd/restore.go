@@ -9,18 +9,16 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"hearth/app/internal/attach"
 	"hearth/app/internal/config"
-	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/restore"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
 	"hearth/internal/base/escape"
+	"hearth/internal/base/wording"
 	"hearth/internal/bucket"
 	"hearth/relay"
-	"hearth/relay/access"
 	"hearth/relay/admin"
 	"hearth/relay/admin/computer"
 	"hearth/relay/backup"
@@ -138,117 +136,14 @@ func (c Restore) restore(ctx context.Context, out io.Writer, folder string, sour
 		return err
 	}
 
-	r, err := restore.Open(folder, source, bar.ShowPercent) // it counts several passes over the data
-	if err != nil {
-		return err
-	}
-	defer r.Source.Close()
-	r.Force = c.Force
-	result, err := restore.Run(ctx, r, folder)
+	// The progress counts several passes over the data, so the bar shows no bytes.
+	result, err := restore.Run(ctx, folder, source, restore.Options{Force: c.Force, Progress: bar.ShowPercent})
 	bar.Clear()
-	err = source.ReportRestore(ctx, folder, result, err)
 	if err != nil {
 		return c.explainError(out, folder, err)
 	}
 
-	newer := source.Newer(context.WithoutCancel(ctx), folder, result.OmittedSettings) // the restore is committed
-	source.RefuseOldKey(folder, newer)
-
-	name := source.Location()
-	if c.File != nil {
-		name = filepath.Base(name)
-	}
-
-	command := func(args string) string { return escape.TerminalText(config.Command(folder, args)) }
-	t := terminal.NewTable(out)
-	fmt.Fprintf(t, "restored\t%s, created %s\n", terminal.Printable(cmp.Or(result.URL, name)), terminal.FormatTime(result.Made))
-	fmt.Fprintf(t, "to\t%s\n", folder)
-	printNewer(t, newer, command("recovery create NEW_FILE"))
-	summary := restore.Summarize(result, folder)
-	switch {
-	case summary.OnlySettingsAside:
-		fmt.Fprintf(t, "old settings\tmoved to %s\n", result.Aside)
-	case result.Aside != "":
-		fmt.Fprintf(t, "old data\tmoved to %s\n", result.Aside)
-	}
-	switch {
-	case result.ID == "":
-		fmt.Fprintln(t, "relay\tgets a new identity key and ID on its next start, because the backup has none; only encrypted backups can hold one")
-	case result.ID != result.OldID:
-		fmt.Fprintf(t, "relay\tID %s restored\n", result.ID)
-	}
-	if config.HasLink(folder) {
-		fmt.Fprintln(t, "link\tthis computer is still linked; if that relay is lost, end the link before you start Hearth:", command("link --disconnect"))
-	}
-	if result.PairAgain {
-		fmt.Fprintln(t, "devices\tmust pair again or install the new CA; only encrypted backups keep the relay's identity")
-	}
-	if summary.ChangedCA {
-		fmt.Fprintln(t, "CA\tis the backup's, which devices may not trust; to keep the replaced CA, copy ca-key.pem back from the old data before you start")
-	}
-	if summary.NotShared {
-		fmt.Fprintln(t, "sharing\tis off in the settings, but the backup has access keys of devices; to admit them, start with:", command("serve --share"))
-	}
-	saved, err := config.ReadFile(folder)
-	if result.ID != result.OldID && (saved.OffsiteBucket != nil || saved.BlobStore != nil) {
-		fmt.Fprintln(t, "buckets\tnot used until you run "+command("takeover")+"; do not take over if this restore is only a test")
-	}
-	if (result.ID != result.OldID || result.ID == "") && saved.BackupFolder != nil {
-		fmt.Fprintln(t, "backups\tif another data folder owns the backup folder, the schedule waits for "+command("takeover")+"; do not take over if this restore is only a test")
-	}
-	if result.UnreadSettings != "" {
-		fmt.Fprintf(t, "settings\t%s\n", computer.UnreadSettingsAdvice(result.UnreadSettings))
-	}
-	if len(result.OmittedSettings) > 0 {
-		fmt.Fprintf(t, "settings\tnot restored: %s\n", terminal.Printable(strings.Join(result.OmittedSettings, ", ")))
-		fmt.Fprintf(t, "\t%s\n", computer.OmittedSettingsAdvice(result.OmittedSettings))
-	}
-	if result.ID != result.OldID || result.ID == "" {
-		fmt.Fprintf(t, "left out\t%s\n", computer.NotInBackups)
-	}
-	if err == nil && saved.Automations != nil {
-		resources := saved.Automations.Resources()
-		if result.ID == "" && len(resources.Secrets) == 0 {
-			fmt.Fprintln(t, "secrets\tunencrypted backups omit them; enter those that your rules use again")
-		}
-		for _, c := range resources.Channels {
-			if c.Warning != "" {
-				fmt.Fprintf(t, "channel\t%s: %s\n", terminal.Printable(c.Name), c.Warning)
-			}
-		}
-	}
-	for _, key := range result.LostKeys {
-		fmt.Fprintf(t, "lost key\t%s is not active in the backup; its device must pair again\n", terminal.DescribeKey(key))
-	}
-	for _, key := range result.ActivatedKeys {
-		fmt.Fprintf(t, "activated key\t%s; if you revoked it after the backup, revoke it again\n", terminal.DescribeKey(key))
-	}
-	for _, key := range result.DemotedKeys {
-		fmt.Fprintf(t, "administrator\t%s has lost these rights; to grant them again, run: %s\n", terminal.DescribeKey(key), command("keys admin NAME"))
-	}
-	for _, hook := range result.LostHooks {
-		fmt.Fprintf(t, "lost hook\t%s is not in the backup; add it again and update its sender\n", terminal.DescribeHook(hook))
-	}
-	for _, hook := range result.ActivatedHooks {
-		fmt.Fprintf(t, "activated hook\t%s; if you deleted it after the backup, delete it again\n", terminal.DescribeHook(hook))
-	}
-	for _, rule := range result.StateRules {
-		fmt.Fprintf(t, "state rule\t%s may have a wrong state; check its devices\n", escape.Quote(rule))
-	}
-	for _, rule := range result.HeldRules {
-		fmt.Fprintf(t, "held rule\t%s may have run for the ticks since the backup, so those runs are held; check its devices, and see %s\n", escape.Quote(rule), command("runs list --held"))
-	}
-	printOmitted(t, result.Lacking)
-	for _, ref := range result.LackingBlobs {
-		fmt.Fprintf(t, "MISSING\t%s lacks blobs; run %s, or sync a computer that has the files and run hearth cleanup DIR\n", describeStream(ref), command("verify --repair"))
-	}
-	if result.DamagedFile {
-		fmt.Fprintln(t, "DAMAGED\tthe backup's file fails its checksum; the entries are verified, but check the settings, keys and rules")
-	}
-	if flags := c.joinFlags(folder, result); flags != "" {
-		fmt.Fprintln(t, "folders\tstart the relay, and join each with:", command("sync DIR"+flags))
-	}
-	if err := t.Flush(); err != nil {
+	if err := c.printRestored(out, folder, source, result); err != nil {
 		return err
 	}
 	if err := printStreamChanges(out, result.Streams); err != nil {
@@ -261,17 +156,54 @@ func (c Restore) restore(ctx context.Context, out io.Writer, folder string, sour
 	return nil
 }
 
-// joinFlags returns the flags that a folder's next sync needs after a restore, each after a space.
-func (c Restore) joinFlags(folder string, result relay.Restored) (flags string) {
-	if slices.ContainsFunc(result.Streams, func(s relay.RestoredStream) bool { return s.Name == admin.RecoveryStream && s.Fate == relay.FateNew }) {
-		flags += " --recovery-file " + config.Quote(cmp.Or(c.reusableRecoveryFile(), recoveryFileWord))
+// printRestored prints what a restore has done, and its consequences. It adds the two steps that
+// the window takes by itself: ending a link, and joining the folders.
+func (c Restore) printRestored(out io.Writer, folder string, source restore.Source, result restore.Result) error {
+	name := source.Location()
+	if c.File != nil {
+		name = filepath.Base(name)
 	}
 
-	usedOtherRelay := config.HasLink(folder) || result.OldID == "" || result.ID != result.OldID
-	if usedOtherRelay && foldersync.HasStates(folder) {
-		flags += " --relay local"
+	command := func(args string) string { return escape.TerminalText(config.Command(folder, args)) }
+	t := terminal.NewTable(out)
+	fmt.Fprintf(t, "restored\t%s, created %s\n", terminal.Printable(cmp.Or(result.URL, name)), terminal.FormatTime(result.Made))
+	fmt.Fprintf(t, "to\t%s\n", folder)
+	if newer := result.Summary.Newer; newer.Count > 0 {
+		fmt.Fprintf(t, "newer backups\t%d in the same place, the newest created %s\n", newer.Count, terminal.FormatTime(newer.Newest))
 	}
-	return flags
+
+	switch {
+	case result.Summary.OnlySettingsAside:
+		fmt.Fprintf(t, "old settings\tmoved to %s\n", result.Aside)
+	case result.Aside != "":
+		fmt.Fprintf(t, "old data\tmoved to %s\n", result.Aside)
+	}
+
+	switch {
+	case result.ID == "":
+		fmt.Fprintln(t, "relay\tgets a new identity key and ID on its next start, because the backup has none; only encrypted backups can hold one")
+	case result.ID != result.OldID:
+		fmt.Fprintf(t, "relay\tID %s restored\n", result.ID)
+	}
+
+	if config.HasLink(folder) {
+		fmt.Fprintln(t, "link\tThis computer is still linked. If that relay is lost, end the link before you start Hearth:", command("link --disconnect"))
+	}
+
+	listAll := func(names []string, _ int) string { return wording.ListFunc(names, len(names), escape.Quote) }
+	for _, consequence := range result.Summary.Consequences(listAll) {
+		fmt.Fprintf(t, "%s\t%s\n", consequence.Label, terminal.Printable(consequence.Text))
+		if consequence.Command != "" {
+			fmt.Fprintln(t, "\tCommand:", command(consequence.Command))
+		}
+	}
+
+	isNewRecovery := func(s relay.RestoredStream) bool { return s.Name == admin.RecoveryStream && s.Fate == relay.FateNew }
+	if slices.ContainsFunc(result.Streams, isNewRecovery) {
+		file := config.Quote(cmp.Or(c.reusableRecoveryFile(), recoveryFileWord))
+		fmt.Fprintln(t, "folders\tStart the relay, and join each folder with:", command("sync DIR --recovery-file "+file))
+	}
+	return t.Flush()
 }
 
 // request returns what the arguments select.
@@ -290,12 +222,7 @@ func (c Restore) request(folder string) (r computer.RestoreRequest, err error) {
 	return r, err
 }
 
-func describeStream(ref admin.StreamRef) string {
-	if ref.Space == access.DefaultSpace {
-		return terminal.Printable(ref.Name)
-	}
-	return terminal.Printable(ref.Name + " in " + ref.Space)
-}
+func describeStream(ref admin.StreamRef) string { return terminal.Printable(restore.StreamName(ref)) }
 
 // explainError adds a hint to err. If the data is newer than the backup, it also lists
 // the streams.

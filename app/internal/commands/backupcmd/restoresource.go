@@ -149,17 +149,6 @@ func printBackups(out io.Writer, source restore.Source) error {
 	return t.Flush()
 }
 
-// printNewer adds the rows about later backups to the result of a restore.
-func printNewer(table io.Writer, newer computer.NewerBackups, newKeyCommand string) {
-	if newer.Count > 0 {
-		fmt.Fprintf(table, "newer backups\t%d in the same place, the newest created %s\n", newer.Count, terminal.FormatTime(newer.Newest))
-	}
-	if newer.OldKey {
-		fmt.Fprintln(table, "OLD KEY\tthis backup's recovery file was replaced later, so new backups need a new recovery file")
-		fmt.Fprintln(table, "\tcreate it with:", newKeyCommand)
-	}
-}
-
 // commandFor returns this command for another backup, without --force.
 func (c Restore) commandFor(folder string, r computer.RestoreRequest) string {
 	r.RecoveryFile = c.reusableRecoveryFile()

@@ -38,11 +38,9 @@ func TestJoinAfterRestore(t *testing.T) {
 		f.waitUntil(func() bool { return f.listed(f.dir).Size == 4 })
 
 		check(t, f.server.Close())
-		job, err := restore.Open(data, restore.Source{Request: computer.RestoreRequest{File: filepath.Join(relay.BackupFolder(data), backup.Name)}}, nil)
+		request := computer.RestoreRequest{File: filepath.Join(relay.BackupFolder(data), backup.Name)}
+		_, err = restore.Run(t.Context(), f.data, restore.Source{Request: request}, restore.Options{Force: true})
 		check(t, err)
-		job.Force = true
-		_, err = restore.Run(t.Context(), job, f.data)
-		check(t, errors.Join(err, job.Source.Close()))
 		startRelayOn(t, f.data)
 		f.waitUntil(func() bool {
 			folder := f.List()[0]

@@ -1,12 +1,9 @@
-//go:build !headless
-
-package desktop
+package restore
 
 import (
 	"testing"
 
 	"hearth/app/internal/config"
-	"hearth/app/internal/restore"
 	"hearth/internal/bucket"
 	"hearth/internal/bucket/buckettest"
 	"hearth/relay/admin"
@@ -14,7 +11,7 @@ import (
 
 func TestAdoptBucketKey(t *testing.T) {
 	server := buckettest.Start(t)
-	_, recipient := newRecoveryFile(t)
+	h := newHome(t)
 	key := func(id string) bucket.Config {
 		if id == "" {
 			return bucket.Config{}
@@ -31,13 +28,13 @@ func TestAdoptBucketKey(t *testing.T) {
 	} {
 		folder := t.TempDir()
 		settings, err := config.Load(config.ForFolder(folder))
-		check(t, err)
+		h.must(err)
 		plan := admin.Bucket(server.Config("relay").WithKey(key(c.stored)))
-		_, err = settings.SaveOffsite(admin.OffsiteChange{Bucket: &plan, Recipient: &recipient})
-		check(t, err)
+		_, err = settings.SaveOffsite(admin.OffsiteChange{Bucket: &plan, Recipient: &h.publicKey})
+		h.must(err)
 
 		err = adoptBucketKey(t.Context(), folder, key(c.typed))
-		if got := restore.SavedBucket(folder); got.KeyID != c.want || got.URL != plan.URL || (err != nil) != (c.typed == "revoked") {
+		if got := SavedBucket(folder); got.KeyID != c.want || got.URL != plan.URL || (err != nil) != (c.typed == "revoked") {
 			t.Errorf("%+v: the plan has the key %q for %s; error %v", c, got.KeyID, got.URL, err)
 		}
 	}

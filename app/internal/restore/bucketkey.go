@@ -1,6 +1,4 @@
-//go:build !headless
-
-package desktop
+package restore
 
 import (
 	"context"
