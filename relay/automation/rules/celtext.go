@@ -25,10 +25,5 @@ func CELSelector(path string) string {
 			b.WriteString("." + name)
 		}
 	}
-
-	field := "event" + b.String()
-	if strings.HasSuffix(field, "]") { // a relay of 0.6 cannot convert an element without it
-		return "dyn(" + field + ")"
-	}
-	return field
+	return "event" + b.String()
 }

@@ -15,6 +15,8 @@ type condition struct {
 	field, op, value string
 	encoding         fieldEncoding
 	orMissing        bool // opNotEqual also matches a missing field; has no control
+
+	stored string // the CEL from which the condition was read, or ""
 }
 
 // fieldEncoding is how events carry a number or Boolean. Forms and query parameters deliver
@@ -73,7 +75,12 @@ var operators = []widgets.Option[string]{
 }
 
 // textComparison matches the CEL expression that converts a field and compares it.
-var textComparison = lazyregexp.New(`^(?:double|bool)\((?:dyn\()?event((?:\.\w+|\['[\w:-]+'\])+)\)+ ([<>=!]=?) (\S+)$`)
+var textComparison = lazyregexp.New(`^(?:double|bool)\(event((?:\.\w+|\['[\w:-]+'\])+)\) ([<>=!]=?) (\S+)$`)
+
+// dynField matches the needless dyn(…) that releases up to 0.12 have stored around a field.
+var dynField = lazyregexp.New(`dyn\((event[^()]*)\)`)
+
+func withoutDyn(cel string) string { return dynField().ReplaceAllString(cel, "$1") }
 
 // parseSelector returns the dotted path for the CEL that follows "event".
 func parseSelector(cel string) string {
@@ -127,10 +134,10 @@ func parseCondition(filter jsontext.Value) (*condition, bool) {
 
 	var cel celJSON
 	if decode(filter, &cel) {
-		m := textComparison().FindStringSubmatch(cel.Expression)
+		m := textComparison().FindStringSubmatch(withoutDyn(cel.Expression))
 		for op, symbol := range rules.CELOperators {
 			if len(m) > 0 && m[2] == symbol {
-				c := &condition{field: parseSelector(m[1]), op: op, value: m[3], encoding: encodedEither}
+				c := &condition{field: parseSelector(m[1]), op: op, value: m[3], encoding: encodedEither, stored: cel.Expression}
 				if !c.isOrdering() {
 					c.value = strings.TrimSuffix(c.value, ".0")
 				}
@@ -182,7 +189,11 @@ func (c *condition) marshal() jsontext.Value {
 	case !c.needsValue():
 		w.Op, w.Value = opExists, encode(c.op == opExists)
 	case convert != "":
-		return encode(celJSON{"cel", rules.CELComparison(convert, w.Field, c.op, string(value))})
+		expression := rules.CELComparison(convert, w.Field, c.op, string(value))
+		if expression == withoutDyn(c.stored) { // another spelling would restart the rule
+			expression = c.stored
+		}
+		return encode(celJSON{"cel", expression})
 	case c.op == opNotEqual && c.orMissing:
 		w.Op = opEqual
 		w.Value = c.operand(c.value)

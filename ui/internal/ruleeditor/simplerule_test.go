@@ -138,6 +138,7 @@ func FuzzParseRule(f *testing.F) {
 	for _, state := range []string{
 		`"is":{"kind":"on","types":["a"]},"until":{"kind":"on","types":["b"]},"until_for":"PT5M"`,
 		`"is":{"kind":"cel","expression":"double(dyn(event.data['t-1'])) > 5"},"for":"PT1M"`,
+		`"is":{"kind":"cel","expression":"double(event.data['t-1']) > 5"}`,
 		`"is":{"kind":"where","field":"switch:0.w","op":"gt","value":5},"until":{"kind":"where","field":"switch:0.w","op":"lt","value":2}`,
 	} {
 		text := `{"name":"r","streams":["s"],"when":{"filter":{"kind":"on","types":["a","b"]},"pattern":{"kind":"state","fire":"both",` + state + `}},
