@@ -78,9 +78,6 @@ func eventName(folder string, r request) (*uint16, error) {
 		return nil, err
 	}
 
-	name := fmt.Sprintf(`Local\hearth-%x`, sha256.Sum256([]byte(folder)))
-	if r != showRequest { // whose name earlier releases use too
-		name += "-" + string(r)
-	}
+	name := fmt.Sprintf(`Local\hearth-%x-%s`, sha256.Sum256([]byte(folder)), r)
 	return windows.UTF16PtrFromString(name)
 }
