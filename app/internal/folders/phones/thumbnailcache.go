@@ -44,7 +44,7 @@ func newThumbnailCache(dir string) *thumbnailCache {
 	return &thumbnailCache{dir: dir, limit: maxThumbnailBytes, turn: semaphore.NewWeighted(1)}
 }
 
-// thumbnailPrefix starts the names of the folder's thumbnails. Up to release 0.11, names had no prefix.
+// thumbnailPrefix starts the names of the folder's thumbnails.
 func (f folder) thumbnailPrefix() string { return digest(f.Name)[:8] + "-" }
 
 // thumbnailName returns the name, without the prefix, of the thumbnail for one version of a photo.

@@ -23,6 +23,7 @@ const (
 )
 
 // thumbnailFile matches the name of a thumbnail or its temporary file, and captures the prefix.
+// Names up to release 0.11 have no prefix, so no photo claims them.
 var thumbnailFile = lazyregexp.New(`([0-9a-f]{8}-)?[0-9a-f]{32}\.jpg`)
 
 // sweeper deletes the thumbnails of photos that are gone or changed, because thumbnails are not
@@ -47,9 +48,6 @@ func (s *sweeper) run(ctx context.Context) {
 
 // sweep walks the folders that are due, and deletes the thumbnails that no photo claims. An
 // unavailable folder keeps its thumbnails, and a folder that is no longer synced loses them.
-//
-// A thumbnail without a prefix gets the prefix of its photo's folder. If no available folder has
-// the photo, it may be gone, so the thumbnail stays only while all folders are unavailable.
 func (s *sweeper) sweep(ctx context.Context, now time.Time) error {
 	unclaimed, err := s.list() // first, so that newer thumbnails stay
 	if err != nil || len(unclaimed) == 0 {
@@ -60,10 +58,9 @@ func (s *sweeper) sweep(ctx context.Context, now time.Time) error {
 		return err
 	}
 
-	var anyAvailable, anyUnavailable bool
 	for _, f := range reg.Folders {
 		prefix := f.thumbnailPrefix()
-		if len(unclaimed[prefix]) == 0 && len(unclaimed[""]) == 0 {
+		if len(unclaimed[prefix]) == 0 {
 			continue
 		}
 		if now.Sub(s.swept[f]).Abs() < sweepInterval {
@@ -75,20 +72,19 @@ func (s *sweeper) sweep(ctx context.Context, now time.Time) error {
 		if dir == "" {
 			continue
 		}
-		if err := s.claim(ctx, dir, prefix, unclaimed); err != nil {
-			anyUnavailable = true
+
+		err := foldersync.Serve(s.data, dir).Walk(ctx, func(osPath string, info foldersync.Info) {
+			delete(unclaimed[prefix], prefix+thumbnailName(osPath, info))
+		})
+		if err != nil {
 			delete(unclaimed, prefix)
 			continue
 		}
-		anyAvailable = true
 		s.swept[f] = now
 	}
 
 	if ctx.Err() != nil {
 		return nil //nolint:nilerr // a stop is no failure
-	}
-	if anyUnavailable && !anyAvailable {
-		delete(unclaimed, "")
 	}
 	return s.remove(unclaimed)
 }
@@ -116,18 +112,6 @@ func (s *sweeper) list() (thumbnailSet, error) {
 		set[prefix][entry.Name()] = true
 	}
 	return set, err
-}
-
-// claim takes the thumbnails of the photos in the folder at dir out of unclaimed.
-func (s *sweeper) claim(ctx context.Context, dir, prefix string, unclaimed thumbnailSet) error {
-	return foldersync.Serve(s.data, dir).Walk(ctx, func(osPath string, info foldersync.Info) {
-		name := thumbnailName(osPath, info)
-		delete(unclaimed[prefix], prefix+name)
-
-		if unclaimed[""][name] {
-			_ = os.Rename(filepath.Join(s.dir, name), filepath.Join(s.dir, prefix+name)) // otherwise it is made again
-		}
-	})
 }
 
 // remove deletes as many thumbnails as it can, and returns the last error.

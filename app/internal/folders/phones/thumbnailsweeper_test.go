@@ -1,12 +1,11 @@
 package phones
 
 import (
-	"crypto/sha256"
-	"fmt"
 	"maps"
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -80,33 +79,15 @@ func TestSweepDeletesOutdatedThumbnails(t *testing.T) {
 	wantSweep(h, s, now.Add(2*sweepInterval))
 }
 
-func TestSweepAdoptsEarlierThumbnails(t *testing.T) {
+func TestStartDeletesThumbnailsWithoutPrefix(t *testing.T) {
 	t.Parallel()
 	h := newHome(t)
-	h.stops[h.dir]()
-	cache := filepath.Join(h.data, thumbnailsDir)
-
-	var current, earlier []string
-	for _, name := range []string{"d/stays.jpg", "gone.jpg"} {
-		cached := browse(h, h.phone, h.dir, name)
-		file, info, err := foldersync.Serve(h.data, h.dir).Open(name)
-		check(t, err)
-		check(t, file.Close())
-
-		key := sha256.Sum256([]byte(file.Name() + "\x00" + info.ETag))
-		former := fmt.Sprintf("%x.jpg", key[:16]) // as in release 0.11
-		check(t, os.Rename(filepath.Join(cache, cached), filepath.Join(cache, former)))
-		current = append(current, cached)
-		earlier = append(earlier, former)
-	}
+	stays := browse(h, h.phone, h.dir, "stays.jpg")
 	h.server.Close()
-	check(t, os.Remove(filepath.Join(h.dir, "gone.jpg")))
 
-	marker := filepath.Join(h.dir, ".hearth-sync")
-	check(t, os.Rename(marker, marker+"-away"))
-	wantSweep(h, newSweeper(h.data), time.Now(), earlier...)
+	_, former, _ := strings.Cut(stays, "-")
+	check(t, os.WriteFile(filepath.Join(h.data, thumbnailsDir, former), nil, 0o600))
 
-	check(t, os.Rename(marker+"-away", marker))
 	startServer(t, h.data)
-	waittest.Eventually(t, time.Millisecond, "the sweep at the start", func() bool { return slices.Equal(cachedThumbnails(h), current[:1]) })
+	waittest.Eventually(t, time.Millisecond, "the sweep at the start", func() bool { return slices.Equal(cachedThumbnails(h), []string{stays}) })
 }
