@@ -20,8 +20,8 @@ import (
 	"hearth/app/internal/folders/foldersync"
 	"hearth/internal/base/wake"
 	"hearth/internal/data/appstate"
-	"hearth/relay"
 	"hearth/relay/admin/computer"
+	"hearth/relay/datafolder"
 )
 
 const (
@@ -223,7 +223,7 @@ func (s *Server) reload() (*registry, error) {
 		return s.active, nil
 	}
 	if err == nil && len(read.Phones) > 0 && s.owner == "" {
-		s.owner, err = relay.FolderID(s.data)
+		s.owner, err = datafolder.FolderID(s.data)
 	}
 
 	s.read = nil

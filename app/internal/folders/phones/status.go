@@ -11,8 +11,8 @@ import (
 	"github.com/gofrs/flock"
 
 	"hearth/internal/data/appstate"
-	"hearth/relay"
 	"hearth/relay/admin/computer"
+	"hearth/relay/datafolder"
 )
 
 // status is what the server tells other processes, in its file.
@@ -49,7 +49,7 @@ func (s *Store) Phones() (list []computer.Phone, err error) {
 	if err != nil || len(reg.Phones) == 0 {
 		return nil, err
 	}
-	owner, err := relay.FolderID(s.data)
+	owner, err := datafolder.FolderID(s.data)
 	if err != nil {
 		return nil, err
 	}

@@ -19,8 +19,8 @@ import (
 	"hearth/app/internal/terminal"
 	"hearth/internal/base/escape"
 	"hearth/internal/base/wake"
-	"hearth/relay"
 	"hearth/relay/admin/computer"
+	"hearth/relay/datafolder"
 )
 
 const (
@@ -128,7 +128,7 @@ func (reg *registry) registerAll(data string, dirs []string) (names []string, er
 
 // put adds p in the place of any phone with its name.
 func (reg *registry) put(data string, p *phone) (err error) {
-	if p.Owner, err = relay.FolderID(data); err != nil {
+	if p.Owner, err = datafolder.FolderID(data); err != nil {
 		return err
 	}
 
@@ -164,7 +164,7 @@ func (s *Store) NewPhonePassword(name string) (computer.PhoneLogin, error) {
 		if p == nil {
 			return unknownPhone(name)
 		}
-		if owner, _ := relay.FolderID(s.data); owner != p.Owner {
+		if owner, _ := datafolder.FolderID(s.data); owner != p.Owner {
 			return errors.New("this data folder was copied or moved: first " + newCodeAdvice)
 		}
 
