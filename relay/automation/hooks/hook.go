@@ -25,7 +25,7 @@ type hook struct {
 	state savedState
 }
 
-// savedState is the JSON of a stored hook. Older releases ignore Job, and drop it when they save.
+// savedState is the JSON of a stored hook.
 type savedState struct {
 	admin.Hook
 	Job jobResult `json:"job,omitzero"`

@@ -30,7 +30,7 @@ type savedFolder struct {
 	Stream string `json:"stream"`
 	Paused bool   `json:"paused,omitempty"`
 
-	// PausedByAll marks a pause by PauseAll. Release 0.10 ignores it, and sees an ordinary pause.
+	// PausedByAll marks a pause by PauseAll.
 	PausedByAll bool `json:"paused_by_all,omitempty"`
 }
 

@@ -4,8 +4,7 @@ import "zombiezen.com/go/sqlite"
 
 // This file holds the part of the index that remembers what a restore of the relay may have undone.
 
-// namesakeID is the id, in SQL, of the rows of former_heads that hold a [keptNamesake]. Release 0.5
-// takes such a row for a former head that the log has, and drops it. The file then stays.
+// namesakeID is the id, in SQL, of the rows of former_heads that hold a [keptNamesake].
 const namesakeID = "x'00'"
 
 func (x *index) addFormerHeads(heads []formerHead) error {
