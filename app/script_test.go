@@ -26,6 +26,7 @@ import (
 	"hearth/app/internal/apptest"
 	"hearth/app/internal/config"
 	"hearth/internal/bucket/buckettest"
+	"hearth/internal/data/seal"
 	"hearth/internal/testutil/needtest"
 	"hearth/internal/testutil/rottest"
 	"hearth/relay/admin"
@@ -44,6 +45,7 @@ import (
 //	crash NAME               kill a relay
 //	write URL STREAM TEXT... append a batch
 //	blob URL STREAM TEXT     append an entry and store a blob
+//	keyentry FILE PASSPHRASE write the result of keyEntry to a file
 //	stall URL STREAM         start a write and never send its body
 //	poke FILE OFFSET HEX     overwrite bytes
 //	replace FILE OLD NEW     replace every OLD with NEW, which has the same length
@@ -97,7 +99,7 @@ func TestScripts(t *testing.T) {
 			"mute": cmdMute, "write": cmdWrite, "blob": cmdBlob, "stall": cmdStall, "poke": cmdPoke, "replace": cmdReplace, "occupy": cmdOccupy,
 			"findblob": cmdFindBlob, "newest": cmdNewest, "await": cmdAwait, "pushserver": cmdPushServer, "bucket": bucketCommand(t),
 			"start": cmdStart, "send": cmdSend, "lines": cmdLines, "eof": cmdEOF, "interrupt": cmdInterrupt, "rot": cmdRot,
-			"capture": cmdCapture, "shape": cmdShape,
+			"capture": cmdCapture, "shape": cmdShape, "keyentry": cmdKeyEntry,
 		},
 	})
 }
@@ -272,6 +274,19 @@ func cmdBlob(ts *testscript.TestScript, neg bool, args []string) {
 	if response.StatusCode != http.StatusOK {
 		ts.Fatalf("status %s, want 200", response.Status)
 	}
+}
+
+func cmdKeyEntry(ts *testscript.TestScript, neg bool, args []string) {
+	if neg || len(args) != 2 {
+		ts.Fatalf("usage: keyentry FILE PASSPHRASE")
+	}
+	ts.Check(os.WriteFile(ts.MkAbs(args[0]), keyEntry(args[1]), 0o600))
+}
+
+// keyEntry returns the entry of a new key. A stream with only this entry is an empty folder of format 1.
+func keyEntry(passphrase string) []byte {
+	entry := seal.NewKeyEntry(seal.GenerateKey(), passphrase, seal.KDF{MemoryKiB: 19 << 10, Passes: 2, Lanes: 1}, 0)
+	return entry[:]
 }
 
 func appendEntries(ts *testscript.TestScript, args []string) (written protocol.Written) {

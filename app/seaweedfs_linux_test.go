@@ -305,7 +305,12 @@ func TestSeaweedFSMultipartArchive(t *testing.T) {
 	home := withKey(s.newComputer(apptest.HomeAddr))
 	relay, _ := startShared(home)
 	inEntries := newVideos(t, 36<<20)
-	home.Run(0, "", s.sync(inEntries, "entries", "--format", "1")...)
+	createFormat1 := home.Command("append", "entries", "--whole")
+	createFormat1.Stdin = bytes.NewReader(keyEntry(sitePassphrase))
+	if out, err := createFormat1.CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	home.Run(0, "", s.sync(inEntries, "entries")...)
 	inBlobs := newVideos(t, 1<<20)
 	home.Run(0, "", s.sync(inBlobs, "blobs")...)
 	stopGracefully(t, relay)

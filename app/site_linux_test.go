@@ -29,6 +29,8 @@ type site struct {
 	passphrase, recoveryFile, recipient string
 }
 
+const sitePassphrase = "a passphrase for the test"
+
 func newSite(t *testing.T, lan apptest.Switch, server *uplink) site {
 	t.Helper()
 	identity, err := age.GenerateX25519Identity()
@@ -39,7 +41,7 @@ func newSite(t *testing.T, lan apptest.Switch, server *uplink) site {
 	dir := t.TempDir()
 	return site{
 		uplink: server, lan: lan, recipient: identity.Recipient().String(),
-		passphrase:   putFile(t, dir, "passphrase", []byte("a passphrase for the test")),
+		passphrase:   putFile(t, dir, "passphrase", []byte(sitePassphrase)),
 		recoveryFile: putFile(t, dir, "recovery", []byte(identity.String())),
 	}
 }

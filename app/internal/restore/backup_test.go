@@ -17,7 +17,6 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"hearth/app/internal/folders/foldersync"
 	"hearth/internal/bucket"
 	"hearth/internal/bucket/buckettest"
 	"hearth/internal/testutil/needtest"
@@ -34,7 +33,7 @@ func TestGetFilesFromEachKindOfBackup(t *testing.T) {
 	notes := h.covered("notes", "My Notes", files{"a/b.txt": "old", "gone": "x", "empty": "", "large": large})
 	h.must(os.Remove(filepath.Join(notes.dir, "gone")))
 	h.change(notes, files{"a/b.txt": "newer"})
-	h.cover(h.sync(foldersync.Options{Stream: "old", Format: 1}, files{"large": large}), "Old")
+	h.cover(h.syncFormat1("old", files{"large": large}), "Old")
 	h.covered("guests/notes", "Guests", files{"c": "guest"})
 	want := files{"My Notes/a/b.txt": "newer", "My Notes/empty": "", "My Notes/large": large, "Old/large": large, "Guests/c": "guest"}
 

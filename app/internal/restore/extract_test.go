@@ -25,7 +25,7 @@ func TestSelectionAndPassphrase(t *testing.T) {
 	h := newHome(t)
 	h.covered("notes", "Notes", files{"a/1": "1", "ab": "2", "é/3": "3"})
 	h.sync(foldersync.Options{Stream: "photos"}, files{"a/4": "4"})
-	h.sync(foldersync.Options{Stream: "old", Format: 1}, files{"5": "5"})
+	h.syncFormat1("old", files{"5": "5"})
 	app, err := client.Open(t.Context(), client.Options{Relay: client.Relay{URL: h.url}, Stream: "app", Passphrase: passphrase, Create: true, Initial: [][]byte{{1}}})
 	h.must(err)
 	h.must(app.Close())
@@ -262,7 +262,7 @@ func TestUnfinishedMoveHidesNoFile(t *testing.T) {
 func TestLockedFolderOfFormat1(t *testing.T) {
 	h := newHome(t)
 	h.covered("notes", "Notes", files{"1": "1"})
-	old := h.sync(foldersync.Options{Stream: "old", Format: 1}, files{"2": "2"})
+	old := h.syncFormat1("old", files{"2": "2"})
 
 	plain, err := client.OpenPlain(old.relay, "old")
 	h.must(err)

@@ -127,6 +127,15 @@ func (h *home) sync(o foldersync.Options, content files) synced {
 	return s
 }
 
+// syncFormat1 is like sync for a stream that an earlier release has created in format 1.
+func (h *home) syncFormat1(name string, content files) synced {
+	h.Helper()
+	stream, err := client.Open(h.Context(), client.Options{Relay: client.Relay{URL: h.url}, Stream: name, Passphrase: passphrase, Create: true})
+	h.must(err)
+	h.must(stream.Close())
+	return h.sync(foldersync.Options{Stream: name}, content)
+}
+
 func (h *home) change(s synced, content files) {
 	h.Helper()
 	h.write(s.dir, content)

@@ -30,7 +30,8 @@ func TestCommandsAndFlags(t *testing.T) {
 		args := append(strings.Fields(command), "--help")
 		got := options.FindAllString(current.run(t, args...), -1)
 		for _, option := range options.FindAllString(released.run(t, args...), -1) {
-			if !slices.Contains(got, option) {
+			intended := command == "sync" && strings.TrimSpace(option) == "--format"
+			if !intended && !slices.Contains(got, option) {
 				t.Errorf("hearth %s lost %s", command, strings.TrimSpace(option))
 			}
 		}

@@ -310,7 +310,9 @@ func TestMoveAcrossVersions(t *testing.T) {
 
 		a.serve(t)
 		writeFile(t, dirA, "photo.jpg", image)
-		a.join(t, dirA, "--format", "1")
+		released, _ := programs(t) // only a release creates format 1
+		released.join(t, t.TempDir(), "--relay", a.url, "--format", "1")
+		a.join(t, dirA)
 		b.join(t, dirB, "--relay", a.url)
 
 		next := secretFile(t, "a new passphrase of several words")

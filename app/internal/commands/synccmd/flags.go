@@ -129,7 +129,7 @@ var hints = []struct {
 	{client.ErrUnavailable, `check the relay with "hearth status"; start the relay or "hearth link", or choose a relay with --relay`},
 	{client.ErrQuota, `on the relay's computer, free up disk space, raise the quota, or run "hearth cleanup DIR", which needs about 30 MB of free disk space.` +
 		"\n        A refused file keeps the space of its uploaded part: move it out of the folder, and add --unfinished"},
-	{client.ErrNoBlobs, "update Hearth on the relay's computer, or use --format 1"},
+	{client.ErrNoBlobs, "update Hearth on the relay's computer"},
 	{foldersync.ErrNotOwner, "sync the folder on such a computer, then run this command there with the --data of its running relay or link"},
 	{foldersync.ErrOldFormat, `upgrade it with "hearth sync DIR --move-to STREAM". Erasing the old stream then frees its space, and destroys the earlier versions`},
 }

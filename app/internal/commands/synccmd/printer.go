@@ -33,7 +33,6 @@ type printer struct {
 	dir, data  string // the synced folder and the data folder
 	isTerminal bool
 	drawn      string // the visible progress line, or ""
-	format     int    // from --format, or 0
 
 	upToDate  bool
 	result    string // how the last summary began
@@ -124,9 +123,6 @@ func (p *printer) printResult(s foldersync.Status) {
 		if current[text] = true; !p.warnings[text] {
 			p.warn(text)
 		}
-	}
-	if p.format != 0 && p.format != s.Format {
-		warnOnce(fmt.Sprintf("the stream keeps format %d: --format applies only to a new stream, and --move-to upgrades one", s.Format))
 	}
 
 	var exceptions []string

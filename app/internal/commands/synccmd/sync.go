@@ -33,12 +33,11 @@ type Sync struct {
 	Traffic
 	RecoveryFile     string   `aliases:"identity" help:"Join with the recovery file instead of the passphrase. Also named --identity." type:"path" placeholder:"FILE"`
 	MaxFileSize      fileSize `help:"Skip larger files (default: as last time, else the maximum of 64GiB; 256MiB in format 1)." placeholder:"SIZE" type:"size"`
-	Format           *int     `help:"Format of a new stream: 2, or 1 for computers with an earlier Hearth (default: 2 if the relay supports it)." enum:"1,2" placeholder:"N" xor:"format"`
 	UploadPurged     []string `help:"Upload a file or directory again although it was purged, or deleted before this computer joined or was restored (repeatable)." type:"bytes" placeholder:"PATH" sep:"none"`
 	LeaveOff         []string `help:"Upload a directory, free its space on this computer only, and stop downloading it; then sync (repeatable)." type:"bytes" placeholder:"PATH" sep:"none"`
 	BringBack        []string `help:"Sync a directory again that was left off (repeatable)." type:"bytes" placeholder:"PATH" sep:"none"`
 	Directories      bool     `help:"List the directories with their sizes as of the last sync, and exit." xor:"mode,move"`
-	MoveTo           *string  `help:"Move the folder to a new stream with a new passphrase, then sync." placeholder:"STREAM" xor:"move,format"`
+	MoveTo           *string  `help:"Move the folder to a new stream with a new passphrase, then sync." placeholder:"STREAM" xor:"move"`
 	RecoveryFileLost bool     `help:"With --move-to: the recovery file was lost or stolen, and you have not replaced it since. Hearth never uses the current file for a folder again."`
 	Once             bool     `help:"Sync once and exit; the status is 1 if a file fails." xor:"mode"`
 	All              bool     `help:"Sync every folder that the command or the window has synced, except paused ones."`
@@ -160,7 +159,6 @@ func (c *Sync) openAndSync(ctx context.Context, data string, p *printer) error {
 	s.printer = p
 	s.printer.dir = s.Dir
 	s.printer.data = data
-	s.printer.format = s.Format
 	defer s.printer.clear()
 	c.applyHold(s)
 
@@ -275,9 +273,6 @@ func (c *Sync) prepare(data string) (s *session, known bool, err error) {
 	s.unattended = c.All
 	s.Stream = c.Stream
 	s.MaxFileSize = int64(c.MaxFileSize)
-	if c.Format != nil {
-		s.Format = *c.Format
-	}
 
 	s.Stream, known, err = foldersync.Check(s.Options)
 	if err != nil || c.MoveTo == nil {

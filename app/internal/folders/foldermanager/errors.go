@@ -18,6 +18,7 @@ var plainErrors = []plainError{
 	{client.ErrQuota, "no storage left on the relay. Raise its quota, or choose More > Delete earlier versions. A refused file keeps the space " +
 		"of its uploaded part: move it out of the folder, and also remove the unfinished uploads"},
 	{client.ErrForbidden, "the relay refuses the folder: this device is revoked or may only read, or the folder was erased there"},
+	{client.ErrNoBlobs, "the relay is too old for this folder. Update Hearth on the relay's computer"},
 	{client.ErrNotFound, "the relay no longer has the folder"},
 	{client.ErrReplaced, "the folder on the relay was replaced"},
 	{client.ErrAhead, "the relay was restored; try again when the folder has synced"},

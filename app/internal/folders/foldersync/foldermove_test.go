@@ -47,8 +47,8 @@ func TestMove(t *testing.T) {
 		wantFiles(want, a, c)
 		want["ignored"] = "i"
 		wantFiles(want, b)
-		if c.status.Format != 2 || !c.stored()["i"] {
-			t.Errorf("the new stream has format %d", c.status.Format)
+		if c.db.format() != format2 || !c.stored()["i"] {
+			t.Errorf("the new stream has format %d", c.db.format())
 		}
 		if versions, err := History(c.o.Data, c.o.Dir, "deleted"); err != nil || len(versions) != 2 {
 			t.Errorf("History = %+v, %v", versions, err)

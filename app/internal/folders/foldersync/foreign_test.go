@@ -120,8 +120,8 @@ func TestForeignEntriesEndNoFolder(t *testing.T) {
 		c := w.computer("c")
 		syncPastForeign(c)
 		wantFiles(files{"f": "first"}, a, b, c)
-		if stored := c.stored(); !stored["x"] || !stored["thousands"] || c.status.Format != w.format {
-			t.Errorf("format %d with the history %v", c.status.Format, stored)
+		if stored := c.stored(); !stored["x"] || !stored["thousands"] || c.db.format() != format(w.format) {
+			t.Errorf("format %d with the history %v", c.db.format(), stored)
 		}
 
 		c.foreign = c.foreign.Add(-foreignNoticeTime - time.Minute)
@@ -161,8 +161,8 @@ func TestForeignEntryBeforeTheFirstVersion(t *testing.T) {
 		b.apply(files{"f": "0"})
 		syncPastForeign(b, a)
 		wantFiles(files{"f": "0"}, a, b)
-		if a.status.Format != w.format {
-			t.Errorf("the stream now has format %d", a.status.Format)
+		if a.db.format() != format(w.format) {
+			t.Errorf("the stream now has format %d", a.db.format())
 		}
 	})
 }

@@ -251,11 +251,19 @@ func (w *world) computer(name string) *machine {
 	w.t.Cleanup(server.Close)
 	connections.Store(server.URL, newConnection(never)) // so that the load of the machine does not shape the blobs
 	c.o = Options{
-		Dir: w.t.TempDir(), Data: w.t.TempDir(), Stream: cmp.Or(w.stream, "notes"), Computer: func() string { return name }, Format: w.format,
+		Dir: w.t.TempDir(), Data: w.t.TempDir(), Stream: cmp.Or(w.stream, "notes"), Computer: func() string { return name },
 		Relay:      func() (client.Relay, error) { return client.Relay{URL: server.URL}, nil },
 		Passphrase: "secret", Key: w.key, Create: true, KDF: client.KDF{MemoryKiB: 19 << 10, Passes: 2, Lanes: 1},
 		quietTime: time.Millisecond, closeAtOnce: true, dateUnit: time.Nanosecond,
 	}
+	if w.format == 1 { // as an earlier release has created the stream: without a format entry
+		o := c.o.clientOptions(client.Relay{URL: server.URL}, c.o.Stream, nil)
+		o.Create = true
+		stream, err := client.Open(w.t.Context(), o)
+		check(w.t, err)
+		check(w.t, stream.Close())
+	}
+
 	c.reopen()
 	w.t.Cleanup(c.close)
 	w.key = c.Key()

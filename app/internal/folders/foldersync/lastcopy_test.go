@@ -14,13 +14,15 @@ import (
 	"hearth/relay/client"
 )
 
-// withoutChecks acts like a relay from before the route for checks.
-func withoutChecks(w http.ResponseWriter, req *http.Request) bool {
-	if !strings.HasPrefix(req.URL.Path, "/blobs/v1/checks/") {
-		return false
+// withoutRoutes acts like a relay that lacks the routes below prefix.
+func withoutRoutes(prefix string) func(http.ResponseWriter, *http.Request) bool {
+	return func(w http.ResponseWriter, req *http.Request) bool {
+		if !strings.HasPrefix(req.URL.Path, prefix) {
+			return false
+		}
+		w.WriteHeader(http.StatusNotFound)
+		return true
 	}
-	w.WriteHeader(http.StatusNotFound)
-	return true
 }
 
 // forEachLoss runs a test in which a and b have synced the file "doc" twice, and lose destroys
@@ -100,7 +102,7 @@ func TestLastCopyStaysWithoutChecks(t *testing.T) {
 
 	a.apply(files{"doc": "third"})
 	syncAll(a)
-	b.intercept(withoutChecks)
+	b.intercept(withoutRoutes("/blobs/v1/checks/"))
 	_, err := b.Sync(t.Context())
 	wantError(t, err, client.ErrNoBlobs)
 	wantFiles(files{"doc": "second"}, b)

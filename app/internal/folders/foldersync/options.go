@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"strings"
 	"time"
@@ -37,7 +38,6 @@ type Options struct {
 	Create     bool       // create the stream if it does not exist
 	Exclusive  bool       // see [client.Options.Exclusive]
 	KDF        client.KDF // for a new stream
-	Format     int        // for a new stream: 1, 2, or 0 for the newest that the relay supports
 
 	// Wrapped, if set, replaces Stream and the secrets. Unless Dir is empty, a join then needs a
 	// Confirm that shows the folder's creator and date.
@@ -129,14 +129,15 @@ func (o Options) openStream(ctx context.Context, name string) (*client.Stream, e
 	return client.Open(ctx, c)
 }
 
-// newStart returns the format entry for a stream that o creates, or nil for format 1.
+// newStart returns the format entry for a stream that o creates, or nil if o only joins.
 func (o Options) newStart(ctx context.Context, relay client.Relay) (*start, error) {
-	if !o.Create || o.Format == int(format1) {
+	if !o.Create {
 		return nil, nil
 	}
+
 	_, err := client.BlobStreams(ctx, relay)
-	if errors.Is(err, client.ErrNoBlobs) && o.Format == 0 {
-		return nil, nil
+	if errors.Is(err, client.ErrNoBlobs) {
+		return nil, fmt.Errorf("%w, which a new folder needs", err)
 	}
 	return new(start), err
 }

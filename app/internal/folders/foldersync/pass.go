@@ -181,7 +181,6 @@ func (p *pass) pull(ctx context.Context) (before uint64, err error) {
 		return 0, err
 	}
 
-	f.status.Format = int(f.db.format())
 	return cursor.Seq, f.db.setJoined()
 }
 

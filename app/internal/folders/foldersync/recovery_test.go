@@ -65,8 +65,8 @@ func TestRelayLosesData(t *testing.T) {
 					if stored := c.stored(); !stored["2"] || !stored["x"] {
 						t.Errorf("replaced files are missing from the history %v", stored)
 					}
-					if c.status.Format != w.format {
-						t.Errorf("the stream now has format %d", c.status.Format)
+					if c.db.format() != format(w.format) {
+						t.Errorf("the stream now has format %d", c.db.format())
 					}
 				})
 			})
@@ -169,6 +169,25 @@ func TestLostState(t *testing.T) {
 	b.reopen()
 	syncAll(a, b, a)
 	wantFiles(files{"same": "0", "stale": "1", "stale(b)": "0", "edited": "0", "edited(b)": "2", "missing": "0"}, a, b)
+}
+
+// A relay without blobs gets no new folder, and keeps syncing a stream of format 1.
+func TestRelayWithoutBlobs(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.format = 1
+	a, b := w.pair(files{"f": "0"})
+	a.intercept(withoutRoutes("/blobs/"))
+	b.intercept(withoutRoutes("/blobs/"))
+
+	o := a.o
+	o.Dir, o.Stream, o.Create = t.TempDir(), "other", true
+	_, err := Open(t.Context(), o)
+	wantError(t, err, client.ErrNoBlobs)
+
+	a.apply(files{"f": "1"})
+	syncAll(a, b)
+	wantFiles(files{"f": "1"}, b)
 }
 
 func TestOpenRefusals(t *testing.T) {

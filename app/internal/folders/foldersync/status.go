@@ -29,7 +29,6 @@ type Status struct {
 	Sent, Received        int    // changes since the folder was last idle
 	Err                   error
 	Downloaded            bool // a pass has just ended, at worst with refused uploads; transfers may go on
-	Format                int  // of the stream; 0 until it has been read
 
 	Position  uint64    // in the stream, as of the last pass that has read it
 	LastSync  time.Time // end of the last successful pass
