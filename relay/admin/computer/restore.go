@@ -120,9 +120,6 @@ type RestorePreview struct {
 	// SourceNotes has a sentence for each place or newer backup that could not be read.
 	SourceNotes []string
 
-	// OtherBackup says how to use the backup in the recovery file's other place, if this one is damaged.
-	OtherBackup string
-
 	// Alternative is the best other backup, if this backup is damaged or incomplete. It may be nil.
 	Alternative *BackupChoice
 

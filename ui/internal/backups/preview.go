@@ -119,9 +119,6 @@ func (p preview) verdict() string {
 			"The content of the files is not checked yet: the restore verifies it while it copies them."
 	}
 
-	if p.OtherBackup != "" {
-		verdict += " " + wording.Sentence(oneLine(p.OtherBackup))
-	}
 	if p.Unreadable {
 		verdict += " The current data cannot be read for comparison."
 	}

@@ -71,12 +71,11 @@ func TestIncompleteBackupNeedsConsent(t *testing.T) {
 	h := screentest.New(t)
 	restorer := fakeRestorer{request: new(computer.RestoreRequest), restore: func(context.Context) error { return nil }}
 	restorer.preview.LackingBlobs = []string{"photos"}
-	restorer.preview.OtherBackup = "the bucket has a backup from 2026-12-25 03:00:00: choose “Other backup…”, then “Bucket…”"
 	h.Env.Restorer = restorer
 	NewRestoreDialog(h.Env, h.Frame, func() {}, func(*Restored) {}).Open("a.backup")
 	h.Drain()
 
-	uitest.WantText(t, h.Dialog(), "is incomplete", "damaged files in these folders: “photos”", "in another place or from an earlier one", "The bucket has a backup")
+	uitest.WantText(t, h.Dialog(), "is incomplete", "damaged files in these folders: “photos”", "in another place or from an earlier one")
 	h.TapDialog("Restore anyway")
 	if restorer.request.File != "a.backup" {
 		t.Error("the backup was not restored")
