@@ -196,8 +196,8 @@ func (c *condition) accepts(f field) (accepted, sameKind bool) {
 		return ok && c.allows(d.compare(c.date)), ok
 	case c.numeric:
 		n, ok := parseDecimal(escape.StripColors(f.value))
-		spelled := c.orders() || !f.quoted || ok && c.normalizer.test(f.value, c.values.equals)
-		return ok && spelled && c.allows(n.compare(c.operand)), ok
+		passes := ok && c.allows(n.compare(c.operand))
+		return passes && (c.orders() || !f.quoted || c.isSpelledBy(f.value)), ok
 	case c.orders():
 		return false, true
 	case f.empty != "":
@@ -205,6 +205,12 @@ func (c *condition) accepts(f field) (accepted, sameKind bool) {
 	default:
 		return c.normalizer.test(f.value, c.values.equals), true
 	}
+}
+
+// isSpelledBy reports whether a field's text spells the term's number. As in a rule, "1.0" is 1,
+// but "007" is not 7, and "1.10" is not 1.1.
+func (c *condition) isSpelledBy(text []byte) bool {
+	return c.normalizer.test(text, c.values.equals) || spelling(text) == spelling([]byte(c.value))
 }
 
 // allows reports whether the result of a comparison passes the test, which for != is equality.

@@ -116,9 +116,9 @@ func (f field) literal() string {
 		return ""
 	case f.empty != "":
 		return f.empty
-	case isNumber && !f.quoted:
+	case isNumber && (!f.quoted || string(n.append(nil)) == spelling(value)):
 		return string(n.append(nil))
-	case isNumber && string(n.append(nil)) != string(value): // "007" is not 7
+	case isNumber: // "007" is not 7
 		return quote(string(value))
 	case plainValue().Match(value):
 		return string(value)

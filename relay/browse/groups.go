@@ -66,10 +66,14 @@ func (g *grouper) foldValue(f field, ok bool) {
 	}
 
 	g.folded = append(g.folded, '=') // an empty string is a value too
-	if n, isNumber := parseDecimal(f.value); isNumber && !f.quoted {
+	value := escape.StripColors(f.value)
+	switch n, isNumber := parseDecimal(value); {
+	case !isNumber:
+		g.folded = appendFolded(g.folded, value)
+	case f.quoted:
+		g.folded = appendFolded(g.folded, []byte(spelling(value)))
+	default:
 		g.folded = n.append(g.folded)
-	} else {
-		g.folded = appendFolded(g.folded, escape.StripColors(f.value))
 	}
 
 	if len(g.folded) > maxTermValue {

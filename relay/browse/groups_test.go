@@ -31,6 +31,7 @@ func TestGroups(t *testing.T) {
 		`{"room":"Room 10"}`, `{"room":"room 2"}`, `{"room":"ROOM 2"}`, `{"at":{"room":"attic"}}`, `{"at":{"room":"x"},"room":"attic"}`,
 		`{"room":21.0}`, `{"room":"21"}`, `{"room":"021"}`, `{"room":-3}`, `{"room":""}`, `{"room":null}`, "\xa1\x64room\xfa\x41\xf0\xcc\xcd",
 		`{"room":["hall"]}`, `{"room":{"a":1}}`, `{"room":[]}`, "plain text",
+		`{"room":"21.00"}`, `{"room":"30.10"}`,
 	}
 	var got []string
 	for _, g := range groupsOf(t, "room", contents...).Groups() {
@@ -43,7 +44,8 @@ func TestGroups(t *testing.T) {
 	}
 
 	want := []string{
-		"-3|room=-3|1|9", "21|room=21|2|7", `021|room="021"|1|8`, "30.1|room=30.1|1|12", `""|room=""|1|10`, "attic|room=attic|2|5",
+		"-3|room=-3|1|9", "21.00|room=21|3|17", `021|room="021"|1|8`, "30.1|room=30.1|1|12", `30.10|room="30.10"|1|18`,
+		`""|room=""|1|10`, "attic|room=attic|2|5",
 		"null|room=null|1|11", `ROOM 2|room="ROOM 2"|2|3`, `Room 10|room="Room 10"|1|1`, "||4|16",
 	}
 	if !slices.Equal(got, want) {

@@ -5,6 +5,8 @@ import (
 	"strconv"
 	"strings"
 
+	"hearth/internal/base/escape"
+	"hearth/internal/base/input"
 	"hearth/internal/series"
 )
 
@@ -102,4 +104,13 @@ func parseNumber(text []byte) (float64, bool) {
 
 	n, err := strconv.ParseFloat(string(text), 64)
 	return n, err == nil
+}
+
+// spelling returns a value without color codes, and a whole number such as "21.0" in its shortest form.
+func spelling(value []byte) string {
+	text := string(escape.StripColors(value))
+	if number, ok := input.PlainNumber(text); ok {
+		return number
+	}
+	return text
 }

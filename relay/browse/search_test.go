@@ -45,6 +45,11 @@ var searchTests = []struct {
 		[]string{"n=9007199254740992", "c<21.5", "c>21,5", "c>2x", "c>-", "version=1.10", "zero<0", "c!=21.5"},
 	},
 	{
+		entry(`{"wet":"1","power":"0.00","flood":"True","agent":"007","version":"1.10"}`),
+		[]string{"wet=1", "wet=1.0", "power=0", "flood=true", "agent=007", "version=1.10"},
+		[]string{"wet=01", "wet!=1", "power!=0", `power="0"`, "agent=7", "version=1.1"},
+	},
+	{
 		entry(`{"id":1,"box":{"id":2,"load":[3,4]},"tags":["ab","c"],"none":[],"text":"","error":{"code":5}}`),
 		[]string{
 			"id=1", "box.id=2", "id!=2", `"id": 2,`, `"box": {"id": 2}`, "load=4", "load[1]>3", "tags=c", `"tags": ["c", "ab"]`,
@@ -144,7 +149,7 @@ func plainTerm(fields []plainField, name, operator, value string) bool {
 
 		n, isNumber := new(big.Rat).SetString(text)
 		_, isString := f.value.(string)
-		passes := strings.EqualFold(text, strings.Trim(value, `"`))
+		passes := strings.EqualFold(strings.TrimSuffix(text, ".0"), strings.TrimSuffix(strings.Trim(value, `"`), ".0"))
 		if strings.ContainsAny(operator, "<>") || numeric && !isString {
 			passes = numeric && isNumber && strings.Contains(operator, []string{"<", "=", ">"}[n.Cmp(operand)+1])
 		}

@@ -34,7 +34,7 @@ func (p *testEngine) dryRun(rule string) automation.DryRunResult {
 // Each test is tried as a filter and as a state, in the dry run and in the status.
 func TestWarningsOfIncomparableValues(t *testing.T) {
 	events := []string{
-		`{"type":"r","channel":"A","t":50,"state":"unavailable","battery":"low","level":"7"}`,
+		`{"type":"r","channel":"A","t":50,"state":"unavailable","battery":"low","level":"07"}`,
 		`{"type":"r","channel":2,"t":1,"state":"40","battery":"ok","level":7,"low":false}`,
 		`{"type":"r","channel":"A","t":1,"state":"unavailable","battery":"ok","level":7}`,
 	}

@@ -58,8 +58,16 @@ func modulo(a, b ref.Val) ref.Val {
 	return types.Double(math.Mod(float64(x), float64(y)))
 }
 
+// ordering returns an operator that orders as CEL does, except that two decimal texts count as numbers.
 func ordering(holds func(order types.Int) bool) binaryOp {
 	return method(func(a traits.Comparer, b ref.Val) ref.Val {
+		if x, isText := a.(types.String); isText {
+			y, _ := b.(types.String) // other values are not decimal text
+			if order, ok := compareDecimalTexts(string(x), string(y)); ok {
+				return types.Bool(holds(types.Int(order)))
+			}
+		}
+
 		result := a.Compare(b)
 		if order, ok := result.(types.Int); ok {
 			return types.Bool(holds(order))

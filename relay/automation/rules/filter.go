@@ -38,8 +38,8 @@ type (
 	}
 )
 
-// ops lists the operators of Where. Ordering applies to two numbers or two strings, and
-// reads a field's decimal text as a number; see [Where.operand]. contains applies to lists
+// ops lists the operators of Where. Ordering applies to two numbers or two strings. A field's
+// text can count as a number or a boolean; see [Where.operand]. contains applies to lists
 // and strings, and matches searches a string with an RE2 expression.
 var ops = []string{"eq", "ne", "lt", "le", "gt", "ge", "in", "contains", "matches", "exists"}
 
@@ -82,21 +82,6 @@ func (f Where) matches(e *Envelope) (bool, error) {
 		return false, nil
 	}
 	return f.matchesValue(e, f.operand(v))
-}
-
-// operand returns the field value v as f compares it. Forms and queries carry only text, so
-// decimal text becomes a number if f orders it against a number. Equality stays exact, because
-// "007" can be a name.
-func (f Where) operand(v any) any {
-	text, isText := v.(string)
-	if !isText || !f.orders() || kindOf(f.Value) != kindNumber {
-		return v
-	}
-
-	if n, ok := parseDecimalText(text); ok {
-		return n
-	}
-	return v
 }
 
 // orders reports whether the operator is lt, le, gt or ge.
@@ -155,7 +140,8 @@ func contains(list List, v any) bool {
 	return slices.ContainsFunc(list, func(element any) bool { return equal(element, v) })
 }
 
-// compare orders two numbers, or two strings by code point. Other values are unordered.
+// compare orders two numbers or two strings. Strings are ordered by code point, unless both are
+// decimal. Other values are unordered.
 func compare(a, b any) (order int, ok bool) {
 	switch a := a.(type) {
 	case Number:
@@ -164,6 +150,9 @@ func compare(a, b any) (order int, ok bool) {
 		}
 	case string:
 		if b, ok := b.(string); ok {
+			if order, ok := compareDecimalTexts(a, b); ok {
+				return order, true
+			}
 			return strings.Compare(a, b), true
 		}
 	}

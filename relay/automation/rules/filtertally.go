@@ -148,7 +148,7 @@ func (t *filterTally) collect(e *Envelope) {
 	}
 	t.values.add(v)
 
-	t.unseen = slices.DeleteFunc(t.unseen, func(literal any) bool { return equal(literal, v) })
+	t.unseen = slices.DeleteFunc(t.unseen, func(literal any) bool { return equalsLiteral(v, literal) })
 	if text, ok := v.(string); ok {
 		t.noteVariant(text)
 	}

@@ -141,6 +141,24 @@ func TestDryRunOfDecimalText(t *testing.T) {
 	}
 }
 
+// A query's text starts and ends a state, and the dry run reports no unmatched test.
+func TestDryRunOfSpelledValues(t *testing.T) {
+	t.Parallel()
+	for _, test := range []struct{ is, start, end string }{
+		{where("c", "eq", "1"), "1", "0"},
+		{where("c", "eq", "true"), "true", "false"},
+		{where("c", "ne", "0"), "21.50", "0.00"},
+		{where("c", "in", "[1]"), "1", "0"},
+		{"{kind: any, of: [" + where("c", "eq", "1") + ", " + where("c", "in", "[1, '1']") + "]}", "1", "0"},
+	} {
+		rule := parseYAML(t, "{name: r, then: {action: a}, when: {filter: {kind: on, types: [w]}, pattern: {kind: state, fire: both, is: "+test.is+"}}}")
+		tally, warnings := dryRun(t, rule, fmt.Sprintf(`w "c":%q`, test.start), fmt.Sprintf(`w "c":%q`, test.end))
+		if summary := tally.Summary(); tally.fired != 2 || warnings != "" || len(summary) > 1 {
+			t.Errorf("%s: got %q with the warnings %q, want a start and an end", test.is, summary, warnings)
+		}
+	}
+}
+
 func TestQuotedNumberOnNumericField(t *testing.T) {
 	t.Parallel()
 	for _, op := range []string{"gt", "le", "eq"} {

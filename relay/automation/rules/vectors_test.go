@@ -109,6 +109,12 @@ var deviations = []string{
 	// Ordering against a number reads decimal text as a number.
 	"operators/le-int-1", "operators/gt-float-0-5", "operators/ge-int-1", "logic/12", "logic/14", "logic/17", "logic/23",
 
+	// Two decimal texts are ordered as numbers.
+	"strings/ge-9",
+
+	// Text equals the number or boolean that it spells.
+	"logic/24",
+
 	// Regular expressions are RE2: $ is the end of the input, and \Z and backtracking
 	// features are unsupported.
 	"regex/08-line", "regex/09-line-Z", "regex/15-foo-1",

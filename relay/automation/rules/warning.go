@@ -151,7 +151,7 @@ func (p node) checkOrdered(f Where) {
 	case Number:
 	case string:
 		if decimal().MatchString(v) {
-			p.warn("comparison", "%s is text, which is compared letter by letter and never matches a number; to compare numbers, remove the quotes", formatValue(v))
+			p.warn("comparison", "%s is text, which never matches a JSON number; to compare numbers, remove the quotes", formatValue(v))
 		} else if v == "" || quantity().MatchString(v) {
 			p.warn("comparison", "%s is text and never matches a number; write a number without quotes or unit, such as 30.5", formatValue(v))
 		}

@@ -83,20 +83,10 @@ func (f Where) diagnose(e *Envelope, v any) {
 		f.warnOfMixed(e, v, kind)
 	case kind == "" && f.accepts(v):
 		e.diagnostics.Compared |= f.bit
-		if f.ordersDigits(v) {
-			e.warn("%s compares text letter by letter: field %s is %s; to compare numbers, remove the quotes", f.Op, formatValue(f.Field), formatValue(v))
-		}
 	case asksIfOffline(f.Value): // the sensor may never have failed
 	case kind != "" && !isOffline(v), v != nil && f.Op != "ne":
 		e.noteWrongType(f.bit, f.describeWrongType(v))
 	}
-}
-
-// ordersDigits reports whether f orders the field's value v and its own value as text, although both
-// read as numbers.
-func (f Where) ordersDigits(v any) bool {
-	text, isText := v.(string)
-	return isText && f.orders() && f.isQuotedLiteral() && decimal().MatchString(text)
 }
 
 // warnOfMixed warns that f compares text with a value of the given kind. The field's value is v.

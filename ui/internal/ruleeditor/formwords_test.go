@@ -11,7 +11,7 @@ import (
 func TestFormWordsMatchTheRelay(t *testing.T) {
 	s, v := newRuleFixture(t)
 	s.Publish(
-		`{"type":"lamp","state":"ON","window":"closed","watts":"12","socket":{}}`,
+		`{"type":"lamp","state":"ON","window":"closed","watts":"+12","socket":{}}`,
 		`{"type":"lamp","state":"OFF","window":"open","watts":"0"}`,
 		`{"type":"fan","state":"ON"}`,
 	)
