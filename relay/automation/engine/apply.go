@@ -2,6 +2,7 @@ package engine
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -118,6 +119,9 @@ func (plan *applyPlan) addRule(ctx context.Context, text []byte) error {
 			return err
 		}
 		plan.updates = append(plan.updates, store.AutomationUpdate{Ref: o.Ref, Rule: rule, Events: []store.ReservedEvent{reserved}})
+
+		lostEnds := o.warnOfLostEnds(ctx, &newest, rule)
+		outcome.Warning = cmp.Or(lostEnds, outcome.Warning)
 	}
 	plan.result.Rules = append(plan.result.Rules, outcome)
 	return plan.checkUnique("rule", p.name)

@@ -153,6 +153,20 @@ func TestWarningOfLostEnds(t *testing.T) {
 	}
 }
 
+func TestApplyWarnsOfLostEnds(t *testing.T) {
+	p := newTestEngine(t, 0)
+	p.put(`{"name":"a","when":{"filter":{"kind":"on","types":["on","off"]},` +
+		`"pattern":{"kind":"state","is":{"kind":"on","types":["on"]},"fire":"both"}},"then":{"action":"note"}}`)
+	p.publish(`{"type":"on"}`)
+	p.evaluate()
+
+	edit := onType("a", "on", `,"streams":["home"]`)
+	got, err := p.Apply(t.Context(), caller, automation.Definitions{Rules: []json.RawMessage{[]byte(edit)}})
+	if err != nil || !strings.Contains(got.Rules[0].Warning, "switch it off yourself") {
+		t.Errorf("got %+v, %v; want a warning of the lost end", got, err)
+	}
+}
+
 // Rule versions are consecutive, conflicting changes are rejected, and a repeated command
 // returns its original result.
 func TestOperate(t *testing.T) {

@@ -2,7 +2,6 @@ package engine
 
 import (
 	"context"
-	"slices"
 
 	"hearth/relay/automation/rules"
 	"hearth/relay/store"
@@ -21,12 +20,10 @@ func (o *request) warnOfLostEnds(ctx context.Context, prev, next *store.Rule) st
 	}
 
 	spec, _ := rules.Parse(next.Spec) // it is validated, or the same as that of prev
-	sameScope := slices.Equal(slices.Sorted(slices.Values(old.spec.Scope.Fields)), slices.Sorted(slices.Values(spec.Scope.Fields)))
-	carried := !next.Archived && sameScope && spec.FiresEnds()
 
 	warning := ""
 	for _, stream := range old.spec.Streams {
-		lost := !carried || !slices.Contains(spec.Streams, stream)
+		lost := next.Archived || old.spec.LosesEnd(&spec, stream) || old.spec.LeavesDeviceOn(&spec, stream)
 		if !lost && spec.Enabled {
 			continue
 		}

@@ -1,5 +1,7 @@
 package rules
 
+import "slices"
+
 // OwedEnd marks a scope that was active when a replay began. If the scope is inactive after the
 // replay, the rule fires its end. If it is active, the rule does not repeat its start.
 type OwedEnd struct {
@@ -32,6 +34,24 @@ func (r *Rule) CarriedKey(s *State) string {
 		return ""
 	}
 	return Text(values)
+}
+
+// LosesEnd reports whether a state of r that is active in a stream fires no end once next replaces r.
+func (r *Rule) LosesEnd(next *Rule, stream string) bool {
+	carried := next.FiresEnds() && r.HasScopeOf(next) && slices.Contains(next.Streams, stream)
+	return r.FiresEnds() && !carried
+}
+
+// LeavesDeviceOn is like [Rule.LosesEnd] for an end that may switch a device off. An alert cannot
+// do that, so the end is also lost if next only raises an alert.
+func (r *Rule) LeavesDeviceOn(next *Rule, stream string) bool {
+	switchesOff := r.FiresEnds() && r.Then.Name != "notify"
+	return switchesOff && (r.LosesEnd(next, stream) || next.Then.Name == "notify")
+}
+
+// HasScopeOf reports whether two rules have the same scope fields, in any order.
+func (r *Rule) HasScopeOf(other *Rule) bool {
+	return slices.Equal(slices.Sorted(slices.Values(r.Scope.Fields)), slices.Sorted(slices.Values(other.Scope.Fields)))
 }
 
 // Retest adapts a carried state to the changed condition of a [Holds] rule, given the state's last

@@ -99,3 +99,35 @@ func TestCauseOfLateTick(t *testing.T) {
 		t.Errorf("cause = %d, want the tick's scheduled time", got)
 	}
 }
+
+func TestEditLeavesDeviceOn(t *testing.T) {
+	t.Parallel()
+	const heater = "{name: r, streams: [hall, shed], scope: {fields: [a, b]}, then: {action: webhook}, " +
+		"when: {filter: {kind: on, types: [x, y]}, pattern: {kind: state, is: {kind: on, types: [x]}, fire: both}}}"
+	old := parseYAML(t, heater)
+	for _, test := range []struct {
+		from, to string
+		want     bool
+	}{
+		{"[a, b]", "[b, a]", false},
+		{"[a, b]", "[a]", true},
+		{"[hall, shed]", "[hall]", false},
+		{"[hall, shed]", "[shed]", true},
+		{"both", "end", false},
+		{"both", "start", true},
+		{"types: [x]", "types: [y]", false},
+		{"webhook", "steps", false},
+		{"webhook", "notify", true},
+	} {
+		edited := strings.Replace(heater, test.from, test.to, 1)
+		next := parseYAML(t, edited)
+		if got := old.LeavesDeviceOn(&next, "hall"); got != test.want {
+			t.Errorf("%s to %s: LeavesDeviceOn = %t", test.from, test.to, got)
+		}
+
+		alert := parseYAML(t, strings.Replace(heater, "webhook", "notify", 1))
+		if alert.LeavesDeviceOn(&next, "hall") {
+			t.Errorf("%s to %s: an alert leaves a device on", test.from, test.to)
+		}
+	}
+}

@@ -114,16 +114,18 @@ func (v *Rule) dryRun(ctx context.Context, space, text string) (string, error) {
 	return dryRunSummary(trial, v.env.Now()), err
 }
 
-// saveRule saves text, after asking about warnings, about private addresses and, if it enables a
-// disabled rule, about the waiting events.
+// saveRule saves text, after asking about warnings, about private addresses, about lost ends and,
+// if it enables a disabled rule, about the waiting events.
 func (v *Rule) saveRule(ref admin.RuleRef, text string) {
 	put := func() {
 		v.put(text, func(ctx context.Context) (admin.RuleRef, error) { return putRule(ctx, v.env.Owner, ref, text) })
 	}
 	v.confirmWarnings(ref.Space, text, func() {
 		v.allowAddresses(text, v.fail, func() {
-			query := admin.BacklogQuery{RuleRef: ref, Text: text}
-			ConfirmBacklog(v.env, widgets.WindowOf(v.Content), query, put, v.fail)
+			v.confirmLostEnds(ref.Space, text, func() {
+				query := admin.BacklogQuery{RuleRef: ref, Text: text}
+				ConfirmBacklog(v.env, widgets.WindowOf(v.Content), query, put, v.fail)
+			})
 		})
 	})
 }
@@ -131,14 +133,6 @@ func (v *Rule) saveRule(ref admin.RuleRef, text string) {
 // confirmWarnings calls next, after asking if a dry run has warnings. It uses the preview, unless
 // that is still for an earlier text.
 func (v *Rule) confirmWarnings(space, text string, next func()) {
-	onAnswer := func(yes bool) {
-		if yes {
-			next()
-		} else {
-			v.save.Enable()
-		}
-	}
-
 	ask := func(preview string) {
 		_, warnings := cutWarnings(v.inShownWords(preview))
 		if warnings == "" {
@@ -146,7 +140,7 @@ func (v *Rule) confirmWarnings(space, text string, next func()) {
 			return
 		}
 		paragraphs := strings.ReplaceAll(warnings, "\n", "\n\n")
-		widgets.Confirm(widgets.WindowOf(v.Content), "Save a rule that may not work?", paragraphs, "Save anyway", onAnswer)
+		v.confirmSave("Save a rule that may not work?", paragraphs, next)
 	}
 	if !v.preview.isRunning() {
 		ask(v.previewed)

@@ -17,6 +17,9 @@ import (
 // staysOn is the advice for a disabled rule with active scopes, as a clause to append.
 const staysOn = "; a device that it has switched on stays on until you enable the rule"
 
+// switchOffFirst is the remedy for a refused change that could leave a device on.
+const switchOffFirst = "wait until the rule has switched the device off, or do that yourself and add --force"
+
 // activeIn describes the active scopes of a rule in one stream, as in `active for "garage" in house`.
 func activeIn(stream string, active *automation.ActiveScopes) string {
 	return rules.DescribeActiveScopes(active.Keys, active.Count) + " in " + stream
@@ -96,8 +99,34 @@ func (r *client) checkSwitchedOff(ctx context.Context, text []byte) error {
 	}
 	return terminal.WithHint(
 		fmt.Errorf("rule %q %s, so a device could stay on", rule.Name, reason),
-		"wait until the rule has switched the device off, or do that yourself and add --force",
+		switchOffFirst,
 	)
+}
+
+// checkEndsKept fails if a plan keeps an active state from switching its device off.
+func (r *client) checkEndsKept(ctx context.Context, plan []*planStep) error {
+	var errs terminal.ErrorList
+	cache := statusCache{}
+	for _, step := range plan {
+		if step.old == nil {
+			continue
+		}
+
+		losing := *step.old
+		losing.Streams = slices.DeleteFunc(slices.Clone(losing.Streams), func(stream string) bool {
+			return !step.old.LeavesDeviceOn(&step.def.rule, stream)
+		})
+		statuses, _ := r.statuses(ctx, losing, cache) // an edit also repairs unreadable state
+		if active := describeActive(statuses); active != "" {
+			err := fmt.Errorf("rule %q is %s, and this change loses its end, so a device could stay on", step.Name, active)
+			errs = append(errs, step.def.errorAt(nil, err))
+		}
+	}
+
+	if len(errs) > 0 {
+		return terminal.WithHint(errs, "nothing was changed; "+switchOffFirst)
+	}
+	return nil
 }
 
 func isState(rule rules.Rule) bool {

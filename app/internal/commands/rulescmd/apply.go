@@ -25,6 +25,7 @@ type applyFlags struct {
 	Files  []string `arg:"" name:"file" type:"path" help:"Files to apply, or - for standard input."`
 	Stream string   `help:"Stream for definitions that do not specify one." placeholder:"STREAM"`
 	DryRun bool     `help:"Show the changes without applying them."`
+	Force  bool     `help:"Change a rule even if a device may stay on, because an active state loses its end."`
 	JSON   bool     `help:"Print JSON."`
 }
 
@@ -71,6 +72,7 @@ type planStep struct {
 	resetNote string   // what the reset means
 	notes     []string // what else the change does
 	def       *definition
+	old       *rules.Rule     // the installed version of a changed rule; otherwise nil
 	before    json.RawMessage // the installed definition; nil if there is none
 	text      json.RawMessage // the definition to send; nil if unchanged
 }
@@ -89,6 +91,11 @@ func (c applyFlags) Run(ctx context.Context, out io.Writer) error {
 		plan, err := relay.plan(ctx, all)
 		if err != nil {
 			return err
+		}
+		if !c.Force {
+			if err := relay.checkEndsKept(ctx, plan); err != nil {
+				return err
+			}
 		}
 		if err := relay.addEffects(ctx, os.Stderr, plan); err != nil {
 			return err
@@ -231,6 +238,7 @@ func (def *definition) compare(before json.RawMessage) (*planStep, error) {
 	if err != nil {
 		return nil, err
 	}
+	step.old = &old
 	step.Reset = old.Definition() != def.rule.Definition()
 	step.resetNote = describeReset(old, def.rule)
 	return step, nil
@@ -238,8 +246,7 @@ func (def *definition) compare(before json.RawMessage) (*planStep, error) {
 
 // describeReset says what an edit does to a rule's state, or returns "".
 func describeReset(old, next rules.Rule) string {
-	sameScope := slices.Equal(slices.Sorted(slices.Values(old.Scope.Fields)), slices.Sorted(slices.Values(next.Scope.Fields)))
-	carried := isState(old) && isState(next) && sameScope
+	carried := isState(old) && isState(next) && old.HasScopeOf(&next)
 	losesStream := slices.ContainsFunc(old.Streams, func(name string) bool { return !slices.Contains(next.Streams, name) })
 
 	switch {

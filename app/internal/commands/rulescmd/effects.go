@@ -61,10 +61,7 @@ func formatTick(s rules.Schedule, tick time.Time) string {
 
 // addRuleEffects adds the active scopes of an updated rule, and the events that wait for it.
 func (r *client) addRuleEffects(ctx context.Context, step *planStep, cache statusCache) error {
-	old, err := rules.Parse(step.before)
-	if err != nil {
-		return err
-	}
+	old := *step.old
 	next := step.def.rule
 
 	if isState(old) {
