@@ -64,6 +64,15 @@ func (c Channel) Check() error {
 	return nil
 }
 
+// server returns the host and port of a valid channel. Channels with the same result share a rate limit.
+func (c Channel) server() string {
+	u, err := url.Parse(c.URL)
+	if err != nil {
+		return c.URL
+	}
+	return net.JoinHostPort(strings.ToLower(u.Hostname()), portOf(u))
+}
+
 // Missing returns the required secret that the channel lacks: "topic", "token" or "".
 func (c Channel) Missing() string {
 	switch {

@@ -83,7 +83,7 @@ func (a *attempt) deliver(ctx context.Context, notification Notification, m mess
 	return mergeFailures(storeErr, channels, errs)
 }
 
-// send makes one attempt on a channel, unless the channel is paused, or the attempt would
+// send makes one attempt on a channel, unless its server is paused, or the attempt would
 // overtake an earlier alert.
 func (a *attempt) send(ctx context.Context, name string, m message) error {
 	channel, ok := a.settings.Channels[name]
@@ -103,11 +103,11 @@ func (a *attempt) send(ctx context.Context, name string, m message) error {
 	}
 
 	var err error
-	status := a.Send(name, func() outbox.Status {
+	status := a.Send(name, channel.server(), func() outbox.Status {
 		err = a.push(ctx, channel, m)
 		return statusOf(err)
 	})
-	if err == nil && status.State == outbox.Limited { // the channel is paused
+	if err == nil && status.State == outbox.Limited { // the server is paused
 		return &Failure{Reason: "http_429", After: time.Duration(status.RetryAfter) * time.Second, Err: errors.New(status.Error)}
 	}
 	return err

@@ -4,7 +4,7 @@
 // alerts still reach the desktop and other channels, and joins the queue of its rule and
 // channel. Only the first alert of a queue is retried, so an outage costs the same for
 // one alert as for thousands, and a storm competes with another rule as one sender.
-// After a 429, the channel pauses for all rules; see [Outbox.Send].
+// After a 429, the server pauses for all rules and channels; see [Outbox.Send].
 //
 // The runs are the durable state. An [Outbox] is an index of them in memory.
 package outbox
@@ -42,7 +42,7 @@ const (
 	maxProbeDelay = time.Minute
 
 	// yieldDelay is the least delay of a rate-limited queue while a shorter one waits for
-	// the same channel, which then gets most of the allowed messages.
+	// the same server, which then gets most of the allowed messages.
 	yieldDelay = 30 * time.Second
 )
 
@@ -52,9 +52,10 @@ type Outbox struct {
 	logger  *slog.Logger
 	changed func()
 
-	mu     sync.Mutex
-	rules  map[ruleStream]map[string]*queue // by channel
-	pauses map[string]*pause                // by channel
+	mu      sync.Mutex
+	rules   map[ruleStream]map[string]*queue // by channel
+	pauses  map[string]*pause                // by server
+	servers map[string]string                // by channel, as of its last attempt
 }
 
 // ruleStream identifies a rule in a stream.
@@ -85,7 +86,13 @@ type alert struct {
 
 // New returns an empty outbox. It calls changed when the result of Backlogs may differ.
 func New(logger *slog.Logger, changed func()) *Outbox {
-	return &Outbox{logger: logger, changed: changed, rules: make(map[ruleStream]map[string]*queue), pauses: make(map[string]*pause)}
+	return &Outbox{
+		logger:  logger,
+		changed: changed,
+		rules:   make(map[ruleStream]map[string]*queue),
+		pauses:  make(map[string]*pause),
+		servers: make(map[string]string),
+	}
 }
 
 // Track records the committed state of a run.
@@ -199,7 +206,7 @@ func (o *Outbox) Backoff(run *store.RuleRun) (delay time.Duration, expired bool)
 			continue
 		}
 
-		if s.State == Limited && o.hasShorter(name, q) {
+		if s.State == Limited && o.hasShorter(ruleStreamOf(run), name) {
 			pause = max(pause, yieldDelay)
 		}
 		backoff := minDelay
@@ -217,11 +224,15 @@ func (o *Outbox) Backoff(run *store.RuleRun) (delay time.Duration, expired bool)
 	return delay, expired
 }
 
-// hasShorter reports whether another rule has fewer alerts waiting for a channel.
-func (o *Outbox) hasShorter(channel string, q *queue) bool {
-	for _, queues := range o.rules {
-		if other := queues[channel]; other != nil && len(other.alerts) < len(q.alerts) {
-			return true
+// hasShorter reports whether another rule has a shorter queue for the server of a rule's channel.
+func (o *Outbox) hasShorter(rule ruleStream, channel string) bool {
+	length := len(o.rules[rule][channel].alerts)
+	for key, queues := range o.rules {
+		for name, q := range queues {
+			competes := key != rule && o.servers[name] == o.servers[channel]
+			if competes && len(q.alerts) < length {
+				return true
+			}
 		}
 	}
 	return false

@@ -6,67 +6,80 @@ import (
 	"time"
 )
 
-// pause limits the requests to a channel whose server has answered 429. A server counts the
-// refusals of all rules together, and can ban an address for too many.
+// pause limits the requests to a server that has answered 429. A server counts the refusals of
+// all rules and channels together, and can ban an address for too many.
 type pause struct {
 	request sync.Mutex // held during a request, so that only one request probes the server
 
 	// Outbox.mu guards these fields.
-	since time.Time // the first 429 after the last delivery; zero after a delivery
-	until time.Time
-	cause string // the last 429
+	since     time.Time // the first 429 after the last delivery; zero after a delivery
+	until     time.Time // the end of the wait after the last 429
+	delivered time.Time // the last delivery
+	cause     string    // the last 429
 }
 
-// Send calls send, which makes one request to a channel, and returns its result. During a
-// channel's pause, it returns the status [Limited] without calling send.
+// Send calls send, which makes one request to the server of a channel, and returns its result.
+// During the server's pause, it returns the status [Limited] without calling send.
 //
 // A 429 starts a pause, which grows like the delay of a queue up to maxProbeDelay, or lasts as
-// long as the server asks, up to [MaxWait]. The channel then gets one request at a time, until
-// maxDelay has passed without a pause.
-func (o *Outbox) Send(channel string, send func() Status) Status {
-	if p := o.recentPause(channel); p != nil {
+// long as the server asks, up to [MaxWait]. Until maxDelay has passed without such a pause, the
+// server gets one request at a time, and none for minDelay after a delivery. Otherwise a refusal
+// would follow each delivery, which is more than ntfy forgives.
+func (o *Outbox) Send(channel, server string, send func() Status) Status {
+	o.setServer(channel, server)
+	if p := o.recentPause(server); p != nil {
 		p.request.Lock()
 		defer p.request.Unlock()
 	}
-	if s, paused := o.pauseStatus(channel); paused {
+	if s, paused := o.pauseStatus(server); paused {
 		return s
 	}
 
 	s := send()
-	o.updatePause(channel, s)
+	o.updatePause(server, s)
 	return s
 }
 
-// recentPause returns the pause of a channel, or nil if it ended more than maxDelay ago.
-func (o *Outbox) recentPause(channel string) *pause {
+func (o *Outbox) setServer(channel, server string) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if p := o.pauses[channel]; p != nil && time.Since(p.until) > maxDelay {
-		delete(o.pauses, channel)
-	}
-	return o.pauses[channel]
+	o.servers[channel] = server
 }
 
-// pauseStatus reports whether a channel is paused, and returns the status of an alert that must wait.
-func (o *Outbox) pauseStatus(channel string) (s Status, paused bool) {
+// recentPause returns the pause of a server, or nil if it ended more than maxDelay ago.
+func (o *Outbox) recentPause(server string) *pause {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	p := o.pauses[channel]
-	if p == nil || !time.Now().Before(p.until) {
+	if p := o.pauses[server]; p != nil && time.Since(p.until) > maxDelay {
+		delete(o.pauses, server)
+	}
+	return o.pauses[server]
+}
+
+// pauseStatus reports whether a server is paused, and returns the status of an alert that must wait.
+func (o *Outbox) pauseStatus(server string) (s Status, paused bool) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	p := o.pauses[server]
+	if p == nil {
 		return Status{}, false
 	}
 
-	seconds := math.Ceil(time.Until(p.until).Seconds())
-	return Status{State: Limited, Error: p.cause, RetryAfter: int(seconds)}, true
+	wait := max(time.Until(p.until), time.Until(p.delivered.Add(minDelay)))
+	if wait <= 0 {
+		return Status{}, false
+	}
+	return Status{State: Limited, Error: p.cause, RetryAfter: int(math.Ceil(wait.Seconds()))}, true
 }
 
-// updatePause records the result of a request to a channel.
-func (o *Outbox) updatePause(channel string, s Status) {
+// updatePause records the result of a request to a server.
+func (o *Outbox) updatePause(server string, s Status) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	p := o.pauses[channel]
+	p := o.pauses[server]
 	if p != nil && s.State == Delivered {
 		p.since = time.Time{}
+		p.delivered = time.Now()
 	}
 	if s.State != Limited {
 		return
@@ -74,7 +87,7 @@ func (o *Outbox) updatePause(channel string, s Status) {
 
 	if p == nil {
 		p = new(pause)
-		o.pauses[channel] = p
+		o.pauses[server] = p
 	}
 	now := time.Now()
 	if p.since.IsZero() {

@@ -281,3 +281,35 @@ func TestRetryAfterPausesAllRules(t *testing.T) {
 		}
 	})
 }
+
+// While a burst drains at ntfy's default rate, the server refuses no further request. A rule with
+// few alerts passes the burst, also on a topic of its own.
+func TestTopicsShareRateLimit(t *testing.T) {
+	server := newPushServer(t, http.StatusTooManyRequests)
+	synctest.Test(t, func(t *testing.T) {
+		do, _ := alertActions(map[string]*pushServer{"phone": server, "tablet": server, "watch": server})
+		p := newTestPool(t, do)
+		p.putAlert("storm", "", "phone", "tablet")
+		p.putAlert("leak", "", "watch")
+		replenish := func(tokens int) {
+			for range tokens {
+				server.tokens.Add(1)
+				sleep(5 * time.Second)
+			}
+		}
+
+		storm := p.fire("storm", "door", 10, true)
+		sleep(time.Second)
+		refused := server.requests.Load()
+		replenish(4)
+		leak := p.fire("leak", "cellar", 1, true)
+		replenish(3)
+		p.wantStatus(store.Succeeded, leak...)
+
+		replenish(24)
+		p.wantStatus(store.Succeeded, storm...)
+		if n := server.requests.Load() - refused; n != 21 {
+			t.Errorf("21 messages took %d requests", n)
+		}
+	})
+}
