@@ -29,9 +29,6 @@ const (
 	// maxStale limits consecutive retries of a stale commit. Rule changes and replays
 	// cause occasional conflicts.
 	maxStale = 20
-
-	// maxCachedState is the approximate limit on cached rule state per stream, in bytes.
-	maxCachedState = 8 << 20
 )
 
 // evaluator evaluates the rules of one stream.

@@ -308,10 +308,9 @@ func (l *loader) fastForward() {
 	}
 }
 
-// regroup partitions the rules into synced and unsynced after a commit, and drops their
-// caches if these exceed maxCachedState.
+// regroup partitions the rules into synced and unsynced after a commit, and trims their caches.
 func (v *evaluator) regroup() {
-	size, changed := 0, false
+	changed := false
 	all := slices.Concat(v.synced.members, v.unsynced)
 	var synced, unsynced []*activeRule
 	for _, m := range all {
@@ -323,13 +322,9 @@ func (v *evaluator) regroup() {
 		} else {
 			unsynced = append(unsynced, m)
 		}
-		size += m.state.size
 	}
-	if size > maxCachedState {
-		for _, m := range all {
-			m.state.reset()
-		}
-	}
+	trimCaches(all, maxCachedState)
+
 	if changed || len(synced) != len(v.synced.members) {
 		slices.SortFunc(synced, func(a, b *activeRule) int { return compareRules(a.version, b.version) })
 		v.synced = newGroup(synced)
