@@ -46,7 +46,7 @@ func (e *TextError) Error() string {
 // Drafts returns the rules and schedules in text, in order. The text is a sequence of
 // YAML documents or JSON values. Each is one definition, a list, or an object with lists
 // under "rules" and "schedules". YAML follows the JSON schema of YAML 1.2, without aliases.
-// The error is a *TextError.
+// Keywords may have any letter case, and numbers may have quotes. The error is a *TextError.
 func Drafts(text []byte) ([]Draft, error) {
 	if len(text) > MaxText {
 		return nil, &TextError{Msg: fmt.Sprintf("it is larger than %d MiB, the limit of one file: split it", MaxText>>20)}
@@ -134,7 +134,7 @@ func appendDraft(drafts []Draft, w sourceValue, schedule bool) ([]Draft, error) 
 		return nil, errTooManyDrafts
 	}
 	text, err := w.json()
-	return append(drafts, Draft{JSON: text, Schedule: schedule, source: w}), err
+	return append(drafts, Draft{JSON: normalize(text), Schedule: schedule, source: w}), err
 }
 
 // jsonValue is a sourceValue in JSON text.
