@@ -59,7 +59,9 @@ func (a *Automations) UnmarshalJSON(text []byte) error {
 		if !slices.Contains(automationKeys, name) {
 			a.Unknown = append(a.Unknown, name)
 			delete(members, name)
+			continue
 		}
+		members[name] = unquoteNumber(members[name]) // no key takes a string
 	}
 	known, err := json.Marshal(members)
 	if err != nil {

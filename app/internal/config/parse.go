@@ -125,7 +125,11 @@ func (f *File) decode(key string) (warnings []string, err error) {
 		return unmatchable(list), err
 	}
 
-	if err := unmarshal(value, f.fields()[key]); err != nil {
+	field := f.fields()[key]
+	if _, isNumber := field.(**int); isNumber {
+		value = unquoteNumber(value)
+	}
+	if err := unmarshal(value, field); err != nil {
 		return nil, err
 	}
 	switch key {
@@ -180,6 +184,14 @@ func expandPath(path *string) (warnings []string) {
 	return nil
 }
 
+// unquoteNumber returns the number in a JSON string such as "2451", and any other value unchanged.
+func unquoteNumber(value []byte) []byte {
+	if number, ok := input.PlainNumber(strings.Trim(string(value), `"`)); ok && value[0] == '"' {
+		return []byte(number)
+	}
+	return value
+}
+
 // unmarshal is [json.Unmarshal] with type errors in plain words. They never quote the
 // value, which may be a secret.
 func unmarshal(value []byte, into any) error {
@@ -193,7 +205,7 @@ func unmarshal(value []byte, into any) error {
 	case kind == reflect.Bool:
 		want = "true or false, without quotes"
 	case kind >= reflect.Int && kind <= reflect.Uint64:
-		want = "a whole number without quotes, such as 30"
+		want = "a whole number, such as 30"
 	case kind == reflect.Slice:
 		want = `a list, such as ["a", "b"]`
 	case kind == reflect.Map || kind == reflect.Struct:

@@ -23,6 +23,16 @@ func TestParseFileValues(t *testing.T) {
 	}
 }
 
+func TestParseFileAcceptsQuotedNumbers(t *testing.T) {
+	f, err := ParseFile([]byte(`{"name": "7", "port": "2451", "backup_keep": "3", "offsite_keep": "4", "automations": {"runs_keep": "5"}}`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := fmt.Sprintln(*f.Name, *f.Port, *f.BackupKeep, *f.OffsiteKeep, *f.Automations.RunsKeep); got != "7 2451 3 4 5\n" {
+		t.Errorf("got %s", got)
+	}
+}
+
 func TestParseFileEncodings(t *testing.T) {
 	const legacy = "{\"name\":\"K\xfcche\"}"
 	utf16 := "\xff\xfe" + strings.Join(strings.Split(legacy, ""), "\x00") + "\x00"
@@ -42,7 +52,8 @@ func TestParseFileEncodings(t *testing.T) {
 func TestParseFileErrors(t *testing.T) {
 	for member, want := range map[string]string{
 		`"name": "x",`:                       `invalid JSON: remove the comma`,
-		`"port": "2451"`:                     `key "port": must be a whole number without quotes`,
+		`"port": "24x"`:                      `key "port": must be a whole number`,
+		`"port": "1.5"`:                      `key "port": must be a whole number`,
 		`"open": "yes"`:                      `key "open": must be true or false`,
 		`"log_level": 4`:                     `key "log_level": must be debug`,
 		`"backup_every": 24`:                 `key "backup_every": must be a duration such as`,
