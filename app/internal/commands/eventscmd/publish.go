@@ -48,7 +48,7 @@ func (Publish) Help() string {
 
 In a program started by a rule, HEARTH_RUN identifies the run. It is recorded as the cause of the events, so that rules cannot trigger each other forever.
 
-Input: an event is a JSON object with a type. Use {"event": …, "id": …} to set its ID, or {"events": […]} to publish several events atomically. Standard input may hold any number of these objects, with or without line breaks between them.
+Input: an event is a JSON object with a type. Use {"event": …, "id": …} to set its ID, and an array or {"events": […]} to publish several events atomically. Standard input may hold any number of these values, with or without line breaks between them.
 
 Output: once an event is on disk, the command prints its position and ID, followed by "duplicate" if the ID already existed.
 

@@ -13,7 +13,6 @@ import (
 
 	"golang.org/x/sync/semaphore"
 
-	"hearth/app/internal/terminal"
 	"hearth/internal/base/input"
 	"hearth/relay/automation"
 	"hearth/relay/protocol"
@@ -61,7 +60,12 @@ func (s *idSource) next() string {
 // parseValue parses an input value and assigns missing IDs. The error is a
 // *automation.Rejection.
 func (s *idSource) parseValue(text []byte) (v inputValue, err error) {
-	p, err := automation.DecodePublication(slices.Clone(text))
+	body := slices.Clone(text)
+	if value := jsontext.Value(text); value.Kind() == '[' && value.IsValid() { // the protocol has no bare list
+		body = fmt.Appendf(nil, `{"events":%s}`, text)
+	}
+
+	p, err := automation.DecodePublication(body)
 	if r, ok := errors.AsType[*automation.Rejection](err); ok && len(r.Errors) > 0 && !strings.Contains(r.Message, r.Errors[0].Msg) {
 		r.Errors = nil // they would replace a message that names their cause, such as a missing type
 	}
@@ -111,10 +115,6 @@ func readInput(ctx context.Context, from io.Reader) *inputQueue {
 			} else if syntaxErr, ok := errors.AsType[*jsontext.SyntacticError](err); ok {
 				at, err = syntaxErr.ByteOffset, explainSyntax(d, syntaxErr)
 			}
-			if err == nil && text.Kind() == '[' {
-				at -= int64(len(text))
-				err = errArray
-			}
 			var v inputValue
 			if err == nil {
 				v, err = ids.parseValue(text)
@@ -150,12 +150,6 @@ func explainSyntax(d *jsontext.Decoder, err *jsontext.SyntacticError) error {
 	}
 	return input.JSONSyntaxError(text, err.ByteOffset-d.InputOffset())
 }
-
-// errArray reports a JSON array in place of an event.
-var errArray = terminal.WithHint(
-	errors.New("a JSON array starts here, but each event must be an object"),
-	`to publish its elements, pipe the input through jq -c '.[]'`,
-)
 
 // errTooLarge reports a value that exceeds the relay's body limit.
 var errTooLarge = fmt.Errorf("the next value exceeds the limit of %d bytes", protocol.MaxBody)
