@@ -147,6 +147,8 @@ func TestDryRunOfSpelledValues(t *testing.T) {
 	for _, test := range []struct{ is, start, end string }{
 		{where("c", "eq", "1"), "1", "0"},
 		{where("c", "eq", "true"), "true", "false"},
+		{where("c", "eq", "true"), "true", "0"},
+		{where("c", "eq", "1"), "1", "false"},
 		{where("c", "ne", "0"), "21.50", "0.00"},
 		{where("c", "in", "[1]"), "1", "0"},
 		{"{kind: any, of: [" + where("c", "eq", "1") + ", " + where("c", "in", "[1, '1']") + "]}", "1", "0"},

@@ -69,13 +69,17 @@ func (f Where) test(e *Envelope) (truth, error) {
 		return isUnknown, nil
 	}
 
-	v = f.operand(v)
-	ok, err := f.matchesValue(e, v)
-	if !f.accepts(v) {
-		e.noteWrongType(f.bit, f.describeWrongType(v))
-		return isUnknown, err
+	operand := f.operand(v)
+	ok, err := f.matchesValue(e, operand)
+	if f.accepts(operand) {
+		return truthOf(ok), err
 	}
-	return truthOf(ok), err
+
+	e.noteWrongType(f.bit, f.describeWrongType(operand))
+	if kindOf(operand) != kindOf(v) { // "0" is no outage, so it ends a state that "true" has started
+		return truthOf(ok), err
+	}
+	return isUnknown, err
 }
 
 // accepts reports whether the field value v has a type that the filter can compare.
