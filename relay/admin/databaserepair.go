@@ -95,7 +95,7 @@ type FilledGap struct {
 }
 
 // ReturningBlobs counts the blobs of a stream that only a backup lists. The new database has them as
-// missing blobs, which a [Repairer] fetches.
+// missing blobs, which a [BlobRepairer] fetches.
 type ReturningBlobs struct {
 	Space  string `json:"space"`
 	Stream string `json:"stream"`

@@ -39,7 +39,7 @@ type Service interface {
 	Editor
 	Inbox
 	CAReplacer
-	Repairer
+	BlobRepairer
 
 	ActionTester
 	Archives
@@ -139,10 +139,7 @@ type StoppedEditor interface {
 	Editor
 	Inbox
 	CAReplacer
-	Repairer
-
-	// Verify is like that of a running relay: it records which blobs are lost.
-	Verify(ctx context.Context, only StreamRef, progress func(done, total uint64)) (Verification, error)
+	BlobRepairer
 
 	// ServerName returns the host name that the relay has for HTTPS clients with these TLS files.
 	ServerName(tlsCert, tlsKey string) (string, error)

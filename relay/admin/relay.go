@@ -33,11 +33,7 @@ type Relay interface {
 	// malformed.
 	Check(ctx context.Context, ref StreamRef, cursor string) (Verdict, error)
 
-	// Verify recomputes every hash chain, or only that of the given stream if it is not
-	// zero. It reads all data, including blobs, and calls progress, if not nil, with byte counts. It
-	// changes no data, but a stream found to be corrupt is no longer served. It returns
-	// ErrNotFound if the stream does not exist.
-	Verify(ctx context.Context, only StreamRef, progress func(done, total uint64)) (Verification, error)
+	Verifier
 
 	// Backups returns the backup status.
 	Backups(ctx context.Context) (Backups, error)

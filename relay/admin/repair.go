@@ -6,17 +6,22 @@ import (
 	"slices"
 )
 
-// Repairer replaces the lost blobs of a running or stopped relay.
-type Repairer interface {
+// Verifier verifies the data of a running or stopped relay.
+type Verifier interface {
+	// Verify recomputes every hash chain, or only that of the given stream if it is not
+	// zero. It reads all data, including blobs, and calls progress, if not nil, with byte counts. It
+	// changes no data, but a stream found to be corrupt is no longer served. It returns
+	// ErrNotFound if the stream does not exist.
+	Verify(ctx context.Context, only StreamRef, progress func(done, total uint64)) (Verification, error)
+}
+
+// BlobRepairer finds the lost blobs of a running or stopped relay, and replaces them.
+type BlobRepairer interface {
+	Verifier // records which blobs are lost
+
 	// RepairBlobs searches the backups for the blobs that verification has found missing or
 	// corrupt. It changes no backup, and replaces a copy on the relay only by a sound one.
 	RepairBlobs(ctx context.Context, r RepairRequest) (Repair, error)
-}
-
-// BlobRepairer finds the lost blobs of a stopped relay, and replaces them.
-type BlobRepairer interface {
-	Repairer
-	Verify(ctx context.Context, only StreamRef, progress func(done, total uint64)) (Verification, error)
 }
 
 // RepairRequest selects what to repair, and where to search besides the backups in the settings.

@@ -18,25 +18,69 @@ import (
 	"hearth/relay/datafolder"
 )
 
-// Mode selects how [WithOwner] opens a stopped relay.
-type Mode int
+// ReadMode says why a command calls [WithReader] or [WithOwner]. Neither modifies the database of
+// a stopped relay.
+type ReadMode int
 
-// Modes. Only Read, Rescue and Maintain may use the leftover data of a linked computer.
+// Modes of reading. Configure refuses the leftover data of a linked computer.
 const (
-	Read      Mode = iota // for admin.Reader and channel tests; the database is not modified
-	Rescue                // like Read, for a takeover or a single backup
-	Configure             // like Read, for a command that changes settings, runs a backup plan or prepares an edit
-	Edit                  // for admin.Editor, admin.Inbox and action settings
-	Maintain              // like Edit, for a command that only repairs or lists
-	Create                // like Edit, and creates a missing data folder
+	Read      ReadMode = iota // shows data, or tests a channel
+	Rescue                    // takes backups over, or makes a single backup
+	Configure                 // changes settings, runs a backup plan or prepares an edit
 )
 
-func (m Mode) allowsLeftover() bool { return m == Read || m == Rescue || m == Maintain }
+// EditMode says why a command calls [WithEditor].
+type EditMode int
 
-// WithOwner calls do with the relay of a data folder. A running relay supports every
-// operation. A stopped one supports those of mode and cannot start until do returns.
-// If a link runs on the folder, do gets its relay; see [attach.Owner].
-func WithOwner(ctx context.Context, f config.FolderFlag, mode Mode, do func(admin.Owner) error) error {
+// Modes of editing. Only Maintain accepts the leftover data of a linked computer.
+const (
+	Edit     EditMode = iota
+	Maintain          // only repairs or lists
+	Create            // creates a missing data folder
+)
+
+// Editor is the operations of [WithEditor]. All of them work on a stopped relay.
+type Editor interface {
+	admin.Editor
+	admin.Inbox
+	admin.CAReplacer
+	admin.BlobRepairer
+	admin.ActionSettings
+
+	// Offsite returns only the bucket if the relay is stopped.
+	Offsite(ctx context.Context) (admin.Offsite, error)
+}
+
+// WithReader calls do with the relay of a data folder. A stopped relay cannot start until do
+// returns. If a link runs on the folder, do gets its relay; see [attach.Owner].
+func WithReader(ctx context.Context, f config.FolderFlag, mode ReadMode, do func(admin.Reader) error) error {
+	return WithOwner(ctx, f, mode, func(o admin.Owner) error { return do(o) })
+}
+
+// WithOwner is like [WithReader], for a command that needs a running relay or tolerates failures.
+// A stopped relay adds only Resources, TestChannel and the changes of backup settings to
+// [admin.Reader]. Its other operations fail with an error that says how to start it.
+func WithOwner(ctx context.Context, f config.FolderFlag, mode ReadMode, do func(admin.Owner) error) error {
+	p := policy{allowsLeftover: mode != Configure, notesLink: mode != Read, notesStopped: mode != Read}
+	return p.connect(ctx, f, do, func(folder string) error { return readStopped(ctx, f, folder, do) })
+}
+
+// WithEditor is like [WithReader], but opens the database of a stopped relay for writing.
+func WithEditor(ctx context.Context, f config.FolderFlag, mode EditMode, do func(Editor) error) error {
+	p := policy{allowsLeftover: mode == Maintain, notesLink: true, notesStopped: mode != Maintain}
+	running := func(o admin.Owner) error { return do(o) }
+	return p.connect(ctx, f, running, func(folder string) error { return editStopped(ctx, f, folder, mode, do) })
+}
+
+// policy says which relay a command accepts, and when the command names that relay.
+type policy struct {
+	allowsLeftover bool // accepts the data that a former relay has left on a linked computer
+	notesLink      bool
+	notesStopped   bool
+}
+
+// connect calls running with the relay that serves the data folder, or else stopped with the folder's path.
+func (p policy) connect(ctx context.Context, f config.FolderFlag, running func(admin.Owner) error, stopped func(folder string) error) error {
 	folder, err := f.Path()
 	if err != nil {
 		return err
@@ -48,41 +92,22 @@ func WithOwner(ctx context.Context, f config.FolderFlag, mode Mode, do func(admi
 
 	if client != nil {
 		defer client.Close()
-		if run.Link && mode != Read {
+		if run.Link && p.notesLink {
 			noteLinkedRelay(folder, run.Name)
 		}
-		return do(client)
+		return running(client)
 	}
 
-	if mode.allowsLeftover() && config.HasDatabase(folder) {
+	if p.allowsLeftover && config.HasDatabase(folder) {
 		attach.NoteLeftover(folder)
 	} else if err := attach.RefuseLeftover(folder); err != nil {
 		return err
 	}
 
-	if mode != Read && mode != Maintain {
+	if p.notesStopped {
 		NoteStopped(f, folder)
 	}
-
-	switch mode {
-	case Read, Rescue, Configure:
-		return readStopped(ctx, f, folder, do)
-	case Edit, Maintain: // fail as a reader does if the folder has no data
-		err = readStopped(ctx, f, folder, func(admin.Owner) error { return nil })
-	case Create:
-		err = PrepareFolder(ctx, f)
-	}
-	if err != nil {
-		return err
-	}
-
-	existed := config.HasDatabase(folder)
-	return relay.Edit(ctx, folder, func(editor admin.StoppedEditor) error {
-		if !existed {
-			fmt.Fprintf(os.Stderr, "hearth: created a new relay in %s\n", terminal.Printable(folder))
-		}
-		return do(&stoppedEditor{StoppedEditor: editor, notRunning: newNotRunning(f, folder), folder: folder})
-	})
+	return stopped(folder)
 }
 
 // linkNote limits the note to one per command.
@@ -126,6 +151,25 @@ func PrepareFolder(ctx context.Context, f config.FolderFlag) error {
 	return config.FillEmptyFile(os.Stderr, folder)
 }
 
+func editStopped(ctx context.Context, f config.FolderFlag, folder string, mode EditMode, do func(Editor) error) (err error) {
+	if mode == Create {
+		err = PrepareFolder(ctx, f)
+	} else { // fail as a reader does if the folder has no data
+		err = readStopped(ctx, f, folder, func(admin.Owner) error { return nil })
+	}
+	if err != nil {
+		return err
+	}
+
+	existed := config.HasDatabase(folder)
+	return relay.Edit(ctx, folder, func(editor admin.StoppedEditor) error {
+		if !existed {
+			fmt.Fprintf(os.Stderr, "hearth: created a new relay in %s\n", terminal.Printable(folder))
+		}
+		return do(&stoppedEditor{StoppedEditor: editor, savedSettings: savedSettings{folder}})
+	})
+}
+
 func readStopped(ctx context.Context, f config.FolderFlag, folder string, do func(admin.Owner) error) error {
 	data, err := relay.OpenReadOnly(ctx, folder)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -136,29 +180,25 @@ func readStopped(ctx context.Context, f config.FolderFlag, folder string, do fun
 	}
 	f.WarnOfService()
 
-	r := &stoppedReader{Reader: data, notRunning: newNotRunning(f, folder), folder: folder, data: data}
+	failing := adminhttp.NewClient(func() (url, token string, err error) {
+		return "", "", attach.NotRunning(folder, f.NoRelayHint(attach.StartHint))
+	})
+	r := &stoppedReader{Reader: data, notRunning: notRunning{failing}, savedSettings: savedSettings{folder}, data: data}
 	r.loadBackupPlan = sync.OnceValue(r.assumeBackups)
 	err = do(r)
 	return errors.Join(err, data.Close())
 }
 
-// notRunning fails every operation. It embeds Owner one level deeper than the other fields
-// of a stopped relay, so it supplies only the methods that they lack.
+// notRunning fails every operation. It embeds Owner one level deeper than the Reader
+// of a stopped relay, so it supplies only the methods that the Reader lacks.
 type notRunning struct{ admin.Owner }
 
-func newNotRunning(f config.FolderFlag, folder string) notRunning {
-	client := adminhttp.NewClient(func() (url, token string, err error) {
-		return "", "", attach.NotRunning(folder, f.NoRelayHint(attach.StartHint))
-	})
-	return notRunning{client}
-}
-
-// stoppedReader is a stopped relay in mode Read, Rescue or Configure.
+// stoppedReader is the stopped relay of [WithReader] and [WithOwner].
 type stoppedReader struct {
 	admin.Reader
 	notRunning
-	folder string
-	data   *relay.ReadOnlyRelay
+	savedSettings
+	data *relay.ReadOnlyRelay
 
 	// loadBackupPlan calls assumeBackups once. Only backups need the settings file, so the
 	// other operations work even if it is invalid.
@@ -233,11 +273,10 @@ func (r *stoppedReader) Change(ctx context.Context, change admin.Change) (string
 	return config.BackupSummary(s.BackupPlan()), nil
 }
 
-// stoppedEditor is a stopped relay in mode Edit, Maintain or Create.
+// stoppedEditor is the stopped relay of [WithEditor].
 type stoppedEditor struct {
 	admin.StoppedEditor
-	notRunning
-	folder string
+	savedSettings
 }
 
 // AddHook creates a hook with the URL that it has when the relay starts with its saved

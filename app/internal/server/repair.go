@@ -11,7 +11,7 @@ import (
 	"hearth/relay/admin"
 )
 
-// Offsite implements [admin.Owner]. It returns only the bucket.
+// Offsite implements [Editor].
 func (e *stoppedEditor) Offsite(context.Context) (admin.Offsite, error) {
 	s, err := config.Load(config.ForFolder(e.folder))
 	if err != nil {
@@ -22,7 +22,7 @@ func (e *stoppedEditor) Offsite(context.Context) (admin.Offsite, error) {
 	return admin.Offsite{Bucket: admin.Bucket(saved.WithKey(bucket.Config{})), HasKey: saved.HasKey()}, nil
 }
 
-// RepairBlobs implements [admin.Owner]. It adds the backups in the settings to r.
+// RepairBlobs implements [Editor]. It adds the backups in the settings to r.
 func (e *stoppedEditor) RepairBlobs(ctx context.Context, r admin.RepairRequest) (admin.Repair, error) {
 	return savedRepairer{BlobRepairer: e.StoppedEditor, folder: e.folder}.RepairBlobs(ctx, r)
 }

@@ -36,18 +36,12 @@ func (srv *Server) ChangeResources(_ context.Context, change admin.ResourceChang
 	return srv.relay.PlanOffsite(after.OffsitePlan(), false) // its key may have changed
 }
 
-// Resources implements [admin.ActionSettings].
-func (r *stoppedReader) Resources(context.Context) (admin.Resources, error) {
-	return savedResources(r.folder)
-}
+// savedSettings is the settings file of a stopped relay.
+type savedSettings struct{ folder string }
 
 // Resources implements [admin.ActionSettings].
-func (e *stoppedEditor) Resources(context.Context) (admin.Resources, error) {
-	return savedResources(e.folder)
-}
-
-func savedResources(folder string) (admin.Resources, error) {
-	saved, err := config.ReadFile(folder)
+func (s savedSettings) Resources(context.Context) (admin.Resources, error) {
+	saved, err := config.ReadFile(s.folder)
 	if err != nil {
 		return admin.Resources{}, err
 	}

@@ -107,7 +107,7 @@ const repairHint = `stop the relay, run "hearth verify --repair", and back up ag
 
 // mode returns [server.Rescue] for a single backup to a named folder, which rescues a linked computer's
 // leftover data. A backup to the plan's own folder is no rescue, because it deletes older backups.
-func (c Backup) mode(data string) server.Mode {
+func (c Backup) mode(data string) server.ReadMode {
 	namesFolder := c.Folder != "" && !bucket.IsURL(c.Folder)
 	if !namesFolder || c.DeleteOthers || c.change() != (admin.BackupChange{}) {
 		return server.Configure
@@ -201,7 +201,7 @@ func (c Backup) backUp(ctx context.Context, o admin.Owner, out io.Writer) error 
 }
 
 // requestReread applies --reread to the backup that follows.
-func (c Backup) requestReread(ctx context.Context, o admin.Owner) error {
+func (c Backup) requestReread(ctx context.Context, o admin.Reader) error {
 	if !c.Reread {
 		return nil
 	}

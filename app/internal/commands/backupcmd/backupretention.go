@@ -19,7 +19,7 @@ func (c Backup) setsRetention() bool {
 
 // confirmRetention warns if the flags delete backups that the saved plan keeps, and asks in a
 // terminal. to is the destination, or empty for the saved folder.
-func (c Backup) confirmRetention(ctx context.Context, o admin.Owner, to string) error {
+func (c Backup) confirmRetention(ctx context.Context, o admin.Reader, to string) error {
 	if !c.setsRetention() {
 		return nil
 	}
@@ -61,7 +61,7 @@ func (c Backup) confirmRetention(ctx context.Context, o admin.Owner, to string) 
 }
 
 // currentPlan returns the plan of the folder or the bucket, after listing its backups again.
-func currentPlan(ctx context.Context, o admin.Owner, offsite bool) (admin.Backups, error) {
+func currentPlan(ctx context.Context, o admin.Reader, offsite bool) (admin.Backups, error) {
 	_, _ = o.Protection(ctx, admin.ProtectionQuery{Recheck: true}) // after a failure, the last list applies
 	if !offsite {
 		return o.Backups(ctx)

@@ -76,12 +76,12 @@ func (c Erase) Run(ctx context.Context, out io.Writer) error {
 // release unblocks the name of an erased stream.
 func (c Erase) release(ctx context.Context, out io.Writer, name admin.StreamRef) error {
 	var erased []admin.ErasedStream
-	_ = server.WithOwner(ctx, c.FolderFlag, server.Configure, func(o admin.Owner) (err error) { // they only supply the advice
+	_ = server.WithReader(ctx, c.FolderFlag, server.Configure, func(o admin.Reader) (err error) { // they only supply the advice
 		erased, err = o.ErasedStreams(ctx)
 		return err
 	})
 
-	err := server.WithOwner(ctx, c.FolderFlag, server.Edit, func(o admin.Owner) error { return o.ReleaseStream(ctx, name) })
+	err := server.WithEditor(ctx, c.FolderFlag, server.Edit, func(o server.Editor) error { return o.ReleaseStream(ctx, name) })
 	if err != nil {
 		return err
 	}
@@ -106,7 +106,7 @@ func (c Erase) preview(ctx context.Context, out io.Writer, folder string, name a
 		return false, terminal.WithHint(fmt.Errorf("the relay on %s is running", folder), "stop it first, or erase the stream in its window")
 	}
 
-	err = server.WithOwner(ctx, c.FolderFlag, server.Configure, func(o admin.Owner) error {
+	err = server.WithReader(ctx, c.FolderFlag, server.Configure, func(o admin.Reader) error {
 		e, err := o.PreviewErasure(ctx, name)
 		if errors.Is(err, admin.ErrNotFound) {
 			erased, err := o.ErasedStreams(ctx)

@@ -55,7 +55,7 @@ func (c Export) Run(ctx context.Context, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	return server.WithOwner(ctx, c.FolderFlag, server.Read, func(o admin.Owner) error { return c.export(ctx, o, file, out) })
+	return server.WithReader(ctx, c.FolderFlag, server.Read, func(o admin.Reader) error { return c.export(ctx, o, file, out) })
 }
 
 func (c Export) export(ctx context.Context, r admin.Reader, file string, out io.Writer) error {

@@ -133,7 +133,7 @@ func (c Backup) backUpOffsite(ctx context.Context, o admin.Owner, out io.Writer)
 	return checkComplete(created)
 }
 
-func backUpWithProgress(ctx context.Context, o admin.Owner, b admin.Bucket) (created admin.Backup, err error) {
+func backUpWithProgress(ctx context.Context, o admin.Reader, b admin.Bucket) (created admin.Backup, err error) {
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
@@ -155,7 +155,7 @@ func backUpWithProgress(ctx context.Context, o admin.Owner, b admin.Bucket) (cre
 }
 
 // printOffsite prints the new backup in b, if any, and the schedule.
-func (c Backup) printOffsite(ctx context.Context, out io.Writer, o admin.Owner, b admin.Bucket, created *admin.Backup) error {
+func (c Backup) printOffsite(ctx context.Context, out io.Writer, o admin.Reader, b admin.Bucket, created *admin.Backup) error {
 	s, err := o.Offsite(ctx)
 	if err != nil {
 		return err

@@ -31,7 +31,7 @@ Examples:
 
 // Run declines the folders, or none if a name is unknown.
 func (c recoveryDeclineCommand) Run(ctx context.Context, out io.Writer) error {
-	return server.WithOwner(ctx, c.FolderFlag, server.Configure, func(o admin.Owner) error {
+	return server.WithReader(ctx, c.FolderFlag, server.Configure, func(o admin.Reader) error {
 		p, err := o.Protection(ctx, admin.ProtectionQuery{})
 		if err != nil {
 			return err

@@ -124,7 +124,7 @@ func recipientOf(v admin.Values) string {
 	return key
 }
 
-func listBackups(ctx context.Context, o admin.Owner) (local admin.Backups, offsite admin.Offsite, err error) {
+func listBackups(ctx context.Context, o admin.Reader) (local admin.Backups, offsite admin.Offsite, err error) {
 	if local, err = o.Backups(ctx); err != nil {
 		return local, offsite, err
 	}

@@ -83,10 +83,14 @@ func (c Verify) runRepair(ctx context.Context, out io.Writer) error {
 			return err
 		})
 	} else {
-		err = server.WithOwner(ctx, c.FolderFlag, server.Maintain, func(o admin.Owner) (err error) {
-			v, result.Repair, err = c.repairBlobs(ctx, out, o, identities, result.Database != nil)
+		err = server.WithEditor(ctx, c.FolderFlag, server.Maintain, func(o server.Editor) (err error) {
+			v, result.Repair, err = c.repairBlobs(ctx, o, identities, result.Database != nil)
 			return err
 		})
+		if err == nil && c.GiveUp && !result.Repair.Complete() {
+			err = server.WithOwner(ctx, c.FolderFlag, server.Read, func(o admin.Owner) error { return c.giveUp(ctx, out, o, result.Repair) })
+			result.Repair = admin.Repair{} // giveUp has printed it
+		}
 	}
 
 	if !running && !config.HasDatabase(folder) {
@@ -139,8 +143,8 @@ func (c Verify) repairStopped(ctx context.Context, out io.Writer, folder string,
 	return s.request.Identities, err
 }
 
-// repairBlobs verifies the data, and replaces or gives up the lost blobs.
-func (c Verify) repairBlobs(ctx context.Context, out io.Writer, o admin.Owner, identities []byte, rebuilt bool) (v admin.Verification, repair admin.Repair, err error) {
+// repairBlobs verifies the data, and replaces the lost blobs from the backups that the arguments select.
+func (c Verify) repairBlobs(ctx context.Context, o server.Editor, identities []byte, rebuilt bool) (v admin.Verification, repair admin.Repair, err error) {
 	saved, err := o.Offsite(ctx)
 	if err != nil {
 		return v, repair, err
@@ -150,12 +154,7 @@ func (c Verify) repairBlobs(ctx context.Context, out io.Writer, o admin.Owner, i
 		return v, repair, err
 	}
 	request.Identities = identities
-
-	v, repair, err = c.replaceBlobs(ctx, o, request, rebuilt)
-	if err == nil && c.GiveUp && !repair.Complete() {
-		return v, admin.Repair{}, c.giveUp(ctx, out, o, repair) // it prints the repair
-	}
-	return v, repair, err
+	return c.replaceBlobs(ctx, o, request, rebuilt)
 }
 
 // replaceBlobs verifies the data, and replaces the lost blobs. A rebuilt database can list

@@ -15,6 +15,7 @@ import (
 )
 
 // giveUp deletes the blobs of an app's stream that a repair has left lost, after a confirmation.
+// It needs a running relay.
 func (c Verify) giveUp(ctx context.Context, out io.Writer, o admin.Owner, repair admin.Repair) error {
 	t := terminal.NewTable(out)
 	printRepair(t, repair)
@@ -61,7 +62,7 @@ func (c Verify) giveUp(ctx context.Context, out io.Writer, o admin.Owner, repair
 }
 
 // confirmGiveUp refuses a stream that may be a folder, whose computers would not learn of the loss.
-func (c Verify) confirmGiveUp(ctx context.Context, o admin.Owner) error {
+func (c Verify) confirmGiveUp(ctx context.Context, o admin.Reader) error {
 	keys, err := o.Keys(ctx)
 	if err != nil {
 		return err

@@ -61,7 +61,7 @@ func (c Takeover) Run(ctx context.Context, out io.Writer) error {
 		}
 	}
 
-	return server.WithOwner(ctx, c.FolderFlag, server.Rescue, func(o admin.Owner) error {
+	return server.WithReader(ctx, c.FolderFlag, server.Rescue, func(o admin.Reader) error {
 		saved, err := o.Offsite(ctx)
 		if err != nil {
 			return err
@@ -88,7 +88,7 @@ func (c Takeover) Run(ctx context.Context, out io.Writer) error {
 }
 
 // reportHoldEnd says so if the hold has ended, which a takeover that fails can do too.
-func reportHoldEnd(ctx context.Context, out io.Writer, o admin.Owner) {
+func reportHoldEnd(ctx context.Context, out io.Writer, o admin.Reader) {
 	now, err := o.Offsite(ctx)
 	if err != nil || now.OnHold {
 		return

@@ -92,7 +92,7 @@ func (c Verify) Run(ctx context.Context, out io.Writer) error {
 		return c.runRepair(ctx, out)
 	}
 
-	return server.WithOwner(ctx, c.FolderFlag, server.Read, func(o admin.Owner) error {
+	return server.WithReader(ctx, c.FolderFlag, server.Read, func(o admin.Reader) error {
 		v, err := c.verify(ctx, o)
 		if err != nil {
 			return err
@@ -127,7 +127,7 @@ func (c Verify) only() admin.StreamRef {
 	return admin.StreamRef{Space: c.Space, Name: c.Stream}
 }
 
-func (c Verify) verify(ctx context.Context, r admin.BlobRepairer) (admin.Verification, error) {
+func (c Verify) verify(ctx context.Context, r admin.Verifier) (admin.Verification, error) {
 	bar := terminal.NewProgressBar(os.Stderr)
 	defer bar.Clear()
 

@@ -29,7 +29,7 @@ func (c CA) replace(ctx context.Context, out io.Writer, folder string) error {
 		return err
 	}
 
-	return server.WithOwner(ctx, c.FolderFlag, server.Edit, func(o admin.Owner) error { return replaceCA(ctx, out, o) })
+	return server.WithEditor(ctx, c.FolderFlag, server.Edit, func(o server.Editor) error { return replaceCA(ctx, out, o) })
 }
 
 // replaceCA replaces a relay's CA and prints the next steps.
@@ -54,7 +54,7 @@ func (c CA) checkReplaceable(ctx context.Context, folder string) error {
 	}
 
 	// The relay stays free to start while the user reads the question.
-	return server.WithOwner(ctx, c.FolderFlag, server.Configure, func(admin.Owner) error { return nil })
+	return server.WithReader(ctx, c.FolderFlag, server.Configure, func(admin.Reader) error { return nil })
 }
 
 func (c CA) confirm(ctx context.Context) error {

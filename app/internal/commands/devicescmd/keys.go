@@ -62,7 +62,7 @@ func (c keysAddCommand) Run(ctx context.Context, out io.Writer) error {
 		return errors.New("the space must not be empty")
 	}
 	request := admin.KeyRequest{Name: c.Label, Space: c.Space, Access: c.Access, Rate: uint32(min(c.Rate, math.MaxUint32))}
-	return server.WithOwner(ctx, c.FolderFlag, server.Create, func(o admin.Owner) error {
+	return server.WithEditor(ctx, c.FolderFlag, server.Create, func(o server.Editor) error {
 		if c.Expires != nil {
 			request.Expires = time.Now().Add(*c.Expires)
 		}
@@ -119,7 +119,7 @@ type listedKey struct {
 
 func (c keysListCommand) read(ctx context.Context) ([]listedKey, error) {
 	list := []listedKey{} // encodes as [], not null
-	err := server.WithOwner(ctx, c.FolderFlag, server.Read, func(o admin.Owner) error {
+	err := server.WithReader(ctx, c.FolderFlag, server.Read, func(o admin.Reader) error {
 		keys, err := o.Keys(ctx)
 		if err != nil {
 			return err
@@ -162,7 +162,7 @@ type keysAdminCommand struct {
 
 // Run sets whether a device is an administrator.
 func (c keysAdminCommand) Run(ctx context.Context, out io.Writer) error {
-	key, err := editKey(ctx, c.FolderFlag, c.Key, func(o admin.Owner, id string) error { return o.SetAdmin(ctx, id, !c.Off) })
+	key, err := editKey(ctx, c.FolderFlag, c.Key, func(o admin.Editor, id string) error { return o.SetAdmin(ctx, id, !c.Off) })
 	if err != nil {
 		return err
 	}
@@ -182,7 +182,7 @@ type keysAlertCommand struct {
 
 // Run sets whether a device raises an alert when it stops syncing.
 func (c keysAlertCommand) Run(ctx context.Context, out io.Writer) error {
-	key, err := editKey(ctx, c.FolderFlag, c.Key, func(o admin.Owner, id string) error { return o.SetSyncAlert(ctx, id, !c.Off) })
+	key, err := editKey(ctx, c.FolderFlag, c.Key, func(o admin.Editor, id string) error { return o.SetSyncAlert(ctx, id, !c.Off) })
 	if err != nil {
 		return err
 	}
@@ -201,24 +201,29 @@ type keysDismissCommand struct {
 
 // Run dismisses the lasting refusals of a key. The relay must be running.
 func (c keysDismissCommand) Run(ctx context.Context, out io.Writer) error {
-	var ids []admin.FetchID
-	key, err := editKey(ctx, c.FolderFlag, c.Key, func(o admin.Owner, id string) error {
+	return server.WithOwner(ctx, c.FolderFlag, server.Configure, func(o admin.Owner) error {
+		key, err := resolveKey(ctx, o, c.Key)
+		if err != nil {
+			return err
+		}
 		fetches, err := o.Fetches(ctx, admin.StreamRef{})
+		if err != nil {
+			return err
+		}
+
+		var ids []admin.FetchID
 		for _, f := range fetches {
-			if f.KeyID == id && f.Refusal != nil {
+			if f.KeyID == key.ID && f.Refusal != nil {
 				ids = append(ids, f.ID())
 			}
 		}
-		if err != nil || len(ids) == 0 {
+		if err := o.DismissRefusals(ctx, ids); err != nil {
 			return err
 		}
-		return o.DismissRefusals(ctx, ids)
-	})
-	if err != nil {
+
+		_, err = fmt.Fprintf(out, "Dismissed %s of %s.\n", english.Plural(len(ids), "refusal", "refusals"), terminal.DescribeKey(key))
 		return err
-	}
-	_, err = fmt.Fprintf(out, "Dismissed %s of %s.\n", english.Plural(len(ids), "refusal", "refusals"), terminal.DescribeKey(key))
-	return err
+	})
 }
 
 type keysRevokeCommand struct {
@@ -228,7 +233,7 @@ type keysRevokeCommand struct {
 
 // Run revokes a key.
 func (c keysRevokeCommand) Run(ctx context.Context, out io.Writer) error {
-	key, err := editKey(ctx, c.FolderFlag, c.Key, func(o admin.Owner, id string) error { return o.RevokeKey(ctx, id) })
+	key, err := editKey(ctx, c.FolderFlag, c.Key, func(o admin.Editor, id string) error { return o.RevokeKey(ctx, id) })
 	if err != nil {
 		return err
 	}
@@ -238,9 +243,21 @@ func (c keysRevokeCommand) Run(ctx context.Context, out io.Writer) error {
 }
 
 // editKey calls edit for the key with the given ID or label, and returns that key as it was.
-func editKey(ctx context.Context, f config.FolderFlag, text string, edit func(o admin.Owner, id string) error) (admin.Key, error) {
+func editKey(ctx context.Context, f config.FolderFlag, text string, edit func(o admin.Editor, id string) error) (key admin.Key, err error) {
 	// Editing migrates the database of a stopped relay, so a mistyped key fails before that.
-	keys, err := listKeys(ctx, f)
+	err = server.WithReader(ctx, f, server.Configure, func(r admin.Reader) error {
+		key, err = resolveKey(ctx, r, text)
+		return err
+	})
+	if err != nil {
+		return key, err
+	}
+	return key, server.WithEditor(ctx, f, server.Edit, func(o server.Editor) error { return edit(o, key.ID) })
+}
+
+// resolveKey returns the relay's key with the given ID or label.
+func resolveKey(ctx context.Context, r admin.Reader, text string) (admin.Key, error) {
+	keys, err := r.Keys(ctx)
 	if err != nil {
 		return admin.Key{}, err
 	}
@@ -248,7 +265,7 @@ func editKey(ctx context.Context, f config.FolderFlag, text string, edit func(o 
 	if !ok {
 		return key, terminal.WithHint(fmt.Errorf("no key has the ID or label %.80q", access.Redact(text)), `"hearth keys list" shows the keys`)
 	}
-	return key, server.WithOwner(ctx, f, server.Edit, func(o admin.Owner) error { return edit(o, key.ID) })
+	return key, nil
 }
 
 // findKey returns the key with the given ID, or else the active key with that label, or
@@ -263,12 +280,4 @@ func findKey(keys []admin.Key, text string) (found admin.Key, ok bool) {
 		}
 	}
 	return found, ok
-}
-
-func listKeys(ctx context.Context, f config.FolderFlag) (keys []admin.Key, err error) {
-	err = server.WithOwner(ctx, f, server.Configure, func(o admin.Owner) error {
-		keys, err = o.Keys(ctx)
-		return err
-	})
-	return keys, err
 }

@@ -55,7 +55,7 @@ func (c channelsAddCommand) Run(ctx context.Context, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	return server.WithOwner(ctx, c.FolderFlag, server.Create, func(o admin.Owner) error {
+	return server.WithEditor(ctx, c.FolderFlag, server.Create, func(o server.Editor) error {
 		before, err := findChannel(ctx, o, request.Name)
 		exists := err == nil
 		if !exists && !errors.Is(err, errNoChannel) {
@@ -195,7 +195,7 @@ type channelsDeleteCommand struct {
 
 // Run deletes a channel.
 func (c channelsDeleteCommand) Run(ctx context.Context, out io.Writer) error {
-	return server.WithOwner(ctx, c.FolderFlag, server.Edit, func(o admin.Owner) error {
+	return server.WithEditor(ctx, c.FolderFlag, server.Edit, func(o server.Editor) error {
 		channel, err := findChannel(ctx, o, c.Name)
 		if err != nil {
 			return err
@@ -225,7 +225,7 @@ var errNoChannel = errors.New("no channel has this name")
 
 // findChannel returns a channel, or errNoChannel. The error omits the name, which can be a
 // URL that was pasted by mistake.
-func findChannel(ctx context.Context, o admin.Owner, name string) (admin.Channel, error) {
+func findChannel(ctx context.Context, o admin.ActionSettings, name string) (admin.Channel, error) {
 	r, err := o.Resources(ctx)
 	if err != nil {
 		return admin.Channel{}, err

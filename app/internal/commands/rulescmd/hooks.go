@@ -67,7 +67,7 @@ func (c hooksAddCommand) Run(ctx context.Context, out io.Writer) error {
 	case c.Rate != nil:
 		spec.Rate = uint32(min(*c.Rate, math.MaxUint32))
 	}
-	return server.WithOwner(ctx, c.FolderFlag, server.Create, func(o admin.Owner) error {
+	return server.WithEditor(ctx, c.FolderFlag, server.Create, func(o server.Editor) error {
 		hook, err := o.AddHook(ctx, spec)
 		if err != nil {
 			return err
@@ -107,7 +107,7 @@ type hooksListCommand struct {
 // Run lists the hooks.
 func (c hooksListCommand) Run(ctx context.Context, out io.Writer) error {
 	var hooks []admin.Hook
-	err := server.WithOwner(ctx, c.FolderFlag, server.Read, func(o admin.Owner) (err error) {
+	err := server.WithReader(ctx, c.FolderFlag, server.Read, func(o admin.Reader) (err error) {
 		hooks, err = o.ListHooks(ctx)
 		return err
 	})
@@ -148,7 +148,7 @@ type hooksDeleteCommand struct {
 
 // Run deletes a hook.
 func (c hooksDeleteCommand) Run(ctx context.Context, out io.Writer) error {
-	err := server.WithOwner(ctx, c.FolderFlag, server.Edit, func(o admin.Owner) error { return o.DeleteHook(ctx, c.Name) })
+	err := server.WithEditor(ctx, c.FolderFlag, server.Edit, func(o server.Editor) error { return o.DeleteHook(ctx, c.Name) })
 	if err != nil {
 		return err
 	}

@@ -159,7 +159,7 @@ func (c allowlistDeleteCommand) Run(ctx context.Context, out io.Writer) error {
 
 func printRow(t io.Writer, text string) { fmt.Fprintln(t, terminal.Printable(text)) }
 
-func listResources(ctx context.Context, f config.FolderFlag, mode server.Mode) (r admin.Resources, err error) {
+func listResources(ctx context.Context, f config.FolderFlag, mode server.ReadMode) (r admin.Resources, err error) {
 	err = server.WithOwner(ctx, f, mode, func(o admin.Owner) error {
 		r, err = o.Resources(ctx)
 		return err
@@ -168,7 +168,7 @@ func listResources(ctx context.Context, f config.FolderFlag, mode server.Mode) (
 }
 
 func changeResources(ctx context.Context, f config.FolderFlag, change admin.ResourceChange) error {
-	return server.WithOwner(ctx, f, server.Create, func(o admin.Owner) error { return o.ChangeResources(ctx, change) })
+	return server.WithEditor(ctx, f, server.Create, func(o server.Editor) error { return o.ChangeResources(ctx, change) })
 }
 
 // readSecret returns the first line of a file. If that is standard input and a terminal, it

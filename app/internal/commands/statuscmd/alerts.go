@@ -57,7 +57,7 @@ func alertID(a admin.Alert) string {
 
 // currentAlerts lists the alerts after the relay has read its whole backlog, which is long
 // if no window was ever open.
-func currentAlerts(ctx context.Context, o admin.Owner) ([]admin.Alert, error) {
+func currentAlerts(ctx context.Context, o admin.Inbox) ([]admin.Alert, error) {
 	for {
 		done, err := o.CatchUpAlerts(ctx)
 		if err != nil {
@@ -77,7 +77,7 @@ type alertsListCommand struct {
 // Run lists the alerts, and then the warnings about their delivery and about quotas.
 func (c alertsListCommand) Run(ctx context.Context, out io.Writer) error {
 	var alerts []admin.Alert
-	err := server.WithOwner(ctx, c.FolderFlag, server.Maintain, func(o admin.Owner) (err error) {
+	err := server.WithEditor(ctx, c.FolderFlag, server.Maintain, func(o server.Editor) (err error) {
 		alerts, err = currentAlerts(ctx, o)
 		return err
 	})
@@ -88,7 +88,7 @@ func (c alertsListCommand) Run(ctx context.Context, out io.Writer) error {
 		return err
 	}
 
-	return server.WithOwner(ctx, c.FolderFlag, server.Read, func(o admin.Owner) error {
+	return server.WithReader(ctx, c.FolderFlag, server.Read, func(o admin.Reader) error {
 		overview, err := o.Overview(ctx)
 		for _, p := range overview.Problems {
 			switch p.Code {
@@ -154,7 +154,7 @@ func (c alertsDismissCommand) Validate() error {
 
 // Run dismisses alerts, or none if an ID is unknown.
 func (c alertsDismissCommand) Run(ctx context.Context, out io.Writer) error {
-	return server.WithOwner(ctx, c.FolderFlag, server.Edit, func(o admin.Owner) error {
+	return server.WithEditor(ctx, c.FolderFlag, server.Edit, func(o server.Editor) error {
 		alerts, err := currentAlerts(ctx, o)
 		if err != nil {
 			return err

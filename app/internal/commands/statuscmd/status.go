@@ -95,7 +95,7 @@ func (c Status) Run(ctx context.Context, out io.Writer) error {
 	}
 
 	if c.AcceptIdentity {
-		err := server.WithOwner(ctx, c.FolderFlag, server.Configure, func(o admin.Owner) error { return o.AcceptIdentity(ctx) })
+		err := server.WithReader(ctx, c.FolderFlag, server.Configure, func(o admin.Reader) error { return o.AcceptIdentity(ctx) })
 		if err != nil {
 			return err
 		}
@@ -259,7 +259,7 @@ func printStatus(out io.Writer, state *StatusJSON, list problem.List) error {
 func describeVersion(reported string) string { return cmp.Or(version.Clean(reported), "unknown") }
 
 // scheduledPlans returns the plans of the folder and the bucket, if they have a schedule.
-func scheduledPlans(ctx context.Context, o admin.Owner) []admin.Backups {
+func scheduledPlans(ctx context.Context, o admin.Reader) []admin.Backups {
 	folder, _ := o.Backups(ctx) // the rest of a status needs neither
 	offsite, _ := o.Offsite(ctx)
 	return slices.DeleteFunc([]admin.Backups{folder, offsite.Backups}, func(b admin.Backups) bool { return b.Every == 0 })

@@ -44,7 +44,7 @@ Examples:
 
 // Run lists streams, or the entries of one.
 func (c Streams) Run(ctx context.Context, out io.Writer) error {
-	return server.WithOwner(ctx, c.FolderFlag, server.Read, func(o admin.Owner) error {
+	return server.WithReader(ctx, c.FolderFlag, server.Read, func(o admin.Reader) error {
 		if c.Stream == "" {
 			return c.list(ctx, o, out)
 		}
