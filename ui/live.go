@@ -54,29 +54,26 @@ func (v *mainWindow) startLiveLoop(changed <-chan struct{}) <-chan struct{} {
 // Unlike in refreshLoop, a request shortens a pause only to liveInterval, and a single slow reload,
 // as in a dropout, causes no long pause.
 func liveLoop(ctx context.Context, changed, requests <-chan struct{}, reload func() (failed bool)) {
-	var previous, backoff time.Duration
+	var previous time.Duration
+	backoff := wake.Backoff{Min: liveInterval, Max: timeRefreshInterval} // then as often as the rest of the window
 	for ctx.Err() == nil {
 		start := time.Now()
 		failed := reload()
 		took := time.Since(start)
-		pause := time.After(reloadPauseFactor * min(took, previous))
+		pauseEnd := time.Now().Add(reloadPauseFactor * min(took, previous))
 		previous = took
 
 		var retry <-chan time.Time
 		if failed {
 			previous = 0
-			backoff = min(max(2*backoff, liveInterval), timeRefreshInterval) // then as often as the rest of the window
-			retry = time.After(backoff - took)
+			retry = time.After(backoff.Next() - took)
 		} else {
-			backoff = 0
+			backoff.Reset()
 		}
 
 		wake.Sleep(ctx, liveInterval-took)
-		select {
-		case <-ctx.Done():
-		case <-requests:
+		if wake.Wait(ctx, requests, time.Until(pauseEnd)) {
 			continue
-		case <-pause:
 		}
 		select {
 		case <-ctx.Done():

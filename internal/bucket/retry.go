@@ -5,6 +5,8 @@ import (
 	"errors"
 	"math/rand/v2"
 	"time"
+
+	"hearth/internal/base/wake"
 )
 
 const (
@@ -62,7 +64,8 @@ func (c *Client) watchSilence(ctx context.Context) (stop func() bool) {
 func (c *Client) retry(ctx context.Context, request func() error) error {
 	start := time.Now()
 	var failingSince time.Time
-	for delay := firstDelay; ; delay = min(2*delay, maxDelay) {
+	backoff := wake.Backoff{Min: firstDelay, Max: maxDelay}
+	for {
 		err := c.once(ctx, request)
 		outage := errors.Is(err, ErrUnreachable)
 		learnedRegion := errors.Is(err, errWrongRegion) && c.config.Region == "" // the library takes it from the refusal
@@ -84,10 +87,9 @@ func (c *Client) retry(ctx context.Context, request func() error) error {
 			reportOutage(ctx, err)
 		}
 
-		select {
-		case <-ctx.Done():
+		half := backoff.Next() / 2
+		if !wake.Sleep(ctx, half+rand.N(half)) { //nolint:gosec // jitter
 			return ctx.Err()
-		case <-time.After(delay/2 + rand.N(delay/2)): //nolint:gosec // jitter
 		}
 	}
 }

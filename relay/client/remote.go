@@ -19,6 +19,7 @@ import (
 
 	"hearth/discovery/locate"
 	"hearth/internal/base/lazyregexp"
+	"hearth/internal/base/wake"
 	"hearth/internal/connect/certs"
 	"hearth/internal/connect/throttle"
 	"hearth/internal/data/seal"
@@ -133,14 +134,10 @@ func (r *remote) poll(ctx context.Context, c Cursor) (bool, error) {
 }
 
 func (r *remote) sleep(ctx context.Context, d time.Duration) error {
-	select {
-	case <-ctx.Done():
-		return ctx.Err()
-	case <-r.ctx.Done():
+	if wake.Wait(ctx, r.ctx.Done(), d) {
 		return errClosed
-	case <-time.After(d):
-		return nil
 	}
+	return ctx.Err()
 }
 
 // call sends a request and decodes the response into result, unless that is nil.

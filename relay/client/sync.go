@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"hearth/internal/base/wake"
 	"hearth/relay/protocol"
 )
 
@@ -38,7 +39,7 @@ func (s *Stream) Sync(ctx context.Context, apply func([]Entry) error) error {
 		return err
 	}
 
-	backoff := minBackoff
+	backoff := wake.Backoff{Min: minBackoff, Max: maxBackoff}
 	retrying := false
 	for {
 		err := s.checkAndFlush(ctx, apply)
@@ -50,7 +51,7 @@ func (s *Stream) Sync(ctx context.Context, apply func([]Entry) error) error {
 			err = s.idle(ctx, apply)
 		}
 		if err == nil {
-			backoff = minBackoff
+			backoff.Reset()
 			continue
 		}
 
@@ -59,11 +60,9 @@ func (s *Stream) Sync(ctx context.Context, apply func([]Entry) error) error {
 		}
 
 		onRetry(err)
-		if err := s.remote.sleep(ctx, retryDelay(backoff, err)); err != nil {
+		if err := s.remote.sleep(ctx, retryDelay(backoff.Next(), err)); err != nil {
 			return err
 		}
-
-		backoff = min(2*backoff, maxBackoff)
 		retrying = true
 	}
 }

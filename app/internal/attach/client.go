@@ -19,6 +19,7 @@ import (
 	"hearth/app/internal/config"
 	"hearth/app/internal/terminal"
 	"hearth/internal/base/cause"
+	"hearth/internal/base/wake"
 	"hearth/internal/connect/netkit"
 	"hearth/relay/access"
 	"hearth/relay/adminhttp"
@@ -249,7 +250,9 @@ func IsRetryable(err error) bool {
 // canceled. It reports an outage or a full disk, and the recovery, once each.
 func (c *Client) Retry(ctx context.Context, do func() error) error {
 	var awaited string // the recovery from the last reported failure
-	for backoff := MinBackoff; ; backoff = min(2*backoff, maxBackoff) {
+	backoff := wake.Backoff{Min: MinBackoff, Max: maxBackoff}
+	for {
+		delay := backoff.Next()
 		err := do()
 		full := c.WaitForSpace != nil && c.WaitForSpace(err)
 		recovery := "reconnected to the relay"
@@ -265,14 +268,12 @@ func (c *Client) Retry(ctx context.Context, do func() error) error {
 			return err
 		case ctx.Err() != nil:
 			return ctx.Err()
-		case awaited != recovery && backoff > MinBackoff: // do not report a single failure
+		case awaited != recovery && delay > MinBackoff: // do not report a single failure
 			awaited = recovery
 			fmt.Fprintf(c.Stderr, "hearth: %s; retrying\n", terminal.Printable(err.Error()))
 		}
-		select {
-		case <-ctx.Done():
+		if !wake.Sleep(ctx, delay) {
 			return ctx.Err()
-		case <-time.After(backoff):
 		}
 	}
 }

@@ -37,19 +37,15 @@ type status struct {
 func (l *Link) monitor(ctx context.Context) {
 	err := l.check(ctx)
 	close(l.checked)
-	for backoff := minDelay; !errors.Is(err, errKeyRefused); err = l.check(ctx) {
-		delay := backoff
-		backoff = min(2*backoff, maxDelay)
+	backoff := wake.Backoff{Min: minDelay, Max: maxDelay}
+	for ; !errors.Is(err, errKeyRefused); err = l.check(ctx) {
+		delay := backoff.Next()
 		if err == nil {
 			delay = l.saved.Load().probeDelay(l.State().Address)
-			backoff = minDelay
+			backoff.Reset()
 		}
 		wake.Sleep(ctx, minDelay)
-		select {
-		case <-ctx.Done():
-		case <-l.recheck:
-		case <-time.After(delay - minDelay):
-		}
+		wake.Wait(ctx, l.recheck, delay-minDelay)
 		if ctx.Err() != nil {
 			return
 		}

@@ -110,16 +110,17 @@ func (e *Engine) Run(ctx context.Context) {
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	wg.Go(func() { e.ticker.run(ctx) })
-	backoff := minBackoff
+	backoff := wake.Backoff{Min: minBackoff, Max: maxBackoff}
 	for initialized := false; ; {
 		err := e.reloadDirty(ctx, &initialized)
 		e.startEvaluators(ctx, &wg)
 		var retry <-chan time.Time
-		if backoff = min(2*backoff, maxBackoff); err == nil {
-			backoff = minBackoff
+		if err == nil {
+			backoff.Reset()
 		} else {
-			e.logger.Error("loading rules failed", slog.Any("error", err))
-			retry = time.After(backoff)
+			wait := backoff.Next()
+			e.logger.Error("loading rules failed", slog.Any("error", err), slog.Duration("again_in", wait))
+			retry = time.After(wait)
 		}
 		e.setError(store.Ref{}, err)
 		select {

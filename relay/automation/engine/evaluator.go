@@ -58,14 +58,14 @@ func newEvaluator(e *Engine, ref store.Ref) *evaluator {
 	return &evaluator{engine: e, ref: ref, wakeup: make(chan struct{}, 1), next: never}
 }
 
-// wake interrupts sleep.
+// wake makes run evaluate at once.
 func (v *evaluator) wake() { wake.Signal(v.wakeup) }
 
 // run evaluates until the context ends or the notifier is closed.
 func (v *evaluator) run(ctx context.Context) {
 	sub := v.engine.hub.Subscribe(v.ref)
 	defer sub.Stop()
-	backoff := minBackoff
+	backoff := wake.Backoff{Min: minBackoff, Max: maxBackoff}
 	for {
 		next, err := v.work(ctx)
 		wait := v.engine.until(v.wallTime(next))
@@ -73,34 +73,25 @@ func (v *evaluator) run(ctx context.Context) {
 		case ctx.Err() != nil || errors.Is(err, store.ErrClosed):
 			return
 		case err != nil:
+			wait = backoff.Next()
 			v.engine.logger.Error("evaluating rules failed", slog.String("space", v.ref.Space), slog.String("stream", v.ref.Name),
-				slog.Any("error", err), slog.Duration("again_in", backoff))
-			wait, backoff = backoff, min(2*backoff, maxBackoff)
+				slog.Any("error", err), slog.Duration("again_in", wait))
 		default:
-			backoff = minBackoff
+			backoff.Reset()
 		}
 		v.engine.setError(v.ref, err)
-		if !v.sleep(ctx, sub.Woken(), wait) {
+
+		select {
+		case <-ctx.Done():
 			return
+		case <-sub.Woken():
+		case <-v.wakeup:
+		case <-time.After(wait):
 		}
 		if _, closed := sub.Take(); closed {
 			return
 		}
 	}
-}
-
-// sleep waits for a wake-up or the timeout. It returns false if ctx is done.
-func (v *evaluator) sleep(ctx context.Context, woken <-chan struct{}, wait time.Duration) bool {
-	timer := time.NewTimer(wait)
-	defer timer.Stop()
-	select {
-	case <-ctx.Done():
-		return false
-	case <-woken:
-	case <-v.wakeup:
-	case <-timer.C:
-	}
-	return true
 }
 
 // work evaluates all pending events and due deadlines, and returns the next deadline.

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"hearth/internal/base/wake"
 	"hearth/relay/automation"
 	"hearth/relay/automation/rules"
 	"hearth/relay/store"
@@ -26,11 +27,11 @@ type streamTicker struct {
 	store.Ref
 	tables []*timetable // by schedule name
 
-	err      error         // error of the last attempt
-	stale    bool          // err is due to a schedule change
-	disabled bool          // err is due to an opaque stream
-	retryAt  time.Time     // monotonic clock
-	backoff  time.Duration // current retry delay
+	err      error     // error of the last attempt
+	stale    bool      // err is due to a schedule change
+	disabled bool      // err is due to an opaque stream
+	retryAt  time.Time // monotonic clock
+	backoff  wake.Backoff
 }
 
 // scheduleStep moves a timetable to a new time.

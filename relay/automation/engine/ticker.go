@@ -32,7 +32,7 @@ func (t *ticker) wake() { wake.Signal(t.wakeup) }
 
 // run ticks until the context ends or the store is closed.
 func (t *ticker) run(ctx context.Context) {
-	backoff := minBackoff
+	backoff := wake.Backoff{Min: minBackoff, Max: maxBackoff}
 	reload := false
 	for {
 		wait, err := t.pass(ctx, reload)
@@ -40,20 +40,12 @@ func (t *ticker) run(ctx context.Context) {
 		case ctx.Err() != nil || errors.Is(err, store.ErrClosed):
 			return
 		case err != nil:
-			t.engine.logger.Error("loading schedules failed", slog.Any("error", err), slog.Duration("again_in", backoff))
-			wait, backoff = backoff, min(2*backoff, maxBackoff)
+			wait = backoff.Next()
+			t.engine.logger.Error("loading schedules failed", slog.Any("error", err), slog.Duration("again_in", wait))
 		default:
-			backoff = minBackoff
+			backoff.Reset()
 		}
-		reload = false
-		timer := time.NewTimer(wait)
-		select {
-		case <-ctx.Done():
-		case <-t.wakeup:
-			reload = true
-		case <-timer.C:
-		}
-		timer.Stop()
+		reload = wake.Wait(ctx, t.wakeup, wait)
 	}
 }
 
@@ -137,7 +129,7 @@ func (t *ticker) load(ctx context.Context) error {
 
 			ref := store.Ref{Space: s.Space, Name: stream}
 			if t.streams[ref] == nil {
-				t.streams[ref] = &streamTicker{Ref: ref}
+				t.streams[ref] = &streamTicker{Ref: ref, backoff: wake.Backoff{Min: minBackoff, Max: maxBackoff}}
 			}
 			t.streams[ref].tables = append(t.streams[ref].tables, m)
 		}
@@ -151,14 +143,15 @@ func (t *ticker) load(ctx context.Context) error {
 func (t *ticker) tryTick(ctx context.Context, m *streamTicker, now time.Time) error {
 	err := m.tick(ctx, t.engine.store, now)
 	if err == nil {
-		m.err, m.backoff = nil, 0
+		m.err = nil
+		m.backoff.Reset()
 		return nil
 	}
 	if ctx.Err() != nil || errors.Is(err, store.ErrClosed) {
 		return err
 	}
-	m.err, m.backoff = err, min(max(2*m.backoff, minBackoff), maxBackoff)
-	m.retryAt = time.Now().Add(m.backoff)
+	m.err = err
+	m.retryAt = time.Now().Add(m.backoff.Next())
 	_, stale := errors.AsType[*store.StaleError](err)
 	_, unknown := errors.AsType[*store.UnknownScheduleError](err)
 	if m.stale = stale || unknown; m.stale {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"hearth/internal/base/cause"
+	"hearth/internal/base/wake"
 	"hearth/relay/automation"
 	"hearth/relay/automation/actions"
 	"hearth/relay/automation/outbox"
@@ -141,13 +142,13 @@ func (a *attempt) update(ctx context.Context, change func(*store.RuleRun) (store
 		return err
 	}
 	defer a.pool.setWriteError(a, nil)
-	for backoff := minBackoff; ; backoff = min(2*backoff, maxBackoff) {
+	backoff := wake.Backoff{Min: minBackoff, Max: maxBackoff}
+	for {
 		a.pool.setWriteError(a, err)
-		a.logger().Error("saving run state failed", slog.Any("error", err), slog.Duration("again_in", backoff))
-		select {
-		case <-ctx.Done():
+		wait := backoff.Next()
+		a.logger().Error("saving run state failed", slog.Any("error", err), slog.Duration("again_in", wait))
+		if !wake.Sleep(ctx, wait) {
 			return err
-		case <-time.After(backoff):
 		}
 		if err = a.tryUpdate(change); err == nil || isPermanent(err) {
 			return err

@@ -124,7 +124,8 @@ func (p *Pool) Run(ctx context.Context) {
 	defer p.wg.Wait()
 	defer close(p.stopped)
 	p.wg.Go(func() { p.prune(ctx) })
-	for backoff := minBackoff; ; {
+	backoff := wake.Backoff{Min: minBackoff, Max: maxBackoff}
+	for {
 		err := p.dispatchAll(ctx)
 		if ctx.Err() != nil || errors.Is(err, store.ErrClosed) {
 			return
@@ -137,31 +138,22 @@ func (p *Pool) Run(ctx context.Context) {
 		}
 		p.mu.Unlock()
 		if err == nil {
-			backoff = minBackoff
+			backoff.Reset()
 		} else {
-			p.logger.Error("dispatching runs failed", slog.Any("error", err), slog.Duration("again_in", backoff))
-			wait, backoff = backoff, min(2*backoff, maxBackoff)
+			wait = backoff.Next()
+			p.logger.Error("dispatching runs failed", slog.Any("error", err), slog.Duration("again_in", wait))
 		}
-		if !p.sleep(ctx, wait) {
+
+		woken := wake.Wait(ctx, p.wakeup, wait)
+		if ctx.Err() != nil {
 			return
 		}
+		if !woken {
+			p.mu.Lock()
+			p.needScan = true
+			p.mu.Unlock()
+		}
 	}
-}
-
-// sleep waits for a wake-up or the timeout. It returns false if ctx is done.
-func (p *Pool) sleep(ctx context.Context, wait time.Duration) bool {
-	timer := time.NewTimer(wait)
-	defer timer.Stop()
-	select {
-	case <-ctx.Done():
-		return false
-	case <-p.wakeup:
-	case <-timer.C:
-		p.mu.Lock()
-		p.needScan = true
-		p.mu.Unlock()
-	}
-	return true
 }
 
 // Wake notifies the pool of new runs.

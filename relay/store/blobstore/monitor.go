@@ -17,7 +17,7 @@ const (
 	healthyInterval = 10 * time.Minute
 	refusedInterval = time.Minute // after a wrong key, for example
 	outageInterval  = 15 * time.Second
-	minInterval     = 250 * time.Millisecond
+	minInterval     = 500 * time.Millisecond
 )
 
 // ErrIncomplete reports that a bucket lacks blobs of the inventory.
@@ -89,7 +89,7 @@ func (b *Bucket) Probe(ctx context.Context) error {
 // Watch probes a live bucket until ctx is done, and reports each change of its availability.
 func (b *Bucket) Watch(ctx context.Context, changed func(err error)) {
 	var last error
-	backoff := minInterval
+	backoff := wake.Backoff{Min: minInterval, Max: outageInterval}
 	for again := false; ; again = true {
 		err := b.live.refresh(ctx, again).err
 		if ctx.Err() != nil {
@@ -99,23 +99,18 @@ func (b *Bucket) Watch(ctx context.Context, changed func(err error)) {
 		unreachable := errors.Is(err, bucket.ErrUnreachable)
 		if (err == nil) != (last == nil) || unreachable != errors.Is(last, bucket.ErrUnreachable) {
 			changed(err)
-			backoff = minInterval
+			backoff.Reset()
 		}
 		last = err
 
 		wait := refusedInterval
 		switch {
 		case unreachable:
-			backoff = min(2*backoff, outageInterval)
-			wait = backoff
+			wait = backoff.Next()
 		case err == nil, errors.Is(err, ErrIncomplete): // finding that out lists the whole bucket
 			wait = healthyInterval
 		}
 
-		select {
-		case <-ctx.Done():
-		case <-time.After(wait):
-		case <-b.live.wake:
-		}
+		wake.Wait(ctx, b.live.wake, wait)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/folders/localrelay"
 	"hearth/app/internal/folders/phones"
+	"hearth/internal/base/wake"
 	"hearth/internal/data/appstate"
 	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
@@ -73,21 +74,17 @@ func hasPhones(data string) bool {
 func StartReports(ctx context.Context, data string) (stop func()) {
 	reporter := localrelay.NewReporter(data, func() problem.ComputerReport { return newReport(data) })
 	ctx = context.WithoutCancel(ctx) // a canceled request could arrive after the last report
-	done := make(chan struct{})
+	running, cancel := context.WithCancel(ctx)
 
 	var loop sync.WaitGroup
 	loop.Go(func() {
-		for delay := firstReportDelay; ; delay = min(2*delay, admin.ProblemsInterval) {
-			select {
-			case <-done:
-				return
-			case <-time.After(delay):
-				reporter.Send(ctx)
-			}
+		backoff := wake.Backoff{Min: firstReportDelay, Max: admin.ProblemsInterval}
+		for wake.Sleep(running, backoff.Next()) {
+			reporter.Send(ctx)
 		}
 	})
 	return sync.OnceFunc(func() {
-		close(done)
+		cancel()
 		loop.Wait()
 		reporter.Send(ctx)
 	})

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"hearth/app/internal/folders/folderwatch"
+	"hearth/internal/base/wake"
 )
 
 const (
@@ -103,7 +104,7 @@ func (f *Folder) Run(ctx context.Context) error {
 	defer retry.Stop()
 
 	dirty := everything()
-	backoff := minBackoff
+	backoff := wake.Backoff{Min: minBackoff, Max: maxBackoff}
 	for {
 		f.queue.setUnwatched(w.Partial())
 		err := f.sync(ctx, dirty, w.Add)
@@ -116,7 +117,7 @@ func (f *Folder) Run(ctx context.Context) error {
 		case err == nil && f.isBusy(): // the transfer that has failed may fail again
 			continue
 		case err == nil:
-			backoff = minBackoff
+			backoff.Reset()
 			continue
 		case isPermanent(err):
 			return err
@@ -125,15 +126,15 @@ func (f *Folder) Run(ctx context.Context) error {
 		f.poll.stop()
 		f.status.Err = err
 		f.progress.report(Retrying)
-		select {
-		case <-ctx.Done():
+		transferEnded := wake.Wait(ctx, f.transfers.ended, backoff.Next())
+		if ctx.Err() != nil {
 			return ctx.Err()
-		case <-f.transfers.ended: // downloads continue while uploads are refused
-			dirty = nil
-		case <-time.After(backoff):
-			dirty = everything()
 		}
-		backoff = min(2*backoff, maxBackoff)
+
+		dirty = everything()
+		if transferEnded { // downloads continue while uploads are refused
+			dirty = nil
+		}
 	}
 }
 
