@@ -17,6 +17,7 @@ import (
 	"hearth/app/internal/apptest"
 	"hearth/app/internal/attach"
 	"hearth/app/internal/config"
+	"hearth/internal/base/wake"
 	"hearth/relay/admin"
 	"hearth/relay/adminhttp"
 )
@@ -101,10 +102,7 @@ func TestOnCall(t *testing.T) {
 
 	updates := make(chan struct{}, 1)
 	agent := startAgent(t, program, data, func(context.Context, *mcp.ResourceUpdatedNotificationRequest) {
-		select {
-		case updates <- struct{}{}:
-		default:
-		}
+		wake.Signal(updates)
 	})
 	if err := agent.Subscribe(t.Context(), &mcp.SubscribeParams{URI: "reflexr://default/oncall/runs/" + letter.Run}); err != nil {
 		t.Fatal(err)

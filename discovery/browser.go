@@ -86,10 +86,8 @@ func Find(ctx context.Context, typ string, wait time.Duration, o Options) ([]Fou
 		time.AfterFunc(time.Duration(i+1)*findRetryInterval, func() { wake.Signal(b.retry) }) // harmless after Close
 	}
 
-	select {
-	case <-ctx.Done():
+	if !wake.Sleep(ctx, wait) {
 		return nil, ctx.Err()
-	case <-time.After(wait):
 	}
 	b.mu.Lock()
 	defer b.mu.Unlock()

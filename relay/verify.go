@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"hearth/internal/base/testhook"
+	"hearth/internal/base/wake"
 	"hearth/relay/admin"
 	"hearth/relay/adminservice"
 	"hearth/relay/store"
@@ -37,12 +38,7 @@ func (r *Relay) startVerification() {
 
 // verifyLoop verifies all streams and a share of the blobs after startup and then daily.
 func (r *Relay) verifyLoop() {
-	for pause := verifyDelay; ; pause = verifyInterval {
-		select {
-		case <-r.ctx.Done():
-			return
-		case <-time.After(pause):
-		}
+	for pause := verifyDelay; wake.Sleep(r.ctx, pause); pause = verifyInterval {
 		v, err := r.store.Verify(r.ctx, store.Verify{Rest: backgroundRest})
 		if err == nil {
 			r.recordVerification(admin.StreamRef{}, adminservice.ToVerification(v))

@@ -6,6 +6,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"hearth/internal/base/wake"
 )
 
 // startRefreshLoop runs refreshLoop with reloads of the given duration and returns its
@@ -52,10 +54,7 @@ func TestReloadRateLimit(t *testing.T) {
 			changed := make(chan struct{}, 1)
 			reloads, _ := startRefreshLoop(t, changed, nil, test.took)
 			for range 10_000 {
-				select {
-				case changed <- struct{}{}:
-				default:
-				}
+				wake.Signal(changed)
 				time.Sleep(time.Millisecond)
 			}
 			synctest.Wait()

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"hearth/bench/internal/measure"
+	"hearth/internal/base/wake"
 )
 
 // settle is the time in which a sync finishes its work after the last file, or scans 100,000 files.
@@ -168,9 +169,6 @@ func (t *trial) cpuSeconds() ([]float64, error) {
 }
 
 func sleep(ctx context.Context, d time.Duration) error {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
-	}
+	wake.Sleep(ctx, d)
 	return context.Cause(ctx)
 }

@@ -79,16 +79,10 @@ func (m *SyncMonitor) Run(ctx context.Context, log *slog.Logger, silent func(adm
 			changed()
 		}
 
-		select {
-		case <-ctx.Done():
+		if !wake.Sleep(ctx, syncPause) {
 			return
-		case <-time.After(syncPause):
 		}
-		select {
-		case <-ctx.Done():
-		case <-m.wakeup:
-		case <-time.After(overdueCheckInterval - syncPause):
-		}
+		wake.Wait(ctx, m.wakeup, overdueCheckInterval-syncPause)
 	}
 }
 

@@ -106,11 +106,9 @@ func (r *ProblemReporter) Run(ctx context.Context) {
 			interval = time.Hour
 		}
 
-		select {
-		case <-ctx.Done():
+		wake.Wait(ctx, r.wakeup, interval)
+		if ctx.Err() != nil {
 			return
-		case <-r.wakeup:
-		case <-time.After(interval):
 		}
 		r.expire()
 		r.check(ctx)

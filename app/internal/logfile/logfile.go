@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"hearth/internal/base/durable"
+	"hearth/internal/base/wake"
 )
 
 const (
@@ -23,9 +24,7 @@ func Limit(ctx context.Context, path string) {
 		if err := rotate(path); err != nil {
 			fmt.Fprintln(os.Stderr, "hearth: cannot rotate the log:", err)
 		}
-		select {
-		case <-time.After(checkInterval):
-		case <-ctx.Done():
+		if !wake.Sleep(ctx, checkInterval) {
 			return
 		}
 	}

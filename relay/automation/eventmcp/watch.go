@@ -11,6 +11,7 @@ import (
 
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 
+	"hearth/internal/base/wake"
 	"hearth/relay/automation"
 	"hearth/relay/guard"
 )
@@ -168,10 +169,8 @@ func (w *runWatcher) follow(ctx context.Context, sub *automation.Subscription, k
 		}
 		frames, err := sub.Next(ctx)
 		if err != nil {
-			select {
-			case <-ctx.Done():
+			if !wake.Sleep(ctx, retryDelay) {
 				return
-			case <-time.After(retryDelay):
 			}
 			continue
 		}

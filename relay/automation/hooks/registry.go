@@ -15,6 +15,7 @@ import (
 	"sync"
 	"time"
 
+	"hearth/internal/base/wake"
 	"hearth/relay/access"
 	"hearth/relay/admin"
 	"hearth/relay/store"
@@ -217,11 +218,9 @@ func (r *Registry) Records(ctx context.Context) ([]store.Hook, error) {
 // Run saves each hook's last request and each job's result periodically, and when ctx ends.
 func (r *Registry) Run(ctx context.Context, logger *slog.Logger) {
 	for stopping := false; !stopping; {
-		select {
-		case <-time.After(saveInterval):
+		stopping = !wake.Sleep(ctx, saveInterval)
+		if !stopping {
 			_, _ = r.JobResults(ctx) // keeps each search short; fails only if ctx ends
-		case <-ctx.Done():
-			stopping = true
 		}
 		if err := r.save(context.WithoutCancel(ctx)); err != nil {
 			logger.WarnContext(ctx, "saving hooks failed", "error", err)

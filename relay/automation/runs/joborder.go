@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"hearth/internal/base/wake"
 	"hearth/relay/admin/jobs/jobrule"
 	"hearth/relay/store"
 )
@@ -34,10 +35,8 @@ func (p *Pool) awaitEarlierJobRuns(ctx context.Context, run store.RuleRun) {
 				break // a job can lack a rule, and a message is better out of order than lost
 			}
 
-			select {
-			case <-ctx.Done():
+			if !wake.Sleep(ctx, jobPollInterval) {
 				return
-			case <-time.After(jobPollInterval):
 			}
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"time"
 
+	"hearth/internal/base/wake"
 	"hearth/relay/store"
 )
 
@@ -22,7 +23,7 @@ const (
 // be too old in two consecutive passes, so a clock that is briefly ahead deletes nothing.
 func (p *Pool) prune(ctx context.Context) {
 	var previous time.Time // age limit of the previous pass
-	for {
+	for ctx.Err() == nil {
 		limits := p.retention()
 		since := limits.Since
 		if previous.Before(since) {
@@ -42,10 +43,6 @@ func (p *Pool) prune(ctx context.Context) {
 		default:
 			previous = since
 		}
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(wait):
-		}
+		wake.Sleep(ctx, wait)
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"zombiezen.com/go/sqlite/sqlitex"
 
 	"hearth/internal/base/cause"
+	"hearth/internal/base/wake"
 	"hearth/relay/store"
 )
 
@@ -109,10 +110,8 @@ func (v *verification) throttle(ctx context.Context) error {
 	if v.req.Rest == 0 || worked < throttleInterval {
 		return ctx.Err()
 	}
-	select {
-	case <-ctx.Done():
+	if !wake.Sleep(ctx, worked*time.Duration(v.req.Rest)) {
 		return ctx.Err()
-	case <-time.After(worked * time.Duration(v.req.Rest)):
 	}
 	v.woke = time.Now()
 	return nil

@@ -9,6 +9,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
+	"hearth/internal/base/wake"
 	"hearth/internal/base/wording"
 	"hearth/relay/admin/computer"
 	"hearth/ui/internal/format"
@@ -165,10 +166,8 @@ func (d *phoneDialog) awaitChange(ctx context.Context, name string, expires time
 			return p, nil
 		}
 
-		select {
-		case <-ctx.Done():
+		if !wake.Sleep(ctx, pairingPollInterval) {
 			return p, ctx.Err()
-		case <-time.After(pairingPollInterval):
 		}
 	}
 }

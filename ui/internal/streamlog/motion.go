@@ -4,6 +4,8 @@ import (
 	"context"
 	"sync/atomic"
 	"time"
+
+	"hearth/internal/base/wake"
 )
 
 // restTime is how long the rows must rest before passes continue.
@@ -35,9 +37,7 @@ func (m *motion) wait(ctx context.Context) {
 			return
 		}
 
-		select {
-		case <-time.After(restTime - time.Since(*last)):
-		case <-ctx.Done():
+		if !wake.Sleep(ctx, restTime-time.Since(*last)) {
 			return
 		}
 	}

@@ -17,6 +17,7 @@ import (
 	"hearth/app/internal/config"
 	"hearth/app/internal/terminal"
 	"hearth/internal/base/escape"
+	"hearth/internal/base/wake"
 	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
 )
@@ -179,9 +180,7 @@ func awaitPairing(ctx context.Context, out io.Writer, sharing admin.Sharing, id 
 			reported = p.ShortCodeEnd
 			fmt.Fprintf(os.Stderr, "%s The long code still works: %s\n", shortCodeEnds[reported], p.Code)
 		}
-		select {
-		case <-time.After(pairingPollInterval):
-		case <-ctx.Done():
+		if !wake.Sleep(ctx, pairingPollInterval) {
 			return ctx.Err()
 		}
 	}

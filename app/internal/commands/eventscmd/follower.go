@@ -17,6 +17,7 @@ import (
 
 	"hearth/app/internal/attach"
 	"hearth/internal/base/escape"
+	"hearth/internal/base/wake"
 	"hearth/relay/automation"
 )
 
@@ -66,10 +67,8 @@ func (f *follower) follow(ctx context.Context) error {
 		if done || (err != nil && !attach.IsRetryable(err)) {
 			return err
 		}
-		select {
-		case <-ctx.Done():
+		if !wake.Sleep(ctx, attach.MinBackoff) {
 			return ctx.Err()
-		case <-time.After(attach.MinBackoff):
 		}
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 
 	"hearth/app/internal/attach"
+	"hearth/internal/base/wake"
 	"hearth/relay/access"
 	"hearth/relay/automation/eventmcp"
 )
@@ -215,10 +216,8 @@ func (p *proxy) RoundTrip(r *http.Request) (*http.Response, error) {
 		if !unavailable || r.Method == http.MethodDelete || time.Now().After(until) { // closing a session is not retried
 			return response, err
 		}
-		select {
-		case <-r.Context().Done():
+		if !wake.Sleep(r.Context(), attach.MinBackoff) {
 			return nil, r.Context().Err()
-		case <-time.After(attach.MinBackoff):
 		}
 	}
 }

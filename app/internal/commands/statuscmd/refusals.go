@@ -15,6 +15,7 @@ import (
 	"hearth/app/internal/config"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/wake"
 	"hearth/relay/admin"
 	"hearth/relay/admin/refusal"
 	"hearth/relay/adminhttp"
@@ -192,10 +193,8 @@ func (r RefusalJSON) isSame(other RefusalJSON) bool {
 // awaitRefusals pauses, and then returns the list as soon as the relay answers.
 func awaitRefusals(ctx context.Context, o admin.Owner) ([]RefusalJSON, error) {
 	for failures := 0; ; failures++ {
-		select {
-		case <-ctx.Done():
+		if !wake.Sleep(ctx, followInterval) {
 			return nil, ctx.Err()
-		case <-time.After(followInterval):
 		}
 
 		list, err := listRefusals(ctx, o)

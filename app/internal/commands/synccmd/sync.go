@@ -22,6 +22,7 @@ import (
 	"hearth/app/internal/folders/localrelay"
 	"hearth/app/internal/terminal"
 	"hearth/internal/base/input"
+	"hearth/internal/base/wake"
 	"hearth/relay/protocol"
 )
 
@@ -140,10 +141,8 @@ func (c *Sync) sync(ctx context.Context, data string, p *printer) error {
 		p.warn(err.Error() + "; the sync resumes when its state is back. Restart any relay or link that runs on that data folder")
 		p.recovered = time.Time{} // as in the next status
 		for known := false; !known; {
-			select {
-			case <-ctx.Done():
+			if !wake.Sleep(ctx, checkInterval) {
 				return err
-			case <-time.After(checkInterval):
 			}
 			_, known, _ = foldersync.Check(foldersync.Options{Dir: c.Dir, Data: data}) // the restore may be incomplete
 		}

@@ -92,10 +92,8 @@ func (m *Manager) survey() {
 			}
 		}
 
-		select {
-		case <-m.ctx.Done():
+		if !wake.Sleep(m.ctx, surveyInterval) {
 			return
-		case <-time.After(surveyInterval):
 		}
 	}
 }

@@ -104,10 +104,7 @@ func (b *brake) awaitWork() {
 		case <-time.After(500 * time.Millisecond):
 		}
 
-		select {
-		case b.end <- struct{}{}:
-		default:
-		}
+		wake.Signal(b.end)
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 
 	"hearth/app/internal/apptest"
 	"hearth/app/internal/folders/folderwatch"
+	"hearth/internal/base/wake"
 )
 
 // copyDated copies a file or makes a directory, and keeps the date of a file.
@@ -283,10 +284,7 @@ func TestWaitForASlowRestore(t *testing.T) {
 					os.WriteFile(name, nil, 0o600)
 					os.Truncate(name, size)
 					os.Chtimes(name, time.Time{}, time.Now().Add(-test.age))
-					select {
-					case <-ctx.Done():
-					case <-time.After(quietTime - time.Second - time.Millisecond):
-					}
+					wake.Sleep(ctx, quietTime-time.Second-time.Millisecond)
 				}
 			}()
 			synctest.Wait()

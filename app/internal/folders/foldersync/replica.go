@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"hearth/app/internal/folders/flowcontrol"
+	"hearth/internal/base/wake"
 	"hearth/relay/client"
 )
 
@@ -65,10 +66,8 @@ func (r *replica) request(ctx context.Context, w *flowcontrol.Window, n int64, r
 		err = w.Run(ctx, n, r.queued, request)
 		if errors.Is(err, client.ErrUnavailable) {
 			r.outage.Store(new(err))
-			select {
-			case <-ctx.Done():
+			if !wake.Sleep(ctx, requestRetry) {
 				return ctx.Err()
-			case <-time.After(requestRetry):
 			}
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"hearth/internal/base/wake"
 	"hearth/relay/admin/computer"
 	"hearth/relay/client"
 )
@@ -207,10 +208,8 @@ func (r *rewind) await(ctx context.Context, steps []*step, patience time.Duratio
 			return fmt.Errorf("%s and %d more are still to be written; the sync continues, or reports why it cannot", left[0].Path, len(left)-1)
 		}
 
-		select {
-		case <-ctx.Done():
+		if !wake.Sleep(ctx, applyInterval) {
 			return ctx.Err()
-		case <-time.After(applyInterval):
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"hearth/app/internal/attach"
 	"hearth/app/internal/folders/foldersync"
 	"hearth/internal/base/cause"
+	"hearth/internal/base/wake"
 	"hearth/relay/admin"
 	"hearth/relay/client"
 	"hearth/relay/protocol"
@@ -203,10 +204,8 @@ func (d destination) poll(ctx context.Context, progress func(done, total uint64)
 			progress(s.Done, s.Total)
 		}
 
-		select {
-		case <-ctx.Done():
+		if !wake.Sleep(ctx, pollInterval) {
 			return ctx.Err()
-		case <-time.After(pollInterval):
 		}
 	}
 }
