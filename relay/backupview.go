@@ -121,9 +121,8 @@ func (v *BackupView) serve(ctx context.Context) error {
 		Pages:   guard.NewBudget(pageReadBudget),
 		Sending: guard.NewLanes(smallPageBudget, largePageBudget),
 
-		Closing:         func() bool { return false },
-		Trouble:         func() error { return nil },
-		BlobTransferred: func(context.Context, access.Client, streamhttp.Action, string, int64) {},
+		Closing: func() bool { return false },
+		Trouble: func() error { return nil },
 	})
 
 	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", "127.0.0.1:0")
@@ -210,17 +209,22 @@ func (v *BackupView) Close() error {
 // viewObserver keeps the last internal error.
 type viewObserver struct{ failure atomic.Pointer[error] }
 
-func (o *viewObserver) Refused(_ context.Context, r streamhttp.Refusal) {
+func (o *viewObserver) Refused(_ *http.Request, r streamhttp.Refusal) {
 	if r.Status >= http.StatusInternalServerError && !errors.Is(r.Err, context.Canceled) {
 		o.failure.Store(&r.Err)
 	}
 }
 
-func (*viewObserver) Wrote(context.Context, access.Client, store.Ref, store.Written, int, time.Duration) {
+func (*viewObserver) Wrote(*http.Request, access.Client, store.Append, store.Written, int, time.Duration) {
 }
 
-func (*viewObserver) Read(context.Context, access.Client, store.Ref, store.Page, int, time.Duration, error) {
+func (*viewObserver) Read(*http.Request, access.Client, store.Read, store.Page, int, time.Duration, error) {
 }
+
+func (*viewObserver) BlobTransferred(context.Context, access.Client, streamhttp.Action, string, int64) {
+}
+
+func (*viewObserver) Polled(*http.Request, access.Client, store.Ref, store.State) {}
 
 func (*viewObserver) Waiting(int) {}
 

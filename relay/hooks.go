@@ -7,6 +7,7 @@ import (
 	"hearth/relay/admin"
 	"hearth/relay/automation/hooks"
 	"hearth/relay/guard"
+	"hearth/relay/store"
 )
 
 func (r *Relay) newHookHandler(requestGuard *guard.Guard) *hooks.Handler {
@@ -18,6 +19,12 @@ func (r *Relay) newHookHandler(requestGuard *guard.Guard) *hooks.Handler {
 }
 
 func (r *Relay) hasHookToken(req *http.Request) bool { return r.hooks.Accepts(req.URL.Path) }
+
+// isReservedForHook reports whether req must not create a stream because a hook names it.
+// This applies only to "hearth append", because the protocol lets an app create any stream.
+func (r *Relay) isReservedForHook(req *http.Request, ref store.Ref) bool {
+	return req.UserAgent() == admin.AppendUserAgent && r.hooks.PublishesTo(ref)
+}
 
 func (r *Relay) onHookChange(change string, hook admin.HookSpec) {
 	r.options.Logger.Info("hook", "change", change, "name", hook.Name, "space", hook.Space, "stream", hook.Stream, "allow_http", hook.AllowHTTP)

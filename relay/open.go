@@ -167,8 +167,8 @@ func (r *Relay) openServices(ctx context.Context, requestGuard *guard.Guard) (er
 	r.clockMonitor.Now() // the first reading
 
 	r.fetches = fetches.Load(ctx, r.dir, r.store, o.Logger, r.hub.Nudge)
-	r.observer = telemetry.New(r.dir, r.store, r.fetches, r.systemEvents, o.Logger, r.hub.Nudge)
 	r.syncMonitor = adminservice.NewSyncMonitor(r.keys, r.store)
+	r.observer = telemetry.New(r.dir, r.store, r.fetches, r.syncMonitor.NoteRequest, r.systemEvents, o.Logger, r.hub.Nudge)
 	r.sharing = r.newSharing()
 
 	var writes context.Context

@@ -49,8 +49,7 @@ func (r *Relay) newHandler(requestGuard *guard.Guard) http.Handler {
 	r.streams = streamhttp.New(streamhttp.Options{
 		Store: r.store, Hub: r.hub, Observer: r.observer, Bodies: bodies, Pages: reading, Sending: sending,
 		Metrics: r.observer.MetricsHandler(), Closing: r.closing.Load, Trouble: r.automation.healthError, Quota: r.store.Quota,
-		Blobs: r.blobs, BlobTransferred: r.observer.BlobTransferred, Synced: r.syncMonitor.NoteRequest, Fetched: r.fetches.Note,
-		Polled: r.fetches.NotePoll, HasHook: r.hooks.PublishesTo,
+		Blobs: r.blobs, ReservedForHook: r.isReservedForHook,
 	})
 	r.events = eventhttp.New(eventhttp.Options{
 		Service:  r.automation.service,

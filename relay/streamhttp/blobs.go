@@ -120,7 +120,7 @@ func (x *request) putBlob() error {
 		return err
 	}
 
-	x.handler.options.BlobTransferred(x.r.Context(), x.client, Write, x.params.Stream, b.Size)
+	x.handler.options.Observer.BlobTransferred(x.r.Context(), x.client, Write, x.params.Stream, b.Size)
 	_ = x.send(http.StatusOK, protocol.Encode(b))
 	return nil
 }
@@ -223,7 +223,7 @@ func (x *request) getBlob() error {
 	}
 
 	sent, err := blobstore.CopyN(sender{x}, content, length)
-	o.BlobTransferred(ctx, x.client, Read, s.Name, sent)
+	o.Observer.BlobTransferred(ctx, x.client, Read, s.Name, sent)
 	if errors.Is(err, errNotSent) {
 		panic(http.ErrAbortHandler) // the client must see the response as truncated
 	}

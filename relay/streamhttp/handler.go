@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"sync/atomic"
 
-	"hearth/relay/access"
 	"hearth/relay/guard"
 	"hearth/relay/httpkit"
 	"hearth/relay/protocol"
@@ -45,22 +44,11 @@ type Options struct {
 	// one, limit is math.MaxUint64.
 	Quota func(space string) (limit, used uint64, ok bool)
 
-	// Blobs, if set, serves /blobs/v1. BlobTransferred then receives each put and get.
-	Blobs           *blobstore.Service
-	BlobTransferred func(ctx context.Context, v access.Client, action Action, stream string, bytes int64)
+	// Blobs, if set, serves /blobs/v1.
+	Blobs *blobstore.Service
 
-	// Synced, if set, receives folder sync's appends, and its reads after a cursor. It must return quickly.
-	Synced func(v access.Client, ref store.Ref)
-
-	// Fetched, if set, receives the position up to which a client has a stream, with the ID of its
-	// access key. It must return quickly.
-	Fetched func(key string, ref store.Ref, stream protocol.Identity, position uint64)
-
-	// Polled is like Fetched for the cursor of a long poll, whose link the relay does not verify.
-	Polled func(key string, ref store.Ref, stream protocol.Identity, position uint64)
-
-	// HasHook, if set, reports whether a hook publishes to a stream, which need not exist.
-	HasHook func(ref store.Ref) bool
+	// ReservedForHook, if set, reports whether a request must not create a stream because a hook names it.
+	ReservedForHook func(r *http.Request, ref store.Ref) bool
 
 	// Metrics serves /metrics to loopback clients. If nil, the route returns 404.
 	Metrics http.Handler

@@ -2,6 +2,7 @@ package streamhttp
 
 import (
 	"context"
+	"net/http"
 	"time"
 
 	"hearth/relay/access"
@@ -9,16 +10,23 @@ import (
 	"hearth/relay/store"
 )
 
-// Observer receives request outcomes for logs, metrics and the window. Its methods run on
+// Observer receives request outcomes for logs, metrics and the window. It decides what a request
+// says about its client, such as how far a device has fetched a stream. Its methods run on
 // request goroutines and must return quickly.
 type Observer interface {
-	// Wrote reports a committed or duplicate batch. bytes is the body size; took is the
-	// time spent decoding and storing it.
-	Wrote(ctx context.Context, v access.Client, ref store.Ref, w store.Written, bytes int, took time.Duration)
+	// Wrote reports a committed or duplicate batch, whose entries are valid only during the call.
+	// bytes is the body size; took is the time spent decoding and storing it.
+	Wrote(r *http.Request, v access.Client, a store.Append, w store.Written, bytes int, took time.Duration)
 
 	// Read reports a page. bytes is the response size, took is the time spent in the
 	// store, and err is the error from sending, if any.
-	Read(ctx context.Context, v access.Client, ref store.Ref, p store.Page, bytes int, took time.Duration, err error)
+	Read(r *http.Request, v access.Client, q store.Read, p store.Page, bytes int, took time.Duration, err error)
+
+	// BlobTransferred reports a put or get of a blob.
+	BlobTransferred(ctx context.Context, v access.Client, action Action, stream string, bytes int64)
+
+	// Polled reports a long poll's cursor that is at its stream's head. Its link is not verified.
+	Polled(r *http.Request, v access.Client, ref store.Ref, head store.State)
 
 	// Waiting reports a change in the number of pending long polls.
 	Waiting(delta int)
@@ -28,7 +36,7 @@ type Observer interface {
 	Waited(ctx context.Context, v access.Client, watched, changed int, took time.Duration)
 
 	// Refused reports a refused request.
-	Refused(ctx context.Context, r Refusal)
+	Refused(r *http.Request, refusal Refusal)
 }
 
 // Action classifies a request.
@@ -53,8 +61,4 @@ type Refusal struct {
 	Err      error // the cause; hidden from the client for internal errors
 
 	HasCursor bool // the client sent a cursor, possibly at position 0
-
-	UserAgent string // not validated
-	Method    string // not validated
-	Path      string // percent-encoded; it may hold a token
 }

@@ -3,15 +3,10 @@ package streamhttp
 import (
 	"net/http"
 
-	"hearth/internal/data/seal"
 	"hearth/relay/httpkit"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 )
-
-// joinEntries is the number of entries that even a client that only writes may read: the key
-// entry, and the first item, which shows the app. Such a read is no fetch.
-const joinEntries = 2
 
 // read responds with a page of entries ("Read").
 func (x *request) read() error {
@@ -30,8 +25,9 @@ func (x *request) read() error {
 		return err
 	}
 	ctx, o := x.r.Context(), &x.handler.options
+	read := store.Read{Ref: ref, After: after, Entries: int(limit), Bytes: protocol.MaxPageData}
 	page, err := httpkit.ReadPage(ctx, o.Pages, o.Sending.Share(x.r), func() (store.Page, [][]byte, error) {
-		p, err := o.Store.Page(ctx, store.Read{Ref: ref, After: after, Entries: int(limit), Bytes: protocol.MaxPageData})
+		p, err := o.Store.Page(ctx, read)
 		if err != nil {
 			return p, nil, err
 		}
@@ -44,26 +40,6 @@ func (x *request) read() error {
 	}
 	defer page.Release()
 	err = x.send(http.StatusOK, page.Chunks...)
-	o.Observer.Read(ctx, x.client, ref, page.Value, page.Size, page.Took, err)
-
-	joining := after == nil && limit <= joinEntries
-	keyLookup := x.r.Header.Get(seal.LookupHeader) != ""
-	if err == nil && !joining && !keyLookup {
-		x.noteFetch(ref, page.Value.Stream, page.Value.Last)
-	}
-	if after != nil && o.Synced != nil && x.isFolderSync() {
-		o.Synced(x.client, ref)
-	}
+	o.Observer.Read(x.r, x.client, read, page.Value, page.Size, page.Took, err)
 	return nil
 }
-
-// noteFetch reports that the client has a stream up to a position.
-func (x *request) noteFetch(ref store.Ref, stream protocol.Identity, position uint64) {
-	if fetched := x.handler.options.Fetched; fetched != nil && x.isDevice() {
-		fetched(x.client.Key, ref, stream, position)
-	}
-}
-
-// isDevice reports whether the client follows streams. The owner only browses, except that folder
-// sync on the relay's computer also sends the owner token.
-func (x *request) isDevice() bool { return !x.client.Owner || x.isFolderSync() }

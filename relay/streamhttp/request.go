@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"hearth/relay/access"
-	"hearth/relay/admin"
 	"hearth/relay/httpkit"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
@@ -55,9 +54,6 @@ func (x *request) ref() (store.Ref, error) {
 	return store.Ref{Space: x.client.Space, Name: string(name)}, err
 }
 
-// isFolderSync reports whether the client is Hearth's folder sync rather than an app.
-func (x *request) isFolderSync() bool { return x.r.UserAgent() == admin.SyncUserAgent }
-
 // send writes a CBOR response. It fails if the client does not read it.
 func (x *request) send(status int, chunks ...[]byte) error {
 	return x.sendAs(status, protocol.MediaType, chunks...)
@@ -90,19 +86,15 @@ func (x *request) refuse(err error) {
 // record reports a refusal to the observer and returns the problem for the client.
 func (x *request) record(err error) protocol.Problem {
 	p := problem(err)
-	x.handler.options.Observer.Refused(x.r.Context(), Refusal{
-		Visitor:  x.client,
-		Action:   x.action,
-		Stream:   x.params.Stream,
-		Position: x.after.Seq,
-		Problem:  p,
-		Status:   p.Code.Status(),
-		Err:      err,
-
+	x.handler.options.Observer.Refused(x.r, Refusal{
+		Visitor:   x.client,
+		Action:    x.action,
+		Stream:    x.params.Stream,
+		Position:  x.after.Seq,
+		Problem:   p,
+		Status:    p.Code.Status(),
+		Err:       err,
 		HasCursor: x.after != protocol.Cursor{},
-		UserAgent: x.r.UserAgent(),
-		Method:    x.r.Method,
-		Path:      x.r.URL.EscapedPath(),
 	})
 	return p
 }

@@ -128,32 +128,28 @@ func encode(t testing.TB, message any) []byte {
 	return b
 }
 
-// recorder is an Observer that stores its calls.
+// recorder is an Observer that stores the refusals and counts the pending polls.
 type recorder struct {
 	mu       sync.Mutex
 	refusals []streamhttp.Refusal
-	wrote    []store.Written
-	pages    int
 	waiting  atomic.Int64
 }
 
-func (r *recorder) Wrote(_ context.Context, _ access.Client, _ store.Ref, w store.Written, _ int, _ time.Duration) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.wrote = append(r.wrote, w)
+func (*recorder) Wrote(*http.Request, access.Client, store.Append, store.Written, int, time.Duration) {
 }
 
-func (r *recorder) Read(context.Context, access.Client, store.Ref, store.Page, int, time.Duration, error) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.pages++
+func (*recorder) Read(*http.Request, access.Client, store.Read, store.Page, int, time.Duration, error) {
 }
+
+func (*recorder) BlobTransferred(context.Context, access.Client, streamhttp.Action, string, int64) {}
+
+func (*recorder) Polled(*http.Request, access.Client, store.Ref, store.State) {}
 
 func (r *recorder) Waiting(delta int) { r.waiting.Add(int64(delta)) }
 
-func (r *recorder) Waited(context.Context, access.Client, int, int, time.Duration) {}
+func (*recorder) Waited(context.Context, access.Client, int, int, time.Duration) {}
 
-func (r *recorder) Refused(_ context.Context, refusal streamhttp.Refusal) {
+func (r *recorder) Refused(_ *http.Request, refusal streamhttp.Refusal) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.refusals = append(r.refusals, refusal)

@@ -141,14 +141,9 @@ func (x *request) awaitHeads(w *waiter) ([]protocol.Head, error) {
 // noteCurrent reports the cursors that are at their stream's head. Any other cursor leads to a
 // read, which also verifies its link. This happens before the wait, so that waking costs no more.
 func (x *request) noteCurrent(w *waiter) {
-	polled := x.handler.options.Polled
-	if polled == nil || !x.isDevice() {
-		return
-	}
-
 	for i, state := range w.states {
 		if state.Exists() && !state.Differs(w.watches[i].Cursor) {
-			polled(x.client.Key, w.refs[i], state.Stream, state.Head)
+			x.handler.options.Observer.Polled(x.r, x.client, w.refs[i], state)
 		}
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"net/http"
 	"time"
 
-	"hearth/relay/admin"
 	"hearth/relay/guard"
 	"hearth/relay/httpkit"
 	"hearth/relay/protocol"
@@ -39,25 +38,15 @@ func (x *request) write() error {
 	if batch.Entries.Len() == 0 {
 		return errorf(protocol.BadRequest, "a batch must have at least one entry")
 	}
-	if batch.Stream == nil && x.isReservedForHook(ref) {
+	if batch.Stream == nil && o.ReservedForHook != nil && o.ReservedForHook(x.r, ref) {
 		return errorf(protocol.WrongKind, "a hook publishes events to stream %q, and an entry would break that hook", ref.Name)
 	}
-	ctx := x.r.Context()
-	written, err := o.Store.Append(ctx, store.Append{
-		Ref: ref, Batch: batch, Writer: x.client.Key, Owner: x.client.Owner,
-	})
+	a := store.Append{Ref: ref, Batch: batch, Writer: x.client.Key, Owner: x.client.Owner}
+	written, err := o.Store.Append(x.r.Context(), a)
 	if err != nil {
 		return err
 	}
-	o.Observer.Wrote(ctx, x.client, ref, written, len(body.Bytes), time.Since(start))
-	if o.Synced != nil && x.isFolderSync() {
-		o.Synced(x.client, ref)
-	}
-	if batch.First != nil && x.isFolderSync() {
-		// Folder sync appends this way only after it has read everything. It never reads the entry
-		// that ends a moved folder's stream, and would stay one behind for good.
-		x.noteFetch(ref, written.Stream, written.Last)
-	}
+	o.Observer.Wrote(x.r, x.client, a, written, len(body.Bytes), time.Since(start))
 	// The batch is committed even if the client misses the response.
 	_ = x.send(http.StatusOK, protocol.Encode(protocol.Written{
 		Stream:   written.Stream,
@@ -67,11 +56,4 @@ func (x *request) write() error {
 		Repeated: written.Repeated,
 	}))
 	return nil
-}
-
-// isReservedForHook reports whether the client must not create a stream because a hook names it.
-// This applies only to "hearth append", because the protocol lets an app create any stream.
-func (x *request) isReservedForHook(ref store.Ref) bool {
-	hasHook := x.handler.options.HasHook
-	return hasHook != nil && x.r.UserAgent() == admin.AppendUserAgent && hasHook(ref)
 }

@@ -19,7 +19,7 @@ func TestFullDiskIsLoggedOnceAMinute(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var log strings.Builder
 		logger := LimitFullDiskLog(slog.New(slog.NewTextHandler(&log, nil)))
-		o := New(t.TempDir(), nil, nil, systemevents.New(nil, nil, logger), logger, func() {})
+		o := New(t.TempDir(), nil, nil, nil, systemevents.New(nil, nil, logger), logger, func() {})
 
 		const rounds = 20 // in 140 seconds
 		for run := range rounds {

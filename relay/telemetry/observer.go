@@ -23,6 +23,7 @@ import (
 type Observer struct {
 	store        Store
 	fetches      *fetches.Table
+	synced       func(access.Client, store.Ref)
 	logger       *slog.Logger
 	metrics      *metrics
 	changed      func()
@@ -47,10 +48,11 @@ type Store interface {
 	Quota(space string) (limit, used uint64, ok bool)
 }
 
-// New returns an Observer for the store s in the data folder dir. It reports
-// refusals to table and events, and calls changed when the window should refresh.
-func New(dir string, s Store, table *fetches.Table, events *systemevents.Publisher, logger *slog.Logger, changed func()) *Observer {
-	o := &Observer{store: s, fetches: table, logger: logger, metrics: newMetrics(), changed: changed, systemEvents: events}
+// New returns an Observer for the store s in the data folder dir. It reports fetches and refusals
+// to table, and refusals to events. It calls synced for folder sync's appends and its reads after
+// a cursor, and changed when the window should refresh.
+func New(dir string, s Store, table *fetches.Table, synced func(access.Client, store.Ref), events *systemevents.Publisher, logger *slog.Logger, changed func()) *Observer {
+	o := &Observer{store: s, fetches: table, synced: synced, logger: logger, metrics: newMetrics(), changed: changed, systemEvents: events}
 	o.refusalFile = filepath.Join(dir, refusalFileName)
 	o.refusals.load(SavedRefusals(dir, logger))
 	o.registerGauges(dir, s)

@@ -18,7 +18,7 @@ import (
 )
 
 func openObserver(dir string) *Observer {
-	return New(dir, nil, nil, nil, slog.New(slog.DiscardHandler), func() {})
+	return New(dir, nil, nil, nil, nil, slog.New(slog.DiscardHandler), func() {})
 }
 
 func TestRefusalsSurviveCrash(t *testing.T) {

@@ -3,23 +3,36 @@ package telemetry
 import (
 	"context"
 	"log/slog"
+	"net/http"
 	"time"
 
+	"hearth/internal/data/seal"
 	"hearth/relay/access"
 	"hearth/relay/admin"
 	"hearth/relay/store"
 	"hearth/relay/streamhttp"
 )
 
+// joinEntries is the number of entries that even a client that only writes may read: the key
+// entry, and the first item, which shows the app. Such a read is no fetch.
+const joinEntries = 2
+
 var _ streamhttp.Observer = (*Observer)(nil)
 
+// isFolderSync reports whether the client is Hearth's folder sync rather than an app.
+func isFolderSync(r *http.Request) bool { return r.UserAgent() == admin.SyncUserAgent }
+
+// isDevice reports whether the client follows streams. The owner only browses, except that folder
+// sync on the relay's computer also sends the owner token.
+func isDevice(r *http.Request, v access.Client) bool { return !v.Owner || isFolderSync(r) }
+
 // Wrote implements [streamhttp.Observer].
-func (o *Observer) Wrote(ctx context.Context, v access.Client, ref store.Ref, w store.Written, bytes int, took time.Duration) {
+func (o *Observer) Wrote(r *http.Request, v access.Client, a store.Append, w store.Written, bytes int, took time.Duration) {
 	entries := w.Last - w.First + 1
-	o.activity.recordWrite(time.Now(), clientAddr(v), v.Key, ref, int(entries), bytes)
+	o.activity.recordWrite(time.Now(), clientAddr(v), v.Key, a.Ref, int(entries), bytes)
 	v.Grant.AddTraffic(bytes)
 	if !v.Owner {
-		o.fetches.NoteAppend(v.Key, ref)
+		o.fetches.NoteAppend(v.Key, a.Ref)
 	}
 	if w.Repeated {
 		o.metrics.repeats.Inc()
@@ -29,26 +42,53 @@ func (o *Observer) Wrote(ctx context.Context, v access.Client, ref store.Ref, w 
 		o.metrics.bytesWritten.Add(float64(bytes))
 	}
 	o.metrics.writeTime.Observe(took.Seconds())
-	o.logger.LogAttrs(ctx, slog.LevelInfo, "write", slog.String("client", clientAddr(v)), slog.String("space", ref.Space),
-		slog.String("stream", ref.Name), slog.Uint64("first", w.First), slog.Uint64("entries", entries),
+	o.logger.LogAttrs(r.Context(), slog.LevelInfo, "write", slog.String("client", clientAddr(v)), slog.String("space", a.Space),
+		slog.String("stream", a.Name), slog.Uint64("first", w.First), slog.Uint64("entries", entries),
 		slog.Int("bytes", bytes), slog.Bool("repeated", w.Repeated), slog.Duration("took", took))
+
+	if !isFolderSync(r) {
+		return
+	}
+	o.synced(v, a.Ref)
+	if a.Batch.First != nil {
+		// Folder sync appends this way only after it has read everything. It never reads the entry
+		// that ends a moved folder's stream, and would stay one behind for good.
+		o.fetches.Note(v.Key, a.Ref, w.Stream, w.Last)
+	}
 }
 
 // Read implements [streamhttp.Observer].
-func (o *Observer) Read(ctx context.Context, v access.Client, ref store.Ref, p store.Page, bytes int, took time.Duration, err error) {
-	o.countRead(v, ref.Name, p.Count, bytes, took)
+func (o *Observer) Read(r *http.Request, v access.Client, q store.Read, p store.Page, bytes int, took time.Duration, err error) {
+	o.countRead(v, q.Name, p.Count, bytes, took)
 	o.metrics.entriesRead.Add(float64(p.Count))
 	attrs := []slog.Attr{
-		slog.String("client", clientAddr(v)), slog.String("space", ref.Space), slog.String("stream", ref.Name),
+		slog.String("client", clientAddr(v)), slog.String("space", q.Space), slog.String("stream", q.Name),
 		slog.Uint64("last", p.Last), slog.Int("entries", p.Count), slog.Int("bytes", bytes), slog.Duration("took", took),
 	}
 	if err != nil {
 		attrs = append(attrs, slog.Any("broken_off", err))
 	}
-	o.logger.LogAttrs(ctx, readLevel(p.Count, err), "read", attrs...)
+	o.logger.LogAttrs(r.Context(), readLevel(p.Count, err), "read", attrs...)
+
+	joining := q.After == nil && q.Entries <= joinEntries
+	keyLookup := r.Header.Get(seal.LookupHeader) != ""
+	isFetch := isDevice(r, v) && !joining && !keyLookup
+	if isFetch && err == nil {
+		o.fetches.Note(v.Key, q.Ref, p.Stream, p.Last)
+	}
+	if q.After != nil && isFolderSync(r) {
+		o.synced(v, q.Ref)
+	}
 }
 
-// BlobTransferred records a put or get of a blob.
+// Polled implements [streamhttp.Observer].
+func (o *Observer) Polled(r *http.Request, v access.Client, ref store.Ref, head store.State) {
+	if isDevice(r, v) {
+		o.fetches.NotePoll(v.Key, ref, head.Stream, head.Head)
+	}
+}
+
+// BlobTransferred implements [streamhttp.Observer].
 func (o *Observer) BlobTransferred(ctx context.Context, v access.Client, action streamhttp.Action, stream string, bytes int64) {
 	v.Grant.AddTraffic(int(bytes))
 	if action == streamhttp.Write {
@@ -79,12 +119,12 @@ func (o *Observer) Waited(ctx context.Context, v access.Client, watched, differ 
 }
 
 // Refused implements [streamhttp.Observer].
-func (o *Observer) Refused(ctx context.Context, r streamhttp.Refusal) {
+func (o *Observer) Refused(req *http.Request, r streamhttp.Refusal) {
 	out := admin.Refusal{
 		Code: string(r.Problem.Code), Status: r.Status, Message: r.Problem.Message,
 		Action: admin.Action(r.Action), Stream: r.Stream, Position: r.Position, HasCursor: r.HasCursor,
-		Method: r.Method, Path: r.Path,
-		Folder: r.UserAgent == admin.SyncUserAgent && r.Stream != "",
+		Method: req.Method, Path: req.URL.EscapedPath(),
+		Folder: isFolderSync(req) && r.Stream != "",
 	}
 	if r.Problem.Head != nil {
 		out.Head = *r.Problem.Head
@@ -95,5 +135,5 @@ func (o *Observer) Refused(ctx context.Context, r streamhttp.Refusal) {
 	if r.Problem.Limit != nil {
 		out.Limit = *r.Problem.Limit
 	}
-	o.recordRefusal(ctx, r.Visitor, out, r.Err)
+	o.recordRefusal(req.Context(), r.Visitor, out, r.Err)
 }
