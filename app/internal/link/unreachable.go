@@ -2,7 +2,6 @@ package link
 
 import (
 	"context"
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"net"
@@ -51,13 +50,6 @@ func localNetworkDenied(goos string, err error) bool {
 	return goos == "darwin" && errors.Is(err, syscall.EHOSTUNREACH)
 }
 
-// isOtherServer reports whether err shows a server that speaks no TLS, or refuses a relay's handshake.
-func isOtherServer(err error) bool {
-	op, ok := errors.AsType[*net.OpError](err)
-	isAlert := ok && op.Op == "remote error"
-	return isAlert || cause.Has[tls.RecordHeaderError](err)
-}
-
 // needsUser reports whether a connection error on the operating system goos is more than an outage.
 func needsUser(goos string, err error) bool {
 	_, hasCopy := errors.AsType[*locate.CopyError](err)
@@ -72,7 +64,7 @@ func unreachable(goos string, state computer.LinkState, err error) string {
 		reason = "no response"
 	} else if e, ok := errors.AsType[*os.SyscallError](err); ok {
 		reason = e.Err.Error()
-	} else if isOtherServer(err) {
+	} else if pairing.IsOtherServer(err) {
 		reason = pairing.ErrNoRelay.Error()
 	}
 

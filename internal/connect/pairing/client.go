@@ -104,15 +104,21 @@ func dial(ctx context.Context, addr string, config *tls.Config) (conn net.Conn, 
 	return conn, certs.PeerID(conn.(*tls.Conn).ConnectionState()), nil
 }
 
+// IsOtherServer reports whether err shows a server that speaks no TLS, or refuses a relay's handshake with an alert.
+func IsOtherServer(err error) bool {
+	op, isNetwork := errors.AsType[*net.OpError](err)
+	return isNetwork && op.Op == "remote error" || cause.Has[tls.RecordHeaderError](err)
+}
+
 // explainDial marks the failure of a TLS handshake with [ErrNoRelay], and leaves other errors as they are.
 func explainDial(err error) error {
 	op, isNetwork := errors.AsType[*net.OpError](err)
 	switch {
 	case isNetwork && op.Op == "dial", errors.Is(err, context.Canceled), errors.Is(err, certs.ErrWrongRelay):
 		return err
-	case isNetwork && op.Op == "remote error": // a TLS alert
+	case isNetwork && IsOtherServer(err): // a TLS alert
 		return fmt.Errorf("%w (%w): if that is a reverse proxy, use the relay's own address and port", ErrNoRelay, err)
-	case cause.Has[tls.RecordHeaderError](err):
+	case IsOtherServer(err):
 		return ErrNoRelay
 	case errors.Is(err, context.DeadlineExceeded):
 		return fmt.Errorf("%w (no response)", ErrNoRelay)
