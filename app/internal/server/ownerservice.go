@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"hearth/app/internal/config"
-	"hearth/internal/base/input"
 	"hearth/internal/base/wording"
 	"hearth/relay/access"
 	"hearth/relay/admin"
@@ -20,7 +19,7 @@ func (srv *Server) Overview(ctx context.Context) (admin.Overview, error) {
 	o, err := srv.Service.Overview(ctx)
 	o.Problems = append(o.Problems, srv.node.Problems()...)
 	o.Problems = append(o.Problems, problem.OfCopy(datafolder.Original(srv.folder))...)
-	if err := input.CheckZone(); err != nil {
+	if err := srv.zoneErr; err != nil {
 		advice := wording.ErrorSentence(err) + " Then restart Hearth."
 		o.Problems = append(o.Problems, problem.New(problem.TimeZone, "", advice))
 	}

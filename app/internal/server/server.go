@@ -18,6 +18,7 @@ import (
 	"hearth/app/internal/autostart"
 	"hearth/app/internal/config"
 	"hearth/app/internal/mdns"
+	"hearth/internal/base/input"
 	"hearth/relay"
 	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
@@ -45,6 +46,7 @@ type Server struct {
 	failed     chan error
 	close      func() error
 	problems   func() problem.List // of this computer; may be nil
+	zoneErr    error               // from the start, because a process loads its time zone only once
 
 	mu        sync.Mutex // serializes changes
 	settings  config.Settings
@@ -116,6 +118,7 @@ func Start(ctx context.Context, s config.Settings, o Options) (*Server, error) {
 		changes:  newBroadcast(r.Owner(), n, o.Logs),
 		quit:     make(chan struct{}),
 		failed:   make(chan error, 1),
+		zoneErr:  input.CheckZone(),
 		settings: s,
 		run:      attach.RunFile{PID: os.Getpid(), Token: r.OwnerToken(), Started: time.Now(), Window: o.Window},
 	}
