@@ -61,7 +61,7 @@ func (f *form) embedded() jsontext.Value {
 		if !isStructured(text) {
 			continue
 		}
-		if value := repairJSON(text); value != nil {
+		if value := finishRepair(repairTokens(text)); value != nil {
 			return value
 		}
 	}
@@ -154,7 +154,7 @@ func decodePart(part *multipart.Part, content []byte) ([]byte, error) {
 	case jsontext.Value(text).IsValid():
 		p.data = text
 	default:
-		if err := checkDepth(text); err != nil {
+		if err := checkDepth(repairTokens(text)); err != nil {
 			return nil, err
 		}
 		p.data = quote(string(text))

@@ -17,11 +17,9 @@ const maxRepairDepth = 63
 // nonFinite matches how C, Arduino, Python and JavaScript print a number that JSON lacks.
 var nonFinite = lazyregexp.New(`^(?i)[+-]?(nan|inf|infinity)$`)
 
-// repairJSON corrects the mistakes of firmware and templates: NaN and infinities become null,
-// control characters in strings are escaped, and the last of duplicate members wins. It
-// returns nil if text has other mistakes.
-func repairJSON(text []byte) jsontext.Value {
-	value := repairTokens(text)
+// finishRepair returns the result of repairTokens as valid JSON, in which the last of duplicate
+// members wins. It returns nil if value has other mistakes.
+func finishRepair(value jsontext.Value) jsontext.Value {
 	if value.IsValid() {
 		return value
 	}
@@ -32,14 +30,16 @@ func repairJSON(text []byte) jsontext.Value {
 }
 
 // checkDepth refuses JSON that an event cannot hold. The parser and the repair give up on deep JSON,
-// which would then pass for text.
-func checkDepth(text []byte) error {
-	if jsonscan.NestsDeeper(repairTokens(text), maxRepairDepth) {
+// which would then pass for text. Broken JSON needs repairTokens first.
+func checkDepth(value jsontext.Value) error {
+	if jsonscan.NestsDeeper(value, maxRepairDepth) {
 		return invalid("the body's nesting exceeds %d levels", maxRepairDepth)
 	}
 	return nil
 }
 
+// repairTokens corrects the mistakes of firmware and templates: NaN and infinities become null,
+// and control characters in strings are escaped.
 func repairTokens(text []byte) jsontext.Value {
 	out := make([]byte, 0, len(text))
 	for len(text) > 0 {

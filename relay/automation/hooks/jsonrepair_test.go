@@ -17,7 +17,7 @@ func FuzzRepairJSON(f *testing.F) {
 		}
 	}
 	f.Fuzz(func(t *testing.T, text []byte) {
-		repaired := repairJSON(text)
+		repaired := finishRepair(repairTokens(text))
 		if repaired != nil && !repaired.IsValid() {
 			t.Fatalf("%q became the invalid %q", text, repaired)
 		}
@@ -36,7 +36,7 @@ func FuzzRepairJSON(f *testing.F) {
 func TestRepairDepth(t *testing.T) {
 	for depth, want := range map[int]bool{maxRepairDepth: true, maxRepairDepth + 1: false} {
 		text := strings.Repeat("[", depth-1) + `{"a":1,"a":2}` + strings.Repeat("]", depth-1)
-		if got := repairJSON([]byte(text)) != nil; got != want {
+		if got := finishRepair(repairTokens([]byte(text))) != nil; got != want {
 			t.Errorf("depth %d: repaired = %t, want %t", depth, got, want)
 		}
 	}

@@ -95,7 +95,8 @@ func textPayload(c contentType, text, body []byte) (payload, error) {
 	case c.media == formType && isForm(string(text)):
 		return formPayload(c.charset, text, body)
 	case isStructured(value):
-		return payload{data: quote(string(text)), embedded: repairJSON(text)}, checkDepth(text)
+		tokens := repairTokens(text)
+		return payload{data: quote(string(text)), embedded: finishRepair(tokens)}, checkDepth(tokens)
 	}
 	return payload{data: quote(string(text))}, nil
 }
@@ -126,8 +127,9 @@ func declaredJSON(text []byte) (payload, error) {
 		return payload{data: text}, nil
 	}
 
-	if repaired := repairJSON(text); repaired != nil {
+	tokens := repairTokens(text)
+	if repaired := finishRepair(tokens); repaired != nil {
 		return payload{data: repaired, source: text}, nil
 	}
-	return payload{data: quote(string(text)), invalid: true}, checkDepth(text)
+	return payload{data: quote(string(text)), invalid: true}, checkDepth(tokens)
 }
