@@ -8,6 +8,7 @@ import (
 	"hearth/app/internal/attach"
 	"hearth/app/internal/config"
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/relay/datafolder"
 )
 
@@ -39,7 +40,7 @@ func checkUnlocked(ctx context.Context, folder string) error {
 	}
 
 	if datafolder.HasRecordedPath(folder) {
-		return terminal.WithHint(
+		return cause.WithHint(
 			fmt.Errorf("the Hearth at %s (process %d) seems to run on %s, through a file system that does not share locks", run.URL, run.PID, folder),
 			"run the command where that Hearth runs and with its path, or stop it first; if this folder is only a copy, delete its run.json",
 		)

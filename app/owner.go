@@ -9,7 +9,7 @@ import (
 
 	"hearth/app/internal/config"
 	"hearth/app/internal/runas"
-	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 )
 
 // runAsOwner runs a command. Under root, every command with a --data flag runs as the
@@ -43,7 +43,7 @@ func runAsOwner(ctx context.Context, command *kong.Context) error {
 		err = config.DataFolderError{Err: err, Folder: data}
 	}
 	if hint := runas.Hint(err); hint != "" {
-		return terminal.WithHint(err, hint)
+		return cause.WithHint(err, hint)
 	}
 	return err
 }

@@ -7,7 +7,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
-	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 )
 
 // expectedCommands says what to use instead of a command that users expect, but that Hearth lacks.
@@ -29,10 +29,10 @@ func explainUsage(parser *kong.Kong, args []string, err error) error {
 	if len(rest) > 0 {
 		typed := command + " " + rest[0]
 		if advice, ok := expectedCommands[typed]; ok {
-			return terminal.WithHint(fmt.Errorf("there is no command %q", typed), advice)
+			return cause.WithHint(fmt.Errorf("there is no command %q", typed), advice)
 		}
 	}
-	return terminal.WithHint(suggestCommand(parser, args, err), fmt.Sprintf(`run "%s --help" for usage`, command))
+	return cause.WithHint(suggestCommand(parser, args, err), fmt.Sprintf(`run "%s --help" for usage`, command))
 }
 
 // splitCommand returns the command that the first arguments name, such as "hearth keys add", and the other arguments.

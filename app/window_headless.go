@@ -5,7 +5,7 @@ package main
 import (
 	"errors"
 
-	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 )
 
 const (
@@ -15,7 +15,7 @@ const (
 
 // Run fails, because headless builds have no window.
 func (windowCommand) Run() error {
-	return terminal.WithHint(
+	return cause.WithHint(
 		errors.New("this build of Hearth has no window"),
 		`use "hearth serve" to run the relay`,
 	)

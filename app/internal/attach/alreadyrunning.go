@@ -4,7 +4,7 @@ import (
 	"errors"
 	"fmt"
 
-	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/relay"
 )
 
@@ -26,5 +26,5 @@ func AlreadyRunning(folder string, err error) error {
 	if run.Link {
 		kind = "link"
 	}
-	return terminal.WithHint(fmt.Errorf("a %s is already running on %s at %s (process %d)", kind, folder, run.URL, run.PID), hint)
+	return cause.WithHint(fmt.Errorf("a %s is already running on %s at %s (process %d)", kind, folder, run.URL, run.PID), hint)
 }

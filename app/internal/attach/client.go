@@ -77,7 +77,7 @@ func (f Flags) Connect(ctx context.Context) (*Client, error) {
 		return c, nil
 	}
 	if client == nil && errors.Is(context.Cause(probe), errNoResponse) {
-		return nil, terminal.WithHint(
+		return nil, cause.WithHint(
 			fmt.Errorf("the relay or link on %s %w", folder, errNoResponse),
 			"it may be busy or suspended; try again, or restart it",
 		)
@@ -301,9 +301,9 @@ func UserError(err error) error {
 	err = errors.New(text)
 	switch rejection.Type {
 	case automation.InvalidState:
-		return terminal.WithHint(err, `publish to another stream; "hearth streams" lists them`)
+		return cause.WithHint(err, `publish to another stream; "hearth streams" lists them`)
 	case automation.StorageFull:
-		return terminal.WithHint(err, `free up disk space on the relay; "hearth status" shows how much is left`)
+		return cause.WithHint(err, `free up disk space on the relay; "hearth status" shows how much is left`)
 	default:
 		return err
 	}

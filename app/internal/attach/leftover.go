@@ -6,7 +6,7 @@ import (
 	"sync"
 
 	"hearth/app/internal/config"
-	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/internal/base/escape"
 )
 
@@ -26,7 +26,7 @@ func RefuseLeftover(folder string) error {
 	if !config.HasLink(folder) {
 		return nil
 	}
-	return terminal.WithHint(fmt.Errorf("%s is linked to another computer's relay, but the link is not running", folder), ResumeHint(folder))
+	return cause.WithHint(fmt.Errorf("%s is linked to another computer's relay, but the link is not running", folder), ResumeHint(folder))
 }
 
 // NoteLeftover is like [RefuseLeftover] for a command that may use the leftover data.
@@ -45,5 +45,5 @@ func NotRunning(folder, hint string) error {
 	if err := RefuseLeftover(folder); err != nil {
 		return err
 	}
-	return terminal.WithHint(fmt.Errorf("no relay is running on %s", folder), hint)
+	return cause.WithHint(fmt.Errorf("no relay is running on %s", folder), hint)
 }

@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/internal/data/appstate"
 	"hearth/relay/datafolder"
 )
@@ -58,12 +58,12 @@ func ReadRunFile(folder string) (*RunFile, error) {
 	case err == nil && !found:
 		return nil, nil
 	case errors.Is(err, fs.ErrPermission):
-		return nil, terminal.WithHint(
+		return nil, cause.WithHint(
 			fmt.Errorf("the relay on %s belongs to another user: %w", folder, err),
 			"run the command as that user (or with sudo), or choose another data folder with --data",
 		)
 	case errors.Is(err, appstate.ErrCorrupt):
-		return nil, terminal.WithHint(err, "restart Hearth, which writes the file again")
+		return nil, cause.WithHint(err, "restart Hearth, which writes the file again")
 	case err != nil:
 		return nil, fmt.Errorf("cannot tell whether Hearth is running on %s: %w", folder, err)
 	}

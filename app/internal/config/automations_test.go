@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/relay/admin"
 )
 
@@ -78,8 +78,8 @@ func TestInvalidAutomationSettings(t *testing.T) {
 			t.Fatal(err)
 		}
 		_, err := Load(ForFolder(folder))
-		if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "48151623") || terminal.Hint(err) == "" {
-			t.Errorf("%s: unexpected error %v, hint %q", text, err, terminal.Hint(err))
+		if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "48151623") || cause.Hint(err) == "" {
+			t.Errorf("%s: unexpected error %v, hint %q", text, err, cause.Hint(err))
 		}
 	}
 }

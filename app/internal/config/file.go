@@ -12,7 +12,7 @@ import (
 	"syscall"
 	"time"
 
-	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/internal/base/durable"
 	"hearth/relay/admin"
 )
@@ -101,7 +101,7 @@ func ReadFile(folder string) (File, error) {
 		saved, err = ParseFile(data)
 	}
 	if err != nil {
-		return saved, terminal.WithHint(
+		return saved, cause.WithHint(
 			fmt.Errorf("invalid settings file %s: %w", path, err),
 			"fix the file, or "+resetHint,
 		)
@@ -122,7 +122,7 @@ func readError(err error) error {
 	if errors.Is(err, fs.ErrPermission) {
 		hint = "run Hearth as the user who owns the data, fix the permissions, or choose another data folder with --data"
 	}
-	return terminal.WithHint(err, hint)
+	return cause.WithHint(err, hint)
 }
 
 // fields maps each known key to a pointer to its field.

@@ -7,6 +7,7 @@ import (
 	"github.com/alecthomas/kong"
 
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/relay/admin"
 )
 
@@ -39,7 +40,7 @@ func (f RelayFlags) Settings(command *kong.Context) (Settings, error) {
 		return Settings{}, err
 	}
 	if f.Listen != nil && f.Port != nil {
-		return Settings{}, terminal.WithHint(
+		return Settings{}, cause.WithHint(
 			fmt.Errorf("port %d conflicts with listen address %s", *f.Port, *f.Listen),
 			"use either --port (HEARTH_PORT) or --listen (HEARTH_LISTEN)",
 		)

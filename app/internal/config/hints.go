@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/relay/admin"
 )
 
@@ -22,7 +22,7 @@ func (s Settings) invalidSetting(what, key string, origin admin.Origin, err erro
 		hint = "change it in " + filepath.Join(s.Folder.Value, FileName)
 		err = fmt.Errorf("%s: %w", s.Saved.location(key), err)
 	}
-	return terminal.WithHint(fmt.Errorf("invalid %s from the %s: %w", what, origin, err), hint)
+	return cause.WithHint(fmt.Errorf("invalid %s from the %s: %w", what, origin, err), hint)
 }
 
 // Warnings describes settings that are accepted but are probably mistakes.

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/internal/connect/netkit"
 	"hearth/relay/admin"
 )
@@ -76,7 +76,7 @@ func checkListenAddr(a ListenAddr, onNetwork bool) error {
 	if a.IsLoopback() || onNetwork {
 		return nil
 	}
-	return terminal.WithHint(
+	return cause.WithHint(
 		fmt.Errorf("%s is reachable from the network, but the relay is not open or shared", a),
 		"add --share to admit devices with an access key, add --open to let everyone on the network read and write, or listen on "+ListenAddr{Loopback, a.Port}.String(),
 	)

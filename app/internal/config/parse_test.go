@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/internal/testutil/needtest"
 )
 
@@ -105,7 +105,7 @@ func TestDanglingSettingsAdvice(t *testing.T) {
 	if err := os.Symlink("unmounted", filepath.Join(folder, FileName)); err != nil {
 		needtest.Missing(t, "needs symbolic links: %v", err)
 	}
-	if _, err := ReadFile(folder); err == nil || !strings.Contains(err.Error(), "mount its disk") || terminal.Hint(err) != "" {
-		t.Errorf("got %v, hint %q; want only the advice to mount the disk", err, terminal.Hint(err))
+	if _, err := ReadFile(folder); err == nil || !strings.Contains(err.Error(), "mount its disk") || cause.Hint(err) != "" {
+		t.Errorf("got %v, hint %q; want only the advice to mount the disk", err, cause.Hint(err))
 	}
 }

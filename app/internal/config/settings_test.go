@@ -11,7 +11,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/relay/admin"
 )
 
@@ -184,8 +184,8 @@ func TestInvalidSettingsFile(t *testing.T) {
 			if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 				t.Fatal(err)
 			}
-			if _, err := ReadFile(folder); err == nil || !strings.Contains(err.Error(), path) || terminal.Hint(err) == "" {
-				t.Errorf("got %v, hint %q, want the path and a hint", err, terminal.Hint(err))
+			if _, err := ReadFile(folder); err == nil || !strings.Contains(err.Error(), path) || cause.Hint(err) == "" {
+				t.Errorf("got %v, hint %q, want the path and a hint", err, cause.Hint(err))
 			}
 		})
 	}
@@ -199,8 +199,8 @@ func TestSettingsHints(t *testing.T) {
 	if err := os.Mkdir(path, 0o700); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := Load(base); err == nil || !strings.Contains(terminal.Hint(err), "move it away") {
-		t.Errorf("directory instead of a file: %v, hint %q", err, terminal.Hint(err))
+	if _, err := Load(base); err == nil || !strings.Contains(cause.Hint(err), "move it away") {
+		t.Errorf("directory instead of a file: %v, hint %q", err, cause.Hint(err))
 	}
 	if err := os.Remove(path); err != nil {
 		t.Fatal(err)
@@ -217,8 +217,8 @@ func TestSettingsHints(t *testing.T) {
 			t.Fatal(err)
 		}
 		_, err := Load(g)
-		if err == nil || !strings.Contains(err.Error(), "too long") || !strings.Contains(terminal.Hint(err), hint) {
-			t.Errorf("from the %s: %v, hint %q", origin, err, terminal.Hint(err))
+		if err == nil || !strings.Contains(err.Error(), "too long") || !strings.Contains(cause.Hint(err), hint) {
+			t.Errorf("from the %s: %v, hint %q", origin, err, cause.Hint(err))
 		}
 	}
 }

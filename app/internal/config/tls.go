@@ -11,7 +11,7 @@ import (
 	"strconv"
 	"strings"
 
-	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 )
 
 // TLSFiles returns the paths of the owner's certificate and key, or empty strings.
@@ -42,7 +42,7 @@ func checkTLSFiles(cert, key string) error {
 	if (cert == "") == (key == "") {
 		return nil
 	}
-	return terminal.WithHint(
+	return cause.WithHint(
 		errors.New("a TLS certificate and its key must be given together"),
 		"use both --tls-cert and --tls-key, or both tls_cert and tls_key in "+FileName,
 	)

@@ -18,7 +18,7 @@ import (
 	"hearth/app/internal/folders/foldermanager"
 	"hearth/app/internal/folders/phones"
 	"hearth/app/internal/server"
-	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/relay"
 )
 
@@ -160,7 +160,7 @@ func (l Launcher) takeInstance(ctx context.Context, folder string) (*instance, e
 		}
 
 		if time.Now().After(deadline) || ctx.Err() != nil {
-			return nil, terminal.WithHint(
+			return nil, cause.WithHint(
 				errors.Join(errWindowOpen, err),
 				"it is not responding: quit it, or choose another data folder with --data",
 			)

@@ -9,8 +9,8 @@ import (
 	"hearth/app/internal/config"
 	"hearth/app/internal/link"
 	"hearth/app/internal/server"
-	"hearth/app/internal/terminal"
 	"hearth/discovery/locate"
+	"hearth/internal/base/cause"
 	"hearth/relay/admin"
 	"hearth/relay/admin/computer"
 )
@@ -28,7 +28,7 @@ func (sw *switcher) Connect(ctx context.Context, code, addr string) error {
 	var own locate.OwnRelay
 	switch c := sw.LocalRelay().(type) {
 	case *remoteOwner:
-		return terminal.WithHint(
+		return cause.WithHint(
 			errors.New("this computer's relay runs as a service"),
 			"stop and disable the service, then start Hearth again",
 		)

@@ -14,7 +14,7 @@ import (
 	"hearth/app/internal/attach"
 	"hearth/app/internal/autostart"
 	"hearth/app/internal/server"
-	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/relay/admin"
 	"hearth/relay/adminhttp"
 )
@@ -92,7 +92,7 @@ func rejectUnusedFlags(command *kong.Context, run *attach.RunFile) error {
 	if len(unused) == 0 {
 		return nil
 	}
-	return terminal.WithHint(
+	return cause.WithHint(
 		fmt.Errorf("%s would have no effect: the relay is already running as a service at %s", strings.Join(unused, " "), run.URL),
 		`run "hearth" without these flags; most of them can be changed in Settings`,
 	)

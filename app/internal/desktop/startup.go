@@ -126,7 +126,7 @@ func (l *Launcher) replacePort(port uint16) bool {
 // diagnose classifies the latest error. For known causes, it replaces the command line's
 // hint with one that fits the window's buttons.
 func (s *startup) diagnose(ctx context.Context) computer.StartupProblem {
-	p := computer.StartupProblem{Message: s.err.Error(), Hint: terminal.Hint(s.err), Folder: s.folder}
+	p := computer.StartupProblem{Message: s.err.Error(), Hint: cause.Hint(s.err), Folder: s.folder}
 	settings, err := s.launcher.Flags.Settings(s.command)
 	if err != nil {
 		if _, err := config.Load(config.ForFolder(s.folder)); err != nil {

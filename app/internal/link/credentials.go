@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"reflect"
 
-	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/internal/base/durable"
 	"hearth/internal/connect/pairing"
 	"hearth/internal/data/appstate"
@@ -19,7 +19,7 @@ import (
 const fileName = datafolder.LinkFile
 
 // ErrNotLinked reports that a data folder has no credentials.
-var ErrNotLinked = terminal.WithHint(
+var ErrNotLinked = cause.WithHint(
 	errors.New("this computer is not linked to a relay"),
 	`get a code with "hearth pair" or Add device on the relay's computer, then run "hearth link CODE"`,
 )
@@ -48,7 +48,7 @@ func Load(folder string) (Credentials, error) {
 		err = fmt.Errorf("%s is corrupt: missing key or relay ID", filepath.Join(folder, fileName))
 	}
 	if err != nil {
-		return Credentials{}, terminal.WithHint(err, "delete the file and pair again")
+		return Credentials{}, cause.WithHint(err, "delete the file and pair again")
 	}
 	return c, nil
 }

@@ -22,7 +22,7 @@ import (
 	"hearth/app/internal/attach"
 	"hearth/app/internal/config"
 	"hearth/app/internal/server"
-	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/internal/connect/localuser"
 	"hearth/internal/connect/netkit"
 	"hearth/relay"
@@ -90,7 +90,7 @@ type Link struct {
 // these steps can fail before a one-time code is spent. The caller must close the link.
 func Open(ctx context.Context, o Options) (*Link, error) {
 	if !o.Listen.IsLoopback() {
-		return nil, terminal.WithHint(
+		return nil, cause.WithHint(
 			fmt.Errorf("cannot listen on %s: anyone on the network could use this computer's access key", o.Listen),
 			"listen on a loopback address, and pair each computer separately",
 		)
@@ -125,13 +125,13 @@ func Open(ctx context.Context, o Options) (*Link, error) {
 
 	const portHint = "choose another port with --listen 127.0.0.1:PORT"
 	if err := server.CheckFirstStart(ctx, l.folder, o.Listen); err != nil {
-		return nil, terminal.WithHint(err, portHint)
+		return nil, cause.WithHint(err, portHint)
 	}
 	if l.lock, err = lockFolder(ctx, l.folder); err != nil {
 		return nil, err
 	}
 	if l.listeners, err = listen(ctx, o); err != nil {
-		return nil, errors.Join(terminal.WithHint(err, portHint), l.lock.Close())
+		return nil, errors.Join(cause.WithHint(err, portHint), l.lock.Close())
 	}
 	l.failed = make(chan error, len(l.listeners))
 	return l, nil

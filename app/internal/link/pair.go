@@ -9,8 +9,8 @@ import (
 	"runtime"
 	"strings"
 
-	"hearth/app/internal/terminal"
 	"hearth/discovery/locate"
+	"hearth/internal/base/cause"
 	"hearth/internal/base/macos"
 	"hearth/internal/connect/certs"
 	"hearth/internal/connect/netkit"
@@ -64,7 +64,7 @@ func explainRefusal(ctx context.Context, code pairing.Code, address string, refu
 	if !ok {
 		return refusal
 	}
-	return terminal.WithHint(
+	return cause.WithHint(
 		fmt.Errorf("the code was refused, but it may have reached a copy of the relay: its ID answers at %s", strings.Join(copies.Addrs, ", ")),
 		"stop Hearth on the computer that you no longer use, then pair with a new code from the other one",
 	)
@@ -76,7 +76,7 @@ func withPairingHint(goos string, err error) error {
 	dialFailed := isNetwork && op.Op == "dial"
 	switch {
 	case divertedByVPN(err):
-		return terminal.WithHint(err, vpnAdvice)
+		return cause.WithHint(err, vpnAdvice)
 	case errors.Is(err, locate.ErrNotFound):
 		hint := fmt.Sprintf("check that the relay is shared, that both computers are on the same network, "+
 			"and that its firewall and this computer's firewall allow mDNS (UDP port %d); or give the relay's address", netkit.MDNSPort)
@@ -86,13 +86,13 @@ func withPairingHint(goos string, err error) error {
 		if goos == "darwin" { // without the permission, a search finds nothing
 			hint = macos.LocalNetworkAdvice + "; otherwise " + hint
 		}
-		return terminal.WithHint(err, hint)
+		return cause.WithHint(err, hint)
 	case localNetworkDenied(goos, err):
-		return terminal.WithHint(err, macos.LocalNetworkAdvice+"; otherwise check the address")
+		return cause.WithHint(err, macos.LocalNetworkAdvice+"; otherwise check the address")
 	case errors.Is(err, certs.ErrWrongRelay):
-		return terminal.WithHint(err, "check the address")
+		return cause.WithHint(err, "check the address")
 	case dialFailed, errors.Is(err, pairing.ErrNoRelay):
-		return terminal.WithHint(err, "check the address, that the relay is shared, and that its firewall allows Hearth")
+		return cause.WithHint(err, "check the address, that the relay is shared, and that its firewall allows Hearth")
 	default:
 		return err
 	}

@@ -14,7 +14,6 @@ import (
 	"testing"
 
 	"hearth/app/internal/config"
-	"hearth/app/internal/terminal"
 	"hearth/discovery/locate"
 	"hearth/internal/base/cause"
 	"hearth/internal/connect/certs"
@@ -46,7 +45,7 @@ func TestLocalNetworkAdvice(t *testing.T) {
 		if needsUser(test.goos, test.err) != test.link {
 			t.Errorf("%s, %v: needsUser is not %t", test.goos, test.err, test.link)
 		}
-		if got := terminal.Hint(withPairingHint(test.goos, test.err)); strings.Contains(got, permission) != test.pairing {
+		if got := cause.Hint(withPairingHint(test.goos, test.err)); strings.Contains(got, permission) != test.pairing {
 			t.Errorf("%s, %v: pairing says %q", test.goos, test.err, got)
 		}
 	}
@@ -67,7 +66,7 @@ func TestOutage(t *testing.T) {
 
 func TestPairingWithClosedPortNamesFirewall(t *testing.T) {
 	_, err := Pair(t.Context(), t.TempDir(), "1234-5678", porttest.ReserveAddr(t).String(), locate.OwnRelay{})
-	if hint := terminal.Hint(err); !strings.Contains(hint, "firewall") {
+	if hint := cause.Hint(err); !strings.Contains(hint, "firewall") {
 		t.Errorf("got %v with the hint %q", err, hint)
 	}
 }
@@ -96,7 +95,7 @@ func TestPairingWithOtherServerNamesAddress(t *testing.T) {
 
 		for _, code := range []string{"1234-5678", long.String()} {
 			_, err := Pair(t.Context(), t.TempDir(), code, other.Listener.Addr().String(), locate.OwnRelay{})
-			message := fmt.Sprint(err, terminal.Hint(err))
+			message := fmt.Sprint(err, cause.Hint(err))
 			if !strings.Contains(message, "check the") || !strings.Contains(message, "the address") {
 				t.Errorf("%s, code %s: got %q, want advice about the address", name, code, message)
 			}

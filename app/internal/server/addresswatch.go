@@ -7,8 +7,8 @@ import (
 
 	"hearth/app/internal/attach"
 	"hearth/app/internal/config"
-	"hearth/app/internal/terminal"
 	"hearth/discovery"
+	"hearth/internal/base/cause"
 	"hearth/internal/base/wake"
 	"hearth/internal/connect/netkit"
 )
@@ -28,7 +28,7 @@ func (srv *Server) watchAddresses() {
 		select {
 		case <-wake.Aligned(addressPollInterval):
 			if err := srv.relay.CheckPath(); err != nil {
-				srv.fail(terminal.WithHint(err, "start Hearth again once its data is in place; what this relay has stored stays in the database that it had opened"))
+				srv.fail(cause.WithHint(err, "start Hearth again once its data is in place; what this relay has stored stays in the database that it had opened"))
 				return
 			}
 			srv.refreshState(network.Pending())

@@ -9,8 +9,8 @@ import (
 	"slices"
 
 	"hearth/app/internal/config"
-	"hearth/app/internal/terminal"
 	"hearth/discovery"
+	"hearth/internal/base/cause"
 )
 
 // listen listens on p. For a specific network address it also listens on loopback at the
@@ -54,7 +54,7 @@ func ListenAt(ctx context.Context, p config.ListenAddr) (net.Listener, error) {
 		return nil, &portInUseError{addr: p, owner: portOwner(p.Port), err: err}
 	}
 	if err != nil {
-		return nil, terminal.WithHint(
+		return nil, cause.WithHint(
 			fmt.Errorf("cannot listen on %s: %w", p, err),
 			"use --listen HOST:PORT with an address of this computer and a port above 1023",
 		)

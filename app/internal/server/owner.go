@@ -11,6 +11,7 @@ import (
 	"hearth/app/internal/attach"
 	"hearth/app/internal/config"
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/internal/base/escape"
 	"hearth/relay"
 	"hearth/relay/admin"
@@ -173,7 +174,7 @@ func editStopped(ctx context.Context, f config.FolderFlag, folder string, mode E
 func readStopped(ctx context.Context, f config.FolderFlag, folder string, do func(admin.Owner) error) error {
 	data, err := relay.OpenReadOnly(ctx, folder)
 	if errors.Is(err, fs.ErrNotExist) {
-		return terminal.WithHint(fmt.Errorf("no relay data in %s", folder), f.NoRelayHint(attach.StartHint))
+		return cause.WithHint(fmt.Errorf("no relay data in %s", folder), f.NoRelayHint(attach.StartHint))
 	}
 	if err != nil {
 		return err

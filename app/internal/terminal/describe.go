@@ -3,6 +3,7 @@ package terminal
 import (
 	"fmt"
 
+	"hearth/internal/base/cause"
 	"hearth/relay/admin"
 )
 
@@ -18,7 +19,7 @@ func DescribeHook(h admin.Hook) string {
 
 // StreamNotFound returns the error of a command that names a missing stream.
 func StreamNotFound(ref admin.StreamRef) error {
-	return WithHint(
+	return cause.WithHint(
 		fmt.Errorf("stream %q not found in space %q", ref.Name, ref.Space),
 		`run "hearth streams" to list streams`,
 	)

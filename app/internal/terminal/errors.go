@@ -6,50 +6,21 @@ import (
 	"io"
 	"strings"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/base/escape"
-	"hearth/internal/base/macos"
 )
 
 // ErrInterrupted means that a signal has stopped a command before its work was done. The command
-// says how far it got with [WithHint]. The program prints both, and then ends by the same signal,
+// says how far it got with [cause.WithHint]. The program prints both, and then ends by the same signal,
 // or with exit code 1 on Windows.
 var ErrInterrupted = errors.New("interrupted")
-
-// hintError is an error with a suggested fix.
-type hintError struct {
-	err  error
-	hint string
-}
-
-// WithHint attaches a suggested fix to err.
-func WithHint(err error, hint string) error { return &hintError{err, hint} }
-
-func (e *hintError) Error() string { return e.err.Error() }
-func (e *hintError) Unwrap() error { return e.err }
-
-// Hint returns the suggested fix.
-func (e *hintError) Hint() string { return e.hint }
 
 // PrintError prints err and its hint, if any.
 func PrintError(errs io.Writer, err error) {
 	fmt.Fprintf(errs, "hearth: %s\n", escape.TerminalText(err.Error()))
-	if hint := Hint(err); hint != "" {
+	if hint := cause.Hint(err); hint != "" {
 		fmt.Fprintf(errs, "        %s\n", escape.TerminalText(hint))
 	}
-}
-
-// Hint returns the result of the first Hint method in err's tree, advice for macOS, or "".
-func Hint(err error) string {
-	if hinted, ok := errors.AsType[interface {
-		error
-		Hint() string
-	}](err); ok {
-		return hinted.Hint()
-	}
-	if advice := macos.Advice(err); advice != "" && !strings.Contains(err.Error(), advice) {
-		return advice
-	}
-	return ""
 }
 
 // PrintedError wraps an error that has already been shown to the user.

@@ -98,7 +98,7 @@ func (c Backup) Run(ctx context.Context, out io.Writer) error {
 		return c.backUp(ctx, o, out)
 	})
 	if cause.Of(err) == cause.CorruptDatabase {
-		return terminal.WithHint(err, repairHint)
+		return cause.WithHint(err, repairHint)
 	}
 	return err
 }
@@ -212,9 +212,9 @@ func (c Backup) requestReread(ctx context.Context, o admin.Reader) error {
 func checkComplete(b admin.Backup) error {
 	switch {
 	case len(b.Lacking) > 0:
-		return terminal.WithHint(errors.New("the backup is incomplete: it omits corrupt streams"), repairHint)
+		return cause.WithHint(errors.New("the backup is incomplete: it omits corrupt streams"), repairHint)
 	case b.LostBlobs > 0:
-		return terminal.WithHint(errors.New("the backup is incomplete: it lacks missing or corrupt blobs"),
+		return cause.WithHint(errors.New("the backup is incomplete: it lacks missing or corrupt blobs"),
 			`run "hearth verify --repair", and back up again. `+admin.CleanupAdvice)
 	case b.Risk != "":
 		return errors.New("the backup is at risk: its bucket may not return it")

@@ -10,6 +10,7 @@ import (
 	"github.com/dustin/go-humanize/english"
 
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/internal/bucket"
 	"hearth/relay/admin"
 )
@@ -76,7 +77,7 @@ func (c Backup) confirmDeletion(ctx context.Context) error {
 
 	yes, err := terminal.Confirm(ctx, "Delete them for good?")
 	if errors.Is(err, terminal.ErrNoTerminal) {
-		return terminal.WithHint(fmt.Errorf("nothing was deleted: %w", err), "pass --yes to delete without confirmation")
+		return cause.WithHint(fmt.Errorf("nothing was deleted: %w", err), "pass --yes to delete without confirmation")
 	}
 	if err == nil && !yes {
 		return errors.New("canceled; nothing was deleted")

@@ -103,7 +103,7 @@ func (c Erase) preview(ctx context.Context, out io.Writer, folder string, name a
 	}
 	if client != nil {
 		defer client.Close()
-		return false, terminal.WithHint(fmt.Errorf("the relay on %s is running", folder), "stop it first, or erase the stream in its window")
+		return false, cause.WithHint(fmt.Errorf("the relay on %s is running", folder), "stop it first, or erase the stream in its window")
 	}
 
 	err = server.WithReader(ctx, c.FolderFlag, server.Configure, func(o admin.Reader) error {
@@ -135,7 +135,7 @@ func (c Erase) confirm(ctx context.Context) error {
 
 	answer, err := terminal.Ask(ctx, "To erase the stream, type its name: ")
 	if errors.Is(err, terminal.ErrNoTerminal) {
-		return terminal.WithHint(fmt.Errorf("nothing was erased: %w", err), "pass --yes to erase without confirmation")
+		return cause.WithHint(fmt.Errorf("nothing was erased: %w", err), "pass --yes to erase without confirmation")
 	}
 	if err == nil && answer != c.Stream {
 		return fmt.Errorf("nothing was erased: %q is not the stream's name", answer)

@@ -20,6 +20,7 @@ import (
 	"hearth/app/internal/runas"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/internal/base/durable"
 	"hearth/relay/admin"
 	"hearth/relay/store/archive"
@@ -81,7 +82,7 @@ func (c Export) export(ctx context.Context, r admin.Reader, file string, out io.
 		return r.Export(ctx, &terminal.ProgressWriter{To: to, Show: func(n uint64) { bar.Show(min(n, total), total) }}, refs)
 	})
 	if durable.DiskFull(err) {
-		return terminal.WithHint(err, "choose a file on another disk")
+		return cause.WithHint(err, "choose a file on another disk")
 	}
 	if err != nil {
 		return err
@@ -114,7 +115,7 @@ func damageError(damaged uint64) error {
 	if damaged == 0 {
 		return nil
 	}
-	return terminal.WithHint(
+	return cause.WithHint(
 		fmt.Errorf("the export has only what is left of %s", english.Plural(int(damaged), "corrupt blob", "corrupt blobs")),
 		`run "hearth verify --repair", and export again`,
 	)
@@ -127,7 +128,7 @@ func (c Export) outputPath() (string, error) {
 	case file == terminal.Stdio:
 		return file, nil
 	case file == "" && strings.Contains(c.Streams, ","):
-		return "", terminal.WithHint(errors.New("exporting several streams requires a file name"), "hearth export "+c.Streams+" FILE")
+		return "", cause.WithHint(errors.New("exporting several streams requires a file name"), "hearth export "+c.Streams+" FILE")
 	case file == "":
 		file = filepath.Base(c.Streams) + ArchiveSuffix
 		if !filepath.IsLocal(file) { // Windows reserves names such as nul and con
@@ -135,7 +136,7 @@ func (c Export) outputPath() (string, error) {
 		}
 	}
 	if runas.Caller(func() error { _, err := os.Lstat(file); return err }) == nil {
-		return "", terminal.WithHint(fmt.Errorf("%s already exists", file), "choose another file name, or move the existing file")
+		return "", cause.WithHint(fmt.Errorf("%s already exists", file), "choose another file name, or move the existing file")
 	}
 	return file, nil
 }

@@ -8,6 +8,7 @@ import (
 	"hearth/app/internal/attach"
 	"hearth/app/internal/restore"
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/internal/base/escape"
 	"hearth/relay/admin"
 	"hearth/relay/datafolder"
@@ -30,7 +31,7 @@ func RefuseIfLinked(ctx context.Context, folder string, command func(restore.Ser
 		return linked // only an administrator learns the relay's folder
 	}
 
-	return terminal.WithHint(
+	return cause.WithHint(
 		fmt.Errorf("this command needs the relay %s to be stopped, so it cannot run on a linked computer", escape.Quote(linked.State.Relay)),
 		"on the relay's computer, stop the relay and run: "+command(restore.Remote(settings.Folder.Value)),
 	)

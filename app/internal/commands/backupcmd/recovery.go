@@ -144,14 +144,14 @@ func (c recoveryCreateCommand) Run(ctx context.Context, out io.Writer) error {
 	if err := before.askOwner(ctx, c.FolderFlag); cause.Has[*admin.MismatchError](err) {
 		return err
 	} else if err != nil {
-		return terminal.WithHint(err, c.NoRelayHint("create the file on the relay or an administrator's computer, with its --data; "+useAdd))
+		return cause.WithHint(err, c.NoRelayHint("create the file on the relay or an administrator's computer, with its --data; "+useAdd))
 	}
 
 	var exposure string
 	var onlyHere bool
 	err := runas.Caller(func() error {
 		if _, err := os.Lstat(c.File); err == nil {
-			return terminal.WithHint(fmt.Errorf("%s already exists, and may hold the recovery key of older backups", c.File), "choose another name; "+useAdd)
+			return cause.WithHint(fmt.Errorf("%s already exists, and may hold the recovery key of older backups", c.File), "choose another name; "+useAdd)
 		}
 		exposure = recovery.Exposure(c.File)
 		onlyHere = recovery.OnThisComputer(c.File)

@@ -11,6 +11,7 @@ import (
 	"hearth/app/internal/config"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/relay/admin"
 )
 
@@ -67,7 +68,7 @@ func (c recoveryDeclineCommand) choose(uncovered []admin.UncoveredFolder) (chose
 			return f.Name != name && !strings.EqualFold(f.Folder, filepath.Base(name))
 		})
 		if len(matches) == 0 {
-			return nil, terminal.WithHint(fmt.Errorf("nothing was declined: no uncovered folder is named %q", name), `"hearth status" names them`)
+			return nil, cause.WithHint(fmt.Errorf("nothing was declined: no uncovered folder is named %q", name), `"hearth status" names them`)
 		}
 		chosen = append(chosen, matches...)
 	}

@@ -18,6 +18,7 @@ import (
 	"hearth/app/internal/runas"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/internal/bucket"
 	"hearth/relay/admin"
 )
@@ -127,7 +128,7 @@ func (c Verify) stoppedRequest(folder string, identities []byte) (admin.RepairRe
 			return err
 		})
 		if errors.Is(err, fs.ErrNotExist) {
-			return request, terminal.WithHint(fmt.Errorf("nothing was changed, because %s does not exist", path), fromAdvice)
+			return request, cause.WithHint(fmt.Errorf("nothing was changed, because %s does not exist", path), fromAdvice)
 		}
 	}
 	return request, nil
@@ -214,16 +215,16 @@ func (c Verify) checkRunning(ctx context.Context, folder string) (bool, error) {
 	const hint = "stop the relay, and run this command on its computer"
 	switch {
 	case c.AcceptLoss || c.RestoreIdentity:
-		return true, terminal.WithHint(errors.New("--accept-loss and --restore-identity need a stopped relay"), hint+", or choose Repair in its window")
+		return true, cause.WithHint(errors.New("--accept-loss and --restore-identity need a stopped relay"), hint+", or choose Repair in its window")
 	case c.RecoveryFile != "":
-		return true, terminal.WithHint(errors.New("a running relay never gets the recovery file"), hint)
+		return true, cause.WithHint(errors.New("a running relay never gets the recovery file"), hint)
 	}
 	return true, nil
 }
 
 func explainRepairError(err error) error {
 	if errors.Is(err, admin.ErrNotFound) {
-		return terminal.WithHint(errors.New("the relay cannot repair blobs"), "upgrade it")
+		return cause.WithHint(errors.New("the relay cannot repair blobs"), "upgrade it")
 	}
 	return fmt.Errorf("cannot finish the repair: %w", err)
 }

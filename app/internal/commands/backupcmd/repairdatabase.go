@@ -42,7 +42,7 @@ func (s *stoppedRepair) run(ctx context.Context, result *repairResult) error {
 		result.Identity = &key
 		printErr := s.print(key.Report())
 		if errors.Is(err, admin.ErrNoIdentityKey) {
-			return terminal.WithHint(err, searchAdvice(key.Unread))
+			return cause.WithHint(err, searchAdvice(key.Unread))
 		}
 		if err := errors.Join(err, printErr); err != nil {
 			return err
@@ -146,7 +146,7 @@ func (s *stoppedRepair) explain(r admin.DatabaseRepair, err error) error {
 	if r.BetterBackup != "" || len(steps) == 0 {
 		steps = append(steps, "to restore a backup instead, run: "+s.restoreCommand(r.BetterBackup))
 	}
-	return terminal.WithHint(fmt.Errorf("the database is not repaired: %w", err), strings.Join(steps, "\n        "))
+	return cause.WithHint(fmt.Errorf("the database is not repaired: %w", err), strings.Join(steps, "\n        "))
 }
 
 // searchAdvice says how a repair can find more.

@@ -10,6 +10,7 @@ import (
 	"github.com/dustin/go-humanize/english"
 
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/relay/admin"
 	"hearth/relay/protocol"
 )
@@ -68,7 +69,7 @@ func (c Verify) confirmGiveUp(ctx context.Context, o admin.Reader) error {
 		return err
 	}
 	if !c.NotAFolder && !admin.IsAppSpace(c.Space, keys) {
-		return terminal.WithHint(fmt.Errorf("nothing was given up, because %q may be a synced folder", c.Stream),
+		return cause.WithHint(fmt.Errorf("nothing was given up, because %q may be a synced folder", c.Stream),
 			`for a folder, run "hearth cleanup DIR --give-up", which names the files. For an app's stream, add --not-a-folder`)
 	}
 	if c.Yes {
@@ -77,7 +78,7 @@ func (c Verify) confirmGiveUp(ctx context.Context, o admin.Reader) error {
 
 	yes, err := terminal.Confirm(ctx, "Delete the lost blobs, with any readable parts? No repair can bring them back.")
 	if errors.Is(err, terminal.ErrNoTerminal) {
-		return terminal.WithHint(errors.New("giving up needs a confirmation"), "run it in a terminal, or add --yes")
+		return cause.WithHint(errors.New("giving up needs a confirmation"), "run it in a terminal, or add --yes")
 	}
 	if err == nil && !yes {
 		return errors.New("nothing was given up")

@@ -15,6 +15,7 @@ import (
 	"hearth/app/internal/restore"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/internal/base/escape"
 	"hearth/internal/base/wording"
 	"hearth/internal/bucket"
@@ -231,13 +232,13 @@ func (c Restore) explainError(out io.Writer, folder string, err error) error {
 		if err := printStreamChanges(out, newer.Streams); err != nil {
 			return err
 		}
-		return terminal.WithHint(err, "use --force to move the current data aside and restore, or choose another folder with --data")
+		return cause.WithHint(err, "use --force to move the current data aside and restore, or choose another folder with --data")
 	}
 	if incomplete, ok := errors.AsType[*relay.IncompleteError](err); ok {
 		if err := printStreamChanges(out, incomplete.Streams); err != nil {
 			return err
 		}
-		return terminal.WithHint(err, "copy the whole backup folder, choose another backup, or use --force, "+
+		return cause.WithHint(err, "copy the whole backup folder, choose another backup, or use --force, "+
 			"which restores everything else and keeps the damaged blobs, marked as corrupt")
 	}
 	return attach.AlreadyRunning(folder, c.explainKey(err))
@@ -250,11 +251,11 @@ func (c Restore) explainKey(err error) error {
 	case !ok:
 		return err
 	case c.RecoveryFile == "":
-		return terminal.WithHint(err, "pass the recovery file with --recovery-file")
+		return cause.WithHint(err, "pass the recovery file with --recovery-file")
 	case locked.Err == nil:
 		return fmt.Errorf("%s: %w: it is empty", c.RecoveryFile, backup.ErrKeyFile)
 	}
-	return terminal.WithHint(err, "pass that file instead of "+c.RecoveryFile)
+	return cause.WithHint(err, "pass that file instead of "+c.RecoveryFile)
 }
 
 // printStreamChanges lists how the restore affects each stream.

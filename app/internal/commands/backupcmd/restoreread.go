@@ -15,6 +15,7 @@ import (
 	"hearth/app/internal/restore"
 	"hearth/app/internal/runas"
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/internal/base/wording"
 	"hearth/relay/access"
 	"hearth/relay/admin"
@@ -150,7 +151,7 @@ func (c Restore) extract(ctx context.Context, b *restore.Backup, passphrase stri
 		locked := err
 		s.Passphrase, err = terminal.AskSecret(ctx, "Passphrase: ")
 		if errors.Is(err, terminal.ErrNoTerminal) {
-			return e, terminal.WithHint(locked, "pass it with --passphrase-file, or a recovery file that covers the folder with --recovery-file")
+			return e, cause.WithHint(locked, "pass it with --passphrase-file, or a recovery file that covers the folder with --recovery-file")
 		}
 		if err != nil {
 			return e, err
@@ -172,7 +173,7 @@ func finishExtraction(ctx context.Context, out io.Writer, c computer.BackupConte
 	case ctx.Err() != nil && err != nil:
 		return errInterrupted
 	case err != nil && slices.ContainsFunc(e.Folders, func(f computer.ExtractedFolder) bool { return f.Written+f.Present > 0 }):
-		return terminal.WithHint(err, "the files that were written stay; repeat the command to continue")
+		return cause.WithHint(err, "the files that were written stay; repeat the command to continue")
 	case err != nil:
 		return err
 	case len(e.Omitted) > 0 || slices.ContainsFunc(e.Folders, func(f computer.ExtractedFolder) bool { return f.Damaged }):
@@ -190,7 +191,7 @@ func withDamageAdvice(err error, replacing bool) error {
 		advice = computer.ExtractionAdvice
 	}
 	if errors.Is(err, restore.ErrDamaged) {
-		return terminal.WithHint(err, advice)
+		return cause.WithHint(err, advice)
 	}
 
 	terminal.PrintWarning(os.Stderr, "the written files are intact, but the backup is damaged. "+wording.Sentence(advice))

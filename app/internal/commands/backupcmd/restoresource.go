@@ -17,6 +17,7 @@ import (
 
 	"hearth/app/internal/restore"
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/internal/base/escape"
 	"hearth/internal/bucket"
 	"hearth/relay/access"
@@ -31,7 +32,7 @@ func locateBackup(ctx context.Context, folder string, request computer.RestoreRe
 	const setKey = "set the bucket's key in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"
 	source, err := restore.Locate(ctx, folder, request)
 	if errors.Is(err, computer.ErrNoBucketKey) {
-		return source, terminal.WithHint(err, setKey)
+		return source, cause.WithHint(err, setKey)
 	}
 	if err != nil {
 		return source, err
@@ -60,7 +61,7 @@ func warnOfOutages(ctx context.Context, bar *terminal.ProgressBar) context.Conte
 // explainSource adds what to do if err lies with the backup or its place.
 func (c Restore) explainSource(ctx context.Context, folder string, source restore.Source, err error) error {
 	if errors.Is(err, bucket.ErrUnreachable) && !c.DryRun {
-		err = terminal.WithHint(err, "repeat the command when the bucket is back; it keeps what it has downloaded, and resumes")
+		err = cause.WithHint(err, "repeat the command when the bucket is back; it keeps what it has downloaded, and resumes")
 	}
 
 	if restore.IsDamage(err) {

@@ -16,6 +16,7 @@ import (
 	"hearth/app/internal/config"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/internal/base/escape"
 	"hearth/relay/admin"
 	"hearth/relay/backup"
@@ -86,7 +87,7 @@ func (c Verify) Validate() error {
 // Run verifies the stored data.
 func (c Verify) Run(ctx context.Context, out io.Writer) error {
 	if c.namesBackup() {
-		return terminal.WithHint(fmt.Errorf("%s is not the name of a stream", c.Stream), "to verify a backup, run: hearth restore --dry-run "+escape.ShellWord(runtime.GOOS, c.Stream))
+		return cause.WithHint(fmt.Errorf("%s is not the name of a stream", c.Stream), "to verify a backup, run: hearth restore --dry-run "+escape.ShellWord(runtime.GOOS, c.Stream))
 	}
 	if c.Repair {
 		return c.runRepair(ctx, out)
@@ -135,7 +136,7 @@ func (c Verify) verify(ctx context.Context, r admin.Verifier) (admin.Verificatio
 	if errors.Is(err, admin.ErrNotFound) {
 		err = terminal.StreamNotFound(c.only())
 		if _, statErr := os.Stat(c.Stream); statErr == nil {
-			err = terminal.WithHint(err, "to verify a backup, run: hearth restore --dry-run "+c.Stream)
+			err = cause.WithHint(err, "to verify a backup, run: hearth restore --dry-run "+c.Stream)
 		}
 	}
 	return v, err

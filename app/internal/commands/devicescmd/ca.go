@@ -8,7 +8,7 @@ import (
 
 	"hearth/app/internal/attach"
 	"hearth/app/internal/config"
-	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/relay"
 )
 
@@ -51,7 +51,7 @@ func (c CA) Run(ctx context.Context, out io.Writer) error {
 
 	text, err := c.readCA(ctx, folder)
 	if errors.Is(err, fs.ErrNotExist) {
-		return terminal.WithHint(err, c.NoRelayHint(`start a relay with "hearth serve --share", or choose another data folder with --data`))
+		return cause.WithHint(err, c.NoRelayHint(`start a relay with "hearth serve --share", or choose another data folder with --data`))
 	}
 	if err != nil {
 		return err

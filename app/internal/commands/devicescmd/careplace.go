@@ -10,6 +10,7 @@ import (
 	"hearth/app/internal/attach"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/relay/admin"
 )
 
@@ -64,7 +65,7 @@ func (c CA) confirm(ctx context.Context) error {
 
 	yes, err := terminal.Confirm(ctx, "Replace the CA?")
 	if errors.Is(err, terminal.ErrNoTerminal) {
-		return terminal.WithHint(fmt.Errorf("the CA was not replaced: %w", err), "pass --yes to replace it without confirmation")
+		return cause.WithHint(fmt.Errorf("the CA was not replaced: %w", err), "pass --yes to replace it without confirmation")
 	}
 	if err == nil && !yes {
 		return errors.New("the CA was not replaced")

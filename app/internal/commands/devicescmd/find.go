@@ -12,6 +12,7 @@ import (
 	"hearth/app/internal/mdns"
 	"hearth/app/internal/terminal"
 	"hearth/discovery"
+	"hearth/internal/base/cause"
 	"hearth/internal/base/macos"
 	"hearth/internal/connect/netkit"
 	"hearth/relay/admin"
@@ -61,7 +62,7 @@ func NewFoundJSON(r admin.FoundRelay) FoundJSON {
 func (c Find) Run(ctx context.Context, out io.Writer) error {
 	found, err := discovery.Find(ctx, mdns.ServiceType, c.Timeout, discovery.Options{})
 	if errors.Is(err, discovery.ErrNoNetwork) {
-		return terminal.WithHint(err, "connect this computer to a network, or increase --timeout")
+		return cause.WithHint(err, "connect this computer to a network, or increase --timeout")
 	}
 	if err != nil {
 		return fmt.Errorf("cannot search for relays: %w", err)

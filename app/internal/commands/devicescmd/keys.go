@@ -19,6 +19,7 @@ import (
 	"hearth/app/internal/config"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/relay/access"
 	"hearth/relay/admin"
 )
@@ -263,7 +264,7 @@ func resolveKey(ctx context.Context, r admin.Reader, text string) (admin.Key, er
 	}
 	key, ok := findKey(keys, strings.TrimSpace(text))
 	if !ok {
-		return key, terminal.WithHint(fmt.Errorf("no key has the ID or label %.80q", access.Redact(text)), `"hearth keys list" shows the keys`)
+		return key, cause.WithHint(fmt.Errorf("no key has the ID or label %.80q", access.Redact(text)), `"hearth keys list" shows the keys`)
 	}
 	return key, nil
 }

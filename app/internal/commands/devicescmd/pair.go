@@ -16,6 +16,7 @@ import (
 	"hearth/app/internal/attach"
 	"hearth/app/internal/config"
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/internal/base/escape"
 	"hearth/internal/base/wake"
 	"hearth/relay/admin"
@@ -169,7 +170,7 @@ func awaitPairing(ctx context.Context, out io.Writer, sharing admin.Sharing, id 
 		case err != nil:
 			return err
 		case p.State == admin.PairingExpired:
-			return terminal.WithHint(errors.New("the pairing code has expired"), `run "hearth pair" again`)
+			return cause.WithHint(errors.New("the pairing code has expired"), `run "hearth pair" again`)
 		case p.State == admin.PairingDone && p.Admin:
 			_, err := fmt.Fprintf(out, "Paired %q as an administrator.\n", p.Device)
 			return err

@@ -8,6 +8,7 @@ import (
 	"os"
 
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/internal/base/input"
 	"hearth/relay/admin"
 	"hearth/relay/protocol"
@@ -122,7 +123,7 @@ func (c Append) check() error {
 	case c.readsStdin() && c.PassphraseFile != nil && *c.PassphraseFile == terminal.Stdio:
 		return errors.New("standard input cannot hold both the entries and the passphrase")
 	case c.Stream == admin.RecoveryStream:
-		return terminal.WithHint(fmt.Errorf("stream %q holds the keys that recover synced folders", c.Stream), "choose another stream")
+		return cause.WithHint(fmt.Errorf("stream %q holds the keys that recover synced folders", c.Stream), "choose another stream")
 	}
 	return nil
 }

@@ -8,6 +8,7 @@ import (
 	"fmt"
 
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/internal/base/input"
 	"hearth/internal/data/foldername"
 	"hearth/internal/data/seal"
@@ -44,14 +45,14 @@ func (a *appender) open(ctx context.Context) error {
 	a.epoch = *cmp.Or(a.epochFlag, &start.Epoch)
 	switch {
 	case a.epoch > start.Epoch && !a.raiseEpoch:
-		return terminal.WithHint(
+		return cause.WithHint(
 			fmt.Errorf("stream %q is in epoch %d, and epoch %d would lock out older apps for good", a.stream.name, start.Epoch, a.epoch),
 			"leave out --epoch, or add --raise-epoch",
 		)
 	case a.passphrase != "":
 		return a.unlock(ctx, start)
 	case start.encrypted():
-		return terminal.WithHint(
+		return cause.WithHint(
 			fmt.Errorf("stream %q is encrypted, and a plain entry would stop its apps", a.stream.name),
 			"add --passphrase-file, unless the stream is a synced folder, which takes no entries",
 		)
@@ -69,7 +70,7 @@ func (a *appender) unlock(ctx context.Context, start *streamStart) error {
 	for _, entry := range start.Entries[1:] {
 		item, _, err := key.OpenItem(entry.Data, entry.Epoch)
 		if err == nil && foldername.IsEntry(item) {
-			return terminal.WithHint(
+			return cause.WithHint(
 				fmt.Errorf("stream %q is a synced folder, which takes no other entries", a.stream.name),
 				"save a file in the folder, or choose another stream",
 			)
@@ -78,7 +79,7 @@ func (a *appender) unlock(ctx context.Context, start *streamStart) error {
 
 	// A folder of format 1 writes no item before its first file.
 	if start.Epoch == 0 && len(start.Entries) == 1 && a.epochFlag == nil {
-		return terminal.WithHint(
+		return cause.WithHint(
 			fmt.Errorf("stream %q holds only its key, so it may be an empty synced folder", a.stream.name),
 			"add --epoch 0 if the stream belongs to an app",
 		)

@@ -15,6 +15,7 @@ import (
 
 	"hearth/app/internal/attach"
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/relay"
 	"hearth/relay/admin"
 	"hearth/relay/client"
@@ -88,7 +89,7 @@ func (r *lossyRelay) wantHead(want uint64) {
 func TestPlainBatchIsNotRepeated(t *testing.T) {
 	r := newLossyRelay(t, 2)
 	err := r.append(r.open(""), "one", "two\nthree", "four")
-	if hint := terminal.Hint(err); !strings.Contains(hint, "up to line 1") || !strings.Contains(hint, "line 2 to line 3 may have been stored") {
+	if hint := cause.Hint(err); !strings.Contains(hint, "up to line 1") || !strings.Contains(hint, "line 2 to line 3 may have been stored") {
 		t.Errorf("got %v with the hint %q", err, hint)
 	}
 	r.wantHead(3)
@@ -157,7 +158,7 @@ func TestStreamWithoutItemsNeedsAnEpoch(t *testing.T) {
 	}
 	defer folder.Close()
 
-	if err := r.append(a, "one"); err == nil || !strings.Contains(terminal.Hint(err), "--epoch 0") {
+	if err := r.append(a, "one"); err == nil || !strings.Contains(cause.Hint(err), "--epoch 0") {
 		t.Errorf("got %v, want advice to name the epoch", err)
 	}
 	r.wantHead(1)
@@ -217,8 +218,8 @@ func TestInterruptReportsTheProgress(t *testing.T) {
 			err = writeResult(ctx, err, job.lineProgress())
 		}
 
-		if !errors.Is(err, terminal.ErrInterrupted) || !strings.Contains(terminal.Hint(err), test.want) {
-			t.Errorf("%+v: got %v with the hint %q", test, err, terminal.Hint(err))
+		if !errors.Is(err, terminal.ErrInterrupted) || !strings.Contains(cause.Hint(err), test.want) {
+			t.Errorf("%+v: got %v with the hint %q", test, err, cause.Hint(err))
 		}
 		r.wantHead(1)
 	}

@@ -9,7 +9,7 @@ import (
 	"io"
 	"unicode/utf8"
 
-	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/internal/base/input"
 	"hearth/relay/client"
 	"hearth/relay/protocol"
@@ -23,7 +23,7 @@ const (
 	lineBufferBytes = 256 << 10
 )
 
-var errBinary = terminal.WithHint(
+var errBinary = cause.WithHint(
 	errors.New("the input starts as a binary file, not as lines of text"),
 	"add --whole to store it as one entry, or convert it to lines of UTF-8",
 )
@@ -37,7 +37,7 @@ func readWhole(from io.Reader) ([]byte, error) {
 	case len(data) == 0:
 		return nil, errors.New("the input is empty")
 	case len(data) > maxLineBytes:
-		return nil, terminal.WithHint(
+		return nil, cause.WithHint(
 			fmt.Errorf("the input is larger than %d MiB, the limit of an entry", maxLineBytes>>20),
 			"split it, or keep it in a synced folder",
 		)

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"hearth/app/internal/runas"
-	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/internal/base/durable"
 	"hearth/internal/base/input"
 	"hearth/relay/protocol"
@@ -36,11 +36,11 @@ func loadCursor(path string) (*protocol.Cursor, error) {
 
 	text := strings.TrimSpace(string(input.Decode(data)))
 	if text == "" {
-		return nil, terminal.WithHint(fmt.Errorf("the cursor file %s is empty", path), startOverHint)
+		return nil, cause.WithHint(fmt.Errorf("the cursor file %s is empty", path), startOverHint)
 	}
 	cursor, err := protocol.ParseCursor(text)
 	if err != nil {
-		return nil, terminal.WithHint(fmt.Errorf("%s holds no valid cursor", path), "check the path; if it is right, "+startOverHint)
+		return nil, cause.WithHint(fmt.Errorf("%s holds no valid cursor", path), "check the path; if it is right, "+startOverHint)
 	}
 	return &cursor, nil
 }

@@ -19,6 +19,7 @@ import (
 
 	"hearth/app/internal/attach"
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/internal/base/escape"
 	"hearth/internal/base/input"
 	"hearth/relay/automation"
@@ -77,7 +78,7 @@ func (c Publish) Run(ctx context.Context, out io.Writer) error {
 	p := &publisher{stream: c.Stream, out: newPositionOutput(out), json: c.JSON}
 	if c.Event == terminal.Stdio {
 		if c.ID != "" {
-			return terminal.WithHint(
+			return cause.WithHint(
 				errors.New("--id cannot be used with standard input"),
 				`set an ID on each event instead: {"event": …, "id": …}`,
 			)
@@ -89,7 +90,7 @@ func (c Publish) Run(ctx context.Context, out io.Writer) error {
 
 	v, err := c.value()
 	if err != nil {
-		return terminal.WithHint(attach.UserError(err), `an event is a JSON object with a type: {"type": "pressed", "door": "front"}`)
+		return cause.WithHint(attach.UserError(err), `an event is a JSON object with a type: {"type": "pressed", "door": "front"}`)
 	}
 
 	err = c.run(ctx, p, []inputValue{v})

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"hearth/app/internal/attach"
-	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/internal/base/escape"
 	"hearth/relay/admin"
 	"hearth/relay/automation"
@@ -180,11 +180,11 @@ func (s *eventSource) notFound(ctx context.Context) error {
 	err := fmt.Errorf("stream %s %w in space %s", escape.Quote(s.stream.Name), admin.ErrNotFound, escape.Quote(s.stream.Space))
 	owner, _ := attach.IfOwner(ctx, s.relay.Folder)
 	if owner == nil {
-		return terminal.WithHint(err, `to list the streams, run "hearth streams" on the relay's computer`)
+		return cause.WithHint(err, `to list the streams, run "hearth streams" on the relay's computer`)
 	}
 
 	defer owner.Close()
-	return terminal.WithHint(err, `"hearth streams" lists the streams`)
+	return cause.WithHint(err, `"hearth streams" lists the streams`)
 }
 
 // getExisting is like get for positions that the stream is known to have.
@@ -236,7 +236,7 @@ func (s *eventSource) cursorAt(ctx context.Context, position uint64) (protocol.C
 // corrupt returns the error for an altered entry after start and up to end.
 func (s *eventSource) corrupt(start, end protocol.Cursor) error {
 	err := fmt.Errorf("stream %s is corrupt: positions %d to %d do not match the hash chain", escape.Quote(s.stream.Name), start.Seq+1, end.Seq)
-	return terminal.WithHint(err, `run "hearth verify --repair" on the relay's computer`)
+	return cause.WithHint(err, `run "hearth verify --repair" on the relay's computer`)
 }
 
 func (s *eventSource) envelopeAt(ctx context.Context, position uint64) (store.Envelope, error) {

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"hearth/app/internal/attach"
-	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/internal/base/escape"
 	"hearth/relay/admin"
 	"hearth/relay/browse"
@@ -202,5 +202,5 @@ func (t *tail) explain(ctx context.Context, err error) error {
 	if changed.found.Stream != changed.cursor.Stream {
 		hint = "check the stream, --space and --data; if they are right, " + startOverHint
 	}
-	return terminal.WithHint(fmt.Errorf("cannot resume from %s: %w", *t.command.CursorFile, err), hint)
+	return cause.WithHint(fmt.Errorf("cannot resume from %s: %w", *t.command.CursorFile, err), hint)
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/internal/base/input"
 	"hearth/relay/automation"
 )
@@ -24,7 +25,7 @@ func readSchema(file string) ([]byte, error) {
 	case len(data) > maxSchemaFile || len(schema) > automation.MaxSchema:
 		err = fmt.Errorf("the schema is larger than %d bytes", automation.MaxSchema)
 	case err == nil && len(bytes.TrimSpace(schema)) == 0:
-		return nil, terminal.WithHint(errors.New("the schema is empty"), `use {} to accept any event`)
+		return nil, cause.WithHint(errors.New("the schema is empty"), `use {} to accept any event`)
 	case err == nil:
 		err = input.CheckJSON(schema)
 	}

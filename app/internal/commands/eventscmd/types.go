@@ -11,6 +11,7 @@ import (
 
 	"hearth/app/internal/attach"
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/relay/automation"
 	"hearth/relay/automation/eventhttp"
 )
@@ -119,7 +120,7 @@ func typeRequest(ctx context.Context, f attach.Flags, method, name string, body 
 	}
 	data, _, err := relay.Do(ctx, method, path, body)
 	if rejection, ok := errors.AsType[*automation.Rejection](err); ok && rejection.Type == automation.NotFound {
-		return terminal.WithHint(
+		return cause.WithHint(
 			fmt.Errorf("type %q has no schema in space %q", name, relay.Space),
 			`run "hearth types list" to see the types with a schema`,
 		)

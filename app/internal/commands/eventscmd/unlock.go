@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/relay/browse"
 )
 
@@ -13,9 +14,9 @@ func unlockWith(ctx context.Context, r *browse.Reader, passphrase string) (*brow
 	unlocked, err := r.Unlock(ctx, passphrase)
 	switch {
 	case errors.Is(err, browse.ErrNotEncrypted):
-		return nil, terminal.WithHint(err, "leave out --passphrase-file, or choose another stream")
+		return nil, cause.WithHint(err, "leave out --passphrase-file, or choose another stream")
 	case errors.Is(err, browse.ErrWrongPassphrase):
-		return nil, terminal.WithHint(err, "check the first line of the passphrase file")
+		return nil, cause.WithHint(err, "check the first line of the passphrase file")
 	}
 	return unlocked, err
 }
@@ -29,7 +30,7 @@ func unlockByPrompt(ctx context.Context, r *browse.Reader) (*browse.Reader, erro
 
 	passphrase, err := terminal.AskSecret(ctx, "Passphrase: ")
 	if errors.Is(err, terminal.ErrNoTerminal) {
-		return nil, terminal.WithHint(errors.New("the stream is encrypted"), "give its passphrase with --passphrase-file")
+		return nil, cause.WithHint(errors.New("the stream is encrypted"), "give its passphrase with --passphrase-file")
 	}
 	if err != nil {
 		return nil, err

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 )
 
 // confirmTimeout limits the wait for a write that is under way at an interrupt.
@@ -31,10 +32,10 @@ func writeResult(ctx context.Context, err error, progress []string) error {
 		return nil
 	}
 
-	if hint := terminal.Hint(err); hint != "" && !errors.Is(err, errUnconfirmed) {
+	if hint := cause.Hint(err); hint != "" && !errors.Is(err, errUnconfirmed) {
 		progress = append(progress, hint)
 	}
-	return terminal.WithHint(err, strings.Join(progress, "\n        "))
+	return cause.WithHint(err, strings.Join(progress, "\n        "))
 }
 
 // withGracePeriod returns a context that ends confirmTimeout after ctx. A write uses it, so that

@@ -10,6 +10,7 @@ import (
 
 	"hearth/app/internal/attach"
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/relay/automation"
 	"hearth/relay/automation/rules"
 )
@@ -97,7 +98,7 @@ func (r *client) checkSwitchedOff(ctx context.Context, text []byte) error {
 	} else if !slices.ContainsFunc(statuses, func(s streamRuleStatus) bool { return s.Waiting > 0 }) {
 		return nil
 	}
-	return terminal.WithHint(
+	return cause.WithHint(
 		fmt.Errorf("rule %q %s, so a device could stay on", rule.Name, reason),
 		switchOffFirst,
 	)
@@ -124,7 +125,7 @@ func (r *client) checkEndsKept(ctx context.Context, plan []*planStep) error {
 	}
 
 	if len(errs) > 0 {
-		return terminal.WithHint(errs, "nothing was changed; "+switchOffFirst)
+		return cause.WithHint(errs, "nothing was changed; "+switchOffFirst)
 	}
 	return nil
 }

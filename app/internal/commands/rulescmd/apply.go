@@ -15,6 +15,7 @@ import (
 
 	"hearth/app/internal/attach"
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/relay/automation"
 	"hearth/relay/automation/rules"
 )
@@ -81,7 +82,7 @@ type planStep struct {
 func (c applyFlags) Run(ctx context.Context, out io.Writer) error {
 	all, err := c.loadDefinitions(c.Files, c.Stream)
 	if _, invalid := errors.AsType[terminal.ErrorList](err); invalid {
-		return terminal.WithHint(err, "nothing was changed")
+		return cause.WithHint(err, "nothing was changed")
 	}
 	if err != nil {
 		return err
@@ -129,7 +130,7 @@ func (r *client) plan(ctx context.Context, all definitions) ([]*planStep, error)
 		return nil, err
 	}
 	if err := all.checkCapacity(known); err != nil {
-		return nil, terminal.WithHint(err, "nothing was changed")
+		return nil, cause.WithHint(err, "nothing was changed")
 	}
 	plan := make([]*planStep, len(all))
 	var errs terminal.ErrorList
@@ -151,7 +152,7 @@ func (r *client) plan(ctx context.Context, all definitions) ([]*planStep, error)
 		plan[i].Defaults = chosen
 	}
 	if len(errs) > 0 {
-		return nil, terminal.WithHint(errs, "nothing was changed")
+		return nil, cause.WithHint(errs, "nothing was changed")
 	}
 	return plan, nil
 }

@@ -14,6 +14,7 @@ import (
 	"hearth/app/internal/config"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/relay/admin"
 	"hearth/relay/automation/actions"
 )
@@ -97,7 +98,7 @@ func withURLHint(err error, r admin.ChannelRequest, stored admin.Channel) error 
 	if invalid == nil || sameServer {
 		return err
 	}
-	return terminal.WithHint(err, "use https://ntfy.sh/TOPIC, or https://HOST/message?token=TOKEN for Gotify; --token-file adds a token")
+	return cause.WithHint(err, "use https://ntfy.sh/TOPIC, or https://HOST/message?token=TOKEN for Gotify; --token-file adds a token")
 }
 
 // request reads the URL and the token. It runs before the relay is opened, so that a
@@ -205,7 +206,7 @@ func (c channelsDeleteCommand) Run(ctx context.Context, out io.Writer) error {
 			return err
 		}
 		if len(rules) > 0 && !c.Force {
-			return terminal.WithHint(fmt.Errorf("channel %q is used by %s", channel.Name, describeRules(rules)),
+			return cause.WithHint(fmt.Errorf("channel %q is used by %s", channel.Name, describeRules(rules)),
 				"remove it from each rule first, or delete it anyway with --force")
 		}
 
@@ -232,7 +233,7 @@ func findChannel(ctx context.Context, o admin.ActionSettings, name string) (admi
 	}
 	i := slices.IndexFunc(r.Channels, func(c admin.Channel) bool { return c.Name == name })
 	if i < 0 {
-		return admin.Channel{}, terminal.WithHint(errNoChannel, `"hearth channels" shows the names`)
+		return admin.Channel{}, cause.WithHint(errNoChannel, `"hearth channels" shows the names`)
 	}
 	return r.Channels[i], nil
 }

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"hearth/app/internal/attach"
-	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/relay/automation"
 )
 
@@ -148,7 +148,7 @@ func (f automationFlags) singleStream(ctx context.Context, r *client, rule strin
 		return "", err
 	}
 	if len(latest.head.Streams) != 1 {
-		return "", terminal.WithHint(
+		return "", cause.WithHint(
 			fmt.Errorf("rule %q watches several streams", rule),
 			"choose one with --stream: "+strings.Join(latest.head.Streams, ", "),
 		)
@@ -185,7 +185,7 @@ func automationError(err error) error {
 	}
 	switch list := listCommands[rejection.Entity]; {
 	case rejection.Type == automation.NotFound && list != "":
-		return terminal.WithHint(errors.New(rejection.Message), fmt.Sprintf("run %q to see what exists", list))
+		return cause.WithHint(errors.New(rejection.Message), fmt.Sprintf("run %q to see what exists", list))
 	case rejection.Type == automation.InvalidState:
 		return errors.New(rejection.Message)
 	}

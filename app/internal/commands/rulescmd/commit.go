@@ -8,6 +8,7 @@ import (
 
 	"hearth/app/internal/attach"
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/relay/automation"
 )
 
@@ -58,7 +59,7 @@ func (r *client) commit(ctx context.Context, plan []*planStep) error {
 		return attach.DecodeResponse(data, &result)
 	})
 	if rejection, ok := errors.AsType[*automation.Rejection](err); ok {
-		return terminal.WithHint(commitError(rejection, sent), "nothing was changed")
+		return cause.WithHint(commitError(rejection, sent), "nothing was changed")
 	}
 	for i, outcome := range result.Rules {
 		if step := sent[[2]string{"rules", strconv.Itoa(i)}]; step != nil {

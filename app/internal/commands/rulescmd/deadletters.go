@@ -11,6 +11,7 @@ import (
 
 	"hearth/app/internal/attach"
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/relay/automation"
 )
 
@@ -110,7 +111,7 @@ func (c rulesAcknowledgeCommand) Run(ctx context.Context, out io.Writer) error {
 	case c.All && len(c.Numbers) > 0:
 		return errors.New("specify dead letter numbers or --all, not both")
 	case len(c.Numbers) == 0 && !c.All && c.Rule == "":
-		return terminal.WithHint(
+		return cause.WithHint(
 			errors.New("no dead letters specified"),
 			`pass numbers from "hearth rules dead-letters", or use --all or --rule`,
 		)

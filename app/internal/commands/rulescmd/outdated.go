@@ -11,6 +11,7 @@ import (
 
 	"hearth/app/internal/attach"
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/internal/base/escape"
 	"hearth/relay/admin/outdated"
 )
@@ -23,7 +24,7 @@ func (f automationFlags) leaveOutdated(ctx context.Context, out io.Writer, r *cl
 	}
 	ticks, err := outdated.Find(identify(runs), identify(held), r.tickReader(ctx))
 	if err != nil {
-		return nil, terminal.WithHint(err, "nothing was retried; select other runs with --stream, or pass their IDs")
+		return nil, cause.WithHint(err, "nothing was retried; select other runs with --stream, or pass their IDs")
 	}
 
 	for i, run := range runs {

@@ -7,6 +7,7 @@ import (
 	"io"
 
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/relay/automation"
 	"hearth/relay/automation/rules"
 )
@@ -33,7 +34,7 @@ func (c ruleNames) each(ctx context.Context, do func(r *client, name string) err
 func (r *client) activeRule(ctx context.Context, name string) (ruleVersion, error) {
 	latest, err := r.asOwner().rule(ctx, name)
 	if err == nil && latest.Archived {
-		err = terminal.WithHint(fmt.Errorf("rule %q is archived", name), `print it with "hearth rules show" and reinstall it with "hearth rules apply"`)
+		err = cause.WithHint(fmt.Errorf("rule %q is archived", name), `print it with "hearth rules show" and reinstall it with "hearth rules apply"`)
 	}
 	return latest, err
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/relay/automation"
 	"hearth/relay/store"
 )
@@ -28,7 +29,7 @@ func (c runSelection) check() error {
 	case c.All && len(c.IDs) > 0:
 		return errors.New("specify run IDs or --all, not both")
 	case len(c.IDs) == 0 && !c.All && len(c.Status) == 0 && !c.Held:
-		return terminal.WithHint(
+		return cause.WithHint(
 			errors.New("no runs specified"),
 			`pass IDs from "hearth runs list", or use --all, --status or --held`,
 		)

@@ -15,6 +15,7 @@ import (
 	"hearth/app/internal/config"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/internal/base/escape"
 	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
@@ -161,7 +162,7 @@ func (c alertsDismissCommand) Run(ctx context.Context, out io.Writer) error {
 		}
 		for _, id := range c.IDs {
 			if !slices.ContainsFunc(alerts, func(a admin.Alert) bool { return alertID(a) == id }) {
-				return terminal.WithHint(fmt.Errorf("no alert has the ID %.80q", id), `"hearth alerts" shows the IDs`)
+				return cause.WithHint(fmt.Errorf("no alert has the ID %.80q", id), `"hearth alerts" shows the IDs`)
 			}
 		}
 

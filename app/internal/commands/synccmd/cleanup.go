@@ -14,6 +14,7 @@ import (
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/folders/localrelay"
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/internal/base/input"
 	"hearth/relay/admin"
 	"hearth/relay/admin/computer"
@@ -75,10 +76,10 @@ func (c *Cleanup) Run(ctx context.Context, out io.Writer) error {
 
 	dir, name, err := foldersync.Locate(data, c.Dir)
 	if err != nil {
-		return terminal.WithHint(err, sameData)
+		return cause.WithHint(err, sameData)
 	}
 	if name != "." { // the period would apply to more than the user expects
-		return terminal.WithHint(fmt.Errorf("%s is only a part of a synced folder", c.Dir), "pass the whole folder, "+dir)
+		return cause.WithHint(fmt.Errorf("%s is only a part of a synced folder", c.Dir), "pass the whole folder, "+dir)
 	}
 
 	s, err := c.load(data, dir)
@@ -111,7 +112,7 @@ func (c *Cleanup) clean(ctx context.Context, cleanup *foldersync.Cleanup, policy
 	}
 	saved, err := localrelay.WeeklyPeriod(state)
 	if err != nil {
-		return terminal.WithHint(err, "reset it with --no-weekly")
+		return cause.WithHint(err, "reset it with --no-weekly")
 	}
 
 	fmt.Fprintf(out, "Earlier versions and deleted files use %s on the relay.\n", formatSize(plan.History))
@@ -205,7 +206,7 @@ func requireYes(ctx context.Context, yes bool) error {
 	}
 	err := askYes(ctx, "Continue?")
 	if errors.Is(err, terminal.ErrNoTerminal) {
-		return terminal.WithHint(errors.New("cannot ask for confirmation without a terminal"), "use --yes")
+		return cause.WithHint(errors.New("cannot ask for confirmation without a terminal"), "use --yes")
 	}
 	return err
 }

@@ -14,6 +14,7 @@ import (
 
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/internal/base/input"
 	"hearth/internal/base/wording"
 	"hearth/relay/client"
@@ -42,7 +43,7 @@ func (c *Sync) openFirst(ctx context.Context, s *session, out io.Writer) (*folde
 	folder, err := s.openFolder(ctx, false)
 	s.Confirm = nil
 	if moved, ok := errors.AsType[*foldersync.MovedError](err); ok {
-		return nil, terminal.WithHint(err, "join it with --stream "+moved.Stream+
+		return nil, cause.WithHint(err, "join it with --stream "+moved.Stream+
 			`. Without the new passphrase, "hearth history DIR --stream `+s.Stream+`" reads the files up to the move`)
 	}
 	if !errors.Is(err, client.ErrNotFound) {
@@ -88,7 +89,7 @@ func (c *Sync) confirmJoin(ctx context.Context, s *session, p foldersync.Preview
 	err := askYes(ctx, mergeQuestion)
 	if errors.Is(err, terminal.ErrNoTerminal) {
 		unrelated := fmt.Errorf("%s and the stream %q have no file in common, so nothing was merged", c.Dir, s.Stream)
-		return terminal.WithHint(unrelated, "keep them apart with --stream NEW_NAME, or merge them with --yes or --stream "+s.Stream)
+		return cause.WithHint(unrelated, "keep them apart with --stream NEW_NAME, or merge them with --yes or --stream "+s.Stream)
 	}
 	return err
 }
@@ -99,7 +100,7 @@ func (c *Sync) describeJoin(s *session, p foldersync.Preview, out io.Writer) err
 	if p.Elsewhere != nil {
 		err := fmt.Errorf("this computer already syncs the stream %q with %s", stream, cmp.Or(p.Elsewhere.Dir, "another folder"))
 		if c.Stream == "" {
-			return terminal.WithHint(err, "choose a new name with --stream NAME, or merge the two folders with --stream "+stream)
+			return cause.WithHint(err, "choose a new name with --stream NAME, or merge the two folders with --stream "+stream)
 		}
 		fmt.Fprintf(out, "Note: %s.\n", terminal.Printable(err.Error()))
 	}
@@ -119,7 +120,7 @@ func (c *Sync) createDir(ctx context.Context, data string) error {
 		return nil
 	}
 
-	missing := terminal.WithHint(fmt.Errorf("%s does not exist", c.Dir), "check the path, mount its disk, or create the directory")
+	missing := cause.WithHint(fmt.Errorf("%s does not exist", c.Dir), "check the path, mount its disk, or create the directory")
 	if _, err := os.Stat(filepath.Dir(filepath.Clean(c.Dir))); err != nil || c.MoveTo != nil {
 		return missing
 	}

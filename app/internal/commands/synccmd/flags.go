@@ -136,16 +136,16 @@ var hints = []struct {
 
 func withHint(err error) error {
 	if cause.Of(err) == cause.Erased {
-		return terminal.WithHint(err, `if the stream was erased after a move, follow it with "hearth sync DIR --move-to STREAM"`)
+		return cause.WithHint(err, `if the stream was erased after a move, follow it with "hearth sync DIR --move-to STREAM"`)
 	}
 
 	if cause.Has[tls.RecordHeaderError](err) {
-		return terminal.WithHint(err, "that server speaks no TLS: check the address in --relay")
+		return cause.WithHint(err, "that server speaks no TLS: check the address in --relay")
 	}
 
 	for _, h := range hints {
-		if errors.Is(err, h.err) && terminal.Hint(err) == "" {
-			return terminal.WithHint(err, h.hint)
+		if errors.Is(err, h.err) && cause.Hint(err) == "" {
+			return cause.WithHint(err, h.hint)
 		}
 	}
 	return err
@@ -157,11 +157,11 @@ var folderCommand = lazyregexp.New(`"hearth ((?:sync|history)[^"]* DIR[^"]*)"`)
 // withFolderHint is like withHint, and fills the synced folder and the data folder into the hint's commands.
 func withFolderHint(err error, data, dir string) error {
 	err = withHint(err)
-	if err == nil || !folderCommand().MatchString(terminal.Hint(err)) {
+	if err == nil || !folderCommand().MatchString(cause.Hint(err)) {
 		return err
 	}
 
 	path := config.Quote(foldersync.Resolve(dir))
-	hint := config.CompleteCommands(terminal.Hint(err), folderCommand(), data, " DIR", " "+path)
-	return terminal.WithHint(err, hint)
+	hint := config.CompleteCommands(cause.Hint(err), folderCommand(), data, " DIR", " "+path)
+	return cause.WithHint(err, hint)
 }

@@ -10,6 +10,7 @@ import (
 
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/relay/admin/computer"
 )
 
@@ -80,7 +81,7 @@ func (c *History) Run(ctx context.Context, out io.Writer) error {
 
 	dir, name, err := foldersync.Locate(data, c.File)
 	if err != nil {
-		return terminal.WithHint(err, sameData)
+		return cause.WithHint(err, sameData)
 	}
 
 	if c.OldPassphraseFile != "" {
@@ -201,7 +202,7 @@ func (c *History) listFiles(data, dir, name string, out io.Writer) error {
 		}
 	}
 	if len(files) == 0 && name != "." {
-		return terminal.WithHint(fmt.Errorf("%s has no synced versions", c.File), "pass the synced folder to list all files, including deleted ones")
+		return cause.WithHint(fmt.Errorf("%s has no synced versions", c.File), "pass the synced folder to list all files, including deleted ones")
 	}
 	return terminal.PrintList(out, c.JSON, files, "No files have been synced.", versionHeader+"\tFILE", func(t io.Writer, v computer.FileVersion) {
 		fmt.Fprintf(t, "%s\t%s\n", versionRow(v), terminal.Printable(v.Path))

@@ -13,6 +13,7 @@ import (
 	"hearth/app/internal/folders/localrelay"
 	"hearth/app/internal/runas"
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/internal/base/durable"
 	"hearth/relay/backup/recovery"
 )
@@ -51,7 +52,7 @@ func (s *session) findWrapped(ctx context.Context, stream string, byName bool) (
 	if len(streams) > 0 {
 		hint = "use --stream with one of: " + formatNames(streams) + `. For another folder, run "hearth recovery add FILE" on a computer that syncs it`
 	}
-	return wrapped, terminal.WithHint(err, hint)
+	return wrapped, cause.WithHint(err, hint)
 }
 
 // joinWrapped joins a folder with the recovery file. It never creates a stream.
@@ -65,7 +66,7 @@ func (c *Sync) joinWrapped(ctx context.Context, s *session, out io.Writer) (*fol
 		return nil, err
 	}
 	if wrapped.MovedTo != "" {
-		return nil, terminal.WithHint(fmt.Errorf("the folder has moved to the stream %q, which the recovery file does not open", wrapped.MovedTo),
+		return nil, cause.WithHint(fmt.Errorf("the folder has moved to the stream %q, which the recovery file does not open", wrapped.MovedTo),
 			"join it with --stream "+wrapped.MovedTo+", and the newer recovery file or the new passphrase")
 	}
 
@@ -111,7 +112,7 @@ func (c *Sync) confirmCreator(ctx context.Context, wrapped foldersync.WrappedFol
 
 	entries, err := os.ReadDir(c.Dir)
 	if err == nil && slices.ContainsFunc(entries, func(e os.DirEntry) bool { return e.Name() != ".hearth-sync" }) {
-		return terminal.WithHint(fmt.Errorf("%s is not empty, so nothing was uploaded", c.Dir), "check the creator above, then use --yes or an empty directory")
+		return cause.WithHint(fmt.Errorf("%s is not empty, so nothing was uploaded", c.Dir), "check the creator above, then use --yes or an empty directory")
 	}
 	return err
 }

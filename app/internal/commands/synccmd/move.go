@@ -11,6 +11,7 @@ import (
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/folders/localrelay"
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/relay/client"
 )
 
@@ -70,7 +71,7 @@ func (s *session) follow(ctx context.Context, folder *foldersync.Folder, stream 
 	fmt.Fprintf(out, "The folder has moved to the stream %q, with a new passphrase.\n", stream)
 	fmt.Fprintln(out, `If nobody in your household moved it, do not follow: "hearth history DIR" still restores your files on this computer.`)
 	if s.recoveryFile != nil {
-		return terminal.WithHint(errors.New("a folder follows a move only with the new passphrase"), "leave out --recovery-file, or "+rejoin)
+		return cause.WithHint(errors.New("a folder follows a move only with the new passphrase"), "leave out --recovery-file, or "+rejoin)
 	}
 
 	passphrase, err := s.newPassphrase(ctx)
@@ -80,7 +81,7 @@ func (s *session) follow(ctx context.Context, folder *foldersync.Folder, stream 
 
 	err = s.moveTo(ctx, folder, stream, passphrase)
 	if errors.Is(err, client.ErrWrongPassphrase) {
-		return terminal.WithHint(err, "use the new passphrase that was chosen for the move. Without it, "+rejoin)
+		return cause.WithHint(err, "use the new passphrase that was chosen for the move. Without it, "+rejoin)
 	}
 	return err
 }

@@ -10,6 +10,7 @@ import (
 	"hearth/app/internal/folders/folderkey"
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/relay/client"
 )
 
@@ -26,7 +27,7 @@ func (s *session) askIfNeeded(ctx context.Context, known bool) (err error) {
 			return ctx.Err()
 		}
 		if s.unattended {
-			return terminal.WithHint(err, enterPassphrase)
+			return cause.WithHint(err, enterPassphrase)
 		}
 		terminal.PrintError(os.Stderr, err)
 	}
@@ -88,13 +89,13 @@ func (s *session) newPassphrase(ctx context.Context) (string, error) {
 // askPassphrase reads a line from the terminal without echo.
 func (s *session) askPassphrase(ctx context.Context, prompt string) (string, error) {
 	if s.unattended {
-		return "", terminal.WithHint(errors.New("the folder needs a passphrase"), enterPassphrase)
+		return "", cause.WithHint(errors.New("the folder needs a passphrase"), enterPassphrase)
 	}
 
 	line, err := terminal.AskSecret(ctx, prompt)
 	switch {
 	case errors.Is(err, terminal.ErrNoTerminal):
-		return "", terminal.WithHint(errors.New("cannot ask for the passphrase without a terminal"), "use --passphrase-file")
+		return "", cause.WithHint(errors.New("cannot ask for the passphrase without a terminal"), "use --passphrase-file")
 	case err == nil && strings.TrimSpace(line) == "":
 		return "", errors.New("the passphrase is empty")
 	}

@@ -21,6 +21,7 @@ import (
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/folders/localrelay"
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/internal/base/input"
 	"hearth/internal/base/wake"
 	"hearth/relay/protocol"
@@ -279,10 +280,10 @@ func (c *Sync) prepare(data string) (s *session, known bool, err error) {
 	}
 
 	if !known {
-		return nil, false, terminal.WithHint(fmt.Errorf("%s: %w", c.Dir, foldersync.ErrNotSynced), "sync it before you move it, and "+sameData)
+		return nil, false, cause.WithHint(fmt.Errorf("%s: %w", c.Dir, foldersync.ErrNotSynced), "sync it before you move it, and "+sameData)
 	}
 	if *c.MoveTo == s.Stream {
-		return nil, false, terminal.WithHint(fmt.Errorf("the folder already uses the stream %q", s.Stream), "choose a new name, or sync without --move-to")
+		return nil, false, cause.WithHint(fmt.Errorf("the folder already uses the stream %q", s.Stream), "choose a new name, or sync without --move-to")
 	}
 	s.Passphrase = "" // the file holds the new one
 	_, err = protocol.ParseName(*c.MoveTo)
@@ -292,7 +293,7 @@ func (c *Sync) prepare(data string) (s *session, known bool, err error) {
 // open opens the folder. A first sync that fails or is declined leaves no state.
 func (c *Sync) open(ctx context.Context, s *session, known bool, out io.Writer) (*foldersync.Folder, error) {
 	if !known && s.unattended {
-		return nil, terminal.WithHint(errors.New("the folder has to join its stream again, because its marker or sync state is missing, damaged or replaced"), enterPassphrase)
+		return nil, cause.WithHint(errors.New("the folder has to join its stream again, because its marker or sync state is missing, damaged or replaced"), enterPassphrase)
 	}
 	if !known || c.Relay == localRelay {
 		if err := localrelay.UnpinRelay(s.state); err != nil {

@@ -16,7 +16,7 @@ import (
 	"hearth/app/internal/config"
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/server"
-	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/relay"
 	"hearth/relay/admin"
 	"hearth/relay/client"
@@ -114,7 +114,7 @@ func TestOtherServerNamesAddress(t *testing.T) {
 	for _, scheme := range []string{"http://", "https://"} {
 		relay := client.Relay{URL: scheme + other.Listener.Addr().String()}
 		_, err := client.Open(t.Context(), client.Options{Relay: relay, Stream: "notes", Passphrase: "secret"})
-		if message := fmt.Sprint(err, terminal.Hint(withHint(err))); !strings.Contains(message, "the address") {
+		if message := fmt.Sprint(err, cause.Hint(withHint(err))); !strings.Contains(message, "the address") {
 			t.Errorf("%s: got %q, want advice about the address", relay.URL, message)
 		}
 	}

@@ -10,7 +10,7 @@ import (
 	"hearth/app/internal/config"
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/folders/localrelay"
-	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/relay/admin/computer"
 )
 
@@ -18,7 +18,7 @@ import (
 func (m *Manager) Directories(dir string) (computer.Listing, error) {
 	listing, err := foldersync.ListDirectories(m.data, dir)
 	if err != nil {
-		err = terminal.WithHint(err, RescueAdvice(m.data, dir))
+		err = cause.WithHint(err, RescueAdvice(m.data, dir))
 	}
 	return convertListing(dir, listing), err
 }

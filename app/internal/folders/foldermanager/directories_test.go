@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"hearth/app/internal/apptest"
-	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/relay/admin/computer"
 )
 
@@ -117,7 +117,7 @@ func TestUnreadableFolderHasRescueAdvice(t *testing.T) {
 	m := &Manager{data: t.TempDir()}
 	dir := t.TempDir()
 	_, err := m.Directories(dir)
-	if got, want := terminal.Hint(err), RescueAdvice(m.data, dir); got != want {
+	if got, want := cause.Hint(err), RescueAdvice(m.data, dir); got != want {
 		t.Errorf("hint = %q, want %q", got, want)
 	}
 }

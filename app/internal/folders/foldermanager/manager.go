@@ -14,7 +14,7 @@ import (
 	"hearth/app/internal/folders/folderkey"
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/folders/localrelay"
-	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/internal/base/wake"
 	"hearth/internal/connect/throttle"
 	"hearth/internal/data/appstate"
@@ -65,7 +65,7 @@ type Manager struct {
 // readList returns the saved folders, at the paths to which they have moved since.
 func readList(data string) (saved []savedFolder, err error) {
 	if _, err := appstate.ReadRequired(data, listFile, &saved); err != nil {
-		return nil, terminal.WithHint(err, "repair the file, or delete it and join the folders again")
+		return nil, cause.WithHint(err, "repair the file, or delete it and join the folders again")
 	}
 	for i, s := range saved {
 		saved[i].Dir = foldersync.Follow(data, s.Dir)

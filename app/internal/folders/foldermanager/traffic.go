@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 
 	"hearth/app/internal/folders/localrelay"
-	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/internal/base/wake"
 	"hearth/internal/connect/throttle"
 	"hearth/internal/data/appstate"
@@ -19,10 +19,10 @@ const trafficFile = "traffic.json"
 func readTraffic(data string) (t computer.Traffic, err error) {
 	const hint = "repair the file, or delete it and choose the speed limit again"
 	if _, err := appstate.ReadRequired(data, trafficFile, &t); err != nil {
-		return t, terminal.WithHint(err, hint)
+		return t, cause.WithHint(err, hint)
 	}
 	if err := throttle.Check(t.Limit); err != nil {
-		return t, terminal.WithHint(fmt.Errorf("%s: %w", filepath.Join(data, trafficFile), err), hint)
+		return t, cause.WithHint(fmt.Errorf("%s: %w", filepath.Join(data, trafficFile), err), hint)
 	}
 	return t, nil
 }

@@ -14,7 +14,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"hearth/app/internal/folders/foldersync"
-	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/internal/base/durable"
 	"hearth/internal/base/escape"
 	"hearth/internal/base/lazyregexp"
@@ -49,7 +49,7 @@ func (reg *registry) register(data, dir string) (string, error) {
 	state := foldersync.StateDir(data, dir)
 	f := folder{Title: filepath.Base(foldersync.Resolve(dir)), Stream: foldersync.SavedStream(state)}
 	if dir == "" || f.Stream == "" {
-		return "", terminal.WithHint(fmt.Errorf("%q is not a synced folder of this computer", dir), `name a whole folder, after "hearth sync DIR --once" with the same --data`)
+		return "", cause.WithHint(fmt.Errorf("%q is not a synced folder of this computer", dir), `name a whole folder, after "hearth sync DIR --once" with the same --data`)
 	}
 	foldersync.Follow(data, dir) // records the path of an earlier release's folder
 

@@ -16,7 +16,7 @@ import (
 	"github.com/gofrs/flock"
 	"golang.org/x/text/unicode/norm"
 
-	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/internal/base/escape"
 	"hearth/internal/base/wake"
 	"hearth/relay/admin/computer"
@@ -69,7 +69,7 @@ func (s *Store) NewPhoneCode(name string) (computer.PhoneCode, error) {
 	return s.issueCode(func(reg *registry) (*phone, error) {
 		old := reg.named(name)
 		if old == nil {
-			return nil, terminal.WithHint(fmt.Errorf("no phone has the name %.80q", name), `name the folders of a new phone: "hearth phones add NAME DIR"`)
+			return nil, cause.WithHint(fmt.Errorf("no phone has the name %.80q", name), `name the folders of a new phone: "hearth phones add NAME DIR"`)
 		}
 		return &phone{Name: old.Name, Folders: old.Folders, ReadOnly: old.ReadOnly, HTTP: old.HTTP}, nil
 	})
@@ -204,7 +204,7 @@ func (s *Store) RevokePhone(name string) error {
 }
 
 func unknownPhone(name string) error {
-	return terminal.WithHint(fmt.Errorf("no phone has the name %.80q", name), `"hearth phones" lists the phones`)
+	return cause.WithHint(fmt.Errorf("no phone has the name %.80q", name), `"hearth phones" lists the phones`)
 }
 
 // edit changes phones.json under its lock, and returns the new version.
@@ -215,7 +215,7 @@ func (s *Store) edit(change func(*registry) error) (version string, err error) {
 	lock := flock.New(filepath.Join(s.data, editLock), flock.SetPermissions(0o600))
 	_, err = lock.TryLockContext(ctx, waitInterval)
 	if errors.Is(err, fs.ErrNotExist) {
-		return "", terminal.WithHint(fmt.Errorf("the data folder %s does not exist", s.data), "sync a folder first, or choose another data folder with --data")
+		return "", cause.WithHint(fmt.Errorf("the data folder %s does not exist", s.data), "sync a folder first, or choose another data folder with --data")
 	}
 	if err != nil {
 		return "", fmt.Errorf("cannot lock the phones of the data folder %s: %w", s.data, err)
