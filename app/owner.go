@@ -39,8 +39,11 @@ func runAsOwner(ctx context.Context, command *kong.Context) error {
 	}
 
 	err := command.Run()
-	if err != nil && data != "" {
-		err = config.DataFolderError{Err: err, Folder: data}
+
+	// The relay cannot know the caller's --data, and the protocols have no field for the cause.
+	erased := err != nil && cause.OfMessage(err.Error()) == cause.Erased
+	if erased && data != "" && config.HasDatabase(data) && config.DataFlag(data) != "" {
+		err = cause.WithHint(err, "for this relay, add"+config.DataFlag(data)+` to "hearth erase"`)
 	}
 	if hint := runas.Hint(err); hint != "" {
 		return cause.WithHint(err, hint)

@@ -349,7 +349,7 @@ func (r *responder) status() Status {
 	case len(problems) > 0:
 		s.Quiet = slices.Min(problems) // the same in any order of the map
 	case notListening == len(r.registrations):
-		s.Quiet = "The listen address is not on any of this computer's networks."
+		s.Quiet = "The listen address is not on any of the computer's networks."
 	default:
 		s.Quiet = "Checking that the name is available."
 	}

@@ -166,7 +166,7 @@ func (o Options) listInterfaces() (all []iface, unused []Unused, err error) {
 	case len(o.Interfaces) > 0:
 		return nil, unused, fmt.Errorf("%w: none of the selected interfaces (%s) is up with an address", ErrNoNetwork, strings.Join(o.Interfaces, ", "))
 	default:
-		return nil, unused, fmt.Errorf("%w: this computer is not connected", ErrNoNetwork)
+		return nil, unused, fmt.Errorf("%w: the computer is not connected", ErrNoNetwork)
 	}
 }
 

@@ -65,7 +65,7 @@ func CheckMulticast(ctx context.Context, wait time.Duration, o Options) ([]Multi
 		case <-deadline:
 			for _, check := range byConn {
 				if check.Err == nil && !check.Echo {
-					check.Err = errors.New("this computer does not receive its own multicast packets")
+					check.Err = errors.New("the computer does not receive its own multicast packets")
 				}
 			}
 			return checks, nil

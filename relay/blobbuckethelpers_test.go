@@ -14,6 +14,7 @@ import (
 	"strings"
 	"testing"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/bucket"
 	"hearth/internal/bucket/buckettest"
 	"hearth/relay"
@@ -86,7 +87,7 @@ func (r blobRelay) wantServed(blobs ...string) {
 
 func (r blobRelay) wantError(err error, text string) {
 	r.t.Helper()
-	if err == nil || !strings.Contains(err.Error(), text) {
+	if err == nil || !strings.Contains(cause.Text(err), text) {
 		r.t.Errorf("got %v, want an error with %q", err, text)
 	}
 }

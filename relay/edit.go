@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"path/filepath"
 
+	"hearth/internal/base/cause"
 	"hearth/relay/access/keyring"
 	"hearth/relay/admin"
 	"hearth/relay/adminservice"
@@ -61,7 +62,7 @@ func Edit(ctx context.Context, dir string, edit func(admin.StoppedEditor) error)
 
 	err = backup.RequestStopped(dir)
 	if err != nil && editErr == nil {
-		return fmt.Errorf(`the change is saved, but Hearth cannot make a backup due, so run "hearth backup": %w`, err)
+		return cause.WithHint(fmt.Errorf("the change is saved, but Hearth cannot make a backup due: %w", err), `run "hearth backup"`)
 	}
 	return editErr
 }

@@ -3,6 +3,7 @@ package relay
 import (
 	"net/http"
 
+	"hearth/internal/base/cause"
 	"hearth/relay/access"
 	"hearth/relay/admin/problem"
 	"hearth/relay/guard"
@@ -46,14 +47,14 @@ func (r *Relay) noteProblems(req *http.Request) error {
 		err = r.service.NoteProblems(report)
 	}
 	if err != nil {
-		return &guard.RefusedError{Code: string(protocol.BadRequest), Message: err.Error()}
+		return &guard.RefusedError{Code: string(protocol.BadRequest), Message: cause.Text(err)}
 	}
 	return nil
 }
 
 func (r *Relay) dismissStoppedSyncs(req *http.Request) error {
 	if c, _ := access.FromContext(req.Context()); !c.Owner {
-		return &access.ForbiddenError{Reason: "only the relay's owner can dismiss a stopped sync"}
+		return cause.With(cause.OwnerOnly, &access.ForbiddenError{Reason: "only the relay's owner can dismiss a stopped sync"})
 	}
 	r.service.DismissStoppedSyncs()
 	return nil

@@ -7,6 +7,7 @@ import (
 
 	"github.com/fxamacker/cbor/v2"
 
+	"hearth/internal/base/cause"
 	"hearth/relay/access"
 	"hearth/relay/admin"
 	"hearth/relay/guard"
@@ -26,7 +27,7 @@ func (r *Relay) serveRecovery(w http.ResponseWriter, req *http.Request) error {
 	if text := req.URL.Query().Get("stream"); text != "" {
 		name, err := protocol.ParseName(text)
 		if err != nil {
-			return &guard.RefusedError{Code: string(protocol.BadRequest), Message: err.Error()}
+			return &guard.RefusedError{Code: string(protocol.BadRequest), Message: cause.Text(err)}
 		}
 
 		ref := admin.StreamRef{Space: c.Space, Name: string(name)}

@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/base/clock"
 	"hearth/internal/base/durable"
 	"hearth/relay/access"
@@ -48,7 +49,7 @@ func RestoreIdentity(ctx context.Context, dir string, backups iter.Seq[backup.Re
 		case ctx.Err() != nil:
 			return r, ctx.Err()
 		case err != nil:
-			r.Unread = append(r.Unread, admin.UnreadBackup{Name: source.Location, Reason: err.Error(), Err: err})
+			r.Unread = append(r.Unread, admin.UnreadBackup{Name: source.Location, Reason: cause.Text(err), Err: err})
 			continue
 		case key == nil, r.ID != "" && id != r.ID:
 			continue

@@ -147,15 +147,15 @@ func (di *desktopIntegration) show() {
 }
 
 // explainNoWindow shows one alert at a time. Quitting does not wait for it.
-func (di *desktopIntegration) explainNoWindow(cause error) {
-	slog.Error("the window cannot open", "error", cause)
+func (di *desktopIntegration) explainNoWindow(err error) {
+	slog.Error("the window cannot open", "error", err)
 	if di.alerting.Swap(true) {
 		return
 	}
 
 	go func() {
 		defer di.alerting.Store(false)
-		alertNoWindow(di.app, "Hearth keeps running in the background. "+wording.Sentence(cause.Error()))
+		alertNoWindow(di.app, "Hearth keeps running in the background. "+format.Error(err))
 	}()
 }
 
@@ -286,7 +286,7 @@ func (di *desktopIntegration) showUnreachable() {
 // showFailure reports a fatal relay error and quits when the dialog is closed.
 func (di *desktopIntegration) showFailure(err error) {
 	di.failure = err
-	di.notify("Hearth has stopped", wording.Sentence(err.Error()))
+	di.notify("Hearth has stopped", format.Error(err))
 	di.showUnreachable()
 	di.show()
 	di.showFailureDialog()

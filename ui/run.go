@@ -12,9 +12,9 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/app"
 
-	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/relay/admin/computer"
+	"hearth/ui/internal/format"
 	"hearth/ui/internal/platform"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -134,7 +134,7 @@ func (p *program) run(ctx context.Context, cancel func(), mayHide bool, fill fun
 		p.viewport.startHidden()
 	} else if err := p.viewport.show(); err != nil {
 		cancel()
-		alertNoWindow(p.app, wording.Sentence(err.Error()))
+		alertNoWindow(p.app, format.Error(err))
 		return err
 	}
 

@@ -8,6 +8,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/base/wording"
 	"hearth/internal/connect/netkit"
 	"hearth/relay/admin"
@@ -200,7 +201,7 @@ func (b *statusBar) setScreen(s shell.Screen, usable bool) {
 func (b *statusBar) showUnreachable(err error) {
 	b.setState("Not reachable",
 		theme.ColorNameError,
-		strings.TrimSpace(wording.Sentence("cannot reach the relay: "+err.Error())+" "+b.serviceHint),
+		strings.TrimSpace(wording.Sentence("cannot reach the relay: "+cause.Text(err))+" "+b.serviceHint),
 	)
 	b.issues = 0
 	b.fixButton.Hide()

@@ -12,7 +12,6 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/base/cause"
-	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/relay/admin/computer"
 	"hearth/relay/admin/problem"
@@ -202,10 +201,6 @@ func (v *mainWindow) showUnreachable(err error) {
 }
 
 func (v *mainWindow) showOverview(o admin.Overview) {
-	o.Problems = slices.Clone(o.Problems)
-	for i, p := range o.Problems {
-		o.Problems[i].Advice = v.env.AboutRelay(p.Advice)
-	}
 	v.facts.Overview = o
 	v.reachable = true
 	v.env.RelayName = o.Name
@@ -246,7 +241,7 @@ func (v *mainWindow) refreshTimes() {
 	}
 	screen := v.currentScreen()
 	if err := widgets.RecoverPanic(screen.RefreshTimes); err != nil {
-		v.showError(wording.Sentence(err.Error()))
+		v.showError(format.Error(err))
 	}
 	// A request can fail while the link stays connected, and then nothing signals its recovery.
 	failed := v.env.Link != nil && v.env.Owner != nil && (!v.reachable || v.loadErrors.rest != nil)

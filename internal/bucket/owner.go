@@ -5,6 +5,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+
+	"hearth/internal/base/cause"
 )
 
 const (
@@ -35,9 +37,11 @@ type Owner struct {
 var (
 	ErrUnclaimed  = errors.New("the marker " + ownerName + " is missing")
 	ErrOtherRelay = errors.New("the prefix belongs to another relay: choose another one")
-	ErrOtherCopy  = errors.New(`the prefix belongs to another copy of this relay: if that one is out of use, ` +
-		`choose "Take over" on the Backups screen or run "hearth takeover"`)
+	ErrOtherCopy  = cause.New("the prefix belongs to another copy of this relay", TakeOverHint)
 )
+
+// TakeOverHint is the remedy for [ErrOtherCopy].
+const TakeOverHint = `if that one is out of use, choose "Take over" on the Backups screen or run "hearth takeover"`
 
 // CheckOwner returns nil if the marker names the client's data folder and purpose. Every write
 // calls it, so a relay stops at once when another one takes over.

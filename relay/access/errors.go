@@ -26,12 +26,12 @@ var (
 	// ErrReadOnly is the refusal of a write with a read-only key.
 	ErrReadOnly = cause.With(cause.ReadOnly, &ForbiddenError{"this key is read-only: ask the relay's owner for a key with write access"})
 
-	errExpired    = &UnauthorizedError{"this key has expired: pair the device again, or ask the relay's owner for a new key"}
-	errUnknownKey = &UnauthorizedError{"unknown key: correct it, or ask the relay's owner for a new key"}
+	errExpired    = cause.With(cause.Expired, &UnauthorizedError{"this key has expired: pair the device again, or ask the relay's owner for a new key"})
+	errUnknownKey = cause.With(cause.UnknownKey, &UnauthorizedError{"unknown key: correct it, or ask the relay's owner for a new key"})
 	errNotBearer  = &UnauthorizedError{`malformed Authorization header: send it once, as "Bearer", a space and the key`}
-	errNoKey      = &UnauthorizedError{"this relay requires a key: pair the device, or ask the relay's owner for a key"}
+	errNoKey      = cause.With(cause.NoKey, &UnauthorizedError{"this relay requires a key: pair the device, or ask the relay's owner for a key"})
 	errNotPinned  = &UnauthorizedError{"an administrator's key is valid only through the link on its computer"}
-	errLocalOnly  = &ForbiddenError{"this relay accepts local clients only: its owner can share it with the network"}
+	errLocalOnly  = cause.With(cause.LocalOnly, &ForbiddenError{"this relay accepts local clients only: its owner can share it with the network"})
 
 	errMisplacedKey = &UnauthorizedError{`the key is in the wrong place: send it in the header "Authorization: Bearer KEY"`}
 	errForeignNoKey = &UnauthorizedError{PageNeedsKey}
@@ -72,9 +72,13 @@ type IdentityError struct {
 }
 
 func (e *IdentityError) Error() string {
-	return fmt.Sprintf("cannot load the relay's identity key from %s: %v; "+
-		`run "hearth verify --repair --restore-identity" to take the key from an encrypted backup, `+
-		"or move the file away to generate a new key, and pair your devices again", e.Path, e.Err)
+	return fmt.Sprintf("cannot load the relay's identity key from %s: %v", e.Path, e.Err)
+}
+
+// Hint returns the remedy.
+func (*IdentityError) Hint() string {
+	return `run "hearth verify --repair --restore-identity" to take the key from an encrypted backup, ` +
+		"or move the file away to generate a new key, and pair your devices again"
 }
 
 func (e *IdentityError) Unwrap() error { return e.Err }

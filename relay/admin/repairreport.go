@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"github.com/dustin/go-humanize/english"
+
+	"hearth/internal/base/cause"
 )
 
 // Labels of the lines that the window shows in their own way.
@@ -33,7 +35,7 @@ func (r *Report) addList(label, text string, values ...string) {
 
 func (r *Report) addUnread(backups []UnreadBackup) {
 	for _, b := range backups {
-		if strings.HasPrefix(b.Reason, b.Name) {
+		if cause.Of(b.Err) == cause.Encrypted { // the reason begins with the name
 			r.addf("unreadable", "the backup %s", b.Reason)
 		} else {
 			r.addf("unreadable", "cannot search %s: %s", b.Name, b.Reason)

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"hearth/internal/base/cause"
 	"hearth/relay/admin"
 )
 
@@ -106,10 +107,9 @@ func (i importer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 // archiveError converts errors that the user can fix to refusals.
 func archiveError(err error) error {
-	refused, ok := errors.AsType[*admin.ImportError](err)
 	switch {
-	case ok:
-		return &Refusal{Status: http.StatusConflict, Code: "import_refused", Message: refused.Reason, Advice: refused.Advice}
+	case cause.Has[*admin.ImportError](err):
+		return newRefusal(http.StatusConflict, "import_refused", err)
 	case errors.Is(err, admin.ErrImporting):
 		return busy(err.Error())
 	case errors.Is(err, admin.ErrNotFound):

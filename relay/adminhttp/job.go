@@ -11,7 +11,6 @@ import (
 	"net/url"
 	"time"
 
-	"hearth/internal/base/cause"
 	"hearth/relay/admin"
 )
 
@@ -100,16 +99,13 @@ func (h jobHandler[T]) run(ctx context.Context, updates chan WorkLine[T]) WorkLi
 		}
 		updates <- WorkLine[T]{Done: done, Total: total}
 	})
-	refusal, refused := errors.AsType[*Refusal](err)
 	switch {
 	case err == nil:
 		return WorkLine[T]{Result: &result}
-	case refused:
-		return WorkLine[T]{Refusal: refusal}
 	case errors.Is(err, admin.ErrNotFound):
 		return WorkLine[T]{Refusal: errStreamNotFound}
 	default:
-		return WorkLine[T]{Refusal: &Refusal{Code: "internal", Message: err.Error(), Cause: cause.Of(err)}}
+		return WorkLine[T]{Refusal: refusalOf(err)}
 	}
 }
 

@@ -11,7 +11,6 @@ import (
 	"slices"
 	"strings"
 
-	"hearth/internal/base/cause"
 	"hearth/relay/admin"
 	"hearth/relay/httpkit"
 )
@@ -70,7 +69,7 @@ func serveOperation(r *request, o admin.Owner, e admin.Endpoint) (any, error) {
 	case !isPost:
 		return nil, readError(err)
 	case e.Code != "":
-		return nil, &Refusal{Status: http.StatusConflict, Code: e.Code, Message: err.Error(), Cause: cause.Of(err)}
+		return nil, newRefusal(http.StatusConflict, e.Code, err)
 	default:
 		return nil, toRefusal(err)
 	}
@@ -100,7 +99,7 @@ func toRefusal(err error) error {
 	if textErr, ok := errors.AsType[*admin.TextError](err); ok {
 		return &Refusal{Status: http.StatusUnprocessableEntity, Code: codeInvalidSource, Message: textErr.Error(), Mistakes: textErr.Mistakes}
 	}
-	return &Refusal{Status: http.StatusConflict, Code: codeDeclined, Message: err.Error(), Cause: cause.Of(err)}
+	return newRefusal(http.StatusConflict, codeDeclined, err)
 }
 
 // restoreError converts a refusal back to the error of package admin that caused it.

@@ -53,7 +53,7 @@ func fail(w http.ResponseWriter, r *http.Request, err error) {
 func checkGrant(r *http.Request) *Refusal {
 	client, _ := access.FromContext(r.Context())
 	if err := client.Grant.Err(); err != nil {
-		return &Refusal{Status: http.StatusForbidden, Code: "forbidden", Message: err.Error()}
+		return newRefusal(http.StatusForbidden, "forbidden", err)
 	}
 	return nil
 }
@@ -62,7 +62,12 @@ func refusalOf(err error) *Refusal {
 	if refusal, ok := errors.AsType[*Refusal](err); ok {
 		return refusal
 	}
-	return &Refusal{Status: http.StatusInternalServerError, Code: "internal", Message: err.Error(), Cause: cause.Of(err)}
+	return newRefusal(http.StatusInternalServerError, "internal", err)
+}
+
+// newRefusal returns a refusal with the message, the remedy and the cause of err.
+func newRefusal(status int, code string, err error) *Refusal {
+	return &Refusal{Status: status, Code: code, Message: err.Error(), Advice: cause.Hint(err), Cause: cause.Of(err)}
 }
 
 // Refuse writes an error response.

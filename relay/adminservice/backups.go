@@ -8,13 +8,13 @@ import (
 	"io"
 	"path/filepath"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
 	"github.com/dustin/go-humanize"
 
 	"hearth/internal/base/cause"
+	"hearth/internal/base/wording"
 	"hearth/internal/bucket"
 	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
@@ -41,6 +41,8 @@ func toBackups(s backup.State) admin.Backups {
 	}
 	if errors.Is(s.Failed, bucket.ErrOtherCopy) {
 		b.Next = time.Time{} // the schedule waits for a takeover
+	} else if s.Failed != nil {
+		b.Failed = "Backup failed. " + b.Failed
 	}
 	if len(b.Kept) > 0 {
 		b.Last = b.Kept[0].Made
@@ -86,8 +88,7 @@ func backupProblem(s backup.State) string {
 	case errors.Is(s.Failed, bucket.ErrOtherCopy) && s.Bucket.URL == "":
 		return folderTakeoverProblem(s.Folder).String()
 	case s.Failed != nil:
-		text := s.Failed.Error()
-		return problem.BackupFailedPrefix + strings.TrimSuffix(text, ".") + "."
+		return wording.ErrorSentence(s.Failed)
 	case len(s.Kept) > 0 && len(s.Kept[0].Lacking) > 0 && s.Bucket.URL != "": // a bucket has no names
 		return "The latest backup omits corrupt data. All older backups are being kept. Run hearth verify --repair, and then back up again."
 	case len(s.Kept) > 0 && len(s.Kept[0].Lacking) > 0:

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
+	"hearth/internal/base/wording"
 	"hearth/internal/bucket"
 	"hearth/internal/data/diskspace"
 	"hearth/relay/access/keyring"
@@ -92,7 +92,7 @@ func (sv StoreView) addBlobStatus(ctx context.Context, o *admin.Overview, list [
 		o.Problems = append(o.Problems, takeoverProblem("Folders cannot sync", sv.blobs.URL()))
 	case !blobstore.PropertiesOf(sv.blobs.Store).OnDisk:
 		offline.Title = "Folders cannot sync, because the relay cannot use its bucket."
-		offline.Advice = "Cause: " + strings.TrimPrefix(err.Error(), blobstore.ErrOffline.Error()+": ") + "."
+		offline.Advice = wording.ErrorSentence(err)
 		o.Problems = append(o.Problems, offline)
 	case o.Blobs > 0:
 		offline.Advice = fmt.Sprintf("Connect or mount the disk that holds %s. If it is lost for good, create the empty file %s there, "+

@@ -147,7 +147,7 @@ func (m *ClockMonitor) head(ctx context.Context, ref store.Ref) (_ clock.Stream,
 func clockProblem(names []string, newest, now time.Time) admin.Problem {
 	lead := strings.TrimSpace(humanize.RelTime(now, newest.Add(newest.Sub(now)/50), "", "")) // RelTime rounds down
 	title := fmt.Sprintf("Events in %s are dated up to %s in the future.", listNames(names), lead)
-	advice := "If this computer's clock is wrong, set it. Otherwise it was ahead earlier. Event times never go back, so new " +
+	advice := "If the relay's clock is wrong, set it. Otherwise it was ahead earlier. Event times never go back, so new " +
 		"events stay ahead too, by 14 minutes less each day. Rules still wait for the right durations, but see these dates in ts. " +
 		"For correct dates at once, publish under a new name, or restore a backup from before the change."
 	return problem.New(problem.Clock, title, advice)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"hearth/internal/base/cause"
+	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
 	"hearth/relay/protocol"
@@ -37,7 +38,7 @@ func failing(err error) problem.List {
 		return nil
 	}
 	p := problem.New(problem.DatabaseFailing, "", "")
-	p.Advice = sentence(err) + " " + p.Advice
+	p.Advice = "Cause: " + wording.WithPeriod(err.Error()) + " " + p.Advice
 	p.Hint = problem.RepairDatabaseHint
 	return problem.List{p}
 }

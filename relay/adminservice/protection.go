@@ -8,7 +8,9 @@ import (
 	"strings"
 	"time"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/base/clock"
+	"hearth/internal/base/wording"
 	"hearth/internal/bucket"
 	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
@@ -281,7 +283,7 @@ func describeProgress(s backup.State) string {
 }
 
 // sentence reports an error as a sentence. It keeps the case of its first word, which may be a name.
-func sentence(err error) string { return "Cause: " + strings.TrimSuffix(err.Error(), ".") + "." }
+func sentence(err error) string { return "Cause: " + wording.WithPeriod(cause.Text(err)) }
 
 // RereadCopies implements [admin.Reader].
 func (sv StoreView) RereadCopies(_ context.Context, r admin.Reread) error {

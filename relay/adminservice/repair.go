@@ -90,7 +90,7 @@ func toRepair(repair *blobstore.Repair, searched []backup.Searched) (result admi
 	for _, s := range searched {
 		source := admin.RepairSource{Location: s.Location, Repaired: s.Repaired}
 		if s.Err != nil {
-			source.Problem = s.Err.Error()
+			source.Problem = cause.Text(s.Err)
 		}
 		result.Sources = append(result.Sources, source)
 	}

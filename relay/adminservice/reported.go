@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/data/appstate"
 	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
@@ -78,7 +79,7 @@ func (r *reportedProblems) note(report problem.ComputerReport) error {
 
 	r.expire()
 	if _, known := r.sources[report.Source]; !known && len(r.sources) >= maxSources {
-		return fmt.Errorf("at most %d data folders can report problems; run hearth status --dismiss-stopped on the relay", maxSources)
+		return cause.WithHint(fmt.Errorf("at most %d data folders can report problems", maxSources), "run hearth status --dismiss-stopped on the relay")
 	}
 	r.sources[report.Source] = receivedReport{report, time.Now().Add(reportLifetime)}
 	r.expire()

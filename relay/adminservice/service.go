@@ -158,7 +158,7 @@ func (svc *Service) Overview(ctx context.Context) (admin.Overview, error) {
 }
 
 var forwarderProblem = problem.New(problem.Forwarded, "Other computers may be able to read and write without a key.",
-	"A program on this computer, such as Tailscale, a container or an SSH tunnel, seems to forward connections to Hearth. "+
+	"A program on the relay's computer, such as Tailscale, a container or an SSH tunnel, seems to forward connections to Hearth. "+
 		"Its clients can pose as local apps, which need no key. "+
 		`Require a key from every client in Settings, Advanced, or set "require_keys": true in settings.json and restart Hearth.`)
 

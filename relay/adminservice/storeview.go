@@ -212,7 +212,7 @@ func toStream(s store.Stream) admin.Stream {
 		out.Kind = admin.KindEvents
 	}
 	if s.Damage != nil {
-		out.Damage = s.Damage.Error()
+		out.Damage = cause.Text(s.Damage)
 	}
 	return out
 }
@@ -274,7 +274,7 @@ func (sv StoreView) verify(ctx context.Context, only admin.StreamRef, progress f
 		return v, fmt.Errorf("the entries are intact, but the blobs cannot be checked: %w", err)
 	}
 	if err != nil && len(result.Lost) > 0 { // repairing those must not make the result look sound
-		v.OutageFault = "Some blobs cannot be checked: " + err.Error() + "."
+		v.OutageFault = "Some blobs cannot be checked: " + cause.Text(err) + "."
 		v.Faults = append(v.Faults, v.OutageFault)
 	}
 	return v, ctx.Err()

@@ -1,6 +1,9 @@
 package automation
 
-import "hearth/relay/automation/jsonscan"
+import (
+	"hearth/internal/base/cause"
+	"hearth/relay/automation/jsonscan"
+)
 
 // MaxEvents is the maximum number of events in a publication: about one full body of
 // small events.
@@ -33,7 +36,7 @@ func DecodePublication(body []byte) (Publication, error) {
 	default:
 		p = Publication{Events: []NewEvent{d.newEvent()}, form: formSingle}
 		if !isSingle {
-			return p, invalid(missingTypeMessage, d.errs...)
+			return p, &Rejection{Type: ValidationFailed, Message: missingTypeMessage, Errors: d.errs, Cause: cause.MissingType}
 		}
 	}
 	return p, d.rejection()

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"strconv"
 
+	"hearth/internal/base/cause"
 	"hearth/relay/store"
 )
 
@@ -20,7 +21,7 @@ type Applied struct {
 	Schedules []ScheduleOutcome    `json:"schedules"`
 }
 
-var errRulesNeedOwner = &Rejection{Type: Forbidden, Message: "only the relay's owner can change rules and schedules"}
+var errRulesNeedOwner = &Rejection{Type: Forbidden, Cause: cause.OwnerOnly, Message: "only the relay's owner can change rules and schedules"}
 
 // Apply creates or updates all of the definitions, or none. Repeating it changes nothing.
 // The caller must be the owner.

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"hearth/internal/base/cause"
 	"hearth/relay/automation/eventschema"
 	"hearth/relay/store"
 )
@@ -75,7 +76,7 @@ func requireOwner(c Caller) error {
 	if c.Owner {
 		return nil
 	}
-	return &Rejection{Type: Forbidden, Message: "only the relay's owner can change event schemas"}
+	return &Rejection{Type: Forbidden, Cause: cause.OwnerOnly, Message: "only the relay's owner can change event schemas"}
 }
 
 // checkType rejects reserved and invalid event types.

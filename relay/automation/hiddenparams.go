@@ -62,7 +62,7 @@ func CheckNotHidden(a rules.Action) error {
 		}
 		errs = []rules.FieldError{{
 			Loc:  slices.Concat(loc, []string{"params"}),
-			Msg:  "is a placeholder for hidden parameters; read the rule as the relay's owner, or write the parameters again",
+			Msg:  "is a placeholder for hidden parameters; read the rule with the owner token, or write the parameters again",
 			Type: "hidden",
 		}}
 	})

@@ -117,7 +117,7 @@ func Reject(err error) *Rejection {
 	for _, convert := range errorMappings {
 		if r, ok := convert(err); ok {
 			if r.Message == "" {
-				r.Message = err.Error()
+				r.Message = cause.Text(err)
 			}
 			r.Cause = cause.Of(err)
 			return &r

@@ -1,11 +1,11 @@
 package backup
 
 import (
-	"errors"
 	"os"
 	"path/filepath"
 	"slices"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/base/durable"
 	"hearth/relay/backup/recovery"
 )
@@ -16,13 +16,13 @@ import (
 
 // ErrNoRecipient is returned instead of an unencrypted backup that would follow encrypted backups,
 // unless the plan has [Plan.Unencrypted].
-var ErrNoRecipient = errors.New("earlier backups are encrypted, but the settings name no recovery key, so Hearth makes no backup: " +
-	`choose "Recovery file…" on the Backups screen, or run "hearth recovery add FILE". ` +
-	`To back up without encryption, choose "Turn off…" there, or run hearth backup --recipient=""`)
+var ErrNoRecipient = cause.New("earlier backups are encrypted, but the settings name no recovery key, so Hearth makes no backup",
+	`choose "Recovery file…" on the Backups screen, or run "hearth recovery add FILE". `+
+		`To back up without encryption, choose "Turn off…" there, or run hearth backup --recipient=""`)
 
 // ErrReplacedRecipient is returned instead of a backup for a key that a restore has brought back. The
 // owner may have replaced that key because its recovery file had leaked.
-var ErrReplacedRecipient = errors.New("a restore has brought back a recovery key that was replaced, so Hearth makes no backup: " +
+var ErrReplacedRecipient = cause.New("a restore has brought back a recovery key that was replaced, so Hearth makes no backup",
 	`choose "Recovery file…" and then "New file…" on the Backups screen, or run "hearth recovery create NEW_FILE"`)
 
 // encryptedName is an empty file in the data folder. It exists if the last backup that was started

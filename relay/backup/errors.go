@@ -26,7 +26,12 @@ type MissingError struct {
 }
 
 func (e *MissingError) Error() string {
-	return fmt.Sprintf("backup folder %s is not available: mount its share or disk. If the disk is new, choose the folder again under Backups, or with hearth backup --keep N DIR, which keeps N backups", e.Folder)
+	return fmt.Sprintf("backup folder %s is not available", e.Folder)
+}
+
+// Hint returns the remedy.
+func (*MissingError) Hint() string {
+	return "mount its share or disk. If the disk is new, choose the folder again under Backups, or with hearth backup --keep N DIR, which keeps N backups"
 }
 
 // NoFolderError reports that a newly selected folder does not exist.
@@ -45,17 +50,20 @@ type AccessError struct {
 }
 
 func (e *AccessError) Error() string {
-	advice := cmp.Or(macos.Advice(e.Err), "give the user that runs Hearth write access")
+	reason := e.Err
+	if errno, ok := errors.AsType[syscall.Errno](reason); ok { // omits the name of a temporary file
+		reason = errno
+	}
+	return fmt.Sprintf("cannot write to %s (%v)", e.Folder, reason)
+}
+
+// Hint returns the remedy.
+func (e *AccessError) Hint() string {
 	if errors.Is(e.Err, syscall.EROFS) {
 		// Without the "-", systemd does not start the service while the path is missing.
-		advice = "mount it read-write; for a systemd service, add ReadWritePaths=-" + e.Folder + " to its unit, naming the mount point if it is a share"
+		return "mount it read-write; for a systemd service, add ReadWritePaths=-" + e.Folder + " to its unit, naming the mount point if it is a share"
 	}
-
-	cause := e.Err
-	if errno, ok := errors.AsType[syscall.Errno](cause); ok { // omits the name of a temporary file
-		cause = errno
-	}
-	return fmt.Sprintf("cannot write to %s (%v): %s", e.Folder, cause, advice)
+	return cmp.Or(macos.Advice(e.Err), "give the user that runs Hearth write access")
 }
 
 func (e *AccessError) Unwrap() error { return e.Err }
@@ -141,3 +149,6 @@ func (e *DecryptError) Error() string {
 }
 
 func (e *DecryptError) Unwrap() error { return e.Err }
+
+// CauseCode returns [cause.Encrypted].
+func (*DecryptError) CauseCode() cause.Code { return cause.Encrypted }

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"path/filepath"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/base/escape"
 	"hearth/internal/bucket"
 	"hearth/internal/data/appstate"
@@ -14,10 +15,11 @@ const maxFailureLen = 4 << 10
 
 // savedFailure keeps the error of the last attempt across a restart.
 type savedFailure struct {
-	Destination string `json:"destination"`
-	Endpoint    string `json:"endpoint,omitempty"`
-	Error       string `json:"error"`
-	UntilListed bool   `json:"until_listed,omitzero"`
+	Destination string     `json:"destination"`
+	Endpoint    string     `json:"endpoint,omitempty"`
+	Error       string     `json:"error"` // with its hints
+	Cause       cause.Code `json:"cause,omitempty"`
+	UntilListed bool       `json:"until_listed,omitzero"`
 }
 
 func (p Plan) failureFile() string {
@@ -37,7 +39,7 @@ func (mgr *Manager) loadFailure() {
 	saved := appstate.ReadOptional[savedFailure](mgr.maker.Dir, p.failureFile(), mgr.log)
 	mgr.failed = nil
 	if saved.Destination == p.Folder && saved.Endpoint == p.Bucket.Endpoint {
-		mgr.failed = errors.New(escape.Abbreviate(saved.Error, maxFailureLen))
+		mgr.failed = cause.With(saved.Cause, errors.New(escape.Abbreviate(saved.Error, maxFailureLen)))
 		mgr.failedUntilListed = saved.UntilListed
 	}
 }
@@ -60,7 +62,7 @@ func (mgr *Manager) setFailure(r *run, err error) {
 
 	mgr.unsavedFailure = &savedFailure{
 		Destination: p.Folder, Endpoint: p.Bucket.Endpoint,
-		Error: escape.Abbreviate(err.Error(), maxFailureLen), UntilListed: mgr.failedUntilListed,
+		Error: escape.Abbreviate(cause.Text(err), maxFailureLen), Cause: cause.Of(err), UntilListed: mgr.failedUntilListed,
 	}
 	if err := mgr.saveFailure(); err != nil {
 		mgr.log.Warn("cannot save the failure of the backup yet", "error", err)

@@ -8,6 +8,7 @@ import (
 	"filippo.io/age"
 	"github.com/google/go-cmp/cmp"
 
+	"hearth/internal/base/cause"
 	"hearth/relay/backup"
 )
 
@@ -40,7 +41,7 @@ func TestPastedPostQuantumKeys(t *testing.T) {
 	}
 	for recipient, want := range map[string]string{secret: "this is the secret key", public[:50]: "one whole key", "hunter2": "passwords"} {
 		err := backup.Plan{Keep: 1, Recipient: recipient}.Check()
-		if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), recipient) {
+		if err == nil || !strings.Contains(cause.Hint(err), want) || strings.Contains(cause.Text(err), recipient) {
 			t.Errorf("got %v, want %q without the input", err, want)
 		}
 	}

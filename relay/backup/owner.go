@@ -44,9 +44,10 @@ const (
 type otherCopyError struct{ folder string }
 
 func (e otherCopyError) Error() string {
-	return fmt.Sprintf(`folder %s belongs to another copy of this relay: if that one is out of use, `+
-		`choose "Take over" on the Backups screen or run "hearth takeover"`, e.folder)
+	return fmt.Sprintf("folder %s belongs to another copy of this relay", e.folder)
 }
+
+func (otherCopyError) Hint() string { return bucket.TakeOverHint }
 
 func (otherCopyError) Is(target error) bool { return target == bucket.ErrOtherCopy }
 

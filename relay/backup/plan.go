@@ -7,6 +7,7 @@ import (
 
 	"filippo.io/age"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/bucket"
 	"hearth/relay/backup/recovery"
 )
@@ -76,7 +77,7 @@ func (p Plan) Check() error {
 		return fmt.Errorf("the upload limit must be at least %d kB per second, or 0 for none", bucket.MinLimit/1000)
 	}
 	if p.remote() && (p.Recipient == "" || !p.Incremental) {
-		return errors.New(`off-site backups must be encrypted: create a recovery file on the Backups screen or with "hearth recovery create FILE", or pass --recipient`)
+		return cause.New(`off-site backups must be encrypted`, `create a recovery file on the Backups screen or with "hearth recovery create FILE", or pass --recipient`)
 	}
 	_, err := p.recipients()
 	return err

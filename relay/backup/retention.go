@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/base/clock"
 	"hearth/internal/base/escape"
 	"hearth/internal/retention"
@@ -87,10 +88,13 @@ func (mgr *Manager) explainFull(ctx context.Context, r *run, err error) error {
 	}
 
 	command := "hearth backup --delete-others " + escape.ShellWord(runtime.GOOS, r.plan.Folder)
+	if mgr.maker.Dir != "" { // the command must not reach another relay
+		command += " --data " + escape.ShellWord(runtime.GOOS, mgr.maker.Dir)
+	}
 	if r.chosen && r.plan.Bucket.Endpoint != "" {
 		command += " --endpoint " + escape.ShellWord(runtime.GOOS, r.plan.Bucket.Endpoint)
 	}
-	return fmt.Errorf(`%w; the backups with data that this relay lacks stay until you run "%s"`, err, command)
+	return cause.WithHint(err, `the backups with data that this relay lacks stay until you run "`+command+`"`)
 }
 
 // keepFewerAdvice continues the error of a full destination.

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/base/durable"
 	"hearth/internal/bucket"
 	"hearth/relay/store/blobstore"
@@ -192,7 +193,7 @@ func (mgr *Manager) perform(ctx context.Context, r *run, progress Progress) (Kep
 	default:
 		findings, scrubErr := mgr.scrub(ctx, r, created.Name)
 		if scrubErr != nil {
-			findings = append(findings, "no earlier backup was deleted, because their check did not finish: "+scrubErr.Error())
+			findings = append(findings, "no earlier backup was deleted, because their check did not finish: "+cause.Text(scrubErr))
 		}
 		if !r.chosen {
 			mgr.finish(ctx, r, created, scrubErr == nil)
@@ -242,7 +243,7 @@ func (mgr *Manager) create(ctx context.Context, r *run, progress Progress) (Kept
 	}
 	created, err := maker.backUp(ctx, r.dest, p, mayVisit, progress)
 	if errors.Is(err, blobstore.ErrOffline) && errors.Is(err, bucket.ErrOtherCopy) {
-		return Kept{}, errors.New(err.Error()) // the content needs a takeover, not the destination
+		return Kept{}, cause.New(err.Error(), cause.Hint(err)) // the content needs a takeover, not the destination
 	}
 	if err != nil {
 		return Kept{}, r.dest.workFolder().wrapAccess(err)
@@ -313,7 +314,7 @@ func (mgr *Manager) prune(ctx context.Context, r *run, made string, spare blobst
 	case bucket.Retained(err):
 		note = bucket.RetainedNote
 	case err != nil:
-		note = "Unused data stays: " + err.Error() + "."
+		note = "Unused data stays: " + cause.Text(err) + "."
 	}
 	return p.deleted, note
 }

@@ -10,6 +10,7 @@ import (
 	"io/fs"
 	"slices"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/bucket"
 )
 
@@ -50,7 +51,7 @@ func (mgr *Manager) scrub(ctx context.Context, r *run, made string) (findings []
 				continue
 			case err != nil:
 				found.unreadable = true
-				findings = append(findings, fmt.Sprintf("the earlier backup %s was not checked, because it cannot be read: %v", e.Name, err))
+				findings = append(findings, fmt.Sprintf("the earlier backup %s was not checked, because it cannot be read: %s", e.Name, cause.Text(err)))
 			default:
 				found.damaged = !intact
 			}

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/bucket"
 	"hearth/relay/protocol"
 	"hearth/relay/store/blobstore"
@@ -198,7 +199,7 @@ func (j *searchJob) readFile(ctx context.Context, path, file string) error {
 		if _, err := os.Stat(file + listSuffix); err == nil {
 			return nil // it is incremental, so its blobs are beside it
 		}
-		return errors.New(`it is encrypted: stop the relay, and run "hearth verify --repair --recovery-file RECOVERY_FILE" on its computer`)
+		return cause.New(`it is encrypted`, `stop the relay, and run "hearth verify --repair --recovery-file RECOVERY_FILE" on its computer`)
 	}
 	if err != nil {
 		return err

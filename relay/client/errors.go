@@ -144,7 +144,7 @@ func isTemporary(status int, p protocol.Problem) bool {
 }
 
 func (e *refusalError) Error() string {
-	if e.isProxyLimit {
+	if e.isProxyLimit || e.CauseCode() == cause.Unreachable {
 		return e.message
 	}
 	if e.kind == nil {

@@ -210,7 +210,7 @@ func verifyCopy(ctx context.Context, path string, entries uint64) error {
 	case len(v.Damaged) > 0:
 		return v.Damaged[0]
 	case !v.Sound() || v.Entries != entries:
-		return fmt.Errorf(`the copy at %s is corrupt: run "hearth verify" and check the disk`, path)
+		return cause.WithHint(fmt.Errorf("the copy at %s is corrupt", path), `run "hearth verify" and check the disk`)
 	}
 	return nil
 }

@@ -8,6 +8,7 @@ import (
 	"io"
 	"time"
 
+	"hearth/internal/base/cause"
 	"hearth/relay/admin"
 	"hearth/relay/store"
 	"hearth/relay/store/archive"
@@ -87,7 +88,7 @@ func (s exportedStream) start(ctx context.Context, from Source, blobs blobstore.
 			return nil, err
 		}
 		if len(data) == 0 {
-			return nil, fmt.Errorf(`stream %q has missing blobs: run "hearth verify --repair", or use "hearth backup", which saves the rest`, s.Name)
+			return nil, cause.WithHint(fmt.Errorf("stream %q has missing blobs", s.Name), `run "hearth verify --repair", or use "hearth backup", which saves the rest`)
 		}
 
 		if running, ok := from.(blobstore.Database); ok {

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"hearth/internal/base/cause"
 	"hearth/relay/admin"
 	"hearth/relay/datafolder"
 	"hearth/relay/protocol"
@@ -158,8 +159,11 @@ func (j *importJob) verify(ctx context.Context, from io.Reader, spool *spool) er
 func (j *importJob) compare(ctx context.Context, archived store.Stream) (importedStream, error) {
 	s := importedStream{Stream: archived}
 	if _, blocked := j.erased[archived.Ref]; blocked {
-		refusal := &store.ErasedError{Ref: archived.Ref}
-		s.conflict = &admin.ImportError{Reason: "forbidden: " + refusal.Error(), Advice: "nothing was changed", Err: refusal}
+		s.conflict = &admin.ImportError{
+			Reason: fmt.Sprintf("forbidden: the stream %q %s", archived.Name, cause.ErasedName),
+			Advice: fmt.Sprintf("nothing was changed; release the name with %q", cause.ReleaseCommand(archived.Space, archived.Name)),
+			Err:    &store.ErasedError{Ref: archived.Ref},
+		}
 		return s, nil
 	}
 

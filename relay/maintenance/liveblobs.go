@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/base/durable"
 	"hearth/internal/base/input"
 	"hearth/internal/bucket"
@@ -154,7 +155,7 @@ func (l *LiveBlobs) admit(ctx context.Context, b *blobstore.Bucket) error {
 	case err == nil && l.recorded() == l.location():
 		return nil
 	case errors.Is(err, bucket.ErrOtherRelay):
-		return fmt.Errorf(`%w, or run "hearth takeover" if this relay was restored from an unencrypted backup`, err)
+		return cause.WithHint(err, `if this relay was restored from an unencrypted backup, run "hearth takeover" instead`)
 	case err != nil && !errors.Is(err, bucket.ErrUnclaimed):
 		return err
 	case l.inventory == nil:
@@ -169,8 +170,8 @@ func (l *LiveBlobs) admit(ctx context.Context, b *blobstore.Bucket) error {
 		if err := ForgetBucket(l.dir); err != nil { // the marker may come back before the blobs
 			return err
 		}
-		return fmt.Errorf(`%w: %s lacks %d of %d blobs; check blob_store, or run "hearth takeover" to upload them from %s; if they are not there, restore a backup first`,
-			blobstore.ErrIncomplete, l.config, len(missing), total, filepath.Join(l.dir, datafolder.BlobsDir))
+		return cause.WithHint(fmt.Errorf("%w: %s lacks %d of %d blobs", blobstore.ErrIncomplete, l.config, len(missing), total),
+			`check blob_store, or run "hearth takeover" to upload them from `+filepath.Join(l.dir, datafolder.BlobsDir)+"; if they are not there, restore a backup first")
 	}
 
 	if err := l.client.Claim(ctx); err != nil {

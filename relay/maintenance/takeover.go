@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/bucket"
 	"hearth/relay/store/blobstore"
 )
@@ -44,8 +45,8 @@ func (l *LiveBlobs) TakeOver(ctx context.Context, force bool) error {
 		}
 	}
 	if len(lost) > 0 && !force {
-		return fmt.Errorf(`%w: %s lacks %d of %d blobs, and nothing was changed; check blob_store, restore a backup, `+
-			`or give the blobs up with "hearth takeover --force"`, blobstore.ErrIncomplete, l.config, len(missing)-len(upload), total)
+		return cause.WithHint(fmt.Errorf("%w: %s lacks %d of %d blobs, and nothing was changed", blobstore.ErrIncomplete, l.config, len(missing)-len(upload), total),
+			`check blob_store, restore a backup, or give the blobs up with "hearth takeover --force"`)
 	}
 
 	if len(upload) > 0 {

@@ -15,6 +15,7 @@ import (
 	"strings"
 	"sync"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/base/clock"
 	"hearth/internal/base/durable"
 	"hearth/internal/connect/certs"
@@ -127,7 +128,7 @@ func (c *Certificates) loadCA() (*certs.CA, error) {
 	}
 	ca, err := certs.ParseCA(text)
 	if err != nil {
-		return nil, fmt.Errorf(`%w; restore the file, or run "hearth ca --replace" and install the new CA on your devices`, err)
+		return nil, cause.WithHint(err, `restore the file, or run "hearth ca --replace" and install the new CA on your devices`)
 	}
 	if ca.Host() == c.host {
 		return ca, nil

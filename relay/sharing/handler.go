@@ -87,7 +87,7 @@ func (s *Service) servePair(w http.ResponseWriter, r *http.Request) error {
 func (s *Service) readBody(w http.ResponseWriter, r *http.Request) ([]byte, error) {
 	switch {
 	case !s.options.Enabled():
-		return nil, newRefusal(protocol.Forbidden, errNotShared.Error())
+		return nil, newRefusal(protocol.Forbidden, cause.Text(errNotShared))
 	case r.TLS == nil || r.TLS.ServerName != certs.IdentityName:
 		return nil, cause.With(cause.PairingName, newRefusal(protocol.HTTPSRequired, "pairing requires a direct TLS connection with the server name "+certs.IdentityName))
 	case r.Method != http.MethodPost:

@@ -38,7 +38,7 @@ func (c *Certificates) Diagnose(h httpkit.Handshake) (code cause.Code, reason st
 
 	certificate, err := c.choose(&tls.ClientHelloInfo{ServerName: h.ServerName})
 	if err != nil {
-		return cause.NoCertificate, "the relay has no certificate: " + err.Error()
+		return cause.NoCertificate, "the relay has no certificate: " + cause.Text(err)
 	}
 
 	var otherName string

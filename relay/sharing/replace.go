@@ -9,13 +9,14 @@ import (
 	"os"
 	"path/filepath"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/base/durable"
 	"hearth/relay/access"
 	"hearth/relay/admin"
 	"hearth/relay/datafolder"
 )
 
-var errRemoteReplace = errors.New(`an administrator cannot replace the CA: run "hearth ca --replace" on the relay's computer`)
+var errRemoteReplace = cause.New(`an administrator cannot replace the CA`, `run "hearth ca --replace" on the relay's computer`)
 
 // ReplaceCA implements [admin.CAReplacer].
 func (c *Certificates) ReplaceCA(ctx context.Context) (admin.ReplacedCA, error) {

@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/base/clock"
 	"hearth/internal/connect/pairing"
 	"hearth/relay/access"
@@ -22,7 +23,7 @@ import (
 // maxWaiting limits the valid codes, because each one improves the odds of a guess.
 const maxWaiting = 16
 
-var errNotShared = errors.New(`the relay is not shared: turn on sharing in the window, or start it with "hearth serve --share"`)
+var errNotShared = cause.New(`the relay is not shared`, `turn on sharing in the window, or start it with "hearth serve --share"`)
 
 // Options configures a [Service]. All fields are required.
 type Options struct {

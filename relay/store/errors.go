@@ -105,8 +105,12 @@ type CorruptError struct {
 }
 
 func (e *CorruptError) Error() string {
-	return fmt.Sprintf("stream %q is corrupt at position %d: %s; it accepts no more writes until you run hearth verify --repair",
-		e.Name, e.Seq, e.Reason)
+	return fmt.Sprintf("stream %q is corrupt at position %d: %s", e.Name, e.Seq, e.Reason)
+}
+
+// Hint returns the remedy.
+func (*CorruptError) Hint() string {
+	return "it accepts no more writes until you run hearth verify --repair"
 }
 
 // CauseCode returns [cause.CorruptStream].
@@ -156,3 +160,6 @@ type QuotaError struct {
 func (e *QuotaError) Error() string {
 	return fmt.Sprintf("this write would exceed the quota of space %q (%d bytes): ask the relay's owner to raise it", e.Space, e.Limit)
 }
+
+// CauseCode returns [cause.Quota].
+func (*QuotaError) CauseCode() cause.Code { return cause.Quota }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"hearth/internal/base/cause"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 
@@ -99,7 +100,7 @@ func TestErrors(t *testing.T) {
 		{&store.FullError{Err: fs.ErrClosed}, []string{"storage is full", fs.ErrClosed.Error()}},
 	} {
 		for _, want := range c.want {
-			if !strings.Contains(c.err.Error(), want) {
+			if !strings.Contains(cause.Text(c.err), want) {
 				t.Errorf("%T: got %q, want it to contain %q", c.err, c.err, want)
 			}
 		}

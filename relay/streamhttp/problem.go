@@ -35,7 +35,7 @@ func problem(err error) protocol.Problem {
 	for _, mapping := range errorMappings {
 		if p, ok := mapping(err); ok {
 			if p.Message == "" {
-				p.Message = err.Error()
+				p.Message = cause.Text(err)
 			}
 			if p.Code == protocol.Busy {
 				p.Retry = new(uint64(busyRetry))

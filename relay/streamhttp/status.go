@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"time"
 
+	"hearth/internal/base/cause"
 	"hearth/relay/access"
 	"hearth/relay/httpkit"
 	"hearth/relay/protocol"
@@ -23,7 +24,7 @@ func (x *request) health() error {
 		if err := check(); err != nil {
 			status, text = http.StatusServiceUnavailable, "not ok"
 			if x.client.Loopback {
-				text += ": " + err.Error()
+				text += ": " + cause.Text(err)
 			}
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/base/clock"
 	"hearth/internal/base/escape"
 )
@@ -57,7 +58,7 @@ func (l *messageLimit) expire(retry bool) bool {
 // pause notes a failed delivery.
 func (l *messageLimit) pause(err error) {
 	l.failed = clock.Now()
-	l.failure = err.Error()
+	l.failure = cause.Text(err)
 }
 
 // paused reports whether a recent failure postpones the next attempt.

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/base/clock"
 	"hearth/internal/base/testhook"
 	"hearth/internal/base/wake"
@@ -230,7 +231,7 @@ func (r *ProblemReporter) send(ctx context.Context, channel actions.Channel, m M
 	limit.pause(err)
 	if ctx.Err() == nil {
 		r.options.Logger.Warn("cannot report a problem", "channel", u.Channel, "problem", m.Title, "error", err)
-		u.Error = err.Error()
+		u.Error = cause.Text(err)
 		r.unsent.put(u)
 	}
 	return false

@@ -15,6 +15,7 @@ import (
 
 // LimitFullDiskLog returns a logger that repeats each message about a full disk only once a minute.
 // The log may be a file on that disk, where retrying devices and rules would use up the floor.
+// It also adds the hints of errors, which the handler of an embedding program does not know.
 func LimitFullDiskLog(logger *slog.Logger) *slog.Logger {
 	return slog.New(fullDiskHandler{logger.Handler(), new(sync.Map)})
 }
@@ -25,7 +26,9 @@ type fullDiskHandler struct {
 }
 
 func (h fullDiskHandler) Handle(ctx context.Context, r slog.Record) (err error) {
-	if !reportsFullDisk(r) {
+	full := reportsFullDisk(r)
+	r = withHints(r)
+	if !full {
 		return h.Handler.Handle(ctx, r)
 	}
 
@@ -36,6 +39,14 @@ func (h fullDiskHandler) Handle(ctx context.Context, r slog.Record) (err error) 
 
 func (h fullDiskHandler) WithAttrs(attrs []slog.Attr) slog.Handler {
 	return fullDiskHandler{h.Handler.WithAttrs(attrs), h.limits}
+}
+
+func withHints(r slog.Record) slog.Record {
+	hinted := slog.NewRecord(r.Time, r.Level, r.Message, r.PC)
+	for a := range r.Attrs {
+		hinted.AddAttrs(cause.LogAttr(nil, a))
+	}
+	return hinted
 }
 
 func reportsFullDisk(r slog.Record) (full bool) {

@@ -40,3 +40,11 @@ func TestFullDiskIsLoggedOnceAMinute(t *testing.T) {
 		}
 	})
 }
+
+func TestLogKeepsRemedy(t *testing.T) {
+	var log strings.Builder
+	LimitFullDiskLog(slog.New(slog.NewJSONHandler(&log, nil))).Error("read", "error", &store.CorruptError{})
+	if !strings.Contains(log.String(), "hearth verify --repair") {
+		t.Errorf("no remedy in %s", &log)
+	}
+}

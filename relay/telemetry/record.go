@@ -62,7 +62,7 @@ func (o *Observer) recordRefusal(ctx context.Context, v access.Client, r admin.R
 
 	detail := r.Message
 	if err != nil {
-		detail = err.Error()
+		detail = cause.Text(err)
 	}
 	detail = maskQuotes(detail, r)
 	stream := r.Stream // unmasked, so that a later read finds the refusal

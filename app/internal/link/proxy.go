@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"hearth/app/internal/attach"
+	"hearth/internal/base/cause"
 	"hearth/internal/base/version"
 	"hearth/internal/base/wake"
 	"hearth/internal/connect/certs"
@@ -82,7 +83,7 @@ func (l *Link) serveHTTP(w http.ResponseWriter, r *http.Request) {
 	case keyless:
 		if err := l.checkLocalUser(r); err != nil {
 			l.reportLocalUser(err)
-			refuse(w, r, protocol.Unauthorized, err.Error())
+			refuse(w, r, protocol.Unauthorized, cause.Text(err))
 			return
 		}
 		authorization = []string{"Bearer " + c.Key}

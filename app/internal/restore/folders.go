@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"hearth/app/internal/folders/foldersync"
+	"hearth/internal/base/cause"
 	"hearth/relay"
 	"hearth/relay/admin"
 	"hearth/relay/admin/computer"
@@ -142,7 +143,7 @@ func (b *Backup) open(ctx context.Context, f *folder, passphrase string) error {
 	case ctx.Err() != nil && err != nil, errors.Is(err, foldersync.ErrState), errors.Is(err, client.ErrUnavailable):
 		return b.temp.explain(b.explain(err))
 	case err != nil:
-		f.Problem = err.Error()
+		f.Problem = cause.Text(err)
 		return nil //nolint:nilerr // one folder does not stop the others
 	}
 

@@ -15,6 +15,7 @@ import (
 	"github.com/dustin/go-humanize/english"
 
 	"hearth/app/internal/runas"
+	"hearth/internal/base/cause"
 	"hearth/internal/base/escape"
 	"hearth/internal/bucket"
 	"hearth/relay/admin"
@@ -155,27 +156,24 @@ func locateInPath(ctx context.Context, r computer.RestoreRequest) (Source, error
 func locateInPlaces(ctx context.Context, folder string, r computer.RestoreRequest, p recovery.Places) (Source, error) {
 	var found, all []Source
 	var failures []error
-	add := func(place string, s Source, err error) {
+	add := func(s Source, err error) {
 		all = append(all, s)
-		switch {
-		case err == nil:
+		if err == nil {
 			found = append(found, s)
-		case strings.Contains(err.Error(), place):
+		} else {
 			failures = append(failures, err)
-		default:
-			failures = append(failures, fmt.Errorf("%s: %w", place, err))
 		}
 	}
 
 	if p.Folder != "" {
 		s, err := newestInNamedFolder(ctx, computer.RestoreRequest{File: p.Folder, RecoveryFile: r.RecoveryFile})
-		add(p.Folder, s, err)
+		add(s, err)
 	}
 	if p.Bucket != "" {
 		r.Bucket.URL = p.Bucket
 		r.Bucket = completeBucket(r.Bucket, p)
 		s, err := newestInBucket(ctx, folder, r)
-		add(p.Bucket, s, err)
+		add(s, err)
 	}
 
 	failure := errors.Join(failures...)
@@ -194,7 +192,7 @@ func locateInPlaces(ctx context.Context, folder string, r computer.RestoreReques
 
 	s := found[0]
 	for _, err := range failures {
-		s.Unreachable = append(s.Unreachable, err.Error())
+		s.Unreachable = append(s.Unreachable, cause.Text(err))
 		s.LacksKey = errors.Is(err, computer.ErrNoBucketKey)
 	}
 	return s, nil

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/base/escape"
 	"hearth/internal/base/wake"
 	"hearth/relay/admin"
@@ -47,7 +48,7 @@ func (b *LogBuffer) Logger(out io.Writer) *slog.Logger {
 	text := new(bytes.Buffer)
 	return slog.New(&teeHandler{
 		logs: b, mu: new(sync.Mutex), text: text,
-		output:    slog.NewTextHandler(out, &slog.HandlerOptions{Level: &b.level}),
+		output:    slog.NewTextHandler(out, &slog.HandlerOptions{Level: &b.level, ReplaceAttr: cause.LogAttr}),
 		formatter: slog.NewTextHandler(text, &slog.HandlerOptions{Level: &b.level, ReplaceAttr: attrsOnly}),
 	})
 }
@@ -124,10 +125,10 @@ func (h *teeHandler) WithGroup(name string) slog.Handler {
 	return &clone
 }
 
-// attrsOnly drops the built-in time, level and message attributes.
+// attrsOnly drops the built-in time, level and message attributes, and adds the hints of errors.
 func attrsOnly(groups []string, a slog.Attr) slog.Attr {
 	if len(groups) == 0 && (a.Key == slog.TimeKey || a.Key == slog.LevelKey || a.Key == slog.MessageKey) {
 		return slog.Attr{}
 	}
-	return a
+	return cause.LogAttr(groups, a)
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"hearth/app/internal/apptest"
+	"hearth/internal/base/cause"
 	"hearth/relay/admin"
 )
 
@@ -23,7 +24,7 @@ func TestLogBuffer(t *testing.T) {
 	log.Debug("dropped")
 	log.Info("listening", "url", "http://127.0.0.1:1")
 	apptest.WantSignal(t, logs.changed)
-	log.With("stream", "a b").WithGroup("client").Warn("refused", "address", "10.0.0.1")
+	log.With("stream", "a b").WithGroup("client").Warn("refused", "address", "10.0.0.1", "error", cause.New("no", "ask"))
 	logs.level.Set(slog.LevelDebug)
 	log.Debug("logged\x00\xff")
 	logs.level.Set(slog.LevelError)
@@ -31,13 +32,13 @@ func TestLogBuffer(t *testing.T) {
 
 	want := []admin.LogLine{
 		{Number: 1, Level: slog.LevelInfo, Text: "listening url=http://127.0.0.1:1"},
-		{Number: 2, Level: slog.LevelWarn, Text: `refused stream="a b" client.address=10.0.0.1`},
+		{Number: 2, Level: slog.LevelWarn, Text: `refused stream="a b" client.address=10.0.0.1 client.error="no; ask"`},
 		{Number: 3, Level: slog.LevelDebug, Text: "logged\x00\uFFFD"},
 	}
 	if diff := cmp.Diff(want, logs.recent(), cmpopts.IgnoreFields(admin.LogLine{}, "Time")); diff != "" {
 		t.Error(diff)
 	}
-	if got := strings.Count(out.String(), "\n"); got != len(want) || strings.Contains(out.String(), "dropped") {
+	if got := strings.Count(out.String(), "\n"); got != len(want) || strings.Contains(out.String(), "dropped") || !strings.Contains(out.String(), "no; ask") {
 		t.Errorf("unexpected output:\n%s", &out)
 	}
 }

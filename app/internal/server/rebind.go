@@ -105,9 +105,9 @@ func (srv *Server) networkSummary(prev, next admin.Values) string {
 	case next.Open.Value && !prev.Open.Value:
 		return "Everyone on this network can now reach the relay at " + url + "."
 	case next.RequireKeys && !prev.RequireKeys:
-		return "Every client now needs a key. Restart Hearth to also close the connections that are open on this computer."
+		return "Every client now needs a key. Restart Hearth to also close the connections that are open on the relay's computer."
 	case prev.RequireKeys && !next.RequireKeys:
-		return "Apps on this computer no longer need a key."
+		return "Apps on the relay's computer no longer need a key."
 	case next.Open.Value && next.Share.Value != prev.Share.Value:
 		return "The relay is still open: everyone on this network can use it without a key."
 	case next.Share.Value && !next.Open.Value && (prev.Open.Value || !prev.Share.Value):

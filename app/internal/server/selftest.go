@@ -89,7 +89,7 @@ func multicastChecks(results []discovery.MulticastCheck, probeErr error) (checks
 	if probeErr != nil {
 		return []admin.Check{{
 			Title: "Connected to a network", Outcome: admin.OutcomeBad, Detail: wording.ErrorSentence(probeErr),
-			Advice: "Connect this computer to the network that the other devices are on.",
+			Advice: "Connect the relay's computer to the network that the other devices are on.",
 		}}
 	}
 	works, others := false, 0
@@ -180,16 +180,16 @@ func reachabilityCheck(p config.ListenAddr, local bool, probeErr error) admin.Ch
 	check := admin.Check{Title: "Reachable at " + p.String()}
 	switch {
 	case probeErr == nil:
-		check.Outcome, check.Detail = admin.OutcomeGood, "The relay responds to requests from this computer."
+		check.Outcome, check.Detail = admin.OutcomeGood, "The relay responds to requests from the relay's computer."
 	case errors.Is(probeErr, certs.ErrWrongRelay):
 		check.Outcome, check.Detail = admin.OutcomeBad, "Another server responds at this address."
-		check.Advice = "Correct the announced addresses, or forward the port to this computer."
+		check.Advice = "Correct the announced addresses, or forward the port to the relay's computer."
 	case local:
 		check.Outcome, check.Detail = admin.OutcomeBad, wording.ErrorSentence(probeErr)
-		check.Advice = "This is a local address, so a firewall on this computer is blocking it. Allow the relay's port."
+		check.Advice = "This is a local address, so a firewall on the relay's computer is blocking it. Allow the relay's port."
 	default: // many routers do not support NAT loopback
 		check.Outcome, check.Detail = admin.OutcomeUnknown, wording.ErrorSentence(probeErr)+" It may still work from another device."
-		check.Advice = "This address belongs to another computer. Forward the port from that router or container host to this computer."
+		check.Advice = "This address belongs to another computer. Forward the port from that router or container host to the relay's computer."
 	}
 	return check
 }
@@ -199,7 +199,7 @@ func addressChangeCheck(before []string) admin.Check {
 	return admin.Check{
 		Title: "Address unchanged", Outcome: admin.OutcomeBad,
 		Detail: "The relay's address has changed. Previously: " + strings.Join(before, ", ") + ".",
-		Advice: "Update devices that use the old address. Reserve a fixed address for this computer in your router.",
+		Advice: "Update devices that use the old address. Reserve a fixed address for the relay's computer in your router.",
 	}
 }
 
@@ -221,9 +221,9 @@ func firewallCheck(system string, in Inbound, client string) admin.Check {
 			check.Detail += " Hearth cannot tell whether " + f.name + " also allows phones and discovery."
 		}
 	case ok:
-		check.Detail = "This computer uses " + f.name + ". Hearth cannot tell whether it allows incoming connections."
+		check.Detail = "The relay's computer uses " + f.name + ". Hearth cannot tell whether it allows incoming connections."
 	default:
-		check.Detail = "No firewall was found on this computer, but no other device has connected yet."
+		check.Detail = "No firewall was found on the relay's computer, but no other device has connected yet."
 		check.Advice = "To check, connect another device, and test again. If it cannot connect, allow " + in.portList() + " in any firewall."
 	}
 	return check

@@ -15,10 +15,13 @@ import (
 // or with exit code 1 on Windows.
 var ErrInterrupted = errors.New("interrupted")
 
-// PrintError prints err and its hint, if any.
-func PrintError(errs io.Writer, err error) {
-	fmt.Fprintf(errs, "hearth: %s\n", escape.TerminalText(err.Error()))
-	if hint := cause.Hint(err); hint != "" {
+// PrintError prints err and its hints.
+func PrintError(errs io.Writer, err error) { PrintErrorAfter(errs, "hearth: ", err) }
+
+// PrintErrorAfter is like [PrintError], with another prefix than the program's name.
+func PrintErrorAfter(errs io.Writer, prefix string, err error) {
+	fmt.Fprintln(errs, prefix+escape.TerminalText(err.Error()))
+	for _, hint := range cause.Hints(err) {
 		fmt.Fprintf(errs, "        %s\n", escape.TerminalText(hint))
 	}
 }
@@ -31,6 +34,9 @@ func (e *PrintedError) Unwrap() error { return e.Err }
 
 // ErrorList is a non-empty list of errors, printed one per line.
 type ErrorList []error
+
+// Hint returns the remedies of the errors.
+func (l ErrorList) Hint() string { return cause.Hint(errors.Join(l...)) }
 
 // MaxErrors limits the errors printed to what a user can fix in one pass.
 const MaxErrors = 20

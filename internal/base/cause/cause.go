@@ -1,5 +1,7 @@
 // Package cause recognizes the cause of an error: by its type within a process, and by a [Code]
 // between processes. Only [OfMessage] and [OfStored] look at words, for refusals that have no code.
+//
+// An error's message says what failed and why. Its hint is the remedy, which the outermost layer adds.
 package cause
 
 import "errors"
@@ -11,6 +13,8 @@ type Code string
 const (
 	CorruptDatabase Code = "corrupt_database"
 	CorruptStream   Code = "corrupt_stream"
+	BlobsOffline    Code = "blobs_offline"
+	Encrypted       Code = "encrypted" // no given key opens a backup
 	NoSpace         Code = "no_space"
 	Unreachable     Code = "unreachable" // a link cannot reach its relay
 )
@@ -19,12 +23,19 @@ const (
 const (
 	Dropout     Code = "dropout" // the body was cut off, or has stalled
 	Erased      Code = "erased"
+	Expired     Code = "expired"
+	LocalOnly   Code = "local_only"
+	MissingType Code = "missing_type" // the body is JSON, but no event
+	NoKey       Code = "no_key"
 	NotAdmin    Code = "not_admin"
+	OwnerOnly   Code = "owner_only"
 	PairingName Code = "pairing_name"
 	ProxyLimit  Code = "proxy_limit" // a proxy has refused the size of the body
+	Quota       Code = "quota"
 	ReadOnly    Code = "read_only"
 	Revoked     Code = "revoked"
 	UnknownHook Code = "unknown_hook"
+	UnknownKey  Code = "unknown_key"
 	UnknownPath Code = "unknown_path"
 	WrongCode   Code = "wrong_code"
 )

@@ -56,3 +56,17 @@ func TestOfStored(t *testing.T) {
 		}
 	}
 }
+
+func TestTextKeepsEachRemedy(t *testing.T) {
+	full := New("full", "free space")
+	for want, err := range map[string]error{
+		"EOF":                               io.EOF,
+		"save: full; free space; try again": WithHint(fmt.Errorf("save: %w", full), "try again"),
+		"full\nfull\nEOF; free space; ask":  errors.Join(full, full, WithHint(io.EOF, "ask")),
+		"full; wait":                        ReplaceHint(full, "wait"),
+	} {
+		if got := Text(err); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

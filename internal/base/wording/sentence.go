@@ -5,32 +5,17 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/base/lazyregexp"
 )
 
-// Parts of wrapped errors that Sentence rewrites.
-var (
-	netPrefix   = lazyregexp.New(`(?:dial|read|write) tcp \S+: (?:(?:connect|connectex|read|write): )?`)
-	pathError   = lazyregexp.New(`(^|: )(?:open|l?stat|mkdir|remove|read|write) ((?:/|[A-Z]:\\)[^:]*): ([a-z ]+)$`)
-	failedChain = lazyregexp.New(`^(cannot (?:[^:"“]|"[^"]*"|“[^”]*”)*|[Bb]ackup failed): (.*: .*)$`)
-	leadingName = lazyregexp.New(`^\S*(?:://|\w\.\w)`) // an address or a file name
-)
+// leadingName matches an address or a file name at the start of a text.
+var leadingName = lazyregexp.New(`^\S*(?:://|\w\.\w)`)
 
 // Sentence capitalizes a message, unless it begins with an address or a file name, and ends it
-// with a period. It shortens the chain of colons in a wrapped error.
+// with a period. It changes nothing else.
 func Sentence(s string) string {
-	if s == "" {
-		return s
-	}
-
-	s = strings.Replace(s, "the relay is unavailable: the relay ", "the relay ", 1)
-	s = netPrefix().ReplaceAllString(s, "")
-	s = pathError().ReplaceAllString(s, "$1$3 ($2)")
-	if parts := failedChain().FindStringSubmatch(s); parts != nil {
-		return Sentence(parts[1]) + " " + Sentence(parts[2])
-	}
-
-	s = strings.TrimSuffix(s, ".") + "."
+	s = WithPeriod(s)
 	if leadingName().MatchString(s) {
 		return s
 	}
@@ -39,5 +24,19 @@ func Sentence(s string) string {
 	return strings.ToUpper(s[:n]) + s[n:]
 }
 
-// ErrorSentence is [Sentence] for an error. It puts joined errors on one line.
-func ErrorSentence(err error) string { return Sentence(strings.ReplaceAll(err.Error(), "\n", "; ")) }
+// WithPeriod ends a text that is not empty with a period.
+func WithPeriod(s string) string {
+	if s == "" || strings.HasSuffix(s, ".") {
+		return s
+	}
+	return s + "."
+}
+
+// ErrorSentence returns the message of err and each of its hints as a [Sentence], on one line.
+func ErrorSentence(err error) string {
+	text := Sentence(strings.ReplaceAll(err.Error(), "\n", "; "))
+	for _, hint := range cause.Hints(err) {
+		text += " " + Sentence(hint)
+	}
+	return text
+}

@@ -78,11 +78,11 @@ func (k *Keyring) promote(ctx context.Context, e *entry) error {
 	const advice = `pair it again with a code from "hearth pair --admin"`
 	switch {
 	case e.grant.Err() != nil:
-		return invalid("the key of %s is revoked or expired: %s", escape.Quote(e.key.Name), advice)
+		return cause.WithHint(invalid("the key of %s is revoked or expired", escape.Quote(e.key.Name)), advice)
 	case e.adminGrant == nil:
-		return invalid("%s is an app, or was paired by an older version: update Hearth on that computer, and %s", escape.Quote(e.key.Name), advice)
+		return cause.WithHint(invalid("%s is an app, or was paired by an older version", escape.Quote(e.key.Name)), "update Hearth on that computer, and "+advice)
 	case !e.key.Write:
-		return invalid("%s is read-only, but an administrator can change everything: %s", escape.Quote(e.key.Name), advice)
+		return cause.WithHint(invalid("%s is read-only, but an administrator can change everything", escape.Quote(e.key.Name)), advice)
 	case e.key.Admin:
 		return nil
 	}

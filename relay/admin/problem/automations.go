@@ -24,7 +24,7 @@ func readJobs(ctx context.Context, r jobs.Relay, hooks []admin.Hook) []jobs.Job 
 func (l *List) addAutomations(f Facts) {
 	l.addDeadLetters(f.DeadLetters)
 	l.addJobs(f.Jobs)
-	l.addHooks(f.brokenHooks)
+	l.addHooks(f.brokenHooks, f.DataFlag)
 	l.addHeldRuns(f)
 	for _, c := range f.Channels {
 		if c.Warning != "" {

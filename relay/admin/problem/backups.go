@@ -1,18 +1,13 @@
 package problem
 
 import (
-	"strings"
-
 	"hearth/relay/admin"
 	"hearth/relay/admin/render"
 )
 
-// BackupFailedPrefix begins the sentence about a failed backup. Below the problem's title, it is left out.
-const BackupFailedPrefix = "Backup failed: "
-
 func (l *List) addBackups(f Facts) {
 	if f.Overview.BackupFailed != "" {
-		l.add(BackupFailed, "", sentence(strings.TrimPrefix(f.Overview.BackupFailed, BackupFailedPrefix)))
+		l.add(BackupFailed, "", sentence(f.Overview.BackupFailed))
 	}
 	explained := l.Has(BackupFailed, OffsiteFailed, BackupOverdue, Takeover, DatabaseFailing)
 

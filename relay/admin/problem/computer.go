@@ -8,6 +8,7 @@ import (
 	"github.com/dustin/go-humanize"
 	"github.com/dustin/go-humanize/english"
 
+	"hearth/internal/base/cause"
 	"hearth/relay/admin"
 	"hearth/relay/admin/computer"
 	"hearth/relay/admin/render"
@@ -72,7 +73,7 @@ func OfAbandonedFolder(dir string) admin.Problem {
 
 // OfUnreadableFolders describes a failure to list the synced folders.
 func OfUnreadableFolders(err error) admin.Problem {
-	return New(FolderStopped, "The list of synced folders cannot be read.", sentence(err.Error()))
+	return New(FolderStopped, "The list of synced folders cannot be read.", sentence(cause.Text(err)))
 }
 
 // OfUnwritableData describes a data folder in which no sync can save its state.
@@ -107,7 +108,7 @@ func OfPhones(source interface {
 ) (l List) {
 	phones, err := source.Phones()
 	if err != nil {
-		l.add(PhoneUnserved, "Phones cannot connect.", sentence(err.Error()))
+		l.add(PhoneUnserved, "Phones cannot connect.", sentence(cause.Text(err)))
 	}
 
 	refusals := []computer.PhoneProblem{computer.PhoneNoSpace, computer.PhoneFileTooLarge, computer.PhoneFilesLeftOff, computer.PhoneFolderUnavailable}

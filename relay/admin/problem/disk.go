@@ -26,7 +26,7 @@ func largestEventStream(ctx context.Context, owner admin.Owner) (largest admin.S
 	return largest
 }
 
-func (l *List) addDisk(o admin.Overview, largest admin.Stream) {
+func (l *List) addDisk(o admin.Overview, largest admin.Stream, dataFlag string) {
 	code := diskCode(o.DiskFree, o.DiskSize)
 	if code == "" || l.Has(DiskFull) {
 		return
@@ -43,7 +43,7 @@ func (l *List) addDisk(o admin.Overview, largest admin.Stream) {
 	p.Stream = largest.StreamRef
 	p.Advice += " The largest stream of events is " + quote(largest.Name) + ", with " + humanize.Bytes(largest.Bytes) +
 		". You can export it to another disk, and then erase it."
-	p.Hint = fmt.Sprintf(`Stop the relay, and run "hearth export %[1]s FILE" and "hearth erase %[1]s".`, cause.StreamArgs(largest.Space, largest.Name))
+	p.Hint = fmt.Sprintf(`Stop the relay, and run "hearth export %[1]s FILE%[2]s" and "hearth erase %[1]s%[2]s".`, cause.StreamArgs(largest.Space, largest.Name), dataFlag)
 }
 
 // diskCode returns the code for a disk, or "" if it has no problem. Both values are 0 if they are unknown.

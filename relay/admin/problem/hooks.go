@@ -2,7 +2,6 @@ package problem
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
 	"hearth/internal/base/cause"
@@ -38,7 +37,7 @@ func readBrokenHooks(ctx context.Context, owner admin.Owner, hooks []admin.Hook)
 	return broken[:min(len(broken), maxNamed)]
 }
 
-func (l *List) addHooks(broken []brokenHook) {
+func (l *List) addHooks(broken []brokenHook, dataFlag string) {
 	for _, h := range broken {
 		reason := " holds entries instead of events."
 		advice := "" // the catalog's
@@ -46,7 +45,7 @@ func (l *List) addHooks(broken []brokenHook) {
 		if h.erased {
 			reason = " was erased."
 			advice = "Release the stream's name in Streams, or delete the hook."
-			hint = fmt.Sprintf("Use %q or hearth hooks delete NAME.", cause.ReleaseCommand(h.Ref().Space, h.Stream))
+			hint = `Use "` + cause.ReleaseCommand(h.Ref().Space, h.Stream) + dataFlag + `" or hearth hooks delete NAME.`
 		}
 
 		p := l.add(HookBroken, "The hook "+quote(h.Name)+" cannot publish, because its stream "+quote(h.Stream)+reason, advice)

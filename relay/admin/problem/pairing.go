@@ -1,10 +1,6 @@
 package problem
 
-import (
-	"strings"
-
-	"hearth/relay/admin"
-)
+import "hearth/relay/admin"
 
 // Obstacle is a reason why a new device may not find or reach the relay. Its texts are untrusted.
 type Obstacle struct {
@@ -23,10 +19,8 @@ func Obstacles(o admin.Overview, checks []admin.Check) (list []Obstacle) {
 	}
 	hasNotice := len(list) > 0
 
-	// Pairing involves two computers, and an administrator reads this on a third.
-	aboutRelay := strings.NewReplacer("this computer", "the relay's computer", "This computer", "The relay's computer")
 	for _, c := range checks {
-		text := aboutRelay.Replace(c.Detail + " " + c.Advice)
+		text := c.Detail + " " + c.Advice
 		explained := hasNotice || c.Kind == admin.CheckAnnounced && len(list) > 0
 		switch {
 		case c.Outcome == admin.OutcomeBad && !explained:

@@ -13,7 +13,7 @@ func TestObstacles(t *testing.T) {
 	multicast := admin.Check{Title: "Multicast on eth0", Outcome: admin.OutcomeBad}
 	announced := admin.Check{Kind: admin.CheckAnnounced, Title: "Announced", Outcome: admin.OutcomeBad}
 	alone := admin.Check{Title: "Other devices respond", Outcome: admin.OutcomeUnknown, Advice: "x"}
-	firewall := admin.Check{Kind: admin.CheckFirewall, Detail: "This computer uses ufw.", Advice: "x"}
+	firewall := admin.Check{Kind: admin.CheckFirewall, Detail: "The relay's computer uses ufw.", Advice: "x"}
 	noFirewall := admin.Check{Title: "Firewall", Advice: "x"}
 
 	for name, c := range map[string]struct {

@@ -3,7 +3,6 @@ package problem
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 
 	"github.com/dustin/go-humanize/english"
@@ -37,6 +36,9 @@ type Facts struct {
 
 	// ReadErr is set if the relay runs, but cannot read its totals or its runs.
 	ReadErr error
+
+	// DataFlag ends the commands in hints that must not reach another relay.
+	DataFlag string
 }
 
 // Read completes the overview o of a running or stopped relay. It leaves out what it cannot
@@ -49,7 +51,7 @@ func Read(ctx context.Context, owner admin.Owner, o admin.Overview, q admin.Prot
 		return f
 	}
 	if err != nil {
-		protection = admin.Protection{State: admin.ProtectionUnavailable, Summary: unknownProtection(err)}
+		protection = admin.Protection{State: admin.ProtectionUnavailable, Summary: "Not known: " + cause.Text(err) + "."}
 	}
 	f.Protection = &protection
 
@@ -76,15 +78,6 @@ func Read(ctx context.Context, owner admin.Owner, o admin.Overview, q admin.Prot
 	return f
 }
 
-// unknownProtection describes a failure to read the protection, with the error's advice if it has any.
-func unknownProtection(err error) string {
-	var advice interface{ Hint() string }
-	if errors.As(err, &advice) {
-		return fmt.Sprintf("Not known: %v; %s.", err, advice.Hint())
-	}
-	return fmt.Sprintf("Not known: %v.", err)
-}
-
 // hasData reports whether any of the relay's n streams is not a system stream. If in doubt, it reports true.
 func hasData(ctx context.Context, owner admin.Owner, n int) bool {
 	const maxSystemStreams = 16 // each space has one
@@ -102,7 +95,7 @@ const RepairDatabaseHint = "Choose Repair on the relay's Overview, or stop the r
 func (f Facts) Problems() List {
 	l := List(slices.Clone(f.Overview.Problems))
 	l.addStorage(f.Overview)
-	l.addDisk(f.Overview, f.largest)
+	l.addDisk(f.Overview, f.largest, f.DataFlag)
 	l.addNetwork(f.Overview)
 	l.addBackups(f)
 	l.addAutomations(f)

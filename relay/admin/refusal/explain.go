@@ -11,6 +11,7 @@ import (
 	"github.com/dustin/go-humanize"
 
 	"hearth/internal/base/cause"
+	"hearth/internal/base/wording"
 	"hearth/internal/data/foldername"
 	"hearth/relay/admin"
 )
@@ -21,7 +22,8 @@ type Explanation struct {
 	What   string // the cause
 	Advice string // what to do, if anything
 
-	Routine bool // the refusal is part of normal operation and needs no person
+	Routine    bool // the refusal is part of normal operation and needs no person
+	HasMessage bool // What quotes the refusal's message
 }
 
 // A template explains the refusals with a code. See expand for the placeholders.
@@ -58,6 +60,7 @@ func Explain(r admin.Refusal) Explanation {
 			e.Advice = "Check the sender's network. Unless the sender has tried again, its event is missing."
 		} else if hint, ok := hookHints[r.Code]; ok {
 			e.What = expand("Nothing was published.{reason}", r)
+			e.HasMessage = true
 			e.Advice = hint
 		}
 	}
@@ -83,13 +86,14 @@ func explainCode(r admin.Refusal) Explanation {
 		codeMatches := e.code == "" || e.code == r.Code
 		if codeMatches && (e.when == nil || e.when(r)) {
 			hint := strings.ReplaceAll(e.hint, "{release}", cause.ReleaseCommand(r.Space, cmp.Or(r.Stream, "STREAM")))
-			return Explanation{Title: expand(e.title, r), What: expand(e.cause, r), Advice: hint, Routine: e.routine}
+			quotes := strings.Contains(e.cause, "{reason}") || strings.Contains(e.cause, "{latest}")
+			return Explanation{Title: expand(e.title, r), What: expand(e.cause, r), Advice: hint, Routine: e.routine, HasMessage: quotes}
 		}
 	}
 	return Explanation{
 		Title:  "A request was refused.",
 		What:   expand("This version of Hearth does not recognize the code {code}.{reason}", r),
-		Advice: hintUnknown,
+		Advice: hintUnknown, HasMessage: true,
 	}
 }
 
@@ -102,8 +106,9 @@ func expand(template string, r admin.Refusal) string {
 	}
 	var reason, latest, limit, quota string
 	if r.Message != "" {
-		reason = " Reason: " + strings.TrimRight(r.Message, ".") + "."
-		latest = " Latest reason: " + strings.TrimRight(r.Message, ".") + "."
+		text := wording.WithPeriod(r.Message)
+		reason = " Reason: " + text
+		latest = " Latest reason: " + text
 	}
 	if r.Limit > 0 {
 		limit, quota = " of "+humanize.IBytes(r.Limit), " of "+humanize.Bytes(r.Limit)

@@ -1,28 +1,34 @@
 package refusal
 
-import "strings"
+import (
+	"cmp"
 
-// ownerPhrases rewords each phrase that refers a device to the relay's owner.
-// It only changes what is shown. Stored refusals have the phrases of earlier releases, so those stay.
-var ownerPhrases = strings.NewReplacer(
-	// The remedy of these refusals says how to issue a key.
-	": pair the device again, or ask the relay's owner for a new key", "",
-	": pair the device, or ask the relay's owner for a key", "",
-	": correct it, or ask the relay's owner for a new key", "",
-	": ask the relay's owner for a key with write access", "",
-
-	": ask the relay's owner to ", ": ",
-	": its owner can ", ": you can ",
-	": its owner has to ", ": ",
-	"; its owner must ", ": ",
-	" and the relay's owner must ", ": ",
-	" until the relay's owner releases it", " until you release it",
-	"only the relay's owner can ", "the client needs the owner token to ",
-	"only the relay's owner sees ", "a client needs the owner token to see ",
-	"read the rule as the relay's owner", "read the rule with the owner token",
-	": ask the user for the stream's name", "",
+	"hearth/internal/base/cause"
+	"hearth/relay/admin"
 )
 
-// ForOwner rewords a text that quotes a relay's message to a device, so that it does not refer
-// the owner to the owner. An administrator counts as the owner.
-func ForOwner(text string) string { return ownerPhrases.Replace(text) }
+// ownerReasons has the owner's words for the causes whose message refers a device to the owner.
+var ownerReasons = map[cause.Code]string{
+	cause.BlobsOffline:  "the relay cannot reach its blob store: check the disk or bucket",
+	cause.CorruptStream: "the stream is corrupt: choose Repair on Overview, or run hearth verify --repair",
+	cause.Erased:        "the stream was erased, and its name is blocked until you release it",
+	cause.Expired:       "this key has expired",
+	cause.LocalOnly:     "this relay accepts local clients only: you can share it with the network",
+	cause.NoKey:         "this relay requires a key",
+	cause.NoSpace:       "the relay's disk is full: free up space",
+	cause.OwnerOnly:     "the client needs the owner token for this request",
+	cause.Quota:         "the write would exceed the quota of the space: raise the quota",
+	cause.ReadOnly:      "this key is read-only",
+	cause.Revoked:       "this key was revoked",
+	cause.UnknownKey:    "unknown key",
+}
+
+// Reason returns the message of a refusal with the given cause, as the relay's owner should read
+// it. An administrator counts as the owner.
+func Reason(code cause.Code, message string) string { return cmp.Or(ownerReasons[code], message) }
+
+// ExplainToOwner is like [Explain], but quotes the [Reason] instead of the message.
+func ExplainToOwner(r admin.Refusal) Explanation {
+	r.Message = Reason(r.Cause, r.Message)
+	return Explain(r)
+}

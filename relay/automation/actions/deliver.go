@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"hearth/internal/base/cause"
 	"hearth/relay/automation/outbox"
 )
 
@@ -118,7 +119,7 @@ func statusOf(err error) outbox.Status {
 	if err == nil {
 		return outbox.Status{State: outbox.Delivered}
 	}
-	s := outbox.Status{State: outbox.Retrying, Error: oneLine(err.Error(), maxExcerpt)}
+	s := outbox.Status{State: outbox.Retrying, Error: oneLine(cause.Text(err), maxExcerpt)}
 	f, ok := errors.AsType[*Failure](err)
 	if !ok {
 		return s
@@ -142,7 +143,7 @@ func mergeFailures(storeErr error, channels []string, errs map[string]error) err
 	var messages []string
 	merged := &Failure{Permanent: storeErr == nil}
 	if storeErr != nil {
-		messages = append(messages, storeErr.Error())
+		messages = append(messages, cause.Text(storeErr))
 	}
 	for _, name := range channels {
 		err := errs[name]

@@ -116,7 +116,7 @@ func (l logic) negation(f rules.Filter, nested bool) string {
 // unlike describes the events without the values of w. word precedes those values.
 func (l logic) unlike(w rules.Where, word string, nested bool) string {
 	field := render.Line(w.Field, maxNameLen)
-	values := word + strings.TrimPrefix(where(w), field)
+	values := word + " " + operand(w)
 	if l == threeValued || w.Field == "type" {
 		return field + " " + values
 	}
@@ -151,21 +151,26 @@ var comparisons = map[string]string{
 
 func where(w rules.Where) string {
 	field := render.Line(w.Field, maxNameLen)
-	switch w.Op {
-	case "exists":
+	if w.Op == "exists" {
 		if w.Value == true {
 			return "any " + field
 		}
 		return "no " + field
-	case "in":
+	}
+	return field + " " + operand(w)
+}
+
+// operand describes the values that w compares its field with.
+func operand(w rules.Where) string {
+	if w.Op == "in" {
 		list, _ := w.Value.(rules.List)
 		var values []string
 		for _, v := range list {
 			values = append(values, value(v))
 		}
-		return field + " " + joinList(values, "or")
+		return joinList(values, "or")
 	}
-	return field + " " + comparisons[w.Op] + value(w.Value)
+	return comparisons[w.Op] + value(w.Value)
 }
 
 // value formats a string in quotes and anything else as JSON.

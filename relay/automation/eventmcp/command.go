@@ -4,7 +4,6 @@ import (
 	"crypto/rand"
 	"encoding/json"
 	"slices"
-	"strings"
 
 	"hearth/relay/automation"
 )
@@ -44,11 +43,11 @@ func commandTool(kind string) func(*toolRequest) (json.RawMessage, error) {
 // the tool's arguments.
 func toArgumentError(err error) error {
 	r := *automation.Reject(err)
-	r.Message = strings.TrimPrefix(r.Message, "command.")
 	r.Errors = slices.Clone(r.Errors)
 	for i, e := range r.Errors {
 		if len(e.Loc) > 1 && e.Loc[0] == "command" {
 			r.Errors[i].Loc = e.Loc[1:]
+			r.Message = r.Errors[0].Error()
 		}
 	}
 	return &r

@@ -3,6 +3,7 @@ package eventmcp
 import (
 	"context"
 
+	"hearth/internal/base/cause"
 	"hearth/relay/automation"
 	"hearth/relay/store"
 )
@@ -16,7 +17,7 @@ type StreamLister interface {
 // must know a stream's name, as in the other protocols.
 func listStreams(a *toolRequest, in Names) (any, error) {
 	if !a.caller.Owner {
-		return nil, &automation.Rejection{Type: automation.Forbidden, Message: "only the relay's owner can list streams: ask the user for the stream's name"}
+		return nil, &automation.Rejection{Type: automation.Forbidden, Cause: cause.OwnerOnly, Message: "only the relay's owner can list streams: ask the user for the stream's name"}
 	}
 	if a.options.Streams == nil {
 		return nil, &automation.Rejection{Type: automation.InvalidState, Message: "this relay cannot list streams"}

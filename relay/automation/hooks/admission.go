@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"strings"
 
+	"hearth/internal/base/cause"
 	"hearth/relay/access"
 	"hearth/relay/automation"
 	"hearth/relay/guard"
@@ -16,7 +17,7 @@ func (s *Handler) checkTransport(c access.Client, allowHTTP bool) error {
 	case c.Loopback:
 		return nil
 	case !c.Proxied && !s.options.OnNetwork():
-		return &access.ForbiddenError{Reason: "this relay accepts local senders only: its owner can share it with the network (--share)"}
+		return cause.With(cause.LocalOnly, &access.ForbiddenError{Reason: "this relay accepts local senders only: its owner can share it with the network (--share)"})
 	case c.Secure, s.options.IsOpen():
 		return nil
 	case !allowHTTP:

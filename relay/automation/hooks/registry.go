@@ -15,6 +15,7 @@ import (
 	"sync"
 	"time"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/base/wake"
 	"hearth/relay/access"
 	"hearth/relay/admin"
@@ -98,7 +99,7 @@ func Describe(stored []store.Hook) ([]admin.Hook, error) {
 
 func decode(h store.Hook) (state savedState, err error) {
 	if err := json.Unmarshal(h.State, &state); err != nil {
-		return state, fmt.Errorf("a stored hook is corrupt (%w): run hearth verify --repair", err)
+		return state, cause.WithHint(fmt.Errorf("a stored hook is corrupt: %w", err), "run hearth verify --repair")
 	}
 	return state, nil
 }

@@ -1,11 +1,12 @@
 package recovery
 
 import (
-	"errors"
 	"fmt"
 	"strings"
 
 	"filippo.io/age"
+
+	"hearth/internal/base/cause"
 )
 
 const (
@@ -27,14 +28,14 @@ func ParseRecipient(text string) (age.Recipient, error) {
 		return key, nil
 	}
 
-	cause := `create one with "hearth recovery create FILE"; passwords and SSH keys are not supported`
+	hint := `create one with "hearth recovery create FILE"; passwords and SSH keys are not supported`
 	switch {
 	case strings.Contains(text, secretKeyPrefix):
-		cause = `this is the secret key; its file names the public key, and "hearth recovery add FILE" reads it`
+		hint = `this is the secret key; its file names the public key, and "hearth recovery add FILE" reads it`
 	case strings.Contains(text, publicKeyPrefix):
-		cause = "copy one whole key and nothing else; plugin keys are not supported"
+		hint = "copy one whole key and nothing else; plugin keys are not supported"
 	}
-	return nil, errors.New("must be an age public key (age1… or age1pq1…): " + cause)
+	return nil, cause.New("must be an age public key (age1… or age1pq1…)", hint)
 }
 
 // CleanPublicKey is like [ParseRecipient], but returns the key's text, in the form that can be compared.

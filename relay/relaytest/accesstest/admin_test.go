@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/connect/certs"
 	"hearth/internal/connect/pairing"
 	"hearth/relay"
@@ -60,7 +61,7 @@ func (f fixture) setAdmin(id string, on bool) error {
 
 func (f fixture) wantError(err error, text string) {
 	f.t.Helper()
-	if err == nil || !strings.Contains(err.Error(), text) {
+	if err == nil || !strings.Contains(cause.Text(err), text) {
 		f.t.Errorf("got %v, want %q", err, text)
 	}
 }

@@ -58,7 +58,7 @@ func TestFailingShare(t *testing.T) {
 		if err != nil || len(b.Kept) != 1 || b.Kept[0].Name != first.Name || b.Failed == "" {
 			t.Errorf("%s: Backups = %+v, %v", name, b, err)
 		}
-		if o, err := c.Overview(t.Context()); err != nil || o.BackupFailed != b.Failed {
+		if o, err := c.Overview(t.Context()); err != nil || "Backup failed. "+o.BackupFailed != b.Failed {
 			t.Errorf("%s: Overview = %+v, %v", name, o, err)
 		}
 		if list, err := os.ReadDir(share.dir); err != nil || len(list) != 3 {

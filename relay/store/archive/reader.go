@@ -11,6 +11,7 @@ import (
 	"hash"
 	"io"
 
+	"hearth/internal/base/cause"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 )
@@ -28,16 +29,19 @@ func (e *CorruptError) Error() string {
 		text += fmt.Sprintf(", at byte %d", e.Offset)
 	}
 	text += ": " + e.Reason
-	if stream, ok := errors.AsType[*store.CorruptError](e.Err); ok { // its advice is for a relay's database
-		return text + fmt.Sprintf(": stream %q is corrupt at position %d: %s", stream.Name, stream.Seq, stream.Reason)
-	}
 	if e.Err != nil {
 		text += ": " + e.Err.Error()
 	}
 	return text
 }
 
-func (e *CorruptError) Unwrap() error { return e.Err }
+// Unwrap returns Err. The cause and the remedy of a corrupt stream are for a relay's database, so it drops them.
+func (e *CorruptError) Unwrap() error {
+	if cause.Of(e.Err) == cause.CorruptStream {
+		return cause.With("", cause.ReplaceHint(e.Err, ""))
+	}
+	return e.Err
+}
 
 // Record is one archive record. Exactly one of the pointer fields is set.
 type Record struct {

@@ -2,12 +2,12 @@ package blobstore
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/base/durable"
 )
 
@@ -15,9 +15,9 @@ import (
 // relay's store holds a stamp, the ID of its data folder, and only that folder deletes there.
 
 // ErrOtherOwner reports a linked store that has the stamp of another data folder.
-var ErrOtherOwner = errors.New(`it links to the blobs of another data folder, and only that one may delete them: ` +
-	`if it is out of use, choose "Take over" on the Backups screen or run "hearth takeover"; ` +
-	`otherwise replace the link with a copy of its target`)
+var ErrOtherOwner = cause.New(`it links to the blobs of another data folder, and only that one may delete them`,
+	`if it is out of use, choose "Take over" on the Backups screen or run "hearth takeover"; `+
+		`otherwise replace the link with a copy of its target`)
 
 // NewLiveDirectory is like [NewDirectory] for a relay's live blobs. folderID identifies its
 // data folder.

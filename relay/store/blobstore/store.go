@@ -17,6 +17,7 @@ import (
 	"strings"
 	"sync"
 
+	"hearth/internal/base/cause"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 )
@@ -25,7 +26,7 @@ import (
 var (
 	ErrNotFound = errors.New("blob not found")
 	ErrHash     = errors.New("the content does not match the blob's ID")
-	ErrOffline  = errors.New("the blob store is unavailable")
+	ErrOffline  = cause.With(cause.BlobsOffline, errors.New("the blob store is unavailable"))
 )
 
 // Store holds the content of blobs, in one directory per stream. It is safe for concurrent

@@ -60,7 +60,7 @@ func (d *corruptionSet) all() []*store.CorruptError {
 // this stream as corrupt, since others may be intact.
 func (d *corruptionSet) readError(ref store.Ref, seq uint64, err error) error {
 	if isCorrupt(err) {
-		return d.record(&store.CorruptError{Ref: ref, Seq: seq, Reason: err.Error()})
+		return d.record(&store.CorruptError{Ref: ref, Seq: seq, Reason: "a page of the database is damaged"})
 	}
 	return wrapError("reading "+ref.Name, err)
 }

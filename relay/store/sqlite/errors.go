@@ -16,7 +16,12 @@ type NotOursError struct {
 }
 
 func (e *NotOursError) Error() string {
-	return fmt.Sprintf("%s is not a Hearth database and was not modified: if it is damaged, run hearth verify --repair; otherwise move it or choose another data folder", e.Path)
+	return fmt.Sprintf("%s is not a Hearth database and was not modified", e.Path)
+}
+
+// Hint returns the remedy.
+func (*NotOursError) Hint() string {
+	return "if it is damaged, run hearth verify --repair; otherwise move it or choose another data folder"
 }
 
 // NewerError reports that a newer version of Hearth wrote the database.
@@ -39,8 +44,11 @@ type SchemaError struct {
 }
 
 func (e *SchemaError) Error() string {
-	return fmt.Sprintf("%s has an unexpected schema (%s) and was not modified: run hearth verify --repair", e.Path, e.Reason)
+	return fmt.Sprintf("%s has an unexpected schema (%s) and was not modified", e.Path, e.Reason)
 }
+
+// Hint returns the remedy.
+func (*SchemaError) Hint() string { return "run hearth verify --repair" }
 
 // CorruptFileError reports that a database or its WAL is corrupt.
 type CorruptFileError struct {
@@ -49,18 +57,21 @@ type CorruptFileError struct {
 }
 
 func (e *CorruptFileError) Error() string {
-	return fmt.Sprintf("%s is corrupt (%v) and was not modified: run hearth verify --repair", e.Path, e.Err)
+	return fmt.Sprintf("%s is corrupt (%v) and was not modified", e.Path, e.Err)
 }
+
+// Hint returns the remedy.
+func (*CorruptFileError) Hint() string { return "run hearth verify --repair" }
 
 func (e *CorruptFileError) Unwrap() error { return e.Err }
 
-// badPageError reports that a statement has read a corrupt page.
-type badPageError struct{ error }
+// badPageError reports that a statement has read a corrupt page. SQLite's words add nothing to that.
+type badPageError struct{ err error }
 
-func (e badPageError) Unwrap() error { return e.error }
-
-// Hint returns the advice that a command prints below the error.
-func (badPageError) Hint() string { return "stop the relay and run hearth verify --repair" }
+func (badPageError) Error() string         { return "the database is corrupt" }
+func (badPageError) Hint() string          { return "stop the relay and run hearth verify --repair" }
+func (badPageError) CauseCode() cause.Code { return cause.CorruptDatabase }
+func (e badPageError) Unwrap() error       { return e.err }
 
 // NeedsRepair reports whether err, from opening or reading a relay's database, means that its file
 // is damaged. A destroyed header looks like another program's file.
@@ -119,7 +130,7 @@ func wrapError(action string, err error) error {
 	case sqlite.ResultFull:
 		return &store.FullError{Err: err}
 	case sqlite.ResultCorrupt:
-		return cause.With(cause.CorruptDatabase, badPageError{fmt.Errorf("%s: %w", action, err)})
+		return fmt.Errorf("%s: %w", action, badPageError{err})
 	default:
 		return fmt.Errorf("%s: %w", action, err)
 	}

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"slices"
 
+	"hearth/internal/base/cause"
 	"hearth/relay/admin"
 	"hearth/relay/protocol"
 	"hearth/relay/store"
@@ -139,7 +140,7 @@ func (j *repairJob) pass(name string, read backupReader) (verified *backupPass, 
 	case visitErr != nil:
 		return nil, visitErr
 	case readErr != nil:
-		j.report.Unread = append(j.report.Unread, admin.UnreadBackup{Name: name, Reason: readErr.Error(), Err: readErr})
+		j.report.Unread = append(j.report.Unread, admin.UnreadBackup{Name: name, Reason: cause.Text(readErr), Err: readErr})
 	default:
 		verified = p
 		if err := p.classify(); err != nil {

@@ -8,9 +8,9 @@ import (
 
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/relay/admin/outdated"
+	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"
 )
@@ -53,7 +53,7 @@ func (op *bulkOperation) start(work func(ctx context.Context) (summary string)) 
 	op.cancel = op.env.RunCancellable(func(ctx context.Context) (func(), error) {
 		summary := work(ctx)
 		return func() { onDone(summary) }, nil
-	}, func(err error) { onDone(wording.Sentence(err.Error())) })
+	}, func(err error) { onDone(format.Error(err)) })
 }
 
 func (op *bulkOperation) setBusy(busy bool) {

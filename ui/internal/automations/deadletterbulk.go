@@ -8,7 +8,6 @@ import (
 
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
@@ -111,7 +110,7 @@ func (r deadLetterResult) summary(now time.Time) string {
 		parts = append(parts, format.Plural(r.done, "dead letter was", "dead letters were"), "skipped.")
 	}
 	if r.failed > 0 {
-		parts = append(parts, "Could not process "+format.Plural(r.failed, "other", "others")+":", wording.Sentence(r.firstErr.Error()))
+		parts = append(parts, "Could not process "+format.Plural(r.failed, "other", "others")+":", format.Error(r.firstErr))
 	}
 	if r.outdated > 0 {
 		parts = append(parts, describeOutdated(r.outdated))
@@ -127,7 +126,7 @@ func (r deadLetterResult) summary(now time.Time) string {
 	case errors.Is(r.abortErr, context.Canceled):
 		parts = append(parts, "Stopped; the other dead letters are unchanged.")
 	case r.abortErr != nil:
-		parts = append(parts, "The other dead letters are unchanged:", wording.Sentence(r.abortErr.Error()))
+		parts = append(parts, "The other dead letters are unchanged:", format.Error(r.abortErr))
 	}
 	return strings.Join(parts, " ")
 }

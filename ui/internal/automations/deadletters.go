@@ -179,7 +179,7 @@ func (v *deadLetters) acknowledge() {
 	v.env.RunAsync(func(ctx context.Context) (func(), error) {
 		return v.env.Reload, v.env.Owner.Acknowledge(ctx, l.StreamRef, l.Number)
 	}, func(err error) {
-		v.errorText.SetOrHide(wording.Sentence(err.Error()))
+		v.errorText.SetOrHide(format.Error(err))
 		v.detail.Refresh()
 	})
 }

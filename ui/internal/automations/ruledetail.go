@@ -235,7 +235,7 @@ func (d *ruleDetail) revert(ref admin.RuleRef, err error) {
 	}
 	d.show(d.rule)
 	if err != nil {
-		d.showError(wording.Sentence(err.Error()))
+		d.showError(format.Error(err))
 	}
 }
 

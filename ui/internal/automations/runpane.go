@@ -12,6 +12,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
@@ -50,7 +51,7 @@ func newRunPane(env *shell.Env, onToggle func()) *runPane {
 	}
 	p.reloader = &shell.Reloader{RunAsync: env.RunAsync, Prepare: p.prepare, OnDone: func(err error) {
 		if err != nil {
-			p.ShowError(wording.Sentence("cannot load the run: " + err.Error()))
+			p.ShowError(wording.Sentence("cannot load the run: " + cause.Text(err)))
 		}
 	}}
 	p.retry = widgets.NewIconButton("Retry", theme.ViewRefreshIcon(), func() { p.operate(admin.RetryRun) })
@@ -164,7 +165,7 @@ func (p *runPane) send(ref admin.RunRef, op admin.RunOperation) {
 		}, p.env.Owner.OperateRun(ctx, ref, op)
 	}, func(err error) {
 		if ref == p.ref {
-			p.ShowError(wording.Sentence(err.Error()))
+			p.ShowError(format.Error(err))
 			p.reload()
 		}
 	})

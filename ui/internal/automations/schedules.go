@@ -12,7 +12,6 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
@@ -180,7 +179,7 @@ func (v *scheduleList) delete(ref admin.RuleRef) {
 	v.env.RunAsync(func(ctx context.Context) (func(), error) {
 		return v.env.Reload, v.env.Owner.DropSchedule(ctx, ref.Space, ref.Name)
 	}, func(err error) {
-		v.errorText.SetOrHide(wording.Sentence(err.Error()))
+		v.errorText.SetOrHide(format.Error(err))
 		v.detail.Refresh()
 	})
 }

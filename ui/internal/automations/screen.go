@@ -10,8 +10,8 @@ import (
 	"fyne.io/fyne/v2/container"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/base/wording"
 	"hearth/relay/admin"
+	"hearth/ui/internal/format"
 	"hearth/ui/internal/ruleeditor"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -251,7 +251,7 @@ func (v *Screen) newErrorSink() func(error) {
 		}
 		v.failures[i] = ""
 		if err != nil {
-			v.failures[i] = wording.Sentence(err.Error())
+			v.failures[i] = format.Error(err)
 		}
 		v.showErrors()
 	}

@@ -210,7 +210,7 @@ func TestFailureAtHomeDoesNotStopUpload(t *testing.T) {
 		return admin.Backup{}, errors.New("the disk is broken")
 	}}
 	s.backUp()
-	uitest.WantText(t, s.View.home.content, "Backup failed: the disk is broken.")
+	uitest.WantText(t, s.View.home.content, "Backup failed. The disk is broken.")
 	uitest.WantText(t, s.View.offsite.content, "Backed up and verified.", "Last backup: just now")
 }
 

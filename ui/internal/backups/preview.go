@@ -89,7 +89,7 @@ func (p preview) content(offer fyne.CanvasObject) fyne.CanvasObject {
 func sourceWarning(notes []string) fyne.CanvasObject {
 	warning := widgets.NewMessage(theme.ColorNameWarning)
 	if len(notes) > 0 {
-		warning.SetOrHide("This may not be the newest backup: " + oneLine(strings.TrimSuffix(strings.Join(notes, "; "), ".")) + ".")
+		warning.SetOrHide("This may not be the newest backup: " + wording.WithPeriod(oneLine(strings.Join(notes, "; "))))
 	}
 	return warning
 }

@@ -98,7 +98,7 @@ func TestBackupCancelAndFailure(t *testing.T) {
 	}}
 	test.Tap(v.task.Button)
 	s.Drain()
-	uitest.WantText(t, v.content, "Backup failed: "+admin.ErrBackingUp.Error())
+	uitest.WantText(t, v.content, "Backup failed. Another backup is running")
 }
 
 // Only a full disk makes incremental backups a remedy.
@@ -113,7 +113,7 @@ func TestFailureNamesRemedy(t *testing.T) {
 	}
 
 	fail(&backup.MissingError{Folder: "/nas"})
-	uitest.WantText(t, v.content, "Backup failed. Backup folder /nas is not available: mount")
+	uitest.WantText(t, v.content, "Backup failed. Backup folder /nas is not available. Mount")
 	uitest.WantNoText(t, v.content, incrementalLabel)
 
 	fail(errors.New("free some space"))

@@ -87,7 +87,7 @@ func (r *statusRow) setFailure(err error) {
 		r.setResult("Backup cancelled. Earlier backups are unchanged.", style.ColorMuted)
 		return
 	}
-	r.setResult("backup failed: "+err.Error(), theme.ColorNameError)
+	r.setResult("Backup failed. "+format.Error(err), theme.ColorNameError)
 	r.resultCause = cause.Of(err)
 }
 
@@ -101,8 +101,10 @@ func (r *statusRow) problem() (string, cause.Code) {
 		return r.result, r.resultCause
 	case r.foreign:
 		return "", ""
+	case r.state.FailedCause == cause.CorruptDatabase:
+		return "Backup failed. The database is corrupt. " + format.RepairAdvice, r.state.FailedCause
 	default:
-		return format.Plain(r.state.Failed), r.state.FailedCause
+		return r.state.Failed, r.state.FailedCause
 	}
 }
 

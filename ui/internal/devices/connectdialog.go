@@ -126,7 +126,7 @@ func (d *ConnectDialog) newEntry(hint string) *widgets.Entry {
 }
 
 func (d *ConnectDialog) showForm(err error) {
-	d.failure.SetOrHide(format.ErrorWithHint(err))
+	d.failure.SetOrHide(format.Error(err))
 	d.dialog.Show(d.form, d.code)
 }
 

@@ -8,6 +8,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/base/input"
 	"hearth/internal/base/wording"
 	"hearth/internal/data/foldername"
@@ -109,7 +110,7 @@ func passphraseNote(passphrase *widgets.Entry, text string, onResize func()) *wi
 	passphrase.OnChanged = widgets.GuardArg(func(typed string) {
 		var warning string
 		if err := input.CheckPassphrase(typed); err != nil && typed != "" {
-			warning = err.Error()
+			warning = cause.Text(err)
 		}
 
 		if warning != shown {

@@ -5,7 +5,6 @@ package folders
 import (
 	"cmp"
 	"context"
-	"errors"
 	"slices"
 	"strings"
 	"time"
@@ -15,6 +14,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/data/foldername"
 	"hearth/relay/admin"
 	"hearth/relay/admin/computer"
@@ -267,14 +267,8 @@ func (v *Screen) withLacking(f computer.Folder, show func(lacking, rescue string
 		listing, err := v.env.Folders.Directories(f.Dir)
 		return func() { show(describeLacking(listing.Lacking, listing.Due(nil)), "") }, err
 	}, func(err error) {
-		var rescue string
-		var hinted interface{ Hint() string }
-		if errors.As(err, &hinted) {
-			rescue = hinted.Hint()
-		}
-
 		known := describeLacking(v.current(f).LeftOff, 0)
-		show(strings.TrimSpace(known+" Hearth cannot check whether this computer has the folder's files."), rescue)
+		show(strings.TrimSpace(known+" Hearth cannot check whether this computer has the folder's files."), cause.Hint(err))
 	})
 }
 

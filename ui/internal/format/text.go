@@ -2,10 +2,9 @@
 package format
 
 import (
-	"errors"
-
 	"hearth/internal/base/cause"
 	"hearth/internal/base/wording"
+	"hearth/relay/admin/refusal"
 )
 
 // MaxTitleLen is the number of characters of a name that fit in a title.
@@ -63,19 +62,20 @@ func ElideToFit(text []rune, middle bool, fits func(string) bool) string {
 	return Elide(text, low, middle)
 }
 
-// Error formats err as a sentence, or returns "" for nil.
+// RepairAdvice is the window's remedy for corruption.
+const RepairAdvice = "Choose Repair on Overview."
+
+// Error formats err and its remedy as sentences, or returns "" for nil.
 func Error(err error) string {
 	if err == nil {
 		return ""
 	}
-	return wording.Sentence(Plain(err.Error()))
-}
 
-// ErrorWithHint is like [Error], but adds the advice of a Hint method in err's tree.
-func ErrorWithHint(err error) string {
-	var hinted interface{ Hint() string }
-	if errors.As(err, &hinted) && cause.Of(err) != cause.CorruptDatabase { // see Plain
-		return Error(err) + " " + wording.Sentence(hinted.Hint())
+	switch code := cause.Of(err); code {
+	case cause.CorruptDatabase, cause.CorruptStream:
+		err = cause.ReplaceHint(err, RepairAdvice)
+	case cause.Quota: // its message is for a device
+		return wording.Sentence(refusal.Reason(code, err.Error()))
 	}
-	return Error(err)
+	return wording.ErrorSentence(err)
 }

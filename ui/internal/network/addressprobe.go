@@ -7,9 +7,9 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/base/wording"
 	"hearth/internal/connect/netkit"
 	"hearth/relay/admin"
+	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
@@ -51,7 +51,7 @@ func (p *addressProbe) run() {
 		check, err := p.env.Owner.Ask(ctx, address)
 		return func() { p.showResult(checkLine(p.env, check)) }, err
 	}, func(err error) {
-		p.showResult(checkLine(p.env, admin.Check{Title: address, Outcome: admin.OutcomeBad, Detail: wording.Sentence(err.Error())}))
+		p.showResult(checkLine(p.env, admin.Check{Title: address, Outcome: admin.OutcomeBad, Detail: format.Error(err)}))
 	})
 }
 

@@ -88,7 +88,7 @@ func (v *Screen) SetURLs(urls []string) {
 		hostPort, secure := strings.CutPrefix(url, "https://")
 		switch {
 		case isLocal(url):
-			v.addresses.Add(addressRow(url, v.env.AboutRelay("for apps on this computer")))
+			v.addresses.Add(addressRow(url, "for apps on "+v.env.RelayPlace()))
 		case !secure:
 			v.addresses.Add(addressRow(url, "for apps on other devices"))
 		case i == 0: // the certificate is valid only for the first

@@ -10,6 +10,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
@@ -86,7 +87,7 @@ func (t *selfTest) start() {
 
 func (t *selfTest) showError(err error) {
 	t.checks, t.finished = nil, time.Time{}
-	t.message.SetColored(wording.Sentence("cannot test the network: "+err.Error()), theme.ColorNameError)
+	t.message.SetColored(wording.Sentence("cannot test the network: "+cause.Text(err)), theme.ColorNameError)
 	t.setResults()
 }
 
@@ -157,12 +158,12 @@ func checkLine(env *shell.Env, c admin.Check) fyne.CanvasObject {
 	title := widgets.NewParagraph("", theme.ColorNameForeground)
 	title.Style.TextStyle.Bold = true
 	title.Set(c.Title)
-	text := widgets.VBox(3, title, widgets.NewParagraph(env.AboutRelay(c.Detail), style.ColorMuted))
+	text := widgets.VBox(3, title, widgets.NewParagraph(c.Detail, style.ColorMuted))
 	if c.Advice != "" {
-		text.Add(widgets.Unindented(selectable(env.AboutRelay(c.Advice))))
+		text.Add(widgets.Unindented(selectable(c.Advice)))
 	}
 	if c.Command != "" {
-		text.Add(widgets.NewParagraph(env.AboutRelay("Run this in a terminal on this computer:"), theme.ColorNameForeground))
+		text.Add(widgets.NewParagraph("Run this in a terminal on "+env.RelayPlace()+":", theme.ColorNameForeground))
 		text.Add(widgets.NewPanel(
 			theme.ColorNameBackground,
 			style.ColorNone, 6,

@@ -12,6 +12,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
@@ -141,7 +142,7 @@ func TestButton(env *shell.Env, showStatus func(string, fyne.ThemeColorName), re
 			}, env.Owner.TestChannel(ctx, r)
 		}, func(err error) {
 			button.Enable()
-			showStatus(format.Shorten(wording.Sentence("not sent: "+err.Error()), maxErrorLen), theme.ColorNameError)
+			showStatus(format.Shorten(wording.Sentence("not sent: "+cause.Text(err)), maxErrorLen), theme.ColorNameError)
 		})
 	})
 	return button

@@ -132,14 +132,14 @@ func (h Health) ownRefusal() []admin.Fetch {
 func refusalIssue(f admin.Fetch) shell.Issue {
 	title := fmt.Sprintf("%s cannot sync “%s”.", f.Reader(), format.FullName(f.StreamRef))
 	advice := "It is " + f.State() + ". " + refusal.Explain(*f.Refusal).Advice
-	return shell.Issue{Severity: shell.Warning, Title: format.Plain(title), Advice: advice}
+	return shell.Issue{Severity: shell.Warning, Title: title, Advice: advice}
 }
 
 var severities = map[admin.Severity]shell.Severity{admin.SeverityCritical: shell.Critical, admin.SeverityWarning: shell.Warning, admin.SeverityNotice: shell.Notice}
 
 // issueOf adds the buttons to a problem.
 func (h Health) issueOf(p admin.Problem) shell.Issue {
-	issue := shell.Issue{Code: p.Code, Severity: severities[p.Severity], Title: format.Plain(p.Title), Advice: format.Plain(p.Advice)}
+	issue := shell.Issue{Code: p.Code, Severity: severities[p.Severity], Title: p.Title, Advice: p.Advice}
 	switch p.Code {
 	case problem.Open:
 		issue.Severity = shell.Reminder

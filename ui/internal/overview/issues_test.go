@@ -129,7 +129,7 @@ func TestNoBackupIssue(t *testing.T) {
 }
 
 func TestBackupFailureIssue(t *testing.T) {
-	list := Health{Overview: admin.Overview{BackupFailed: "Backup failed: the share is not mounted."}}.Issues()
+	list := Health{Overview: admin.Overview{BackupFailed: "The share is not mounted."}}.Issues()
 	want := []shell.Issue{{Code: problem.BackupFailed, Severity: shell.Warning, Title: "The last backup failed.", Advice: "The share is not mounted.", Button: "Open Backups", Link: shell.Link{To: shell.ToBackups}}}
 	if diff := cmp.Diff(want, list); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)

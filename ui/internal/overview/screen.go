@@ -261,7 +261,7 @@ func (v *Screen) showProtection() {
 	isProtection := func(found admin.Problem) bool { return found.IsProtection }
 	v.protectionRow.Hidden = p == nil || slices.ContainsFunc(v.health.Facts.Problems(), isProtection)
 	if p != nil {
-		v.protection.SetColored(format.Plain(p.Summary), protectionColor(*p))
+		v.protection.SetColored(p.Summary, protectionColor(*p))
 	}
 }
 

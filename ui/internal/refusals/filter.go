@@ -9,6 +9,7 @@ import (
 
 	"hearth/internal/data/foldername"
 	"hearth/relay/admin"
+	"hearth/relay/admin/refusal"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
 )
@@ -84,7 +85,7 @@ func streamName(r admin.Refusal) string { return foldername.Readable(r.Stream) }
 
 // searchText returns the text that the query is matched against.
 func searchText(r admin.Refusal, device string) string {
-	e := explain(r)
+	e := refusal.ExplainToOwner(r)
 	return strings.Join([]string{r.Code, r.Client, r.Method + " " + r.Path, r.Stream, streamName(r), r.Key, device, e.Title, e.What, e.Advice}, "\n")
 }
 

@@ -65,7 +65,7 @@ func newRefusalRow(env *shell.Env, navigate func(shell.Link)) *refusalRow {
 
 func (r *refusalRow) set(shown admin.Refusal, isNew bool, env *shell.Env) {
 	r.refusal = shown
-	e := explain(shown)
+	e := refusal.ExplainToOwner(shown)
 	codeColor, chipColor, textColor := theme.ColorNamePrimary, style.ColorTint, theme.ColorNameForeground
 	if e.Routine {
 		codeColor, chipColor, textColor = style.ColorMuted, theme.ColorNameBackground, style.ColorMuted
@@ -95,13 +95,6 @@ func (r *refusalRow) set(shown admin.Refusal, isNew bool, env *shell.Env) {
 
 func (r *refusalRow) refreshTimes(env *shell.Env) { r.meta.Set(requestSummary(r.refusal, env)) }
 
-// explain explains a refusal to the owner.
-func explain(r admin.Refusal) refusal.Explanation {
-	e := refusal.Explain(r)
-	e.What = refusal.ForOwner(e.What)
-	return e
-}
-
 // plainText returns the whole refusal for the clipboard. It escapes the control characters that a
 // client has sent, because the text may be pasted into a terminal.
 func plainText(r admin.Refusal, env *shell.Env) string {
@@ -110,10 +103,10 @@ func plainText(r admin.Refusal, env *shell.Env) string {
 		heading += fmt.Sprintf(" (status %d)", r.Status)
 	}
 
-	e := explain(r)
+	e := refusal.ExplainToOwner(r)
 	lines := []string{heading + "  " + e.Title, refusal.Details(r, env.Keys, env.RelayName, env.Now()), e.What, adviceLabel + e.Advice}
-	if message := refusal.ForOwner(r.Message); !strings.Contains(e.What, strings.TrimRight(message, ".")) {
-		lines = append(lines, "Message: "+message)
+	if r.Message != "" && !e.HasMessage {
+		lines = append(lines, "Message: "+refusal.Reason(r.Cause, r.Message))
 	}
 	if r.Key != "" {
 		lines = append(lines, "Key ID: "+r.Key)

@@ -37,7 +37,7 @@ func newAlertsPage(env *shell.Env, w fyne.Window) *alertsPage {
 		resourceSection("Channels", "Send alerts to your phone through ntfy or Gotify.", t.channels,
 			widgets.NewButton("Phone alerts…", func() { ntfyform.Add(env, w, func(string) {}) }),
 			widgets.NewButton("Other channel…", func() { t.editChannel(admin.Channel{Type: admin.ChannelNtfy}) })),
-		resourceSection("Allowed addresses", env.AboutRelay("Rules can call this computer and your home network only at these addresses."), t.addresses,
+		resourceSection("Allowed addresses", "Rules can call "+env.RelayPlace()+" and your home network only at these addresses.", t.addresses,
 			widgets.NewButton("Add address…", t.addAddress)),
 		resourceSection("Secrets", "Tokens and passwords that rules can send. Only encrypted backups include them.", t.secrets,
 			widgets.NewButton("Add secret…", func() { t.editSecret("") })),

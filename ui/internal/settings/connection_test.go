@@ -1,7 +1,6 @@
 package settings
 
 import (
-	"context"
 	"errors"
 	"slices"
 	"testing"
@@ -132,18 +131,9 @@ func TestUnreachableRelay(t *testing.T) {
 	uitest.WantText(t, v.body, "Open access")
 }
 
-// replyingOwner answers every change with the same text.
-type replyingOwner struct{ admin.Owner }
-
-func (replyingOwner) Change(context.Context, admin.Change) (string, error) {
-	return "Apps on this computer no longer need a key.", nil
-}
-
 func TestRelayIsNotThisComputer(t *testing.T) {
 	s, _ := openLinked(t, true)
-	s.Env.Owner = replyingOwner{s.Env.Owner}
 	s.View.ShowTab(AlertsTab)
-	s.View.save(admin.Change{}, func(error) {})
 	s.Drain()
-	uitest.WantText(t, s.View.body, "Saved. Apps on the relay's computer", "Rules can call the relay's computer")
+	uitest.WantText(t, s.View.body, "Rules can call the relay's computer")
 }

@@ -90,11 +90,11 @@ func NewRequireKeysSwitch(env *Env, w fyne.Window) *AccessSwitch {
 	var open bool
 	s := &AccessSwitch{env: env, read: func(v admin.Values) switchState {
 		open = v.Open.Value
-		note := "Apps on this computer need no access key. Turn this on if a tunnel, a container or another user can reach its port."
+		note := "Apps on " + env.RelayPlace() + " need no access key. Turn this on if a tunnel, a container or another user can reach its port."
 		if v.RequireKeys {
-			note = "Apps on this computer need an access key from Devices, too. This window, its folders and hooks keep working."
+			note = "Apps on " + env.RelayPlace() + " need an access key from Devices, too. This window, its folders and hooks keep working."
 		}
-		return switchState{admin.Value[bool]{Value: v.RequireKeys}, env.AboutRelay(note), style.ColorMuted}
+		return switchState{admin.Value[bool]{Value: v.RequireKeys}, note, style.ColorMuted}
 	}}
 	s.build(requireKeysLabel, func(on bool) {
 		if on || !open {

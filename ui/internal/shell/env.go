@@ -5,7 +5,6 @@ package shell
 import (
 	"cmp"
 	"context"
-	"strings"
 	"time"
 
 	"fyne.io/fyne/v2"
@@ -131,16 +130,16 @@ func (e *Env) Connected() bool {
 	return e.Link == nil || e.Link.State().Status == computer.LinkConnected
 }
 
-// AboutRelay adapts a text in which "this computer" runs the relay to the computer that shows it.
-func (e *Env) AboutRelay(text string) string {
+// RelayPlace says which computer runs the relay, as seen from this one.
+func (e *Env) RelayPlace() string {
 	if e.Link == nil {
-		return text
+		return "this computer"
 	}
-	return strings.NewReplacer("this computer", "the relay's computer", "This computer", "The relay's computer").Replace(text)
+	return "the relay's computer"
 }
 
 // RelayComputer returns the name of the computer that runs the relay.
-func (e *Env) RelayComputer() string { return cmp.Or(e.RelayName, e.AboutRelay("this computer")) }
+func (e *Env) RelayComputer() string { return cmp.Or(e.RelayName, e.RelayPlace()) }
 
 // DeviceName returns the name of the key with the given ID. A key of another relay, as in
 // imported entries, is shown by its ID. It returns "" for an empty ID.
@@ -157,7 +156,7 @@ func (e *Env) ChangeSettings(change admin.Change, onSaved func(values admin.Valu
 		values, err := e.Owner.Settings(ctx)
 		return func() {
 			e.OnSettingsChanged(values)
-			onSaved(values, e.AboutRelay(reply))
+			onSaved(values, reply)
 			e.Reload()
 		}, err
 	}, onError)

@@ -90,7 +90,7 @@ func addFacets[T comparable](set map[T]uint64, values []T, before uint64) {
 func (f *Facets) Note(count int) string {
 	switch {
 	case f.err != nil:
-		return format.Shorten("Incomplete: "+format.Plain(f.err.Error()), format.MaxLineLen)
+		return format.Shorten("Incomplete. "+format.Error(f.err), format.MaxLineLen)
 	case count >= maxFacets:
 		return "Only " + format.Number(maxFacets) + " are listed."
 	case f.job.Running():

@@ -7,7 +7,6 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
-	"hearth/relay/admin/refusal"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/widgets"
 )
@@ -41,7 +40,7 @@ func (t Transfer) Run(env *Env, w fyne.Window, work func(ctx context.Context, pr
 			finish(t.Noun+" cancelled. You can safely start it again.", theme.ColorNameForeground)
 			return
 		}
-		finish(t.Noun+" failed. "+refusal.ForOwner(format.ErrorWithHint(err)), theme.ColorNameError)
+		finish(t.Noun+" failed. "+format.Error(err), theme.ColorNameError)
 	}
 	d.Open()
 	task.Start(func(ctx context.Context, progress func(done, total uint64)) (func(), error) {

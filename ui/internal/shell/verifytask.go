@@ -94,13 +94,16 @@ func verifySummary(v admin.Verification, stream admin.StreamRef) (text string, c
 	}
 
 	// The log has the faults of the database, and the status bar has its Repair button.
-	isDatabaseFault := func(f string) bool { return f != v.OutageFault && !slices.Contains(v.BlobFaults, f) }
-	databaseFault := slices.ContainsFunc(v.Faults, isDatabaseFault)
+	blobFaults := slices.Clone(v.BlobFaults)
+	if v.OutageFault != "" {
+		blobFaults = append(blobFaults, v.OutageFault)
+	}
+	databaseFault := len(v.Faults) > len(blobFaults)
 	if databaseFault && len(v.Damaged) == 0 {
 		parts = append(parts, "The database is corrupt.")
 	}
-	for _, f := range slices.DeleteFunc(slices.Clone(v.Faults), isDatabaseFault) {
-		parts = append(parts, wording.Sentence(format.Plain(f)))
+	for _, f := range blobFaults {
+		parts = append(parts, wording.Sentence(f))
 	}
 
 	advice := "Nothing was changed."

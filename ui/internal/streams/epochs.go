@@ -9,6 +9,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
+	"hearth/internal/base/cause"
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
@@ -58,7 +59,7 @@ func (e *epochs) show(s admin.Stream) {
 			e.all.Show()
 		}
 		e.content.Refresh()
-	}, func(err error) { e.line.Set("unknown: " + err.Error()) })
+	}, func(err error) { e.line.Set("unknown: " + cause.Text(err)) })
 }
 
 // read loads epochs and drops the result if another stream was selected meanwhile.
@@ -113,7 +114,7 @@ func (e *epochs) showAll() {
 		title := "Epochs of " + format.ShortenMiddle(format.StreamName(e.stream.StreamRef), format.MaxTitleLen)
 		table := container.NewBorder(nil, note, nil, nil, list.WithHeader(widgets.NewHeader(&epochColumns)))
 		widgets.ShowDialog(widgets.WindowOf(o), title, size.Min(widgets.DialogSize(o)), table, widgets.CloseButton())
-	}, func(err error) { e.line.Set("unknown: " + err.Error()) })
+	}, func(err error) { e.line.Set("unknown: " + cause.Text(err)) })
 }
 
 // epochRows implements widgets.RowModel, newest epoch first.

@@ -11,7 +11,9 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/base/input"
+	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/relay/admin/refusal"
 	"hearth/ui/internal/format"
@@ -73,7 +75,7 @@ func (v *Screen) sendTestEvent() {
 	var send *widgets.Button
 	fail := func(err error) {
 		send.Enable()
-		failure.SetOrHide(refusal.ForOwner(format.Error(err)))
+		failure.SetOrHide(wording.Sentence(refusal.Reason(cause.Of(err), format.Error(err))))
 		d.Show(page, nil)
 	}
 	send = widgets.PrimaryButton("Send", func() {

@@ -87,7 +87,7 @@ func (l *RowList) Configure(c *Columns, height float32, rows RowModel) {
 			row.Set(s)
 		})
 		if err != nil { // report it in the row instead of opening a dialog per row
-			row.Set(RowState{Cells: []string{wording.Sentence(err.Error())}, IsError: true})
+			row.Set(RowState{Cells: []string{wording.ErrorSentence(err)}, IsError: true})
 		}
 	}
 	l.OnSelected = GuardArg(func(i widget.ListItemID) {

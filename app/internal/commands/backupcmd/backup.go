@@ -98,7 +98,7 @@ func (c Backup) Run(ctx context.Context, out io.Writer) error {
 		return c.backUp(ctx, o, out)
 	})
 	if cause.Of(err) == cause.CorruptDatabase {
-		return cause.WithHint(err, repairHint)
+		return cause.ReplaceHint(err, repairHint)
 	}
 	return err
 }

@@ -102,7 +102,7 @@ func (f recoveryFlags) setRecipient(ctx context.Context, publicKey string) error
 // reportCopy calls recordCopy. A failure must not keep the folders from being covered.
 func (f recoveryFlags) reportCopy(ctx context.Context, path, publicKey string) {
 	if err := recordCopy(ctx, f.FolderFlag, path, publicKey); err != nil {
-		terminal.PrintWarning(os.Stderr, "cannot tell the relay where the file is: "+err.Error()+`; try again with "hearth recovery add FILE"`)
+		terminal.PrintWarning(os.Stderr, "cannot tell the relay where the file is: "+cause.Text(err)+`; try again with "hearth recovery add FILE"`)
 	}
 }
 
@@ -234,7 +234,7 @@ func (c recoveryAddCommand) Run(ctx context.Context, out io.Writer) error {
 		}
 		r.Advice = append(r.Advice, `to encrypt backups to this key, run "hearth backup --recipient `+recovery.Abbreviate(publicKey)+`" on the relay`)
 	case relayErr != nil && path != "":
-		r.Advice = append(r.Advice, "the file is unchanged, because this computer cannot ask where the backups are: "+relayErr.Error())
+		r.Advice = append(r.Advice, "the file is unchanged, because this computer cannot ask where the backups are: "+cause.Text(relayErr))
 	case relayErr == nil && before.Recipient == "":
 		if err := c.setRecipient(ctx, publicKey); err != nil {
 			return err
@@ -287,7 +287,7 @@ func updateFile(path string, p recovery.Places) (advice []string) {
 
 	switch {
 	case err != nil:
-		terminal.PrintWarning(os.Stderr, "cannot update the file, so it may not say where the backups are: "+err.Error())
+		terminal.PrintWarning(os.Stderr, "cannot update the file, so it may not say where the backups are: "+cause.Text(err))
 	case changed:
 		advice = append(advice, "the file's comments are updated with the relay's current details: replace your other copies of the file")
 	}

@@ -88,7 +88,7 @@ func (c Restore) read(ctx context.Context, out io.Writer, folder string, source 
 		}
 		defer func() {
 			if err := b.Close(); err != nil {
-				terminal.PrintWarning(os.Stderr, "cannot remove the temporary data: "+err.Error())
+				terminal.PrintWarning(os.Stderr, "cannot remove the temporary data: "+cause.Text(err))
 			}
 		}()
 
@@ -126,7 +126,7 @@ func checkBackup(ctx context.Context, b *restore.Backup, passphrase string, bar 
 	_, r.passphraseErr = b.List(ctx, passphrase)
 	switch {
 	case errors.Is(r.passphraseErr, computer.ErrFolderLocked): // the check may take hours
-		terminal.PrintWarning(os.Stderr, r.passphraseErr.Error()+"; checking the backup without it")
+		terminal.PrintWarning(os.Stderr, cause.Text(r.passphraseErr)+"; checking the backup without it")
 	case r.passphraseErr != nil:
 		return r, r.passphraseErr
 	}

@@ -50,10 +50,10 @@ func locateBackup(ctx context.Context, folder string, request computer.RestoreRe
 // warnOfOutages returns a context that says once a minute why the command waits for a bucket.
 func warnOfOutages(ctx context.Context, bar *terminal.ProgressBar) context.Context {
 	sometimes := rate.Sometimes{Interval: time.Minute}
-	return bucket.OnOutage(ctx, func(cause error) {
+	return bucket.OnOutage(ctx, func(err error) {
 		sometimes.Do(func() {
 			bar.Clear()
-			terminal.PrintWarning(os.Stderr, cause.Error()+"; retrying for some minutes")
+			terminal.PrintWarning(os.Stderr, cause.Text(err)+"; retrying for some minutes")
 		})
 	})
 }

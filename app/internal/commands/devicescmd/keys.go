@@ -129,7 +129,7 @@ func (c keysListCommand) read(ctx context.Context) ([]listedKey, error) {
 		// A corrupt stream must not keep the owner from finding the key to revoke.
 		fetches, err := o.Fetches(ctx, admin.StreamRef{})
 		if err != nil {
-			terminal.PrintWarning(os.Stderr, "cannot show which device is up to date: "+err.Error())
+			terminal.PrintWarning(os.Stderr, "cannot show which device is up to date: "+cause.Text(err))
 		}
 
 		byKey := admin.FetchesByKey(fetches)

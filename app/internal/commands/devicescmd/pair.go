@@ -72,7 +72,7 @@ func (c Pair) Run(ctx context.Context, out io.Writer) (err error) {
 	}()
 	info, err := client.ShareInfo(ctx)
 	if err != nil { // pairing needs no CA
-		terminal.PrintWarning(os.Stderr, err.Error())
+		terminal.PrintWarning(os.Stderr, cause.Text(err))
 	}
 	if c.JSON {
 		return terminal.PrintJSON(out, struct {
@@ -110,7 +110,7 @@ func reportObstacles(ctx context.Context, network admin.Network, status admin.Ov
 		fmt.Fprintf(os.Stderr, "\n%s\n%s", terminal.Printable(o.Text), commandBlock(o.Command))
 	}
 	if err != nil {
-		fmt.Fprintf(os.Stderr, "\nCannot test the network: %s\n", terminal.Printable(err.Error()))
+		fmt.Fprintf(os.Stderr, "\nCannot test the network: %s\n", terminal.Printable(cause.Text(err)))
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"hearth/app/internal/attach"
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/internal/data/seal"
 	"hearth/relay/protocol"
 )
@@ -78,7 +79,7 @@ func (d *decrypter) decrypt(ctx context.Context, text []byte) ([]byte, error) {
 	stored := base64.StdEncoding.AppendEncode(nil, entry.Data) // OpenItem overwrites the data
 	item, _, err := d.key.OpenItem(entry.Data, entry.Epoch)
 	if err != nil {
-		fmt.Fprintf(d.stream.relay.Stderr, "hearth: skipping entry %d: %v\n", envelope.Seq, err)
+		fmt.Fprintf(d.stream.relay.Stderr, "hearth: skipping entry %d: %s\n", envelope.Seq, cause.Text(err))
 		return nil, nil
 	}
 	return bytes.Replace(text, stored, base64.StdEncoding.AppendEncode(nil, item), 1), nil

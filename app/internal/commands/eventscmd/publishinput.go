@@ -9,10 +9,10 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strings"
 
 	"golang.org/x/sync/semaphore"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/base/input"
 	"hearth/relay/automation"
 	"hearth/relay/protocol"
@@ -66,8 +66,8 @@ func (s *idSource) parseValue(text []byte) (v inputValue, err error) {
 	}
 
 	p, err := automation.DecodePublication(body)
-	if r, ok := errors.AsType[*automation.Rejection](err); ok && len(r.Errors) > 0 && !strings.Contains(r.Message, r.Errors[0].Msg) {
-		r.Errors = nil // they would replace a message that names their cause, such as a missing type
+	if r, ok := errors.AsType[*automation.Rejection](err); ok && r.Cause == cause.MissingType {
+		r.Errors = nil // they would replace the message, which names their cause
 	}
 	if err != nil {
 		return inputValue{}, err

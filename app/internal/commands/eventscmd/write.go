@@ -35,7 +35,7 @@ func writeResult(ctx context.Context, err error, progress []string) error {
 	if hint := cause.Hint(err); hint != "" && !errors.Is(err, errUnconfirmed) {
 		progress = append(progress, hint)
 	}
-	return cause.WithHint(err, strings.Join(progress, "\n        "))
+	return cause.ReplaceHint(err, strings.Join(progress, "\n        "))
 }
 
 // withGracePeriod returns a context that ends confirmTimeout after ctx. A write uses it, so that

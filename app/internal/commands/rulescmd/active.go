@@ -64,7 +64,7 @@ func (r *client) stopNote(ctx context.Context, text []byte, cache statusCache, s
 	rule, _ := rules.Parse(text) // an invalid rule does not run
 	statuses, err := r.statuses(ctx, rule, cache)
 	if err != nil { // which must not keep the owner from stopping the rule
-		return "  cannot tell what it has switched on: " + terminal.Printable(err.Error()) + "\n"
+		return "  cannot tell what it has switched on: " + terminal.Printable(cause.Text(err)) + "\n"
 	}
 
 	if !rule.FiresEnds() {

@@ -15,6 +15,7 @@ import (
 	"hearth/app/internal/config"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/internal/base/wake"
 	"hearth/relay/admin"
 	"hearth/relay/admin/refusal"
@@ -65,6 +66,8 @@ type RefusalJSON struct {
 	Last    time.Time `json:"last"`
 	Times   int       `json:"times"`
 	Details string    `json:"details"`
+
+	ownerCause string // Cause as the text shows it
 }
 
 // NewRefusalJSON returns the printed form of a refusal.
@@ -76,7 +79,7 @@ func NewRefusalJSON(r admin.Refusal, keys []admin.Key, relay string) RefusalJSON
 		Address: r.Client, Device: refusal.Name(r.Key, keys), Key: r.Key, Hook: r.Hook,
 		Method: r.Method, Path: r.Path, Space: r.Space, Stream: r.Stream,
 		First: r.First, Last: r.Last, Times: r.Times,
-		Details: refusal.Details(r, keys, relay, time.Now()),
+		Details: refusal.Details(r, keys, relay, time.Now()), ownerCause: refusal.ExplainToOwner(r).What,
 	}
 }
 
@@ -87,7 +90,7 @@ func (r RefusalJSON) String() string {
 		heading += " (routine)"
 	}
 
-	lines := []string{heading + "  " + r.Title, r.Details, refusal.ForOwner(r.Cause), r.Advice}
+	lines := []string{heading + "  " + r.Title, r.Details, r.ownerCause, r.Advice}
 	for i, line := range lines {
 		lines[i] = terminal.Printable(line)
 	}
@@ -207,7 +210,7 @@ func awaitRefusals(ctx context.Context, o admin.Owner) ([]RefusalJSON, error) {
 		case err == nil, denied, ctx.Err() != nil:
 			return list, err
 		case failures == 0:
-			fmt.Fprintln(os.Stderr, "hearth: waiting for the relay:", terminal.Printable(err.Error()))
+			fmt.Fprintln(os.Stderr, "hearth: waiting for the relay:", terminal.Printable(cause.Text(err)))
 		}
 	}
 }

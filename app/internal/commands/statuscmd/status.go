@@ -155,10 +155,10 @@ func (c Status) read(ctx context.Context, folder string) (*StatusJSON, error) {
 		state.Held = facts.HeldRuns
 		state.readErr = facts.ReadErr
 
-		state.found = facts.Problems()
-		for i, p := range state.found {
-			state.found[i].Hint = config.WithDataFlag(p.Hint, folder)
+		if config.HasDatabase(folder) {
+			facts.DataFlag = config.DataFlag(folder)
 		}
+		state.found = facts.Problems()
 		state.problemsJSON = newProblemsJSON(state.found)
 		if !state.Running {
 			return nil

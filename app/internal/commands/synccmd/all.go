@@ -7,7 +7,6 @@ import (
 	"io"
 	"os"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -57,7 +56,7 @@ func (c *Sync) syncAll(ctx context.Context, data string, out io.Writer) error {
 			return ctx.Err()
 		}
 		if err != nil {
-			terminal.PrintError(p.errs, withFolderHint(err, data, dir))
+			p.printError(withFolderHint(err, data, dir))
 			failed++
 		}
 	}
@@ -144,6 +143,6 @@ type labeledWriter struct {
 }
 
 func (w labeledWriter) Write(line []byte) (int, error) {
-	_, err := io.WriteString(w.to, w.label+strings.TrimPrefix(string(line), "hearth: "))
+	_, err := io.WriteString(w.to, w.label+string(line))
 	return len(line), err
 }

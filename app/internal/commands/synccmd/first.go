@@ -44,7 +44,7 @@ func (c *Sync) openFirst(ctx context.Context, s *session, out io.Writer) (*folde
 	s.Confirm = nil
 	if moved, ok := errors.AsType[*foldersync.MovedError](err); ok {
 		return nil, cause.WithHint(err, "join it with --stream "+moved.Stream+
-			`. Without the new passphrase, "hearth history DIR --stream `+s.Stream+`" reads the files up to the move`)
+			". Without the new passphrase, "+s.command("history", " --stream "+s.Stream)+" reads the files up to the move")
 	}
 	if !errors.Is(err, client.ErrNotFound) {
 		return folder, err
@@ -102,7 +102,7 @@ func (c *Sync) describeJoin(s *session, p foldersync.Preview, out io.Writer) err
 		if c.Stream == "" {
 			return cause.WithHint(err, "choose a new name with --stream NAME, or merge the two folders with --stream "+stream)
 		}
-		fmt.Fprintf(out, "Note: %s.\n", terminal.Printable(err.Error()))
+		fmt.Fprintf(out, "Note: %s.\n", terminal.Printable(cause.Text(err)))
 	}
 
 	fmt.Fprintf(out, "Joining the stream %q, which holds %s.\n", stream, formatFiles(p.Bytes, p.Files))

@@ -15,9 +15,6 @@ import (
 	"hearth/relay/client"
 )
 
-// rejoin follows a move without its passphrase.
-const rejoin = `run "hearth sync --forget DIR", then "hearth sync DIR --recovery-file RECOVERY_FILE"; this deletes no files`
-
 // move moves the folder to a new stream and passphrase.
 func (s *session) move(ctx context.Context, folder *foldersync.Folder, stream string, out io.Writer) error {
 	passphrase, err := s.newPassphrase(ctx)
@@ -70,6 +67,8 @@ func (s *session) reportRepeatedMove(ctx context.Context, folder *foldersync.Fol
 func (s *session) follow(ctx context.Context, folder *foldersync.Folder, stream string, out io.Writer) error {
 	fmt.Fprintf(out, "The folder has moved to the stream %q, with a new passphrase.\n", stream)
 	fmt.Fprintln(out, `If nobody in your household moved it, do not follow: "hearth history DIR" still restores your files on this computer.`)
+
+	rejoin := "run " + s.command("sync --forget", "") + ", then " + s.command("sync", " --recovery-file RECOVERY_FILE") + "; this deletes no files"
 	if s.recoveryFile != nil {
 		return cause.WithHint(errors.New("a folder follows a move only with the new passphrase"), "leave out --recovery-file, or "+rejoin)
 	}

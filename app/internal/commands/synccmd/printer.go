@@ -67,7 +67,7 @@ func (p *printer) printStatus(s foldersync.Status) {
 		}
 		if cause.Error() != p.failure {
 			p.failure, p.upToDate = cause.Error(), false
-			terminal.PrintError(p.errs, withHint(fmt.Errorf("%w; retrying", s.Err)))
+			p.printError(withHint(fmt.Errorf("%w; retrying", s.Err)))
 		}
 	case foldersync.Idle:
 		p.printResult(s)
@@ -175,13 +175,23 @@ func (p *printer) printResult(s foldersync.Status) {
 // printWeekly may be called from any goroutine.
 func (p *printer) printWeekly(freed int64, err error) {
 	if err != nil {
-		terminal.PrintError(p.errs, withHint(err))
+		p.printError(withHint(err))
 		return
 	}
 	fmt.Fprintf(p.out, "The weekly clean-up freed %s.\n", formatSize(freed))
 }
 
-func (p *printer) warn(text string) { fmt.Fprintln(p.errs, "hearth:", terminal.Printable(text)) }
+func (p *printer) warn(text string) { fmt.Fprintln(p.errs, p.prefix()+terminal.Printable(text)) }
+
+func (p *printer) printError(err error) { terminal.PrintErrorAfter(p.errs, p.prefix(), err) }
+
+// prefix returns the program's name, unless each line names the folder.
+func (p *printer) prefix() string {
+	if _, labeled := p.errs.(labeledWriter); labeled {
+		return ""
+	}
+	return "hearth: "
+}
 
 func describeProgress(s foldersync.Status) string {
 	switch {

@@ -9,6 +9,7 @@ import (
 
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 )
 
 // restoreFile writes an earlier version of a file, and sends it to the other computers.
@@ -30,7 +31,7 @@ func (c *History) restoreFile(ctx context.Context, s *session, name string, out 
 
 	// The file is back, so the command succeeds even if the relay does not take the change.
 	if err := sendRestored(ctx, s.Options); err != nil {
-		terminal.PrintWarning(os.Stderr, "other computers may get the file only at the next sync, because this sync failed: "+err.Error())
+		terminal.PrintWarning(os.Stderr, "other computers may get the file only at the next sync, because this sync failed: "+cause.Text(err))
 	}
 	return nil
 }

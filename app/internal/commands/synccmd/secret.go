@@ -14,7 +14,9 @@ import (
 	"hearth/relay/client"
 )
 
-const enterPassphrase = `enter the passphrase with "hearth sync DIR --once"; HEARTH_KEYRING=off stores the key where a service can read it`
+func (s *session) enterPassphrase() string {
+	return "enter the passphrase with " + s.command("sync", " --once") + "; HEARTH_KEYRING=off stores the key where a service can read it"
+}
 
 // askIfNeeded prompts for the passphrase unless the session has one or a recovery file, or the
 // folder is known and its key is saved.
@@ -27,7 +29,7 @@ func (s *session) askIfNeeded(ctx context.Context, known bool) (err error) {
 			return ctx.Err()
 		}
 		if s.unattended {
-			return cause.WithHint(err, enterPassphrase)
+			return cause.WithHint(err, s.enterPassphrase())
 		}
 		terminal.PrintError(os.Stderr, err)
 	}
@@ -89,7 +91,7 @@ func (s *session) newPassphrase(ctx context.Context) (string, error) {
 // askPassphrase reads a line from the terminal without echo.
 func (s *session) askPassphrase(ctx context.Context, prompt string) (string, error) {
 	if s.unattended {
-		return "", cause.WithHint(errors.New("the folder needs a passphrase"), enterPassphrase)
+		return "", cause.WithHint(errors.New("the folder needs a passphrase"), s.enterPassphrase())
 	}
 
 	line, err := terminal.AskSecret(ctx, prompt)

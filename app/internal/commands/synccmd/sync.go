@@ -139,7 +139,7 @@ func (c *Sync) sync(ctx context.Context, data string, p *printer) error {
 			return err
 		}
 
-		p.warn(err.Error() + "; the sync resumes when its state is back. Restart any relay or link that runs on that data folder")
+		p.warn(cause.Text(err) + "; the sync resumes when its state is back. Restart any relay or link that runs on that data folder")
 		p.recovered = time.Time{} // as in the next status
 		for known := false; !known; {
 			if !wake.Sleep(ctx, checkInterval) {
@@ -205,7 +205,7 @@ func (s *session) saveIfChanged(ctx context.Context, key []byte) {
 
 	s.saved = true
 	if err := s.save(ctx, key); err != nil {
-		terminal.PrintError(s.printer.errs, err)
+		s.printer.printError(err)
 	}
 }
 
@@ -293,7 +293,7 @@ func (c *Sync) prepare(data string) (s *session, known bool, err error) {
 // open opens the folder. A first sync that fails or is declined leaves no state.
 func (c *Sync) open(ctx context.Context, s *session, known bool, out io.Writer) (*foldersync.Folder, error) {
 	if !known && s.unattended {
-		return nil, cause.WithHint(errors.New("the folder has to join its stream again, because its marker or sync state is missing, damaged or replaced"), enterPassphrase)
+		return nil, cause.WithHint(errors.New("the folder has to join its stream again, because its marker or sync state is missing, damaged or replaced"), s.enterPassphrase())
 	}
 	if !known || c.Relay == localRelay {
 		if err := localrelay.UnpinRelay(s.state); err != nil {

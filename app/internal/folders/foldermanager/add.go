@@ -13,6 +13,7 @@ import (
 	"hearth/app/internal/folders/folderkey"
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/folders/localrelay"
+	"hearth/internal/base/cause"
 	"hearth/internal/base/durable"
 	"hearth/internal/base/input"
 	"hearth/internal/data/foldername"
@@ -176,7 +177,7 @@ func (f *folder) setUp(ctx context.Context, r computer.FolderRequest, wrapped *f
 	o.Exclusive = o.Create && !known
 	_, err = o.Relay()
 	if errors.Is(err, localrelay.ErrOtherRelay) {
-		return fmt.Errorf(`%w: switch back, or run "hearth sync --forget DIR" and add it again`, err)
+		return cause.WithHint(err, `switch back, or run "hearth sync --forget DIR" and add it again`)
 	}
 
 	var leaveOff []string

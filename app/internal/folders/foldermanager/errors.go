@@ -2,9 +2,9 @@ package foldermanager
 
 import (
 	"errors"
+	"syscall"
 
 	"hearth/app/internal/folders/foldersync"
-	"hearth/internal/base/macos"
 	"hearth/relay/admin/computer"
 	"hearth/relay/client"
 )
@@ -49,8 +49,8 @@ func reword(err error) error {
 		return plainError{err, "the folder has moved to a new passphrase. Enter it; your unsynced changes are kept. " +
 			"If nobody in your household moved it, History still restores your files on this computer"}
 	}
-	if advice := macos.Advice(err); advice != "" {
-		return plainError{err, err.Error() + "; " + advice}
+	if errno, ok := errors.AsType[syscall.Errno](err); ok && errors.Is(err, client.ErrUnavailable) {
+		return plainError{err, "the relay is unavailable: " + errno.Error()}
 	}
 	for _, plain := range plainErrors {
 		if errors.Is(err, plain.err) {

@@ -316,7 +316,7 @@ func (f *folder) reportWeekly(_ int64, err error) {
 	f.weeklyFailure.Store(nil)
 	if err != nil {
 		slog.Warn("cannot free up space", "folder", f.options.Dir, "error", err)
-		f.weeklyFailure.Store(new(reword(err).Error()))
+		f.weeklyFailure.Store(new(cause.Text(reword(err))))
 	}
 	wake.Signal(f.changed)
 }
@@ -328,7 +328,7 @@ func (f *folder) fail(err error) {
 		d.ProxyLimit = cause.Of(err) == cause.ProxyLimit
 	})
 
-	state, message := computer.FolderFailed, reword(err).Error()
+	state, message := computer.FolderFailed, cause.Text(reword(err))
 	switch moved, isMoved := errors.AsType[*foldersync.MovedError](err); {
 	case isMoved:
 		state = computer.FolderLocked

@@ -2,7 +2,6 @@ package foldermanager
 
 import (
 	"errors"
-	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -56,9 +55,8 @@ func RecordOutage(state, dir string, err error) {
 	if first.IsZero() {
 		_ = appstate.WriteJSON(state, outageFile, time.Now()) // the next outage tries again
 	} else if time.Since(first).Abs() >= outageGrace {
-		const advice = "Start the relay. If its address has changed, stop the sync, run hearth sync DIR --once --relay URL, and start the sync again"
-		err = fmt.Errorf("%w. %s", err, advice)
-		RecordFailure(state, dir, foldersync.Status{Err: err})
+		const advice = "start the relay. If its address has changed, stop the sync, run hearth sync DIR --once --relay URL, and start the sync again"
+		RecordFailure(state, dir, foldersync.Status{Err: cause.WithHint(err, advice)})
 	}
 }
 
@@ -82,7 +80,7 @@ func recordPause(state string) {
 // RecordFailure saves that s.Err has stopped the folder at dir, until a sync succeeds.
 func RecordFailure(state, dir string, s foldersync.Status) {
 	f := computer.Folder{
-		Dir: dir, State: computer.FolderFailed, Message: s.Err.Error(),
+		Dir: dir, State: computer.FolderFailed, Message: cause.Text(s.Err),
 		MassChanges: s.MassChanges, Dropped: s.Dropped, NeedsSpace: needsSpace(s.Err),
 		ProxyLimit: cause.Of(s.Err) == cause.ProxyLimit,
 	}

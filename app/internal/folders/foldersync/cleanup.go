@@ -12,6 +12,7 @@ import (
 
 	"github.com/gofrs/flock"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/base/escape"
 	"hearth/relay/admin"
 	"hearth/relay/admin/computer"
@@ -452,8 +453,8 @@ func (c *Cleanup) RunUnattended(ctx context.Context, keep time.Duration) (freed 
 	}
 
 	if len(plan.Marked) > 0 {
-		notice = fmt.Errorf(`the weekly clean-up has kept versions that were marked for removal elsewhere, such as of %s; `+
-			`review them with "hearth cleanup" or Delete earlier versions`, escape.Quote(plan.Marked[0]))
+		notice = cause.New("the weekly clean-up has kept versions that were marked for removal elsewhere, such as of "+escape.Quote(plan.Marked[0]),
+			`review them with "hearth cleanup" or Delete earlier versions`)
 	}
 
 	plan.decision.EndsMassChanges = false // nobody has seen them

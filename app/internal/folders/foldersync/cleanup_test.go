@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/base/testhook"
 	"hearth/internal/testutil/needtest"
 	"hearth/relay/admin/computer"
@@ -294,7 +295,7 @@ func TestPurgeLeavesNothingOrSaysSo(t *testing.T) {
 
 	policy := computer.CleanupPolicy{Purge: []string{"photos/0"}}
 	cleanup := w.openCleanup(a)
-	if _, err := cleanup.Run(t.Context(), cleanup.mustPlan(t, policy), nil); err == nil || !strings.Contains(err.Error(), "hearth verify") {
+	if _, err := cleanup.Run(t.Context(), cleanup.mustPlan(t, policy), nil); err == nil || !strings.Contains(cause.Hint(err), "hearth verify") {
 		t.Errorf("got error %v", err)
 	}
 	check(t, cleanup.Close())

@@ -9,12 +9,13 @@ import (
 
 	"github.com/fxamacker/cbor/v2"
 
+	"hearth/internal/base/cause"
 	"hearth/relay/admin"
 	"hearth/relay/admin/computer"
 	"hearth/relay/client"
 )
 
-var errGiveUpIncomplete = errors.New(`some lost blobs remain, because a file has come to need them or they are protected after a restore; ` +
+var errGiveUpIncomplete = cause.New(`some lost blobs remain, because a file has come to need them or they are protected after a restore`,
 	`see "hearth status", sync, and clean up again`)
 
 // chooseLost reads the kept pieces that only damaged blobs hold, and gives up the versions with

@@ -6,11 +6,12 @@ import (
 	"fmt"
 	"path"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/base/escape"
 	"hearth/relay/client"
 )
 
-var errPurgeIncomplete = errors.New(`some purged content is still on the relay, because it shares a blob with content that could not be copied; ` +
+var errPurgeIncomplete = cause.New(`some purged content is still on the relay, because it shares a blob with content that could not be copied`,
 	`run "hearth verify --repair", sync, and clean up again, if necessary with --give-up`)
 
 var errPurgeProtected = errors.New("the purged content stays on the relay until you delete the before-restore folders in its data folder; then clean up again")

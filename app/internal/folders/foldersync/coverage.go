@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"hearth/app/internal/folders/folderkey"
+	"hearth/internal/base/cause"
 	"hearth/relay/admin"
 	"hearth/relay/admin/computer"
 	"hearth/relay/backup/recovery"
@@ -166,17 +167,17 @@ func readCovers(ctx context.Context, relay client.Relay) (r relayCovers) {
 func (s *coverageSurvey) judge(ctx context.Context, r Remembered, failure error) (computer.CoverageState, string) {
 	relay, err := s.finder.ForFolder(r.state)
 	if err != nil {
-		return computer.CoverageUnknown, err.Error()
+		return computer.CoverageUnknown, cause.Text(err)
 	}
 
 	onRelay := s.ask(ctx, relay)
 	if onRelay.covers == nil {
-		return computer.CoverageUnknown, onRelay.err.Error()
+		return computer.CoverageUnknown, cause.Text(onRelay.err)
 	}
 
 	identity, err := streamIdentity(ctx, relay, r.Stream)
 	if err != nil {
-		return computer.CoverageUnknown, err.Error()
+		return computer.CoverageUnknown, cause.Text(err)
 	}
 
 	target := cmp.Or(onRelay.recipient, s.chosen)
@@ -195,9 +196,9 @@ func (s *coverageSurvey) judge(ctx context.Context, r Remembered, failure error)
 	case last.Recipient == target:
 		return computer.CoverageRefused, last.Failure
 	case errors.Is(onRelay.err, errUnusable):
-		return computer.CoverageRefused, errUnusable.Error()
+		return computer.CoverageRefused, cause.Text(errUnusable)
 	case onRelay.err != nil:
-		return computer.CoverageUnknown, onRelay.err.Error()
+		return computer.CoverageUnknown, cause.Text(onRelay.err)
 	case isAny(failure, folderkey.ErrNoKey, client.ErrWrongPassphrase):
 		return computer.CoverageLocked, "this computer cannot read the folder's key; enter its passphrase"
 	case failure != nil:

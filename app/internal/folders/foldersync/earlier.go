@@ -8,12 +8,13 @@ import (
 	"fmt"
 	"maps"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/data/appstate"
 	"hearth/relay/client"
 	"hearth/relay/protocol"
 )
 
-var errNeedsPassphrase = errors.New(`it needs the passphrase from before the move; pass that once with "hearth history DIR --old-passphrase-file FILE"`)
+var errNeedsPassphrase = cause.New(`it needs the passphrase from before the move`, `pass that once with "hearth history DIR --old-passphrase-file FILE"`)
 
 // streamKeys holds the keys of earlier streams, by name.
 type streamKeys map[string][]byte

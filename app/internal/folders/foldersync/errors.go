@@ -9,6 +9,7 @@ import (
 	"slices"
 	"syscall"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/base/macos"
 	"hearth/relay/client"
 )
@@ -54,7 +55,7 @@ var (
 	errOpen      = errors.New("another program may have the file open")
 	errWriting   = errors.New("a program has the file open for writing, so it is neither replaced nor deleted; close it in that program")
 	errGrowing   = errors.New("the file is still being written")
-	errLost      = errors.New(`the relay has lost the content; run "hearth verify --repair" on the relay, restart the sync on a computer that has the file, get it with "hearth restore BACKUP --to DIR", or run "hearth cleanup DIR --give-up"`)
+	errLost      = cause.New(`the relay has lost the content`, `run "hearth verify --repair" on the relay, restart the sync on a computer that has the file, get it with "hearth restore BACKUP --to DIR", or run "hearth cleanup DIR --give-up"`)
 	errLastCopy  = errors.New("it stays as it is, because the relay lacks this content and does not take it")
 	errPurged    = errors.New("its content was removed from the relay for good, so it stays on this computer only")
 	errDeleted   = errors.New("it was deleted from the folder before this computer joined or was restored, so it stays on this computer only")
@@ -98,7 +99,7 @@ func failFile(name string, err error) error {
 		err = fmt.Errorf("%w: %w", errOpen, err)
 	}
 	if advice != "" {
-		err = fmt.Errorf("%w; %s", err, advice)
+		err = cause.WithHint(err, advice)
 	}
 	return &fileError{name, err}
 }

@@ -8,6 +8,8 @@ import (
 	"maps"
 	"path"
 	"slices"
+
+	"hearth/internal/base/cause"
 )
 
 // An eviction reads back at most this many files or bytes, plus one file, before it deletes.
@@ -86,7 +88,7 @@ func (e *eviction) find(ctx context.Context, dirs []string) (files []record, sub
 			found[name] = at
 			names = append(names, name)
 		},
-		skip: func(name string, err error) { e.keep(noticePath(name, err), err.Error(), true) },
+		skip: func(name string, err error) { e.keep(noticePath(name, err), cause.Text(err), true) },
 		ignored: func(name string, at location) {
 			if !isCache(e.rules.tree, e.rules, name, at) {
 				e.keep(name, "it is ignored, so it is not uploaded", true)
@@ -161,7 +163,7 @@ func (e *eviction) evict(ctx context.Context, heads []record) error {
 
 	reason := "the relay cannot return its content"
 	if err := e.repair(ctx, equal, unread); err != nil {
-		reason += ", and uploading it again failed: " + err.Error()
+		reason += ", and uploading it again failed: " + cause.Text(err)
 	}
 	if err := ctx.Err(); err != nil {
 		return err
@@ -273,7 +275,7 @@ func (e *eviction) advance(bytes int64) {
 func (e *eviction) keepUnsent(name string) {
 	reason := "the relay does not have this version"
 	if e.refusal != nil {
-		reason += ": " + e.refusal.Error()
+		reason += ": " + cause.Text(e.refusal)
 	}
 	e.keep(name, cmp.Or(e.reasons[name], reason), false)
 }
@@ -286,7 +288,7 @@ func (e *eviction) fail(name string, err error) {
 	if failure, ok := errors.AsType[*fileError](err); ok {
 		err = failure.err
 	}
-	e.keep(name, err.Error(), false)
+	e.keep(name, cause.Text(err), false)
 }
 
 // dropMissingBases forgets the paths within dirs that are not here, so that a sync does not send their deletion.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"os"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/base/durable"
 	"hearth/relay/admin/computer"
 )
@@ -120,5 +121,5 @@ func (e *extraction) report(v record, err error) {
 	if failure, ok := errors.AsType[*fileError](err); ok && failure.path == v.Path {
 		err = failure.err
 	}
-	e.result.Failed = append(e.result.Failed, computer.FileFailure{Path: v.Path, Reason: err.Error()})
+	e.result.Failed = append(e.result.Failed, computer.FileFailure{Path: v.Path, Reason: cause.Text(err)})
 }

@@ -12,9 +12,8 @@ import (
 	"hearth/internal/base/cause"
 )
 
-// errSplit contains its cure, because a saved problem has no hint.
-var errSplit = errors.New("this computer's index of the folder was emptied, so its files can differ from those of the other computers. " +
-	`With its passphrase or the recovery file at hand, remove the folder in the window or with "hearth sync --forget DIR", then join it again`)
+var errSplit = cause.New("this computer's index of the folder was emptied, so its files can differ from those of the other computers",
+	`with its passphrase or the recovery file at hand, remove the folder in the window or with "hearth sync --forget DIR", then join it again`)
 
 // ErrIndexDamaged is a cause of [ErrState].
 var ErrIndexDamaged = errors.New("this computer's index of the folder is damaged")

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/base/escape"
 	"hearth/internal/data/appstate"
 	"hearth/internal/data/foldername"
@@ -37,8 +38,8 @@ var (
 	errVeto     = errors.New("the relay does not encrypt its backups to the key that was chosen on this computer")
 	errReadOnly = errors.New("this computer may only read; choose the recovery file on a computer that may write to the folder")
 	errReserved = fmt.Errorf("the name %q is reserved for the recovery file; choose another name for the stream", admin.RecoveryStream)
-	errUnusable = fmt.Errorf(`the stream %[1]q holds other data; on the relay's computer, run "hearth erase %[1]s" and then "hearth erase %[1]s --release"`,
-		admin.RecoveryStream)
+	errUnusable = cause.WithHint(fmt.Errorf("the stream %q holds other data", admin.RecoveryStream),
+		fmt.Sprintf(`on the relay's computer, run "hearth erase %[1]s" and then "hearth erase %[1]s --release"`, admin.RecoveryStream))
 )
 
 // wrapState is what a computer remembers of its last attempt to wrap a folder's key. Without the
@@ -278,9 +279,9 @@ func scanEntries(ctx context.Context, plain *client.Plain, visit func(recovery.E
 func explainWrapFailure(err error) string {
 	switch {
 	case errors.Is(err, client.ErrWrongKind):
-		return errUnusable.Error()
+		return cause.Text(errUnusable)
 	case errors.Is(err, client.ErrForbidden):
 		return fmt.Sprintf(`the relay refuses the stream %[1]q; if it was erased, run "hearth erase %[1]s --release" on the relay's computer`, admin.RecoveryStream)
 	}
-	return err.Error()
+	return cause.Text(err)
 }

@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+
+	"hearth/internal/base/cause"
 )
 
 // This file holds the rule that protects a local file: it is replaced or deleted only if the
@@ -35,7 +37,7 @@ func (m *merger) secure(ctx context.Context, l local, f fileState) error {
 		refusal = cmp.Or(m.uploads.refusal, errChanged)
 	}
 	if refusal != nil {
-		return m.queue.postpone(m.log.index, l, fmt.Errorf("%w: %s", errLastCopy, refusal.Error()))
+		return m.queue.postpone(m.log.index, l, fmt.Errorf("%w: %s", errLastCopy, cause.Text(refusal)))
 	}
 	return nil
 }

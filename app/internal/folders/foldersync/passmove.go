@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"hearth/internal/base/cause"
 	"hearth/relay/client"
 	"hearth/relay/protocol"
 )
@@ -21,9 +22,9 @@ var errMoveHeld = errors.New("it has large files, which wait until this computer
 
 // cannotRepeat explains why the move from a stream stays undone. It does not wrap the cause,
 // because callers would take a refusal for an erased folder.
-func cannotRepeat(from string, cause error) error {
-	return fmt.Errorf("the relay was restored to before the folder's move from %q, and this computer cannot repeat the move: %s. "+
-		`Or run "hearth sync DIR --once" on another computer that has made or followed the move`, from, cause.Error())
+func cannotRepeat(from string, err error) error {
+	return cause.New(fmt.Sprintf("the relay was restored to before the folder's move from %q, and this computer cannot repeat the move: %s", from, cause.Text(err)),
+		`you can also run "hearth sync DIR --once" on another computer that has made or followed the move`)
 }
 
 // repeatMoves completes the moves that a restore has undone.

@@ -4,12 +4,12 @@ import (
 	"context"
 	"crypto/sha256"
 	"errors"
-	"fmt"
 	"io/fs"
 	"path/filepath"
 	"slices"
 	"strings"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/base/durable"
 	"hearth/internal/data/appstate"
 	"hearth/relay/client"
@@ -36,7 +36,7 @@ func ChosenKey(data string) (string, error) {
 
 	key := strings.TrimSpace(string(text))
 	if err == nil && strings.Trim(key, "\x00") == "" {
-		return "", fmt.Errorf(`%s has been emptied: delete it, and choose the recovery file again in Folders or with "hearth recovery add FILE"`, filepath.Join(data, chosenFile))
+		return "", cause.New(filepath.Join(data, chosenFile)+" has been emptied", `delete it, and choose the recovery file again in Folders or with "hearth recovery add FILE"`)
 	}
 	return key, err
 }

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 
+	"hearth/internal/base/cause"
 	"hearth/relay/admin/computer"
 )
 
@@ -353,7 +354,7 @@ func (r *rewind) describe(steps []*step) computer.RewindPlan {
 	slices.Sort(r.expired)
 	plan := computer.RewindPlan{Edits: summarize(steps, nil), Expired: r.expired}
 	if len(r.expired) > 0 && r.retired.unread != nil {
-		plan.Unread = r.retired.unread.Error()
+		plan.Unread = cause.Text(r.retired.unread)
 	}
 	return plan
 }

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"io/fs"
 	"path"
+
+	"hearth/internal/base/cause"
 )
 
 var (
@@ -30,7 +32,7 @@ func removeCaches(t *tree, rules *ignoreRules, dir local) (emptied bool, err err
 
 	for name, onDisk := range names {
 		if err := t.root.RemoveAll(path.Join(dir.disk, onDisk)); err != nil {
-			return false, failFile(dir.Path, fmt.Errorf("%w: %s", errCaches, failFile(name, err).Error()))
+			return false, failFile(dir.Path, fmt.Errorf("%w: %s", errCaches, cause.Text(failFile(name, err))))
 		}
 	}
 	return len(names) > 0, nil

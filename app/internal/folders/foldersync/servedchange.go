@@ -8,6 +8,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/base/escape"
 )
 
@@ -85,7 +86,7 @@ func (s *Served) Rename(ctx context.Context, from, to string, source, target Con
 		for _, l := range files {
 			name := to + strings.TrimPrefix(l.Path, from)
 			if err := v.checkName(name, l.Kind == kindDir); err != nil {
-				return fmt.Errorf("%w: %s would not sync: %s", ErrForbidden, escape.Quote(name), err.Error())
+				return fmt.Errorf("%w: %s would not sync: %s", ErrForbidden, escape.Quote(name), cause.Text(err))
 			}
 		}
 

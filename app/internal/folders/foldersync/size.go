@@ -3,6 +3,8 @@ package foldersync
 import (
 	"cmp"
 	"context"
+
+	"hearth/internal/base/cause"
 )
 
 // maxWarnings keeps the warnings about paths short enough to read. Each cause has one.
@@ -34,7 +36,7 @@ func Estimate(ctx context.Context, dir string, maxFileSize int64) (size Size, er
 	warn := func(name string, err error) {
 		if !warned[err.Error()] && len(warned) < maxWarnings {
 			warned[err.Error()] = true
-			size.Warnings = append(size.Warnings, name+": "+err.Error()+".")
+			size.Warnings = append(size.Warnings, name+": "+cause.Text(err)+".")
 		}
 	}
 

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"time"
 
+	"hearth/internal/base/cause"
 	"hearth/relay/admin/computer"
 )
 
@@ -64,7 +65,7 @@ func newProblem(name string, err error) Problem {
 	unsent, ok := errors.AsType[*unsentError](err)
 	return Problem{
 		Path:     noticePath(name, err),
-		Message:  err.Error(),
+		Message:  cause.Text(err),
 		Skipped:  isAny(err, skipReasons...),
 		Purged:   isAny(err, errPurged, errDeleted),
 		TooLarge: errors.Is(err, errTooLarge),

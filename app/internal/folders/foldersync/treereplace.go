@@ -10,6 +10,7 @@ import (
 	"syscall"
 	"time"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/base/escape"
 )
 
@@ -171,7 +172,7 @@ func (t *tree) keepSpare(l local, spare string) error {
 	}
 	if err != nil {
 		return fmt.Errorf("a program has just saved it, but that version cannot become a conflict copy (%s); rename %s now to keep it",
-			err.Error(), escape.Quote(spare))
+			cause.Text(err), escape.Quote(spare))
 	}
 
 	t.kept = append(t.kept, to.Path)

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/base/escape"
 )
 
@@ -117,7 +118,7 @@ func (v *view) find(name string, isDir bool) (local, error) {
 
 	err = cmp.Or(v.checkName(name, isDir), err)
 	if isAny(err, hiddenReasons...) {
-		err = fmt.Errorf("%w, because it does not sync: %s", ErrForbidden, err.Error())
+		err = fmt.Errorf("%w, because it does not sync: %s", ErrForbidden, cause.Text(err))
 	}
 	return newLocal(name, at), err
 }

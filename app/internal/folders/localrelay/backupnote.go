@@ -2,11 +2,12 @@ package localrelay
 
 import (
 	"context"
-	"strings"
 	"time"
 
 	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
+	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/relay/admin/computer"
 )
@@ -139,4 +140,4 @@ func (b *backups) describeRisk(e foldersync.Extent, obstacle string) string {
 
 func (b *backups) made() string { return terminal.FormatTime(time.UnixMilli(b.report.Made)) }
 
-func endSentence(err error) string { return strings.TrimSuffix(err.Error(), ".") + "." }
+func endSentence(err error) string { return wording.WithPeriod(cause.Text(err)) }

@@ -3,7 +3,6 @@ package localrelay
 import (
 	"cmp"
 	"context"
-	"errors"
 	"slices"
 	"sync"
 	"time"
@@ -166,10 +165,10 @@ func (b *backups) backUpTo(ctx context.Context, d destination, e foldersync.Exte
 		return err
 	}
 	if made.Guest {
-		return errors.New(`a restore would not choose it, because another copy of this relay owns the backup folder; see "hearth status"`)
+		return cause.New(`a restore would not choose it, because another copy of this relay owns the backup folder`, `see "hearth status"`)
 	}
 	if len(made.Lacking) > 0 || made.LostBlobs > 0 || made.Risk != "" {
-		return errors.New(`it is incomplete or at risk; see "hearth status"`)
+		return cause.New(`it is incomplete or at risk`, `see "hearth status"`)
 	}
 
 	b.read(ctx)

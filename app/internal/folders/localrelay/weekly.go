@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"hearth/app/internal/folders/foldersync"
+	"hearth/internal/base/cause"
 	"hearth/internal/base/clock"
 	"hearth/internal/base/input"
 	"hearth/internal/data/appstate"
@@ -39,7 +40,7 @@ func (s *weeklyState) checkPeriod() error {
 	if s.Unambiguous || !hasMinutes {
 		return nil
 	}
-	return fmt.Errorf(`its period is %s, but months may have been meant: set it again with "hearth cleanup DIR --keep PERIOD --weekly"`, input.SpellDuration(s.Keep))
+	return cause.New("its period is "+input.SpellDuration(s.Keep)+", but months may have been meant", `set it again with "hearth cleanup DIR --keep PERIOD --weekly"`)
 }
 
 // readWeekly returns nil if no period is saved.

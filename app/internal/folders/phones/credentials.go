@@ -24,8 +24,8 @@ const (
 )
 
 var (
-	errNotConnected = &refusal{http.StatusUnauthorized, "This phone is not connected. On the computer, " + newCodeAdvice + ". If the phone was revoked, add it again."}
-	errUnknown      = &refusal{http.StatusUnauthorized, "This phone is not connected, or the password is wrong. On the computer, " + newCodeAdvice + "."}
+	errNotConnected = &refusal{http.StatusUnauthorized, "On the computer, " + newCodeAdvice + ". If the phone was revoked, add it again."}
+	errUnknown      = &refusal{http.StatusUnauthorized, "The password may be wrong. On the computer, " + newCodeAdvice + "."}
 	errPlainHTTP    = &refusal{http.StatusForbidden, "This phone is not connected, or may not use plain HTTP. Use the address with https://, or allow HTTP for this phone on the computer."}
 	errBadCode      = &refusal{http.StatusForbidden, "This code has been used or has expired. On the computer, " + newCodeAdvice + "."}
 	errNeedsCookie  = &refusal{http.StatusForbidden, "Only the phone's browser can create a password."}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"hearth/app/internal/folders/foldersync"
+	"hearth/internal/base/cause"
 	"hearth/internal/base/escape"
 	"hearth/relay/admin/computer"
 )
@@ -54,7 +55,7 @@ func (f *failure) setCause(err error) bool {
 		return false
 	}
 
-	f.Cause = err.Error()
+	f.Cause = cause.Text(err)
 	f.Lasting = f.Kind != computer.PhoneFolderUnavailable || time.Since(f.First) >= failureGrace
 	return true
 }

@@ -117,13 +117,13 @@ func (r *request) locateFile(urlPath string) (target, error) {
 // serveErrorPage sends message as a page to a browser, and as plain text to apps and the script.
 func serveErrorPage(w http.ResponseWriter, r *http.Request, status int, message string) {
 	if !strings.Contains(r.Header.Get("Accept"), "text/html") {
+		if status == http.StatusUnauthorized { // the page has this as its heading
+			message = "This phone is not connected. " + message
+		}
 		respond(w, status, "text/plain; charset=utf-8", "no-store", []byte(message+"\n"))
 		return
 	}
 
-	if status == http.StatusUnauthorized {
-		message = strings.TrimPrefix(message, "This phone is not connected. ") // the heading says so
-	}
 	render(w, status, "error", map[string]any{"Status": status, "Message": message})
 }
 

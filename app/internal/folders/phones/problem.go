@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/internal/base/escape"
 	"hearth/internal/connect/netkit"
 	"hearth/relay/admin/computer"
@@ -39,7 +40,7 @@ func (p Problem) String() string {
 	return p.Phone + ": " + p.Text
 }
 
-func unservedProblem(err error) string { return fmt.Sprintf("Phones cannot connect: %v.", err) }
+func unservedProblem(err error) string { return "Phones cannot connect: " + cause.Text(err) + "." }
 
 // problemOf returns the most basic problem of a phone of this data folder.
 func (s *Store) problemOf(p *phone, reg *registry, e endpoint, st status) Problem {
