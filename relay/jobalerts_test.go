@@ -28,7 +28,7 @@ func (c *clockTest) wantNoRuleWarnings() {
 	for _, r := range list {
 		r, err := c.service.Rule(c.t.Context(), r.RuleRef)
 		c.must(err)
-		trial, err := c.service.TryRule(c.t.Context(), admin.StreamRef{Space: r.Space}, r.Text)
+		trial, err := c.service.TryRule(c.t.Context(), admin.StreamRef{Space: r.Space}, r.Text, false)
 		c.must(err)
 		if s := r.Streams[0]; s.Warning != "" || s.Letters > 0 || trial.Warning != "" {
 			c.t.Errorf("%s has the status %+v, and its dry run warns %q", r.Name, s, trial.Warning)

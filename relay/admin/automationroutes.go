@@ -45,16 +45,22 @@ func (c Client) PutRule(ctx context.Context, in StreamRef, text string) (Rule, e
 	return putRule.call(ctx, c, sourceText{StreamRef: in, Text: text})
 }
 
+type trialRequest struct {
+	StreamRef
+	Text    string `json:"text"`
+	ForForm bool   `json:"for_form"`
+}
+
 var tryRule = declare(
 	Route{Pattern: "POST /tryrule", ReadOnly: true, MaxBody: maxText},
-	func(o Owner, ctx context.Context, r sourceText) (Trial, error) {
-		return o.TryRule(ctx, r.StreamRef, r.Text)
+	func(o Owner, ctx context.Context, r trialRequest) (Trial, error) {
+		return o.TryRule(ctx, r.StreamRef, r.Text, r.ForForm)
 	},
 )
 
 // TryRule implements [Owner].
-func (c Client) TryRule(ctx context.Context, in StreamRef, text string) (Trial, error) {
-	return tryRule.call(ctx, c, sourceText{StreamRef: in, Text: text})
+func (c Client) TryRule(ctx context.Context, in StreamRef, text string, forForm bool) (Trial, error) {
+	return tryRule.call(ctx, c, trialRequest{StreamRef: in, Text: text, ForForm: forForm})
 }
 
 type ruleSwitch struct {

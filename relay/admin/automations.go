@@ -27,8 +27,8 @@ type Automations interface {
 	PutRule(ctx context.Context, in StreamRef, text string) (Rule, error)
 
 	// TryRule dry-runs a rule against a stream's events without saving it. It returns the
-	// same errors as PutRule.
-	TryRule(ctx context.Context, in StreamRef, text string) (Trial, error)
+	// same errors as PutRule. With forForm, the result has the terms of the window's form.
+	TryRule(ctx context.Context, in StreamRef, text string, forForm bool) (Trial, error)
 
 	// SwitchRule enables or disables a rule. A disabled rule is not evaluated, and its
 	// runs are paused.
@@ -132,6 +132,9 @@ type Trial struct {
 
 	Warning string `json:"warning,omitempty"` // probable mistakes, one per line
 	Active  *bool  `json:"active,omitempty"`  // whether the last firing starts or ends a state; nil for other patterns
+
+	FormWarnings []Mistake `json:"form_warnings,omitempty"` // for the form, the warnings with a place, which Warning then omits
+	AllFailed    bool      `json:"all_failed,omitempty"`    // every evaluation failed, so Warning has Error too
 
 	// Alert is the title and text of a notify action for the last firing, in one line. Without a
 	// firing, it is for a recent event that passes the filter. It is empty if there is no such

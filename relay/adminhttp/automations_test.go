@@ -42,9 +42,9 @@ func TestAutomationsRoundTrip(t *testing.T) {
 	one, err = c.PutRule(ctx, in, text)
 	wantSame(t, filled[admin.Rule](), one, err)
 	wantArgs(in, text)
-	trial, err := c.TryRule(ctx, in, text)
+	trial, err := c.TryRule(ctx, in, text, true)
 	wantSame(t, filled[admin.Trial](), trial, err)
-	wantArgs(in, text)
+	wantArgs(in, text, true)
 	for _, on := range []bool{true, false} {
 		wantSame(t, nil, nil, c.SwitchRule(ctx, rule, on))
 		wantArgs(rule, on)
@@ -126,7 +126,7 @@ func TestAutomationsRefused(t *testing.T) {
 	a.err = &textErr
 	for name, err := range map[string]error{
 		"PutRule":     second(c.PutRule(ctx, admin.StreamRef{}, "")),
-		"TryRule":     second(c.TryRule(ctx, admin.StreamRef{}, "")),
+		"TryRule":     second(c.TryRule(ctx, admin.StreamRef{}, "", false)),
 		"PutSchedule": second(c.PutSchedule(ctx, admin.StreamRef{}, "")),
 		"TrySchedule": second(c.TrySchedule(ctx, "default", "")),
 	} {

@@ -142,8 +142,8 @@ func (f *fakeOwner) PutRule(_ context.Context, in admin.StreamRef, text string) 
 	return sample[admin.Rule](f.sampler), f.record(in, text)
 }
 
-func (f *fakeOwner) TryRule(_ context.Context, in admin.StreamRef, text string) (admin.Trial, error) {
-	return sample[admin.Trial](f.sampler), f.record(in, text)
+func (f *fakeOwner) TryRule(_ context.Context, in admin.StreamRef, text string, forForm bool) (admin.Trial, error) {
+	return sample[admin.Trial](f.sampler), f.record(in, text, forForm)
 }
 
 func (f *fakeOwner) SwitchRule(_ context.Context, ref admin.RuleRef, on bool) error {

@@ -172,7 +172,7 @@ func TestDefinitionErrors(t *testing.T) {
 	srv.Publish(t, "home", "a", "b", "a")
 	rule := func(when string) string { return "name: r\nwhen:\n  filter: " + when + "\nthen:\n  action: notify\n" }
 	putRule := func(text string) error { _, err := a.PutRule(ctx, home, text); return err }
-	tryRule := func(text string) error { _, err := a.TryRule(ctx, home, text); return err }
+	tryRule := func(text string) error { _, err := a.TryRule(ctx, home, text, false); return err }
 	trySchedule := func(text string) error { _, err := a.TrySchedule(ctx, "default", text); return err }
 	putSchedule := func(text string) error { _, err := a.PutSchedule(ctx, home, text); return err }
 	for _, test := range []struct {
@@ -203,7 +203,7 @@ func TestDefinitionErrors(t *testing.T) {
 			t.Errorf("%q: got %+v, want %+v", test.text, got, test.want)
 		}
 	}
-	trial, err := a.TryRule(ctx, home, rule("{kind: on, types: [a]}"))
+	trial, err := a.TryRule(ctx, home, rule("{kind: on, types: [a]}"), false)
 	if err != nil || trial.Stream != home || trial.Events != 3 || trial.Fired != 2 || trial.Latest.Before(trial.Since) || trial.Since.IsZero() {
 		t.Errorf("TryRule = %+v, %v; want 3 events and 2 firings", trial, err)
 	}

@@ -1,6 +1,7 @@
 package adminservice
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -117,7 +118,7 @@ func (svc *Service) ruleInStream(ctx context.Context, r *ruleSummary, ref store.
 		out.Behind = s.Head - min(s.Head, row.Cursor)
 	}
 	if err := svc.relay.Engine.Trouble(ref, r.Name, r.Version); err != nil && r.On && r.parseError == "" {
-		out.Trouble = err.Error()
+		out.Trouble = cause.Text(err)
 	}
 
 	health, err := svc.relay.Engine.RuleHealth(ctx, ref, r.Name, row.LastRun)
@@ -170,7 +171,7 @@ func parseRule(text string) (d draft, rule rules.Rule, err error) {
 }
 
 // TryRule implements [admin.Automations].
-func (svc *Service) TryRule(ctx context.Context, in admin.StreamRef, text string) (admin.Trial, error) {
+func (svc *Service) TryRule(ctx context.Context, in admin.StreamRef, text string, forForm bool) (admin.Trial, error) {
 	d, rule, err := parseRule(text)
 	if err != nil {
 		return admin.Trial{}, err
@@ -180,13 +181,18 @@ func (svc *Service) TryRule(ctx context.Context, in admin.StreamRef, text string
 			return admin.Trial{}, err
 		}
 	}
-	r, err := svc.relay.Automation.Inspector().DryRun(ctx, asOwner(in.Space), in.Name, automation.DryRunRequest{Rule: d.spec})
+	r, err := svc.relay.Automation.Inspector().DryRun(ctx, asOwner(in.Space), in.Name, automation.DryRunRequest{Rule: d.spec, Terms: rules.Terms(forForm)})
 	if err != nil {
 		return admin.Trial{}, d.toTextError(err)
 	}
-	trial := admin.Trial{Stream: in, Events: r.Events, Since: r.Since, Fired: r.Fired, Errors: r.Errors, Error: r.Error}
-	for _, w := range d.Warnings() {
-		r.Warnings = append(r.Warnings, w.String())
+	trial := admin.Trial{Stream: in, Events: r.Events, Since: r.Since, Fired: r.Fired, Errors: r.Errors, Error: r.Error, AllFailed: r.AllFailed}
+	for _, w := range slices.Concat(r.FormWarnings, d.Warnings()) {
+		if forForm {
+			reason := render.Line(cmp.Or(w.FormMsg, w.Msg), maxSummaryLen)
+			trial.FormWarnings = append(trial.FormWarnings, admin.Mistake{Place: strings.Join(w.Loc, "."), Reason: reason})
+		} else {
+			r.Warnings = append(r.Warnings, w.String())
+		}
 	}
 
 	trial.Alert = render.Line(r.Alert, maxSummaryLen)

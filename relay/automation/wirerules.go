@@ -73,6 +73,8 @@ type Firing struct {
 type DryRunRequest struct {
 	Rule    json.RawMessage `json:"rule"`
 	FromSeq uint64          `json:"from_seq,omitempty"` // the position to start after; by default, as far back as the scan limit allows
+
+	Terms rules.Terms `json:"-"`
 }
 
 // DryRunResult is the result of a dry run.
@@ -89,6 +91,9 @@ type DryRunResult struct {
 
 	// Probable mistakes, which the definition or the events show.
 	Warnings []string `json:"warnings,omitempty"`
+
+	FormWarnings []rules.FieldError `json:"-"` // with [rules.FormTerms], those of the definition, which Warnings then omits
+	AllFailed    bool               `json:"-"` // a warning has the evaluation error
 
 	// How many events reached each step of the rule.
 	Counts *rules.Counts `json:"counts,omitempty"`

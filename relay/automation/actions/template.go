@@ -142,15 +142,16 @@ func (t textTemplate) evalPart(p part, b rules.Bindings) (any, error) {
 		if _, readsSteps := p.expression.Uses["steps"]; readsSteps {
 			reason = automation.ReasonStepOutput
 		}
+		param := strings.TrimPrefix(t.path, "then.params.")
 
 		// The most common mistake gets a plain message. CEL has no error type for it.
 		if field, ok := strings.CutPrefix(err.Error(), "no such key: "); ok {
 			if slices.Contains(p.expression.Uses["secret"], field) {
 				return nil, permanent(invalidParams, errUnknownSecret(field))
 			}
-			return nil, permanentf(reason, `the action's %s uses the field "%s", which does not exist`, strings.TrimPrefix(t.path, "then.params."), field)
+			return nil, permanentf(reason, `the action's %s uses the field "%s", which does not exist`, param, field)
 		}
-		return nil, permanentf(reason, "%s: %w", t.path, err)
+		return nil, permanentf(reason, "the action's %s: %w", param, err)
 	}
 	return v, nil
 }

@@ -28,6 +28,7 @@ func (a *Inspector) DryRun(ctx context.Context, c automation.Caller, stream stri
 	if err != nil {
 		return automation.DryRunResult{}, err
 	}
+	rule.spec.Terms = r.Terms
 	rule.spec.Complete(r.Rule, installedSpec(newest))
 	if err := rule.spec.CheckSpelling(r.Rule, installedSpec(newest)); err != nil {
 		return automation.DryRunResult{}, err
@@ -108,6 +109,7 @@ type dryRun struct {
 // summarize adds the counts and the warnings to the result. The stream ends at head.
 func (r *dryRun) summarize(head uint64, now time.Time, unwatched []string, alertWarning string) {
 	r.Counts = new(r.tally.Counts())
+	r.AllFailed = r.tally.AllFailed()
 	r.Summary = r.tally.Summary()
 	if r.UpToSeq < head {
 		r.Summary = append(r.Summary, fmt.Sprintf("The dry run reached its limit at position %d of %d, so the counts lack the newest events.", r.UpToSeq, head))
@@ -121,7 +123,11 @@ func (r *dryRun) summarize(head uint64, now time.Time, unwatched []string, alert
 
 	r.Warnings = r.tally.Warnings()
 	for _, w := range r.sim.warnings() {
-		r.Warnings = append(r.Warnings, w.String())
+		if r.sim.spec.Terms == rules.FormTerms {
+			r.FormWarnings = append(r.FormWarnings, w)
+		} else {
+			r.Warnings = append(r.Warnings, w.String())
+		}
 	}
 	if w, _ := r.log.latest(); w != "" {
 		r.Warnings = append(r.Warnings, w)

@@ -19,6 +19,7 @@ type Envelope struct {
 	cost     uint64 // see maxCost
 
 	diagnostics Diagnostics // of the current rule
+	terms       Terms       // of the current rule
 	mixedKind   string      // the kind of value that the current expression compared with text, if any
 	faultyTest  uint64      // the bit of its comparison that has failed or had such operands, if any
 	valueAsText bool        // that text reads as a number or a state
@@ -90,6 +91,7 @@ func (r *Rule) Evaluate(p *Progress, m Memory, e *Envelope, maxDepth int) (Outco
 	v := evaluation{rule: r, progress: p, memory: m, envelope: e, maxDepth: maxDepth}
 	p.Cursor = e.Seq
 	e.searched, e.cost, e.diagnostics = 0, 0, Diagnostics{}
+	e.terms = r.Terms
 	if err := v.grantGrace(); err != nil {
 		return Outcome{}, err
 	}

@@ -25,6 +25,9 @@ type Rule struct {
 	// Warnings lists values that are valid but probably mistakes.
 	Warnings []FieldError
 
+	// Terms selects the words of what an evaluation or a [Tally] reports.
+	Terms Terms
+
 	types       typeSet // see EventTypes
 	outline     Filter  // of the filter of a state or an absence; see the function outline
 	needsFields bool    // the filter cannot match an event without fields

@@ -29,7 +29,7 @@ func (r *Rule) scopeKey(e *Envelope) (string, error) {
 		case err != nil:
 			return "", err
 		case !ok:
-			return "", fmt.Errorf("the event has no field %.100q, which the rule's scope requires", name)
+			return "", fmt.Errorf("the event has no field %.100q, which %s", name, r.Terms.pick("the rule's scope requires", "Group by needs"))
 		}
 		if s, ok := v.(string); ok && len(s) > maxScope {
 			return "", errScope // avoid encoding a huge string

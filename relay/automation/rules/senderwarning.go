@@ -9,19 +9,19 @@ import (
 )
 
 // describeShared returns the warning that senders, which differ in a field, share one state or one deadline.
-func (r *Rule) describeShared(senders, field string) string {
+func (r *Rule) describeShared(t Terms, senders, field string) string {
 	var each string
 	if len(r.Scope.Fields) > 0 {
 		each = " for each " + strings.Join(r.Scope.Fields, " and ")
 	}
 
-	effect := "state" + each + ", so one sensor can end it while another still reports the condition; to track each sensor"
+	effect := t.pick("state", "condition") + each + ", so one sensor can end it while another still reports " + t.pick("the condition", "it") + "; to track each sensor"
 	_, isAbsence := r.When.Pattern.(Absence)
 	if isAbsence {
 		effect = "deadline" + each + ", so one sensor can hide the silence of another; if each sensor must report"
 	}
 
-	text := fmt.Sprintf("a report of %s sets one shared %s, add %s to the scope", senders, effect, field)
+	text := fmt.Sprintf("a report of %s sets one shared %s, add %s to %s", senders, effect, field, t.pick("the scope", "Group by"))
 	if !isAbsence && r.Then.Name != "notify" {
 		text += ", but to switch one device, combine the sensors before they report"
 	}

@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -10,7 +11,10 @@ import (
 )
 
 // moveToIs is the cure for a filter that drops the end of a state.
-const moveToIs = `move that test to "is", and add an "until" without it, as in the recipe "Motion light"`
+func moveToIs(t Terms) string {
+	return t.pick(`move that test to "is", and add an "until" without it, as in the recipe "Motion light"`,
+		"for such a test, choose Edit as text, and follow the recipe “Motion light”")
+}
 
 // warnOfReports warns if the filter of a state rule hides a start or an end, or if a state or an absence
 // mixes the reports of several senders. It sets r.outline, which checkDropped needs later.
@@ -23,14 +27,18 @@ func (p node) warnOfReports(r *Rule) {
 	h, isState := r.When.Pattern.(Holds)
 	filter := p.child("when", nil, true).child("filter", nil, true)
 	if isState && slices.ContainsFunc(slices.Concat(conjuncts(r.When.Filter), conjuncts(r.outline)), h.hiddenBy) {
-		filter.warn("state", "must pass the reports that start the state and the reports that end it")
+		filter.warnInTerms("state", func(t Terms) string {
+			return "must pass the reports that start the " + t.pick("state", "condition") + " and the reports that end it"
+		})
 	}
 	if isState && inputsOf(r.When.Filter).time {
-		filter.warn("state", "tests the time, so a state stays active if its end comes at another time; "+moveToIs)
+		filter.warnInTerms("state", func(t Terms) string {
+			return "tests the time, so a state stays active if its end comes at another time; " + moveToIs(t)
+		})
 	}
 
 	if types := r.sharedTypes(); types != "" {
-		filter.warn("state", "%s", r.describeShared(types, "type"))
+		filter.warnInTerms("state", func(t Terms) string { return r.describeShared(t, types, "type") })
 	}
 }
 
@@ -77,9 +85,14 @@ func (p node) warnOfActive(r *Rule) {
 	switch {
 	case i < 0:
 	case isState:
-		templates[i].warn("active", "active is always %t, because the rule fires only at the %s of the state; add fire: both to the pattern", h.Fire == FireStart, h.Fire)
+		templates[i].warnInTerms("active", func(t Terms) string {
+			return fmt.Sprintf("active is always %t, because the rule fires only at the %s of the %s", h.Fire == FireStart, h.Fire,
+				t.pick("state; add fire: both to the pattern", "condition; under Fire, choose “At the start and at the end”"))
+		})
 	default:
-		templates[i].warn("active", "active has a value only in a rule with the pattern state and fire: both")
+		templates[i].warnInTerms("active", func(t Terms) string {
+			return "active has a value only " + t.pick("in a rule with the pattern state and fire: both", "with “A condition holds”")
+		})
 	}
 }
 
@@ -117,7 +130,8 @@ func (p node) expressionsWith(part string) (trees []ast.Expr) {
 func (p *Holds) checkOverlap(e *Envelope) {
 	probe := *e // keeps the diagnostics and the budget of e
 	if result, err := p.Is.test(&probe); result == isTrue && err == nil {
-		e.warn("the report passes both is and until, so its repeats start and end the state in turn")
+		e.warn("the report passes both %s, so its repeats start and end the %s in turn",
+			e.terms.pick("is and until", "“Starts if” and “Ends if”"), e.terms.pick("state", "condition"))
 	}
 }
 
@@ -142,8 +156,10 @@ func (v *evaluation) checkDropped(p *Holds) error {
 		return err
 	}
 
-	v.envelope.warn("the filter dropped a report that would end the state, because %s; %s; if the test selects a sender, add its field to the scope instead",
-		mismatch(cause, &probe), moveToIs)
+	t := v.rule.Terms
+	v.envelope.warn("%s dropped a report that would end the %s, because %s; %s; if the test selects a %s instead",
+		t.pick("the filter", "“Only if”"), t.pick("state", "condition"), mismatch(cause, &probe), moveToIs(t),
+		t.pick("sender, add its field to the scope", "device, add its field to Group by"))
 	return nil
 }
 

@@ -247,12 +247,16 @@ func (t *Tally) Counts() Counts {
 	return c
 }
 
+// AllFailed reports whether every evaluation has failed. [Tally.Warnings] then gives the reason.
+func (t *Tally) AllFailed() bool {
+	return t.failed > 0 && (t.failed == t.relevant || t.filter.passed > 0 && t.evaluated == 0)
+}
+
 // Warnings returns the probable mistakes that the counts show. A count of zero is not among them,
 // because the awaited event may never have happened.
 func (t *Tally) Warnings() []string {
 	var warnings []string
-	allFailed := t.failed == t.relevant || t.filter.passed > 0 && t.evaluated == 0
-	if t.failed > 0 && allFailed {
+	if t.AllFailed() {
 		warnings = append(warnings, "every evaluation failed, so the rule cannot fire: "+t.failure)
 	}
 

@@ -40,9 +40,9 @@ func (t *Tally) Summary() []string {
 	switch {
 	case !isState:
 	case t.starts == 0:
-		lines = append(lines, describeWait(partIs, t.steps[0].passed, p.For)...)
+		lines = append(lines, describeWait(t.rule.Terms.part(partIs), t.steps[0].passed, p.For)...)
 	case t.ends == 0:
-		lines = append(lines, describeWait(partUntil, t.steps[1].passed-t.earlyEnds, p.UntilFor)...)
+		lines = append(lines, describeWait(t.rule.Terms.part(partUntil), t.steps[1].passed-t.earlyEnds, p.UntilFor)...)
 	}
 	return lines
 }
@@ -50,7 +50,7 @@ func (t *Tally) Summary() []string {
 func (t *Tally) describeCounts() string {
 	text := english.Plural(t.events, "event", "") + "; " + formatCount(t.filter.passed) + " passed the filter"
 	if len(t.scopes) > 0 {
-		text += ", in " + english.Plural(len(t.scopes), "scope", "")
+		text += ", in " + english.Plural(len(t.scopes), t.rule.Terms.pick("scope", "group"), "")
 	}
 	if t.failed > 0 {
 		text += "; " + formatCount(t.failed) + " failed"
@@ -73,11 +73,11 @@ func (t *Tally) describeUnmatched(test *filterTally) string {
 	case test.part == partFilter:
 		return "No event passed the test that " + test.describe() + "."
 	case test.part == partUntil && p.Until == nil:
-		return `No event would end the state, because none failed "is".`
+		return t.rule.Terms.pick(`No event would end the state, because none failed "is".`, "No event would end the condition, because none failed the start.")
 	case test.passed > 0 || !slices.Contains(t.steps, test):
-		return fmt.Sprintf("No event passed the test in %q that %s.", test.part, test.describe())
+		return fmt.Sprintf("No event passed the test in %s that %s.", t.rule.Terms.part(test.part), test.describe())
 	}
-	return fmt.Sprintf("No event matched %q.", test.part)
+	return fmt.Sprintf("No event matched %s.", t.rule.Terms.part(test.part))
 }
 
 // describeValues returns a space and a sentence about the events that have reached a test.
@@ -121,7 +121,7 @@ func describeWait(part string, events int, wait Duration) []string {
 	if events == 0 || wait == 0 {
 		return nil
 	}
-	return []string{fmt.Sprintf("%s matched %q, but no wait of %s was completed.", english.Plural(events, "event", ""), part, input.SpellDuration(wait.Time()))}
+	return []string{fmt.Sprintf("%s matched %s, but no wait of %s was completed.", english.Plural(events, "event", ""), part, input.SpellDuration(wait.Time()))}
 }
 
 func formatCount(n int) string { return humanize.Comma(int64(n)) }

@@ -75,7 +75,7 @@ func (f Where) test(e *Envelope) (truth, error) {
 		return truthOf(ok), err
 	}
 
-	e.noteWrongType(f.bit, f.describeWrongType(operand))
+	e.noteWrongType(f.bit, f.describeWrongType(e.terms, operand))
 	if kindOf(operand) != kindOf(v) { // "0" is no outage, so it ends a state that "true" has started
 		return truthOf(ok), err
 	}

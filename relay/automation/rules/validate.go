@@ -17,6 +17,8 @@ type FieldError struct {
 	Loc  []string // path of member names and list indexes
 	Msg  string
 	Type string // machine-readable code
+
+	FormMsg string // a warning in [FormTerms], or "" if Msg fits
 }
 
 // String returns the dotted location and the message.

@@ -156,7 +156,9 @@ func (p node) checkOrdered(f Where) {
 			p.warn("comparison", "%s is text and never matches a number; write a number without quotes or unit, such as 30.5", formatValue(v))
 		}
 	default:
-		p.warn("comparison", "%s never matches with the value %s; write a number, such as 30.5", f.Op, formatValue(v))
+		p.warnInTerms("comparison", func(t Terms) string {
+			return t.pick(f.Op, "the test") + " never matches with the value " + formatValue(v) + "; write a number, such as 30.5"
+		})
 	}
 }
 
@@ -165,12 +167,13 @@ var decimal = lazyregexp.New(`^-?(0|[1-9]\d{0,14})(\.\d{1,15})?$`)
 
 // conversionCure returns the end of a warning, with a filter that compares the field as a number
 // even if it arrives as text. It returns "" unless f compares the field with a number or its text.
-func (f Where) conversionCure() string {
+func (f Where) conversionCure(t Terms) string {
 	number := plainText(f.Value)
 	if CELOperators[f.Op] == "" || !decimal().MatchString(number) {
 		return ""
 	}
-	return fmt.Sprintf("; replace this test with {kind: cel, expression: %q}", CELComparison("double", f.Field, f.Op, number))
+	return t.pick(fmt.Sprintf("; replace this test with {kind: cel, expression: %q}", CELComparison("double", f.Field, f.Op, number)),
+		"; enter the number again, and the form converts the text")
 }
 
 // wildcard matches the wildcards of shells, and those of MQTT, which are whole levels of a topic.
@@ -180,7 +183,10 @@ var wildcard = lazyregexp.New(`\*|(^|/)[+#](/|$)`)
 func (p node) checkTypes(types []string) {
 	for _, name := range types {
 		if symbol := strings.Trim(wildcard().FindString(name), "/"); symbol != "" {
-			p.warn("wildcard", "the %s in %s is not a wildcard; list each type, or use a where filter with field: type and op: matches", symbol, formatValue(name))
+			p.warnInTerms("wildcard", func(t Terms) string {
+				return "the " + symbol + " in " + formatValue(name) + " is not a wildcard; " +
+					t.pick("list each type, or use a where filter with field: type and op: matches", "tick each type in the list")
+			})
 		}
 	}
 }

@@ -85,7 +85,7 @@ func (f Where) diagnose(e *Envelope, v any) {
 		e.diagnostics.Compared |= f.bit
 	case asksIfOffline(f.Value): // the sensor may never have failed
 	case kind != "" && !isOffline(v), v != nil && f.Op != "ne":
-		e.noteWrongType(f.bit, f.describeWrongType(v))
+		e.noteWrongType(f.bit, f.describeWrongType(e.terms, v))
 	}
 }
 
@@ -98,11 +98,11 @@ func (f Where) warnOfMixed(e *Envelope, v any, kind string) {
 	var cure string
 	text, _ := v.(string)
 	if _, isDecimal := parseDecimalText(strings.TrimPrefix(text, "+")); isDecimal { // double() accepts the sign
-		cure = f.conversionCure()
+		cure = f.conversionCure(e.terms)
 	} else if f.isQuotedLiteral() {
 		cure = "; remove the quotes"
 	}
-	e.warn("%s compares text with a %s: field %s is %s, the rule has %s%s", f.Op, kind, formatValue(f.Field), formatValue(v), formatValue(f.Value), cure)
+	e.warn("%s compares text with a %s: field %s is %s, the rule has %s%s", e.terms.pick(f.Op, "the test"), kind, formatValue(f.Field), formatValue(v), formatValue(f.Value), cure)
 }
 
 // isQuotedLiteral reports whether f compares its field with the text of a number or a boolean.
@@ -113,8 +113,8 @@ func (f Where) isQuotedLiteral() bool {
 }
 
 // describeWrongType describes a value v that f does not accept.
-func (f Where) describeWrongType(v any) string {
-	return fmt.Sprintf("field %s is %s, which %s cannot compare with %s", formatValue(f.Field), formatValue(v), f.Op, formatValue(f.Value))
+func (f Where) describeWrongType(t Terms, v any) string {
+	return fmt.Sprintf("field %s is %s, which %s cannot compare with %s", formatValue(f.Field), formatValue(v), t.pick(f.Op, "the test"), formatValue(f.Value))
 }
 
 // readsAs reports whether v is text that stands for a value of the given kind, such as "21.5 °C"

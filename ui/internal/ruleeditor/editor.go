@@ -13,7 +13,6 @@ import (
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
@@ -42,8 +41,8 @@ type editorKind[D definition] struct {
 
 	parse   func(space, text string) (D, bool)
 	newForm func(D) *form
-	dryRun  func(ctx context.Context, space, text string) (summary string, err error) // runs in the background
-	save    func(ref admin.RuleRef, text string)                                      // ends with editor.put or editor.fail
+	dryRun  func(ctx context.Context, space, text string, forForm bool) (preview, error) // runs in the background
+	save    func(ref admin.RuleRef, text string)                                         // ends with editor.put or editor.fail
 }
 
 // editor edits a definition in a form or as text, previews it and saves it. The text is
@@ -54,7 +53,7 @@ type editor[D definition] struct {
 	list    Callbacks
 	preview livePreview
 
-	previewed string      // the last result of preview
+	previewed preview     // the last result of preview
 	saveCheck livePreview // the dry run before saving; leaving the definition cancels it
 
 	opened    admin.RuleRef // zero for a new definition
@@ -137,7 +136,7 @@ func (e *editor[D]) open(title string) {
 	e.title.Set(title)
 	e.templates.Hidden = e.opened != admin.RuleRef{}
 	e.save.Enable()
-	e.footer.show("", style.ColorMuted, nil)
+	e.footer.show("", nil, style.ColorMuted, nil)
 	e.switchView(false)
 }
 
@@ -199,11 +198,12 @@ func (e *editor[D]) check() {
 	// A dry run does not need the action.
 	if slices.ContainsFunc(e.formErrors(), func(m admin.Mistake) bool { return !strings.HasPrefix(m.Place, "then.") }) {
 		e.preview.request(nil)
-		e.showResult("A preview appears here when the form is complete.", nil)
+		e.showResult(preview{facts: "A preview appears here when the form is complete."}, nil)
 		return
 	}
 	space, text := e.ref.Space, e.text
-	e.preview.request(func(ctx context.Context) (string, error) { return e.kind.dryRun(ctx, space, text) })
+	forForm := !e.asText.Checked
+	e.preview.request(func(ctx context.Context) (preview, error) { return e.kind.dryRun(ctx, space, text, forForm) })
 }
 
 // warning warns if saving would lose a state's end, replace another definition or create a copy.
@@ -221,37 +221,42 @@ func (e *editor[D]) warning() string {
 }
 
 // showResult displays a preview or an error, and the form's errors.
-func (e *editor[D]) showResult(message string, err error) {
+func (e *editor[D]) showResult(p preview, err error) {
 	list, color := e.formErrors(), style.ColorMuted
-	e.previewed = message
-	message = e.inShownWords(message)
+	e.previewed = p
 	if err != nil && e.submitted { // before that, the user may still be typing
 		color = theme.ColorNameError
 	}
 	if textErr, ok := errors.AsType[*admin.TextError](err); ok {
 		list = append(list, textErr.Mistakes...)
-		message = "Correct the marked fields."
+		p = preview{facts: "Correct the marked fields."}
 	} else if err != nil {
-		message = wording.Sentence(err.Error())
+		p = preview{facts: format.Error(err)}
 	}
 	if !e.asText.Checked {
 		list = e.form.showErrors(list, e.submitted || err != nil && len(e.formErrors()) == 0)
 	}
 	if len(list) > 0 {
-		message = format.Plural(len(list), "problem:", "problems:")
+		p = preview{facts: format.Plural(len(list), "problem:", "problems:")}
 	}
-	e.footer.show(message, color, list)
+	e.footer.show(p.facts, e.warningLines(p), color, list)
 	for range 2 { // the height of wrapped text is known only after it has a width
 		e.card.Layout.Layout(e.card.Objects, e.card.Size())
 	}
 }
 
-// inShownWords rewords a preview for the form, unless the user edits the text.
-func (e *editor[D]) inShownWords(preview string) string {
-	if e.asText.Checked {
-		return preview
+// warningLines returns the warnings of p, each with the label of its row in the form, if it has one.
+func (e *editor[D]) warningLines(p preview) (lines []string) {
+	for _, w := range p.warnings {
+		line := "Warning: "
+		if w.Place != "" && e.form != nil {
+			if r := e.form.rowAt(w.Place); r != nil && r.label.Text != "" && r.label.Text != "and" {
+				line += r.label.Text + ": "
+			}
+		}
+		lines = append(lines, line+w.Reason)
 	}
-	return e.form.reword(preview)
+	return lines
 }
 
 func (e *editor[D]) submit() {
@@ -284,7 +289,7 @@ func (e *editor[D]) fail(err error) {
 	e.submitted = true
 	e.preview.request(nil) // its result would replace the error
 	e.save.Enable()
-	e.showResult("", err)
+	e.showResult(preview{}, err)
 	if !e.asText.Checked {
 		e.form.goToError()
 	}

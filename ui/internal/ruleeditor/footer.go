@@ -44,10 +44,9 @@ func newFooter(goTo func(line int)) *footer {
 }
 
 // show displays a message above errors that link to their lines.
-func (f *footer) show(message string, color fyne.ThemeColorName, list mistakes) {
-	facts, warnings := cutWarnings(message)
-	f.mistakes.SetOrHide(warnings)
-	f.message.SetColored(facts, color)
+func (f *footer) show(message string, warnings []string, color fyne.ThemeColorName, list mistakes) {
+	f.mistakes.SetOrHide(strings.Join(warnings, "\n"))
+	f.message.SetColored(message, color)
 	f.errors.RemoveAll()
 	for _, m := range list[:min(len(list), maxErrors)] {
 		lines := widgets.VBox(1,

@@ -2,13 +2,11 @@ package ruleeditor
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 )
 
-// The relay's sentences change without the form, so each pattern must match one of a real dry run.
-func TestFormWordsMatchTheRelay(t *testing.T) {
+func TestPreviewHasTheTermsOfTheForm(t *testing.T) {
 	s, v := newRuleFixture(t)
 	s.Publish(
 		`{"type":"lamp","state":"ON","window":"closed","watts":"+12","socket":{}}`,
@@ -31,7 +29,6 @@ func TestFormWordsMatchTheRelay(t *testing.T) {
 
 	v.CreateFor(house, "lamp") // the form labels the warnings
 
-	var previews []string
 	for _, test := range []struct{ when, text, want string }{
 		{each(lamp), "", "2 passed the filter, in 1 group"},
 		{state(lamp, "is: "+never), "", "No event matched the start."},
@@ -54,21 +51,14 @@ func TestFormWordsMatchTheRelay(t *testing.T) {
 		{each(lamp), "{{active}}", "active has a value only with “A condition holds”"},
 	} {
 		rule := fmt.Sprintf("name: r\nstreams: [%s]\n%s\nthen: {action: notify, params: {text: %q}}", house.Name, test.when, "a"+test.text)
-		preview, err := v.dryRun(t.Context(), house.Space, rule)
+		p, err := v.dryRun(t.Context(), house.Space, rule, true)
 		if err != nil {
 			t.Fatalf("%v\n%s", err, rule)
 		}
-		previews = append(previews, preview)
 
-		got := v.form.reword(preview)
+		got := p.facts + "\n" + strings.Join(v.warningLines(p), "\n")
 		if !strings.Contains(got, test.want) || fileWords.MatchString(got) {
 			t.Errorf("the preview lacks %q, or has a term of the file:\n%s\n\n%s", test.want, got, rule)
-		}
-	}
-
-	for _, w := range formWords {
-		if !slices.ContainsFunc(previews, w.pattern().MatchString) {
-			t.Errorf("no preview matches %s", w.pattern())
 		}
 	}
 }

@@ -12,13 +12,19 @@ import (
 	"hearth/ui/internal/shell"
 )
 
+// A preview says what a definition would do.
+type preview struct {
+	facts    string
+	warnings []admin.Mistake // only those for the form have a place
+}
+
 // previewFunc computes a preview in the background.
-type previewFunc func(context.Context) (string, error)
+type previewFunc func(context.Context) (preview, error)
 
 // livePreview computes one preview at a time and reports only the latest request.
 type livePreview struct {
 	env      *shell.Env
-	onResult func(string, error)
+	onResult func(preview, error)
 
 	next   previewFunc        // waits for the running preview to end
 	stale  bool               // the running preview was superseded
@@ -39,12 +45,12 @@ func (p *livePreview) request(f previewFunc) {
 	p.cancel = p.env.RunCancellable(func(ctx context.Context) (func(), error) {
 		result, err := f(ctx)
 		return func() { p.finish(result, nil) }, err
-	}, func(err error) { p.finish("", err) })
+	}, func(err error) { p.finish(preview{}, err) })
 }
 
 func (p *livePreview) isRunning() bool { return p.cancel != nil }
 
-func (p *livePreview) finish(result string, err error) {
+func (p *livePreview) finish(result preview, err error) {
 	p.cancel = nil
 	if p.stale {
 		p.request(p.next)
@@ -56,42 +62,30 @@ func (p *livePreview) finish(result string, err error) {
 // maxAlertLen limits the characters of the previewed alert.
 const maxAlertLen = 160
 
-// alertLabel begins the line with the alert.
-const alertLabel = "Alert"
-
-// warningLine begins each warning of a preview.
-const warningLine = "\nWarning: "
-
 // dryRunSummary describes the result of a rule's dry run.
-func dryRunSummary(t admin.Trial, now time.Time) string {
-	text := firingSummary(t, now)
+func dryRunSummary(t admin.Trial, now time.Time) preview {
+	facts := firingSummary(t, now)
 	if t.Summary != "" && t.Events > 0 {
-		text += "\n" + t.Summary
+		facts += "\n" + t.Summary
 	}
-	return text + alertAndWarnings(t)
+	return previewOf(facts, t)
 }
 
-// alertAndWarnings returns the alert and the warnings of a dry run, each after a line feed.
-func alertAndWarnings(t admin.Trial) string {
-	var text strings.Builder
-	label := alertLabel
+// previewOf adds the alert and the warnings of a dry run to facts.
+func previewOf(facts string, t admin.Trial) preview {
+	label := "Alert"
 	if t.Fired == 0 {
 		label += ", filled in from the newest event"
 	}
 	if t.Alert != "" {
-		text.WriteString("\n" + label + ": “" + format.Shorten(t.Alert, maxAlertLen) + "”")
+		facts += "\n" + label + ": “" + format.Shorten(t.Alert, maxAlertLen) + "”"
 	}
 
+	var warnings []admin.Mistake
 	for warning := range strings.Lines(t.Warning) {
-		text.WriteString(warningLine + strings.TrimSpace(warning))
+		warnings = append(warnings, admin.Mistake{Reason: strings.TrimSpace(warning)})
 	}
-	return text.String()
-}
-
-// cutWarnings splits a preview before its first warning.
-func cutWarnings(preview string) (facts, warnings string) {
-	facts, _, _ = strings.Cut(preview, warningLine)
-	return facts, strings.TrimSpace(preview[len(facts):])
+	return preview{facts, append(warnings, t.FormWarnings...)}
 }
 
 // firingSummary describes the firings and errors of a dry run.
@@ -110,7 +104,7 @@ func firingSummary(t admin.Trial, now time.Time) string {
 	if t.Active != nil {
 		text += " That was the " + format.StartOrEnd(*t.Active) + " of the condition."
 	}
-	if t.Errors > 0 && !strings.Contains(t.Warning, t.Error) {
+	if t.Errors > 0 && !t.AllFailed {
 		text += fmt.Sprintf(" Evaluation failed for %s: %s", format.Plural(t.Errors, "event", "events"), wording.Sentence(t.Error))
 	}
 	return text

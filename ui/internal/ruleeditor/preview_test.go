@@ -29,7 +29,8 @@ func TestDryRunSummary(t *testing.T) {
 			Events: 9, Since: since, Warning: "a\nb\nc\nd",
 		},
 	} {
-		if got := dryRunSummary(trial, now); got != want {
+		p := dryRunSummary(trial, now)
+		if got := strings.Join(append([]string{p.facts}, new(editor[*simpleRule]).warningLines(p)...), "\n"); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

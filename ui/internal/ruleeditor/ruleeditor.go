@@ -9,6 +9,7 @@ import (
 
 	"fyne.io/fyne/v2/theme"
 
+	"hearth/internal/base/cause"
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
@@ -105,11 +106,13 @@ func (v *Rule) onSamples() {
 	}
 }
 
-func (v *Rule) dryRun(ctx context.Context, space, text string) (string, error) {
-	trial, err := v.env.Owner.TryRule(ctx, admin.StreamRef{Space: space}, text)
+func (v *Rule) dryRun(ctx context.Context, space, text string, forForm bool) (preview, error) {
+	trial, err := v.env.Owner.TryRule(ctx, admin.StreamRef{Space: space}, text, forForm)
 	if r, timed := parseTimedRule(space, text); timed && err == nil {
-		ticks, warning, err := previewTicks(ctx, v.env, r.schedule.ref(), r.schedule.marshal())
-		return "Next runs " + ticks + alertAndWarnings(trial) + warning, err
+		ticks, warnings, err := previewTicks(ctx, v.env, r.schedule.ref(), r.schedule.marshal())
+		p := previewOf("Next runs "+ticks, trial)
+		p.warnings = append(p.warnings, warnings...)
+		return p, err
 	}
 	return dryRunSummary(trial, v.env.Now()), err
 }
@@ -133,13 +136,12 @@ func (v *Rule) saveRule(ref admin.RuleRef, text string) {
 // confirmWarnings calls next, after asking if a dry run has warnings. It uses the preview, unless
 // that is still for an earlier text.
 func (v *Rule) confirmWarnings(space, text string, next func()) {
-	ask := func(preview string) {
-		_, warnings := cutWarnings(v.inShownWords(preview))
-		if warnings == "" {
+	ask := func(p preview) {
+		if len(p.warnings) == 0 {
 			next()
 			return
 		}
-		paragraphs := strings.ReplaceAll(warnings, "\n", "\n\n")
+		paragraphs := strings.Join(v.warningLines(p), "\n\n")
 		v.confirmSave("Save a rule that may not work?", paragraphs, next)
 	}
 	if !v.preview.isRunning() {
@@ -148,14 +150,15 @@ func (v *Rule) confirmWarnings(space, text string, next func()) {
 	}
 
 	v.preview.request(nil)
-	v.showResult("Trying the rule on past events…", nil)
-	v.saveCheck.onResult = func(preview string, err error) {
+	v.showResult(preview{facts: "Trying the rule on past events…"}, nil)
+	v.saveCheck.onResult = func(p preview, err error) {
 		if v.text == text {
-			v.showResult(preview, err)
+			v.showResult(p, err)
 		}
-		ask(preview) // after an error, saving reports an invalid rule
+		ask(p) // after an error, saving reports an invalid rule
 	}
-	v.saveCheck.request(func(ctx context.Context) (string, error) { return v.dryRun(ctx, space, text) })
+	forForm := !v.asText.Checked
+	v.saveCheck.request(func(ctx context.Context) (preview, error) { return v.dryRun(ctx, space, text, forForm) })
 }
 
 // allowAddresses asks the user to allow the private addresses that a rule calls. It calls
@@ -199,7 +202,7 @@ func (v *Rule) sendTest() {
 			f.testRow.form.goToError()
 			return
 		}
-		f.showResult("Test failed: "+err.Error(), theme.ColorNameError)
+		f.showResult("Test failed: "+cause.Text(err), theme.ColorNameError)
 	}
 	var invalid mistakes
 	v.def.action.validate(&invalid)

@@ -22,13 +22,13 @@ func NewSchedule(env *shell.Env, list Callbacks) *Schedule {
 		backLabel: "Schedules",
 		parse:     parseSchedule,
 		newForm:   v.newForm,
-		dryRun: func(ctx context.Context, space, text string) (string, error) {
+		dryRun: func(ctx context.Context, space, text string, _ bool) (preview, error) {
 			ref := admin.RuleRef{Space: space}
 			if s, ok := parseSchedule(space, text); ok {
 				ref.Name = s.ref().Name
 			}
-			ticks, warning, err := previewTicks(ctx, env, ref, text)
-			return "Next ticks " + ticks + warning, err
+			ticks, warnings, err := previewTicks(ctx, env, ref, text)
+			return preview{"Next ticks " + ticks, warnings}, err
 		},
 		save: func(ref admin.RuleRef, text string) {
 			v.put(text, func(ctx context.Context) (admin.RuleRef, error) {

@@ -21,8 +21,8 @@ func TestWarnsOfDroppedTick(t *testing.T) {
 		{`{"cron": null, "every": "PT1H"}`, eight.Add(23 * time.Hour), false},
 	} {
 		warning := droppedTickWarning(admin.Schedule{Text: test.text, Next: eight}, test.next, now)
-		if (warning != "") != test.warns {
-			t.Errorf("%+v: warning = %q", test, warning)
+		if (warning != nil) != test.warns {
+			t.Errorf("%+v: warning = %v", test, warning)
 		}
 	}
 }
