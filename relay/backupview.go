@@ -31,9 +31,9 @@ type BackupView struct {
 	Made        time.Time
 	Encrypted   bool
 	Incremental bool
-	Streams     int // with those of events
+	Streams     int // the number of streams, including those of events
 	Entries     uint64
-	Lacking     []string // see [Restored]
+	Lacking     []string // corrupt streams that the backup omits
 	DamagedFile bool     // likewise
 
 	URL  string            // of the server

@@ -96,7 +96,7 @@ func (e *NewerError) Unwrap() error { return e.Unreadable }
 type IncompleteError struct {
 	LackingBlobs []admin.StreamRef
 	Streams      []RestoredStream // all streams, as in [NewerError]
-	DamagedFile  bool             // as in [Restored]
+	DamagedFile  bool             // the backup's file has damaged blobs
 }
 
 func (e *IncompleteError) Error() string {

@@ -48,16 +48,16 @@ type desktopIntegration struct {
 
 	sendNotification func(a fyne.App, title, text string, onClick func()) error
 	notifyFailed     bool        // the last notification was not shown
-	alerting         atomic.Bool // see explainNoWindow
+	isExplaining     atomic.Bool // a dialog says why there is no window
 
-	isService bool  // the relay outlives the window
-	failure   error // why the relay has stopped, or nil
-	hasTray   bool
-	canRaise  bool // a second start shows the window
-	hidden    atomic.Bool
-	maximized bool // when it was hidden
-	values    admin.Values
-	issues    []shell.Issue // as the tray lists them
+	isService    bool  // the relay outlives the window
+	failure      error // why the relay has stopped, or nil
+	hasTray      bool
+	canRaise     bool // a second start shows the window
+	hidden       atomic.Bool
+	wasMaximized bool // when the window was hidden
+	values       admin.Values
+	issues       []shell.Issue // as the tray lists them
 
 	question *widgets.Dialog // the last one about closing; may be nil
 
@@ -138,8 +138,8 @@ func (di *desktopIntegration) show() {
 	}
 
 	di.hidden.Store(false)
-	if di.maximized { // a window manager forgets the state of a hidden window
-		di.maximized = false
+	if di.wasMaximized { // a window manager forgets the state of a hidden window
+		di.wasMaximized = false
 		platform.Maximize(di.window)
 	}
 	di.window.RequestFocus()
@@ -149,12 +149,12 @@ func (di *desktopIntegration) show() {
 // explainNoWindow shows one alert at a time. Quitting does not wait for it.
 func (di *desktopIntegration) explainNoWindow(err error) {
 	slog.Error("the window cannot open", "error", err)
-	if di.alerting.Swap(true) {
+	if di.isExplaining.Swap(true) {
 		return
 	}
 
 	go func() {
-		defer di.alerting.Store(false)
+		defer di.isExplaining.Store(false)
 		alertNoWindow(di.app, "Hearth keeps running in the background. "+format.Error(err))
 	}()
 }
@@ -179,7 +179,7 @@ func (di *desktopIntegration) showIssue(i int) {
 // hide hides the window. Hearth keeps running.
 func (di *desktopIntegration) hide() {
 	di.hidden.Store(true)
-	di.maximized = platform.IsMaximized(di.window)
+	di.wasMaximized = platform.IsMaximized(di.window)
 	di.window.Hide()
 	di.onHide()
 }

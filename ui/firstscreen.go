@@ -21,7 +21,7 @@ func (v *mainWindow) returnTo(title string) {
 // chooseFirstScreen moves a new linked window from Overview to Folders if it has a folder to show
 // or to join. The relay's list arrives after the window has opened.
 func (v *mainWindow) chooseFirstScreen() {
-	if v.env.Now().Before(v.chooseUntil) && folders.Any(v.env.Folders) {
+	if v.env.Now().Before(v.firstScreenDeadline) && folders.Any(v.env.Folders) {
 		v.displayScreen(v.folders)
 	}
 }

@@ -35,7 +35,7 @@ type modeSwitcher struct {
 	main          *mainWindow
 	leave         func() // stops main
 	disconnecting bool
-	login         *bool // see openConnect
+	startAtLogin  *bool // is set once the computer is paired; nil changes nothing
 }
 
 // mode is the relay that the window shows. The zero value is none.
@@ -137,9 +137,9 @@ func (m *modeSwitcher) enter(local admin.Owner) {
 	switch {
 	case next.linked && m.mode.linked:
 		v.returnTo(cmp.Or(views.Screen, m.main.currentScreen().Title()))
-		v.chooseUntil = m.main.chooseUntil
+		v.firstScreenDeadline = m.main.firstScreenDeadline
 	case next.linked && views.Screen == "":
-		v.chooseUntil = v.env.Now().Add(folderListWait)
+		v.firstScreenDeadline = v.env.Now().Add(folderListWait)
 	case !next.linked && welcomeDue:
 		v.unused = true // until the first reload
 		v.showWelcome(m.restore, m.openConnect)
@@ -191,7 +191,7 @@ func (m *modeSwitcher) newEnv(mode mode, runner *shell.TaskRunner) *shell.Env {
 // openConnect asks for a pairing code. chosen may be nil. Unless login is nil, it sets start at
 // login once the computer is paired.
 func (m *modeSwitcher) openConnect(chosen *devices.AnnouncedRelay, login *bool) {
-	m.login = login
+	m.startAtLogin = login
 
 	var announced []devices.AnnouncedRelay
 	if !m.mode.linked {
@@ -204,12 +204,12 @@ func (m *modeSwitcher) openConnect(chosen *devices.AnnouncedRelay, login *bool) 
 // afterConnect follows an attempt to pair, which may have failed.
 func (m *modeSwitcher) afterConnect() {
 	m.followLink()
-	if !m.mode.linked || m.login == nil {
+	if !m.mode.linked || m.startAtLogin == nil {
 		return
 	}
 
 	// The call only writes a small file. A task would be canceled when the link turns out to be an administrator.
-	if err := m.link.SetLogin(*m.login); err != nil {
+	if err := m.link.SetLogin(*m.startAtLogin); err != nil {
 		widgets.ShowError(m.window, "Connected, but cannot set up start at login", err)
 	}
 	m.main.env.Reload()

@@ -24,9 +24,9 @@ func (v *mainWindow) recheckIfDue() {
 
 	switch {
 	case p == nil || !v.shows(v.overview):
-		v.rechecked = time.Time{}
-	case time.Since(v.rechecked) >= interval:
-		v.rechecked = time.Now()
+		v.backupsListedAt = time.Time{}
+	case time.Since(v.backupsListedAt) >= interval:
+		v.backupsListedAt = time.Now()
 		v.env.RunAsync(v.recheckBackups, func(error) {}) // the next load reports an unreachable relay
 	}
 }

@@ -36,14 +36,14 @@ type mainWindow struct {
 	runner         *shell.TaskRunner
 	window         fyne.Window
 	reloadRequests chan struct{}
-	liveRequests   chan struct{} // see startLiveLoop
+	liveRequests   chan struct{} // asks for the heads and refusals alone
 	current        atomic.Int32  // index into screens
 	version        string
 
 	facts     problem.Facts
 	fetches   []admin.Fetch
 	reachable bool          // facts is up to date
-	trialEnd  time.Time     // see [problem.TrialEnd]
+	trialEnd  time.Time     // until then, a missing backup is a next step instead of an issue
 	unused    bool          // the relay is on this computer and holds nothing
 	welcome   *welcome.Page // nil unless it replaces the screens
 	statusBar *statusBar
@@ -66,22 +66,22 @@ type mainWindow struct {
 	poller      automationPoller
 	inbox       overview.Inbox
 
-	phones         problem.List
-	folderProblems int
-	rechecked      time.Time // see recheckIfDue
-	chooseUntil    time.Time // see chooseFirstScreen
+	phones              problem.List
+	folderProblems      int
+	backupsListedAt     time.Time
+	firstScreenDeadline time.Time // until then, a new linked window may move to Folders
 
-	desktop     *desktopIntegration // nil until attachDesktop
-	slot        *fyne.Container
-	offline     fyne.CanvasObject // see fillSlot
-	blank       fyne.CanvasObject
-	connecting  fyne.CanvasObject
-	errorText   *widgets.Paragraph
-	errorBanner *fyne.Container
-	loadErrors  struct{ live, rest error } // of the current screen
-	body        *fyne.Container            // holds errorBanner and slot
-	frame       fyne.CanvasObject          // sidebar, status bar and screen
-	content     *fyne.Container            // holds frame or the welcome page
+	desktop            *desktopIntegration // nil until attachDesktop
+	slot               *fyne.Container
+	offlinePlaceholder fyne.CanvasObject
+	blank              fyne.CanvasObject
+	connecting         fyne.CanvasObject
+	errorText          *widgets.Paragraph
+	errorBanner        *fyne.Container
+	loadErrors         struct{ live, rest error } // of the current screen
+	body               *fyne.Container            // holds errorBanner and slot
+	frame              fyne.CanvasObject          // sidebar, status bar and screen
+	content            *fyne.Container            // holds frame or the welcome page
 }
 
 func newMainWindow(env *shell.Env, a *shell.TaskRunner, w fyne.Window, o Options) *mainWindow {
@@ -103,10 +103,10 @@ func newMainWindow(env *shell.Env, a *shell.TaskRunner, w fyne.Window, o Options
 	retry := widgets.NewIconButton("Try again", theme.ViewRefreshIcon(), v.reload)
 	v.errorBanner = container.NewBorder(nil, widgets.Padded(widget.NewSeparator(), 0, style.SmallGap), nil, retry, v.errorText)
 	v.errorBanner.Hide()
-	v.offline = newOfflinePage(env)
+	v.offlinePlaceholder = newOfflinePage(env)
 	v.blank = widgets.VBox(0)
 	v.connecting = widgets.Loading("this screen")
-	v.slot = container.NewStack(v.offline)
+	v.slot = container.NewStack(v.offlinePlaceholder)
 	v.body = container.NewBorder(v.errorBanner, nil, nil, nil, v.slot)
 	right := container.NewBorder(v.statusBar.content, nil, nil, nil, widgets.Padded(v.body, style.Gap, style.Gap))
 	v.frame = widgets.NewContainer(sidebarLayout{}, v.sidebar.content, widget.NewSeparator(), right)
@@ -156,7 +156,7 @@ func (v *mainWindow) displayScreen(s shell.Screen) {
 		v.folders.CloseHistory()
 	}
 	v.endWelcome()
-	v.chooseUntil = time.Time{}
+	v.firstScreenDeadline = time.Time{}
 	if v.streams != nil {
 		v.streams.SetOffScreen(s != v.streams)
 	}
@@ -186,7 +186,7 @@ func (v *mainWindow) fillSlot() {
 	case v.env.Link.State().Status == computer.LinkConnecting:
 		content = v.connecting
 	default:
-		content = v.offline
+		content = v.offlinePlaceholder
 	}
 	widgets.Swap(v.slot, content)
 	v.statusBar.setScreen(s, usable)

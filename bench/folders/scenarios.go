@@ -153,7 +153,7 @@ type timing struct {
 	cpu     [][]float64 // by process, then by round
 	lineUse []int       // of the last round
 
-	bareSocket float64 // see [trial.bareSocket]
+	bareSocket float64 // seconds that [timeBareSocket] needs for the workload; 0 if not measured
 }
 
 func (t *timing) add(elapsed time.Duration, cpu []float64) {

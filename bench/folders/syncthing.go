@@ -36,7 +36,7 @@ const syncthingConfig = `<configuration version="36">
 
 // syncthing runs two directly connected instances of Syncthing 1.
 type syncthing struct {
-	far  bool // see [hearth.far]
+	far  bool // the second computer is behind a slow line
 	idle bool // dial at the default interval, which costs less CPU time
 }
 

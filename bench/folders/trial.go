@@ -68,7 +68,7 @@ type trial struct {
 	firstSync time.Duration
 	cpu       []float64 // seconds of the first sync, in the order of pids
 	edits     []float64 // seconds
-	lineUse   []int     // see [trial.recordLine]
+	lineUse   []int     // the percentage of the line's rate that arrives, for each interval
 }
 
 func (t *trial) path(parts ...string) string { return filepath.Join(t.dir, filepath.Join(parts...)) }

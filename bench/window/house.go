@@ -22,13 +22,13 @@ const viewsFile = `{"screen":"Overview","streams":[{"space":"default","name":"mq
 // houseFolder returns a data folder with a house, which it stores at the first call. The window
 // selects mqtt there, because that stream is the first.
 func (b *bench) houseFolder(ctx context.Context) (string, error) {
-	if b.house != "" {
-		return b.house, nil
+	if b.houseDataFolder != "" {
+		return b.houseDataFolder, nil
 	}
 
-	b.house = b.newFolder()
+	b.houseDataFolder = b.newFolder()
 	house := housetest.House{End: time.Now(), Span: houseDays * housetest.Day}
-	return b.house, house.Store(ctx, b.house)
+	return b.houseDataFolder, house.Store(ctx, b.houseDataFolder)
 }
 
 // keepView replaces the views of a data folder. The view of mqtt gets the given JSON members.

@@ -29,12 +29,12 @@ const (
 
 // bench measures one Hearth binary.
 type bench struct {
-	program string
-	scratch string
-	rounds  int
-	folders int
-	house   string // see houseFolder
-	display *display
+	program         string
+	scratch         string
+	rounds          int
+	folders         int
+	houseDataFolder string
+	display         *display
 }
 
 // row is a line of the table.

@@ -21,7 +21,7 @@ type announcement struct {
 	name    string
 	addrs   []netip.Addr
 	port    int
-	hasCopy bool // see CopyKey
+	hasCopy bool // the relay knows of another computer with its identity
 }
 
 // A browser calls visit, possibly concurrently, for each announcement until ctx is done.

@@ -82,7 +82,7 @@ func (p Policy) String() string {
 // Backup is the part of a backup that a policy reads.
 type Backup struct {
 	Made time.Time
-	Skew int64 // see [NextSkew]
+	Skew int64 // the sum of the gaps before it that may be jumps of the clock, in seconds
 
 	// Incomplete means that it lacks streams or blobs. Its period also keeps the first complete backup.
 	Incomplete bool

@@ -45,7 +45,7 @@ type Part struct {
 type Series struct {
 	overTime, overPosition downsampler
 
-	count, booleans, batches, repeats int // see Part
+	count, booleans, batches, repeats int // the counts of [Part]
 }
 
 // New returns an empty series whose intervals have at least the given widths. Its part suits a

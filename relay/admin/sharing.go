@@ -38,7 +38,7 @@ type ShareInfo struct {
 type PairingRequest struct {
 	Space  string `json:"space,omitempty"`  // default: "default"
 	Access Access `json:"access,omitempty"` // default: AccessWrite
-	Admin  bool   `json:"admin,omitempty"`  // see [Key.Admin]
+	Admin  bool   `json:"admin,omitempty"`  // the new key permits the owner's operations
 }
 
 // Pairing is a pairing code and its state.
@@ -50,7 +50,7 @@ type Pairing struct {
 	Expires time.Time    `json:"expires"`
 	State   PairingState `json:"state"`
 	Device  string       `json:"device,omitempty"` // name of the paired device
-	Admin   bool         `json:"admin,omitempty"`  // see [PairingRequest.Admin]
+	Admin   bool         `json:"admin,omitempty"`  // the new key permits the owner's operations
 
 	// Browser is the address of the last network client that opened the welcome page
 	// while the code was waiting.

@@ -72,7 +72,7 @@ func (svc *Service) storageProblems(o admin.Overview, readErr error) (list probl
 	// A write can also fail on a disk that reports free space. A full bucket counts as offline.
 	full := known.Has(problem.DiskFull, problem.BlobsOffline)
 	low := full || known.Has(problem.DiskLow)
-	wasLow := svc.diskLow.Swap(low)
+	wasLow := svc.diskWasLow.Swap(low)
 	wasFull := svc.diskFull.Swap(full)
 	if wasLow && !low || wasFull && !full {
 		svc.diskFreed.Store(time.Now().UnixNano())

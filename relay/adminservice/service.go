@@ -90,9 +90,9 @@ type Service struct {
 	uptime    *uptime
 	reported  *reportedProblems
 
-	diskLow   atomic.Bool  // at the last overview
-	diskFull  atomic.Bool  // likewise
-	diskFreed atomic.Int64 // when either ended, in Unix nanoseconds
+	diskWasLow atomic.Bool  // at the last overview
+	diskFull   atomic.Bool  // likewise
+	diskFreed  atomic.Int64 // when either ended, in Unix nanoseconds
 }
 
 var _ admin.Service = (*Service)(nil)

@@ -70,7 +70,7 @@ func (s *Service) Follow(ctx context.Context, f Follower) (_ *Subscription, _ We
 	sub := &Subscription{
 		store: s.store, ref: ref, withoutData: f.WithoutData,
 		feed: feed, pages: s.feeds.pages, budget: f.Room, header: f.Lead,
-		upTo: stream.Head, complete: complete, filter: newFilter(types), unwatch: unwatch,
+		upTo: stream.Head, complete: complete, filter: newFilter(types), unwatchMoves: unwatch,
 		fetched: s.fetchReporter(ctx, f, stream),
 	}
 	if f.OpaqueOnly && stream.Head == 0 {

@@ -34,8 +34,8 @@ type Subscription struct {
 	header FrameHeader
 	filter filter
 
-	unwatch func()                // from WatchMoves
-	fetched func(position uint64) // receives the position up to which entries are sent or filtered out
+	unwatchMoves func()
+	fetched      func(position uint64) // receives the position up to which entries are sent or filtered out
 
 	// admit, if not nil, must succeed before the first entry is sent.
 	admit func(context.Context) error
@@ -334,5 +334,5 @@ func (s *Subscription) rewind(seq uint64) {
 func (s *Subscription) Stop() {
 	s.release()
 	s.feed.leave()
-	s.unwatch()
+	s.unwatchMoves()
 }

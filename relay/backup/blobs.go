@@ -75,7 +75,7 @@ type blobJob struct {
 	count, size  uint64 // of all blobs when the backup starts
 	held, copied uint64 // bytes
 	lost         int
-	loss         uint64 // see entry.Loss
+	lossDigest   uint64 // covers the blobs that the backup lacks
 	unrepaired   bool   // a lock protects a damaged copy, so the next backup rechecks the same share
 
 	salvaged         int64             // bytes of damaged blobs in the file
@@ -143,7 +143,7 @@ func (j *job) startStream(ctx context.Context, w *archive.Writer, s store.Stream
 		if errors.Is(err, blobstore.ErrLost) {
 			data, err = j.salvage(ctx, dir, b)
 			j.blobs.lost++
-			j.blobs.loss += binary.BigEndian.Uint64(b.ID[:]) + uint64(len(data))
+			j.blobs.lossDigest += binary.BigEndian.Uint64(b.ID[:]) + uint64(len(data))
 			return data, err
 		}
 		j.blobs.held += uint64(b.Size)

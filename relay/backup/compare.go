@@ -57,7 +57,7 @@ func (mgr *Manager) compareNewest(ctx context.Context) {
 	mgr.mu.Lock()
 	p := mgr.plan
 	newest := mgr.listing.newest
-	last := mgr.compared
+	last := mgr.newestComparison
 	listed := mgr.listing.Unlisted == nil
 	mgr.mu.Unlock()
 
@@ -78,7 +78,7 @@ func (mgr *Manager) compareNewest(ctx context.Context) {
 	case err != nil:
 		mgr.setUnlisted(err)
 	default:
-		mgr.compared = result
+		mgr.newestComparison = result
 		mgr.saveListing()
 	}
 }

@@ -148,8 +148,8 @@ func (mgr *Manager) reportedFiles(r *run) (names []string) {
 	if mgr.damage != nil {
 		names = slices.Clone(mgr.damage.Files)
 	}
-	if mgr.compared.damagedFile {
-		names = append(names, mgr.compared.backup)
+	if mgr.newestComparison.damagedFile {
+		names = append(names, mgr.newestComparison.backup)
 	}
 	return names
 }
@@ -198,5 +198,5 @@ func (mgr *Manager) loss() Loss {
 	if mgr.damage != nil && !mgr.damage.OnlyEarlier {
 		return lostToDamage
 	}
-	return cmp.Or(mgr.listing.loss, mgr.compared.loss)
+	return cmp.Or(mgr.listing.loss, mgr.newestComparison.loss)
 }

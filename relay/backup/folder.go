@@ -37,9 +37,9 @@ const markerNote = "This file marks a Hearth backup folder. It lists the backups
 
 // folder is one relay's backup folder.
 type folder struct {
-	path  string
-	own   bool // see Plan.Own
-	maker *Maker
+	path         string
+	inDataFolder bool
+	maker        *Maker
 }
 
 // wrapAccess wraps permission and read-only errors in an *AccessError.
@@ -57,7 +57,7 @@ func (f folder) prepare(ctx context.Context) error { return f.wrapAccess(f.mark(
 func (f folder) mark(ctx context.Context) error {
 	info, err := os.Stat(f.path)
 	switch {
-	case errors.Is(err, fs.ErrNotExist) && f.own:
+	case errors.Is(err, fs.ErrNotExist) && f.inDataFolder:
 		err = durable.MakeFolder(f.path)
 	case errors.Is(err, fs.ErrNotExist):
 		err = cmp.Or[error](f.checkMounted(), &NoFolderError{f.path})

@@ -74,8 +74,8 @@ func (mgr *Manager) list(ctx context.Context, p Plan) (snapshot, error) {
 
 // setSnapshot records what the plan's destination holds. mgr.mu must be held.
 func (mgr *Manager) setSnapshot(found snapshot) {
-	if mgr.compared.backup != found.newest.Name {
-		mgr.compared = comparison{}
+	if mgr.newestComparison.backup != found.newest.Name {
+		mgr.newestComparison = comparison{}
 	}
 
 	mgr.kept = found.kept
@@ -147,7 +147,7 @@ func readSnapshot(ctx context.Context, d destination) (found snapshot, err error
 
 	path, resolveErr := durable.EvalSymlinks(f.path)
 	if resolveErr != nil { // the default folder does not exist before its first backup
-		found.InsideData = f.own
+		found.InsideData = f.inDataFolder
 		return found, err
 	}
 

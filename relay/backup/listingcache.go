@@ -89,7 +89,7 @@ func (mgr *Manager) loadListing(ctx context.Context, p Plan) {
 	mgr.listing = listingOf(m)
 	mgr.listing.Absent = cache.Absent
 	if cache.Loss != "" {
-		mgr.compared = comparison{backup: mgr.listing.newest.Name, loss: cache.Loss}
+		mgr.newestComparison = comparison{backup: mgr.listing.newest.Name, loss: cache.Loss}
 	}
 	mgr.loadDamage()
 	mgr.loadRequest()
@@ -108,7 +108,7 @@ func (mgr *Manager) saveListing() {
 		cache = listingCache{
 			Folder: mgr.plan.Folder,
 			Owner:  mgr.maker.ownerID(),
-			Loss:   cmp.Or(mgr.listing.loss, mgr.compared.loss),
+			Loss:   cmp.Or(mgr.listing.loss, mgr.newestComparison.loss),
 			Absent: mgr.listing.Absent,
 		}
 		cache.Marker, _ = m.encode("") // it was decoded from JSON

@@ -78,9 +78,9 @@ type Maker struct {
 	// Idle, if not nil, reports that no client needs the relay now. A backup then does not pause.
 	Idle func() bool
 
-	reread   bool              // see Manager.Reread
-	suspects []protocol.BlobID // see Manager.ReportDamage
-	interim  bool              // see Manager.BackUpInterim
+	reread       bool              // checks the files of all earlier backups, and prunes nothing
+	suspectBlobs []protocol.BlobID // a check has found their copies damaged
+	interim      bool              // the owner has not ordered this backup
 }
 
 // Progress receives the completed and total bytes. It may be nil.
@@ -108,9 +108,9 @@ type job struct {
 	streams int
 	entries uint64
 	latest  store.Stream // the one that was written last
-	hasData bool         // see entry.Empty
+	hasData bool         // the database has a rule, a schedule, or a stream besides the relay's own
 	omitted []Lacking
-	heads   map[string]uint64 // see entry.Heads
+	heads   map[string]uint64 // the heads of the synced folders and recovery streams, by headKey
 	blobs   blobJob
 }
 
@@ -159,8 +159,8 @@ func (m Maker) backUp(ctx context.Context, d destination, p Plan, mayVisit bool,
 	defer release()
 	context.AfterFunc(ctx, release) // the work may hang on a share
 
-	reread := m.reread || len(m.suspects) == MaxDamagedBlobs
-	recheck := slices.Concat(marker.last().DamagedCopies, m.suspects)
+	reread := m.reread || len(m.suspectBlobs) == MaxDamagedBlobs
+	recheck := slices.Concat(marker.last().DamagedCopies, m.suspectBlobs)
 	for {
 		j := &job{
 			Maker:      m,
@@ -287,7 +287,7 @@ func (j *job) attempt(ctx context.Context, copies *blobstore.Listing) (k Kept, e
 		Timeline:      j.lineage[len(j.lineage)-1].ID,
 		Position:      max(totals.Entries, j.entries),
 		Empty:         !j.hasData && len(j.omitted) == 0,
-		Loss:          j.blobs.loss,
+		Loss:          j.blobs.lossDigest,
 		DamagedCopies: j.blobs.damaged,
 		Heads:         j.heads,
 	}

@@ -20,31 +20,31 @@ type Manager struct {
 	// Set it before the first backup.
 	Ended func(created Kept, err error)
 
-	maker   Maker
-	log     *slog.Logger
-	changed func()        // called when State changes
-	replan  chan struct{} // wakes Run after a plan change or a backup
-	reread  atomic.Bool   // see Reread
+	maker      Maker
+	log        *slog.Logger
+	changed    func()        // called when State changes
+	replan     chan struct{} // wakes Run after a plan change or a backup
+	rereadNext atomic.Bool   // the next backup checks the files of all earlier backups
 
-	mu         sync.Mutex
-	plan       Plan
-	running    *run // nil between backups
-	done       uint64
-	total      uint64
-	notifiedAt time.Time // time of the last progress notification
-	failed     error     // error of the last attempt
-	note       string
-	notBefore  time.Time // earliest time for the next scheduled backup, on the monotonic clock
-	made       string    // name of the last backup that this manager made in the plan's folder
-	madeAt     time.Time // when it finished, on the monotonic clock
-	next       time.Time
-	kept       []Kept // last known backups in the plan's folder, oldest first
-	others     []Kept // those that the database does not continue
-	listing    Listing
-	rechecked  chan struct{}  // closed when the running Recheck ends; nil if there is none
-	comparing  chan struct{}  // likewise for a comparison
-	compared   comparison     // of the newest backup
-	abandoned  map[string]int // accesses that hang, by folder
+	mu               sync.Mutex
+	plan             Plan
+	running          *run // nil between backups
+	done             uint64
+	total            uint64
+	notifiedAt       time.Time // time of the last progress notification
+	failed           error     // error of the last attempt
+	note             string
+	notBefore        time.Time // earliest time for the next scheduled backup, on the monotonic clock
+	made             string    // name of the last backup that this manager made in the plan's folder
+	madeAt           time.Time // when it finished, on the monotonic clock
+	next             time.Time
+	kept             []Kept // last known backups in the plan's folder, oldest first
+	others           []Kept // those that the database does not continue
+	listing          Listing
+	rechecked        chan struct{} // closed when the running Recheck ends; nil if there is none
+	comparing        chan struct{} // likewise for a comparison
+	newestComparison comparison
+	abandoned        map[string]int // accesses that hang, by folder
 
 	failedUntilListed bool          // a successful listing ends failed; otherwise only a backup does
 	unsavedFailure    *savedFailure // nil once it is written
@@ -113,7 +113,7 @@ func (mgr *Manager) State() State {
 		Plan: mgr.plan.inherit(mgr.listing.periods), Next: mgr.next, Failed: mgr.failed, Running: mgr.running != nil, Done: mgr.done, Total: mgr.total,
 		Kept: slices.Clone(mgr.kept), Others: slices.Clone(mgr.others), Note: mgr.note,
 		Listing: mgr.listing, ProgressAt: mgr.notifiedAt,
-		Loss: mgr.loss(), Comparing: mgr.comparing != nil && mgr.compared.backup == "" && mgr.listing.newest.Incremental,
+		Loss: mgr.loss(), Comparing: mgr.comparing != nil && mgr.newestComparison.backup == "" && mgr.listing.newest.Incremental,
 	}
 	s.KeyMissing = mgr.maker.lacksKey(mgr.plan, mgr.listing.marker)
 	if mgr.plan.Every > 0 {
@@ -129,7 +129,7 @@ func (mgr *Manager) State() State {
 		s.Reported = slices.Clone(mgr.damage.Files)
 	}
 
-	if mgr.compared.damagedFile { // only the next backup marks it in the list
+	if mgr.newestComparison.damagedFile { // only the next backup marks it in the list
 		k := mgr.listing.newest.Kept
 		k.Damaged = true
 		s.Kept = slices.DeleteFunc(s.Kept, func(other Kept) bool { return other.Name == k.Name })
@@ -175,7 +175,7 @@ func (mgr *Manager) Change(p Plan, chosen bool) error {
 		mgr.kept = nil
 		mgr.others = nil
 		mgr.listing = Listing{}
-		mgr.compared = comparison{}
+		mgr.newestComparison = comparison{}
 		mgr.returned = false
 		mgr.note = ""
 	}
@@ -221,7 +221,7 @@ func (mgr *Manager) Assume(p Plan) error {
 // open returns the plan's destination without accessing it.
 func (mgr *Manager) open(p Plan) (destination, error) {
 	if !p.remote() {
-		return folder{path: p.Folder, own: p.Own, maker: &mgr.maker}, nil
+		return folder{path: p.Folder, inDataFolder: p.Own, maker: &mgr.maker}, nil
 	}
 
 	return mgr.maker.openBucket(p.Bucket)

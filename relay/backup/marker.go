@@ -42,7 +42,7 @@ type marker struct {
 	Checksum string `json:"checksum"`
 
 	damaged    bool   // the file is corrupt or missing, and any entries are from the listingCache
-	unrecorded []Kept // see [Kept.Unrecorded]; oldest first
+	unrecorded []Kept // files that the list of backups lacks, oldest first
 }
 
 // entry is a backup in a marker. Earlier versions write only Kept, and drop the rest when they

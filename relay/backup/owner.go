@@ -82,7 +82,7 @@ func (f folder) checkOwner() (claimed bool, err error) {
 // relay has its own.
 func (f folder) insideData() bool {
 	info, err := os.Lstat(f.path)
-	return f.own && err == nil && info.IsDir() && !isMountPoint(f.path)
+	return f.inDataFolder && err == nil && info.IsDir() && !isMountPoint(f.path)
 }
 
 // claim makes this data folder the owner, unless the folder has one.

@@ -27,8 +27,8 @@ type run struct {
 	damage *damage // of dest when the run began; may be nil
 
 	requests  int  // that were open when the run began
-	reread    bool // see [Manager.Reread]
-	interim   bool // see [Manager.BackUpInterim]
+	reread    bool // checks the files of all earlier backups, and prunes nothing
+	interim   bool // the owner has not ordered this backup
 	scheduled bool // it waits for a takeover, whereas a backup by hand visits a folder as a guest
 	cancel    context.CancelCauseFunc
 }
@@ -177,7 +177,7 @@ func (mgr *Manager) perform(ctx context.Context, r *run, progress Progress) (Kep
 	mgr.adjustUpload(mgr.plan) // sets the limit
 	mgr.mu.Unlock()
 
-	r.reread = mgr.reread.Swap(false)
+	r.reread = mgr.rereadNext.Swap(false)
 	r.interim = r.isInterim(ctx)
 	created, err := mgr.create(ctx, r, progress)
 	if d.isFull(err) && mgr.makeRoom(ctx, r) {
@@ -239,7 +239,7 @@ func (mgr *Manager) create(ctx context.Context, r *run, progress Progress) (Kept
 	maker.reread = r.reread
 	maker.interim = r.interim
 	if r.damage != nil {
-		maker.suspects = r.damage.Blobs
+		maker.suspectBlobs = r.damage.Blobs
 	}
 	created, err := maker.backUp(ctx, r.dest, p, mayVisit, progress)
 	if errors.Is(err, blobstore.ErrOffline) && errors.Is(err, bucket.ErrOtherCopy) {
@@ -342,7 +342,7 @@ func (mgr *Manager) finish(ctx context.Context, r *run, created Kept, scrubbed b
 		mgr.note = note
 		mgr.kept = append(mgr.kept, created)
 		mgr.listing.loss = ""
-		mgr.compared = comparison{}
+		mgr.newestComparison = comparison{}
 	}
 	mgr.mu.Unlock()
 

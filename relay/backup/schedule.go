@@ -112,7 +112,7 @@ func (mgr *Manager) untilDue(now time.Time) time.Duration {
 	}
 
 	last := mgr.kept[len(mgr.kept)-1]
-	damaged := mgr.damage != nil || mgr.listing.loss != "" || mgr.compared.damagedFile
+	damaged := mgr.damage != nil || mgr.listing.loss != "" || mgr.newestComparison.damagedFile
 	if mgr.plan.hasNewKey(last) || damaged || mgr.requests > 0 {
 		return 0
 	}

@@ -174,4 +174,4 @@ func recordConditions(ctx context.Context, d destination, found map[string]condi
 
 // Reread makes the next backup check the files of all earlier backups, and prune nothing. An
 // incremental backup also reads all older copies of blobs, and replaces the damaged copies.
-func (mgr *Manager) Reread() { mgr.reread.Store(true) }
+func (mgr *Manager) Reread() { mgr.rereadNext.Store(true) }

@@ -16,7 +16,7 @@ import (
 type RepairSource struct {
 	Location string    // a path or an address
 	Made     time.Time // as its name says; zero if the name has no time
-	Guest    bool      // see [Kept.Guest]
+	Guest    bool      // another data folder owns the backup folder
 
 	// Open returns a reader that the caller must close.
 	Open func(context.Context) (*Reader, error)

@@ -13,7 +13,7 @@ const workSlice = 2 * time.Millisecond
 // throttle limits CPU use by sleeping in proportion to the time worked.
 type throttle struct {
 	ratio int         // sleep time per unit of work time
-	idle  func() bool // see Maker.Idle
+	idle  func() bool // reports that no client needs the relay now; may be nil
 	woke  time.Time
 }
 

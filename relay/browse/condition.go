@@ -17,7 +17,7 @@ type condition struct {
 	numeric       bool // operand is valid
 	date          date
 	isDate        bool    // the term orders by date
-	emptyValue    string  // see term.empty
+	emptyValue    string  // [] or {} if the term's value is an empty list or object
 	phrase        *phrase // the term itself, or its meaning for an entry without the field
 
 	normalizer normalizer

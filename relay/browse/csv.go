@@ -87,19 +87,19 @@ func (r *Reader) deviceNames(ctx context.Context) (map[string]string, error) {
 
 // table arranges the fields of records in columns, in the order of their first appearance.
 type table struct {
-	events   bool
-	devices  map[string]string // names by key ID
-	walker   walker
-	names    []string
-	index    map[string]int // of names
-	cells    [][]byte       // of the current row, encoded
-	line     []byte         // the buffer of encode
-	overflow bool           // some record does not fit the columns
-	only     []chosenColumn // if set, the table gets no further columns
+	events       bool
+	devices      map[string]string // names by key ID
+	walker       walker
+	names        []string
+	columnByName map[string]int
+	cells        [][]byte       // of the current row, encoded
+	line         []byte         // the buffer of encode
+	overflow     bool           // some record does not fit the columns
+	only         []chosenColumn // if set, the table gets no further columns
 }
 
 func newTable(events bool, devices map[string]string) *table {
-	return &table{events: events, devices: devices, walker: walker{indexes: true}, index: make(map[string]int)}
+	return &table{events: events, devices: devices, walker: walker{indexes: true}, columnByName: make(map[string]int)}
 }
 
 // fill sets the cells for a record, and adds the columns that it needs. It reports whether every
@@ -142,7 +142,7 @@ func (t *table) set(name, value []byte) bool {
 		return false
 	}
 
-	i, ok := t.index[string(name)]
+	i, ok := t.columnByName[string(name)]
 	if !ok {
 		i = len(t.names)
 		if i == maxColumns {
@@ -159,7 +159,7 @@ func (t *table) set(name, value []byte) bool {
 }
 
 func (t *table) addColumn(name string) {
-	t.index[name] = len(t.names)
+	t.columnByName[name] = len(t.names)
 	t.names = append(t.names, name)
 	t.cells = append(t.cells, nil)
 }

@@ -18,8 +18,8 @@ const maxPageBytes = 1 << 20
 // pager holds the state of one iteration.
 type pager struct {
 	reader    *Reader
-	query     admin.ScanQuery // for the next scan
-	matcher   *matcher        // set if the words must stay in this process
+	nextScan  admin.ScanQuery
+	matcher   *matcher // set if the words must stay in this process
 	preview   bool
 	parallel  bool
 	remaining int // matches
@@ -40,7 +40,7 @@ func newPager(ctx context.Context, r *Reader, q Query) (*pager, error) {
 		_, isRelay := r.source.(admin.Relay) // other sources match in this process, page by page
 		p.parallel = q.Parallel && !q.Backward && isRelay
 	}
-	p.query = admin.ScanQuery{
+	p.nextScan = admin.ScanQuery{
 		Stream: r.ref, After: q.After, Before: q.Before, Backward: q.Backward,
 		Types: q.Types, Actor: q.Actor, Since: q.Since.UTC(), Until: q.Until.UTC(), KeyEntries: q.keyEntries,
 	}
@@ -89,14 +89,14 @@ func (p *pager) setText(ctx context.Context, text, search string) error {
 	if encrypted {
 		return ErrLocked
 	}
-	p.query.Text = text
-	p.query.Search = search
+	p.nextScan.Text = text
+	p.nextScan.Search = search
 	return nil
 }
 
 // narrowToPeriod excludes the positions of events that are too old or too new.
 func (p *pager) narrowToPeriod(ctx context.Context) error {
-	q := &p.query
+	q := &p.nextScan
 	if !q.Since.IsZero() {
 		position, err := p.reader.PositionAt(ctx, q.Since)
 		if err != nil {
@@ -134,7 +134,7 @@ func (p *pager) next(ctx context.Context) (Page, error) {
 
 	page.Total = p.last - p.first + 1
 	page.Done = page.Last - p.first + 1
-	if p.query.Backward {
+	if p.nextScan.Backward {
 		page.Done = p.last - page.Last + 1
 	}
 	return page, nil
@@ -143,7 +143,7 @@ func (p *pager) next(ctx context.Context) (Page, error) {
 // scan fills p.pending, and advances the query.
 func (p *pager) scan(ctx context.Context) error {
 	if p.matcher == nil {
-		p.query.Limit = min(p.remaining, maxMatches)
+		p.nextScan.Limit = min(p.remaining, maxMatches)
 	}
 
 	result, err := p.nextResult(ctx)
@@ -152,13 +152,13 @@ func (p *pager) scan(ctx context.Context) error {
 	}
 
 	if p.first == 0 {
-		p.first, p.last = p.query.Range(result.Head)
-		p.query.Before = p.last + 1
+		p.first, p.last = p.nextScan.Range(result.Head)
+		p.nextScan.Before = p.last + 1
 	}
-	if p.query.Backward {
-		p.query.Before = result.Last
+	if p.nextScan.Backward {
+		p.nextScan.Before = result.Last
 	} else {
-		p.query.After = result.Last
+		p.nextScan.After = result.Last
 	}
 
 	p.pending = result
@@ -166,7 +166,7 @@ func (p *pager) scan(ctx context.Context) error {
 }
 
 func (p *pager) nextResult(ctx context.Context) (admin.ScanResult, error) {
-	q := p.query
+	q := p.nextScan
 	if !p.parallel {
 		return p.scanOnce(ctx, q)
 	}

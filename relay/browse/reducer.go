@@ -24,11 +24,11 @@ const (
 // Reducer builds an [admin.Reduction], in the relay or in a reader. It first gets all entries in
 // forward order, and keeps only numbers. It then gets the few entries that the result shows.
 type Reducer struct {
-	query   admin.ReduceQuery
-	filter  *Collector
-	named   []string // see Query.namedTypes
-	grouper *grouper
-	values  *valueFinder
+	query      admin.ReduceQuery
+	filter     *Collector
+	namedTypes []string // the query's types and words, which can select the relay's own events
+	grouper    *grouper
+	values     *valueFinder
 
 	kinds  map[string]*matchKind    // by the type as a JSON string
 	groups map[string]*reducedGroup // by their folded value
@@ -82,16 +82,16 @@ func NewReducer(s admin.Stream, q admin.ReduceQuery) (*Reducer, error) {
 
 	q.Known = slices.Sorted(slices.Values(q.Known))
 	return &Reducer{
-		query:     q,
-		filter:    filter,
-		named:     Query{Search: q.Scan.Search, Text: q.Scan.Text, Types: q.Scan.Types}.namedTypes(),
-		grouper:   newGrouper(q.GroupBy),
-		values:    newValueFinder(q.Chart),
-		kinds:     make(map[string]*matchKind),
-		groups:    make(map[string]*reducedGroup),
-		lines:     newLines(q.Lines),
-		groupRows: make(map[uint64]admin.GroupKey),
-		result:    admin.Reduction{Identity: s.Identity, Head: s.Head},
+		query:      q,
+		filter:     filter,
+		namedTypes: Query{Search: q.Scan.Search, Text: q.Scan.Text, Types: q.Scan.Types}.namedTypes(),
+		grouper:    newGrouper(q.GroupBy),
+		values:     newValueFinder(q.Chart),
+		kinds:      make(map[string]*matchKind),
+		groups:     make(map[string]*reducedGroup),
+		lines:      newLines(q.Lines),
+		groupRows:  make(map[uint64]admin.GroupKey),
+		result:     admin.Reduction{Identity: s.Identity, Head: s.Head},
 	}, nil
 }
 
@@ -151,7 +151,7 @@ func (r *Reducer) addRecord(record Record) {
 func (r *Reducer) readsFields() bool { return r.query.GroupBy != "" || r.query.Chart != "" }
 
 func (r *Reducer) isUserType(name string) bool {
-	return !store.IsReservedType(name) || slices.Contains(r.named, name)
+	return !store.IsReservedType(name) || slices.Contains(r.namedTypes, name)
 }
 
 func (r *Reducer) add(m *reducible, kind *matchKind) {

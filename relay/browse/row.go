@@ -34,7 +34,7 @@ type Row []Span
 type Span struct {
 	Text        string
 	Dim         bool // a name, a separator, or the description of unreadable content
-	Match       bool // see [Record.Row]
+	Match       bool // the search matches this text
 	StartsField bool // the span is the first of a field, with its separator
 }
 

@@ -25,16 +25,16 @@ type csvRow struct {
 
 // rowBuffer holds the first rows of a CSV file in memory, until the header is known.
 type rowBuffer struct {
-	blocks  [][]byte // compressed
-	size    int      // of blocks
-	open    []byte   // the rows after the blocks
-	scratch []byte
-	full    bool
+	blocks     [][]byte // compressed
+	blockBytes int
+	open       []byte // the rows after the blocks
+	scratch    []byte
+	full       bool
 }
 
 // add copies a row, and reports whether it had room. After one refusal, it refuses all rows.
 func (b *rowBuffer) add(row csvRow) bool {
-	b.full = b.full || b.size >= maxBuffered || len(row.cells)+len(row.whole) > maxInline
+	b.full = b.full || b.blockBytes >= maxBuffered || len(row.cells)+len(row.whole) > maxInline
 	if b.full {
 		return false
 	}
@@ -56,7 +56,7 @@ func (b *rowBuffer) isFull() bool { return b.full }
 func (b *rowBuffer) compress() {
 	b.scratch = s2.Encode(b.scratch[:cap(b.scratch)], b.open) //nolint:staticcheck // Its successor would be one more module.
 	b.blocks = append(b.blocks, bytes.Clone(b.scratch))
-	b.size += len(b.scratch)
+	b.blockBytes += len(b.scratch)
 	b.open = b.open[:0]
 }
 

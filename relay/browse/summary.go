@@ -163,7 +163,7 @@ func (s *Summary) prepare(ctx context.Context, round Round) error {
 	}
 	p.userData = s.query.UserData
 	s.pager = p
-	s.first, s.last = p.query.Range(s.newest)
+	s.first, s.last = p.nextScan.Range(s.newest)
 	return nil
 }
 
@@ -176,7 +176,7 @@ func (s *Summary) run(ctx context.Context, round Round, ranges []positionRange, 
 	}
 
 	q := admin.ReduceQuery{
-		Scan: s.pager.query, List: round.List, UserData: s.query.UserData, Rows: round.Rows,
+		Scan: s.pager.nextScan, List: round.List, UserData: s.query.UserData, Rows: round.Rows,
 		GroupBy: s.query.LatestBy, Chart: round.Chart, Lines: s.widths(), Samples: round.Samples,
 	}
 	if backward {

@@ -42,8 +42,8 @@ func (s *Stream) checkAccess(ctx context.Context) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
-	access := s.accessHash(s.record.Cursor.Stream)
-	if s.record.Access == access { // another call was faster
+	access := s.accessHash(s.storedRecord.Cursor.Stream)
+	if s.storedRecord.Access == access { // another call was faster
 		return nil
 	}
 
@@ -51,14 +51,14 @@ func (s *Stream) checkAccess(ctx context.Context) error {
 		if err := s.state.Claim(access); err != nil {
 			return err
 		}
-		s.record.Access = access
+		s.storedRecord.Access = access
 		return nil
 	}
 
 	missing := errors.Is(err, ErrNotFound)
 	replaced := errors.Is(err, ErrReplaced)
 	refuted := replaced || missing && s.remote.accessKey != ""
-	unknown := s.record.Access == state.Access{}
+	unknown := s.storedRecord.Access == state.Access{}
 	if unknown && !refuted && !s.state.IsHeld() {
 		return nil
 	}

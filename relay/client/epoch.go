@@ -30,7 +30,7 @@ func (s *Stream) followEpoch(b protocol.Batch, err error) bool {
 		return false
 	}
 
-	s.epoch.Store(max(refusal.epoch, s.options.Epoch))
+	s.writeEpoch.Store(max(refusal.epoch, s.options.Epoch))
 	return true
 }
 

@@ -146,7 +146,7 @@ func (s *Stream) adopt(e Entry) error {
 
 // setKey makes k current. Once Open has returned, the caller must hold s.mu.
 func (s *Stream) setKey(k streamKey) error {
-	if r := s.record; r.KeyEntry != k.entry {
+	if r := s.storedRecord; r.KeyEntry != k.entry {
 		r.KeyEntry = k.entry
 		if err := s.save(r); err != nil {
 			return err

@@ -66,8 +66,8 @@ func TestKeyRepairsDamagedState(t *testing.T) {
 	withKey.Key = s.Key()
 
 	const inSalt, inKeyID = 25, 40
-	for _, offset := range []int{inSalt, inKeyID, len(s.record.KeyEntry) - 1} {
-		damaged := s.record
+	for _, offset := range []int{inSalt, inKeyID, len(s.storedRecord.KeyEntry) - 1} {
+		damaged := s.storedRecord
 		damaged.KeyEntry[offset] ^= 1
 		check(t, s.save(damaged))
 		check(t, s.Close())

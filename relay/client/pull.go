@@ -110,7 +110,7 @@ func (s *Stream) skipKeyEntry(e Entry) error {
 func (s *Stream) Ack(c Cursor) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	r := s.record
+	r := s.storedRecord
 	if c != (Cursor{}) && c.Stream != r.Cursor.Stream {
 		return ErrReplaced
 	}
@@ -128,7 +128,7 @@ func (s *Stream) Resume(c Cursor) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
-	r := s.record
+	r := s.storedRecord
 	c = cmp.Or(c, start(r.Cursor.Stream))
 	if c.Stream != r.Cursor.Stream {
 		return ErrReplaced

@@ -48,8 +48,8 @@ func (s *Stream) Push(items ...[]byte) error {
 // batches encrypts items, one batch at a time. The caller must hold s.mu.
 func (s *Stream) batches(items [][]byte) iter.Seq[protocol.Batch] {
 	return func(yield func(protocol.Batch) bool) {
-		sealer := s.sealer(s.key, s.record)
-		b := protocol.Batch{Epoch: sealer.Epoch, Stream: &s.record.Cursor.Stream}
+		sealer := s.sealer(s.key, s.storedRecord)
+		b := protocol.Batch{Epoch: sealer.Epoch, Stream: &s.storedRecord.Cursor.Stream}
 		for _, item := range items {
 			entry := sealer.Seal(item)
 			if b.Entries.Len() > 0 && b.Entries.Bytes()+len(entry) > batchBytes {
@@ -68,7 +68,7 @@ func (s *Stream) batches(items [][]byte) iter.Seq[protocol.Batch] {
 }
 
 func (s *Stream) sealer(k streamKey, r state.Record) *seal.Sealer {
-	return &seal.Sealer{Key: k.key, Device: r.Device, Epoch: s.epoch.Load(), Compress: !s.options.DisableCompression}
+	return &seal.Sealer{Key: k.key, Device: r.Device, Epoch: s.writeEpoch.Load(), Compress: !s.options.DisableCompression}
 }
 
 // AppendAfter writes an item directly after a cursor, bypassing the queue. It returns

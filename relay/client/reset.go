@@ -66,7 +66,7 @@ func (s *Stream) startOver(k streamKey, cursor Cursor, policy queuePolicy) error
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
-	r := s.record
+	r := s.storedRecord
 	r.KeyEntry = k.entry
 	r.Cursor = cursor
 	r.Access = s.accessHash(cursor.Stream)
@@ -82,8 +82,8 @@ func (s *Stream) startOver(k streamKey, cursor Cursor, policy queuePolicy) error
 	}
 
 	s.key = k
-	s.record = r
-	s.epoch.Store(s.options.Epoch) // a restore may have lowered the stream's
+	s.storedRecord = r
+	s.writeEpoch.Store(s.options.Epoch) // a restore may have lowered the stream's
 	return nil
 }
 

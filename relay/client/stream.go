@@ -116,16 +116,16 @@ type KDF struct {
 // Stream is one device's access to a stream. It is safe for concurrent use, and its methods
 // may be called while iterating.
 type Stream struct {
-	options Options
-	remote  *remote
-	state   *state.File
-	pushed  chan struct{}       // wakes Sync
-	writing *semaphore.Weighted // serializes appends; guards options.Passphrase
-	epoch   atomic.Uint32       // of new entries
+	options    Options
+	remote     *remote
+	state      *state.File
+	pushed     chan struct{}       // wakes Sync
+	writing    *semaphore.Weighted // serializes appends; guards options.Passphrase
+	writeEpoch atomic.Uint32
 
-	mu     sync.Mutex
-	key    streamKey
-	record state.Record // as stored
+	mu           sync.Mutex
+	key          streamKey
+	storedRecord state.Record
 }
 
 // Open opens a stream. It works offline once the state file knows the stream. The caller
@@ -154,7 +154,7 @@ func Open(ctx context.Context, o Options) (*Stream, error) {
 	}
 
 	s := &Stream{options: o, pushed: make(chan struct{}, 1), writing: semaphore.NewWeighted(1)}
-	s.epoch.Store(o.Epoch)
+	s.writeEpoch.Store(o.Epoch)
 	if s.remote, err = newRemote(o.Relay, o.Stream); err != nil {
 		return nil, err
 	}
@@ -177,13 +177,13 @@ func Open(ctx context.Context, o Options) (*Stream, error) {
 // load sets the record and the key, from the state file or else from the relay.
 func (s *Stream) load(ctx context.Context, given streamKey) (err error) {
 	var known bool
-	if s.record, known, err = s.state.Load(s.options.Stream); err != nil {
+	if s.storedRecord, known, err = s.state.Load(s.options.Stream); err != nil {
 		return err
 	}
 
 	if !known {
-		s.record.Name = s.options.Stream
-		rand.Read(s.record.Device[:])
+		s.storedRecord.Name = s.options.Stream
+		rand.Read(s.storedRecord.Device[:])
 		k, cursor, err := s.join(ctx, given, s.options.Create, s.options.Exclusive)
 		if err != nil {
 			return err
@@ -197,7 +197,7 @@ func (s *Stream) load(ctx context.Context, given streamKey) (err error) {
 		return ctx.Err()
 	}
 
-	k, err := s.unlock(ctx, given, given.repair(s.record.KeyEntry), s.record.Cursor)
+	k, err := s.unlock(ctx, given, given.repair(s.storedRecord.KeyEntry), s.storedRecord.Cursor)
 	switch {
 	case err == nil:
 		return s.setKey(k)
@@ -215,14 +215,14 @@ func (s *Stream) save(r state.Record) error {
 	if err := s.state.Save(r); err != nil {
 		return err
 	}
-	s.record = r
+	s.storedRecord = r
 	return nil
 }
 
 func (s *Stream) snapshot() (streamKey, state.Record) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.key, s.record
+	return s.key, s.storedRecord
 }
 
 // Close ends running calls and unlocks the state file. It does not flush the queue.

@@ -35,7 +35,7 @@ type HookDiff struct {
 	Activated []admin.Hook // exist only after the restore
 	Lost      []admin.Hook // exist only before the restore
 
-	hooks []store.Hook // to store, in order
+	toStore []store.Hook // in order
 }
 
 // diffHooks combines the hooks in a backup's files with the current deletions.
@@ -63,10 +63,10 @@ func diffHooks(files []archive.File, current []store.Hook) (d HookDiff, err erro
 		}
 	}
 
-	d.hooks = slices.Clone(saved)
+	d.toStore = slices.Clone(saved)
 	for _, h := range current {
 		if h.Deleted() {
-			d.hooks = append(d.hooks, h) // overwrites the saved hook
+			d.toStore = append(d.toStore, h) // overwrites the saved hook
 		} else if !restored[string(h.Digest)] {
 			lost = append(lost, h)
 		}

@@ -35,7 +35,7 @@ type KeyDiff struct {
 	Demoted   []admin.Key // administrators in the backup, but not after the restore
 	Active    int         // number of active keys after the restore
 
-	keys []store.AccessKey // to store
+	toStore []store.AccessKey
 }
 
 // diffKeys combines the keys in a backup's files with the current ones. It keeps every
@@ -67,7 +67,7 @@ func diffKeys(files []archive.File, current []store.AccessKey) (KeyDiff, error) 
 		}
 		demoted := key.Admin && !before.Admin
 		key.Admin = before.Admin
-		d.keys = append(d.keys, key)
+		d.toStore = append(d.toStore, key)
 		if k := keyring.Describe(key); k.Active(now) {
 			d.Active++
 			if !existed {
@@ -83,7 +83,7 @@ func diffKeys(files []archive.File, current []store.AccessKey) (KeyDiff, error) 
 	for _, key := range current {
 		after, kept := restored[string(key.Digest)]
 		if k := keyring.Describe(key); !k.Revoked.IsZero() {
-			d.keys = append(d.keys, key)
+			d.toStore = append(d.toStore, key)
 		} else if k.Active(now) && (!kept || !after.Revoked.IsZero()) {
 			d.Lost = append(d.Lost, k)
 		}

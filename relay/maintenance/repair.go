@@ -35,10 +35,10 @@ const losslessSuffix = "-lossless"
 // database, copy it, and verify the copy.
 type repairJob struct {
 	RestoreJob
-	path    string // of the damaged database
-	sources iter.Seq[backup.RepairSource]
-	request admin.DatabaseRepairRequest
-	report  admin.DatabaseRepair
+	damagedPath string
+	sources     iter.Seq[backup.RepairSource]
+	request     admin.DatabaseRepairRequest
+	report      admin.DatabaseRepair
 
 	definitions []admin.SavedDefinitions // with the names of their files in the staging folder
 }
@@ -56,7 +56,7 @@ func Repair(ctx context.Context, dir string, backups iter.Seq[backup.RepairSourc
 		return admin.DatabaseRepair{}, err
 	}
 
-	r := &repairJob{path: path, sources: backups, request: request}
+	r := &repairJob{damagedPath: path, sources: backups, request: request}
 	r.RestoreJob = RestoreJob{dir: dir, name: uniqueName(dir, time.Now()), size: uint64(info.Size()), backup: Backup{Progress: request.Progress}}
 	v, err := r.verifyFile(ctx, path)
 	sound := err == nil
@@ -152,7 +152,7 @@ func (r *repairJob) stageRepair(ctx context.Context) error {
 	entries := &savedFile{path: filepath.Join(r.stagingDir(), savedEntriesFile)}
 	var definitions bytes.Buffer
 	r.report, err = sqlite.Repair{
-		From:      r.path,
+		From:      r.damagedPath,
 		To:        staged,
 		Backups:   r.readers(ctx),
 		BlobSizes: r.blobLister(ctx),

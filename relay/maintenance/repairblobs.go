@@ -59,7 +59,7 @@ func (r *repairJob) protectBlobs(ctx context.Context, staged string) error {
 		r.blobs.names[a.Dir] = a.Ref
 	}
 
-	old := openCurrent(ctx, r.path)
+	old := openCurrent(ctx, r.damagedPath)
 	defer func() { _ = old.close() }() // nothing was written
 	for _, s := range old.streams {
 		r.blobs.names[blobstore.StreamOf(s).Dir()] = s.Ref

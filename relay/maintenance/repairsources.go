@@ -64,8 +64,8 @@ func readSource(ctx context.Context, source backup.RepairSource, visit func(arch
 		return b, err
 	}
 	hookDiff, err := diffHooks(contents.Files, nil)
-	b.Keys = keyDiff.keys
-	b.Hooks = hookDiff.hooks
+	b.Keys = keyDiff.toStore
+	b.Hooks = hookDiff.toStore
 
 	// A backup that omits corrupt streams has no known position, so only an open timeline includes it.
 	contents.Lacking = nil
@@ -84,7 +84,7 @@ func (r *repairJob) lacksRevocation(ctx context.Context) bool {
 		return false
 	}
 
-	db, err := sqlite.OpenReader(r.path)
+	db, err := sqlite.OpenReader(r.damagedPath)
 	if err != nil {
 		return false
 	}
@@ -96,10 +96,10 @@ func (r *repairJob) lacksRevocation(ctx context.Context) bool {
 	savedKeys, _ := diffKeys(files, nil)
 	savedHooks, _ := diffHooks(files, nil)
 
-	saved := byDigest(savedKeys.keys)
+	saved := byDigest(savedKeys.toStore)
 	revoked := func(k store.AccessKey) bool { return k.Revoked.IsZero() && !saved[string(k.Digest)].Revoked.IsZero() }
 	deleted := func(h store.Hook) bool {
-		return !h.Deleted() && slices.ContainsFunc(savedHooks.hooks, func(s store.Hook) bool { return s.Deleted() && bytes.Equal(s.Digest, h.Digest) })
+		return !h.Deleted() && slices.ContainsFunc(savedHooks.toStore, func(s store.Hook) bool { return s.Deleted() && bytes.Equal(s.Digest, h.Digest) })
 	}
 	return slices.ContainsFunc(keys, revoked) || slices.ContainsFunc(hooks, deleted)
 }

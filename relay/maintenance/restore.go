@@ -196,7 +196,7 @@ func (r *RestoreJob) verify(ctx context.Context, current *currentData) error {
 		r.Unreadable = cmp.Or(r.Unreadable, err)
 		hooks, err = current.reader.Hooks(ctx)
 		r.Unreadable = cmp.Or(r.Unreadable, err)
-		r.Rules.replaced, _, _ = current.reader.Rules(ctx, "") // they only add names to a warning
+		r.Rules.replacedRules, _, _ = current.reader.Rules(ctx, "") // they only add names to a warning
 	}
 
 	if r.Keys, err = diffKeys(r.Contents.Files, keys); err != nil {
@@ -300,11 +300,11 @@ func (r *RestoreJob) load(ctx context.Context, path string) (err error) {
 	}
 	defer func() { err = errors.Join(err, loader.Close()) }()
 
-	if err := loader.AccessKeys(r.Keys.keys); err != nil {
+	if err := loader.AccessKeys(r.Keys.toStore); err != nil {
 		return err
 	}
 
-	if err := loader.Hooks(r.Hooks.hooks); err != nil {
+	if err := loader.Hooks(r.Hooks.toStore); err != nil {
 		return err
 	}
 

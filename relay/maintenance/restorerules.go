@@ -15,11 +15,11 @@ import (
 
 // RestoredRules finds the rules whose devices the owner must check after a restore.
 type RestoredRules struct {
-	latest    map[string]store.Rule // of the backup, by name
-	schedules []store.Schedule      // of the backup
-	replaced  []store.Rule          // of the current data
-	restored  time.Time             // zero in a preview
-	hold      bool                  // the restore starts a [datafolder.Hold]
+	latest          map[string]store.Rule // of the backup, by name
+	backupSchedules []store.Schedule
+	replacedRules   []store.Rule
+	restored        time.Time // zero in a preview
+	hold            bool      // the restore starts a [datafolder.Hold]
 }
 
 // add records a rule or a schedule of the backup. The versions of a rule arrive in ascending order.
@@ -31,7 +31,7 @@ func (r *RestoredRules) add(record store.AutomationRecord) {
 		r.latest[ruleName(*record.Rule)] = *record.Rule
 	}
 	if record.Schedule != nil {
-		r.schedules = append(r.schedules, *record.Schedule)
+		r.backupSchedules = append(r.backupSchedules, *record.Schedule)
 	}
 }
 
@@ -45,7 +45,7 @@ func ruleName(rule store.Rule) string {
 
 // States returns the sorted names of the state rules in the backup and in the data that it replaces.
 func (r *RestoredRules) States() (names []string) {
-	for _, stored := range slices.AppendSeq(slices.Clip(r.replaced), maps.Values(r.latest)) {
+	for _, stored := range slices.AppendSeq(slices.Clip(r.replacedRules), maps.Values(r.latest)) {
 		rule, _ := rules.Parse(stored.Spec) // an invalid rule does not run
 		if _, isState := rule.When.Pattern.(rules.Holds); isState && !stored.Archived {
 			names = append(names, ruleName(stored))
@@ -124,7 +124,7 @@ func (r *RestoredRules) dueTicks() map[store.Ref][]*rules.Envelope {
 	}
 
 	ticks := make(map[store.Ref][]*rules.Envelope)
-	for _, stored := range r.schedules {
+	for _, stored := range r.backupSchedules {
 		schedule, err := rules.ParseSchedule(stored.Spec)
 		if err != nil {
 			continue // it does not tick

@@ -21,7 +21,7 @@ import (
 type View struct {
 	Contents    backup.Contents // without the files, which hold secrets
 	Encrypted   bool
-	DamagedFile bool // see [RestoreJob.DamagedFile]
+	DamagedFile bool // the backup's file has damaged blobs, so its checksum confirms nothing
 
 	Store *sqlite.Store
 	Blobs *blobstore.Service

@@ -167,9 +167,9 @@ type ScopeState struct {
 // ReservedEvent is an automation event that the relay appends, such as rule_fired or tick.
 type ReservedEvent struct {
 	ID     string // generated if empty; ticks set it
-	Origin []byte // see Publish.Origin
+	Origin []byte // stream_id, actor and causation, as JSON members without braces
 	Chain  string // ID of the chain's first event, not validated; empty starts a chain
-	JSON   []byte // see Event.JSON
+	JSON   []byte // the event's object
 }
 
 // AutomationResult is the result of an AutomationUpdate.

@@ -40,9 +40,9 @@ func (u Unsent) covers(other Unsent) bool {
 // unsentQueue holds the newest unsent message for each channel and incident, oldest first, also
 // across a restart. Only list may be called concurrently.
 type unsentQueue struct {
-	dir     string
-	changed bool // since the last save
-	unsaved bool // that save has failed
+	dir              string
+	changedSinceSave bool
+	saveFailed       bool
 
 	mu       sync.Mutex
 	messages []Unsent
@@ -68,7 +68,7 @@ func (q *unsentQueue) put(u Unsent) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 
-	q.changed = true
+	q.changedSinceSave = true
 	kept := 0
 	q.messages = slices.DeleteFunc(q.messages, func(old Unsent) bool {
 		if !u.sameKind(old) {
@@ -96,13 +96,13 @@ func (q *unsentQueue) remove(u Unsent) {
 
 	if slices.ContainsFunc(q.messages, u.covers) {
 		q.messages = slices.DeleteFunc(q.messages, u.covers)
-		q.changed = true
+		q.changedSinceSave = true
 	}
 }
 
 // save writes the queue if it has changed or the last write has failed. It reports whether it has changed.
 func (q *unsentQueue) save() (changed bool, err error) {
-	if !q.changed && !q.unsaved {
+	if !q.changedSinceSave && !q.saveFailed {
 		return false, nil
 	}
 
@@ -112,8 +112,8 @@ func (q *unsentQueue) save() (changed bool, err error) {
 		err = appstate.WriteJSON(q.dir, datafolder.UnsentFile, q.messages)
 	}
 
-	changed = q.changed
-	q.changed = false
-	q.unsaved = err != nil
+	changed = q.changedSinceSave
+	q.changedSinceSave = false
+	q.saveFailed = err != nil
 	return changed, err
 }

@@ -32,7 +32,7 @@ type crash struct {
 	Cause    string    `json:"cause"`
 	Time     time.Time `json:"time"`
 	Repeated bool      `json:"repeated"`
-	Port     uint16    `json:"port"` // see [Launcher.replacePort]
+	Port     uint16    `json:"port"` // the port that has replaced the port of a flag or the environment
 }
 
 // takeCrash returns the crash after which this process was started. No other program inherits it.

@@ -40,7 +40,7 @@ type Launcher struct {
 	Minimized bool // start without showing the window
 	Version   string
 
-	startEmpty bool   // see [computer.Remedy]
+	startEmpty bool   // allows creating a database in place of a missing one
 	crash      crash  // of the process that this one replaces
 	port       uint16 // see replacePort; 0 if it has replaced none
 }

@@ -43,9 +43,9 @@ type startup struct {
 	command  *kong.Context
 	quit     func() // called if another window has the data folder
 
-	session atomic.Pointer[session] // nil until a start succeeds
-	err     error                   // of the latest start
-	problem computer.StartupProblem
+	session      atomic.Pointer[session] // nil until a start succeeds
+	lastStartErr error
+	problem      computer.StartupProblem
 }
 
 func newStartup(l Launcher, command *kong.Context, quit func()) *startup {
@@ -56,9 +56,9 @@ func newStartup(l Launcher, command *kong.Context, quit func()) *startup {
 // start opens the session and reports whether it succeeded.
 func (s *startup) start(ctx context.Context) bool {
 	var sess *session
-	switch sess, s.err = s.launcher.open(ctx, s.command); {
-	case s.err != nil:
-		terminal.PrintError(s.command.Stderr, s.err)
+	switch sess, s.lastStartErr = s.launcher.open(ctx, s.command); {
+	case s.lastStartErr != nil:
+		terminal.PrintError(s.command.Stderr, s.lastStartErr)
 		s.problem = s.diagnose(ctx)
 		s.launcher.Minimized = false // the error is on screen
 	case sess == nil:
@@ -126,7 +126,7 @@ func (l *Launcher) replacePort(port uint16) bool {
 // diagnose classifies the latest error. For known causes, it replaces the command line's
 // hint with one that fits the window's buttons.
 func (s *startup) diagnose(ctx context.Context) computer.StartupProblem {
-	p := computer.StartupProblem{Message: s.err.Error(), Hint: cause.Hint(s.err), Folder: s.folder}
+	p := computer.StartupProblem{Message: s.lastStartErr.Error(), Hint: cause.Hint(s.lastStartErr), Folder: s.folder}
 	settings, err := s.launcher.Flags.Settings(s.command)
 	if err != nil {
 		if _, err := config.Load(config.ForFolder(s.folder)); err != nil {
@@ -135,7 +135,7 @@ func (s *startup) diagnose(ctx context.Context) computer.StartupProblem {
 		return p
 	}
 	p.Theme = settings.Values().Theme.Value
-	if op, ok := errors.AsType[*net.OpError](s.err); ok && op.Op == "listen" && op.Net != "unix" {
+	if op, ok := errors.AsType[*net.OpError](s.lastStartErr); ok && op.Op == "listen" && op.Net != "unix" {
 		p.FreePort = nextFreePort(ctx, settings.ListenAddr(), settings.Saved.PhoneAddr().Port)
 		if p.FreePort != 0 {
 			p.Cause, p.Hint = computer.CausePort, "Free the port and try again, or choose a different one. Apps that have the old address will need the new one."
@@ -147,12 +147,12 @@ func (s *startup) diagnose(ctx context.Context) computer.StartupProblem {
 	}
 	p.LatestBackup = backup.Newest(settings.BackupPlan().Folder)
 	switch {
-	case errors.Is(s.err, errDatabaseMissing):
+	case errors.Is(s.lastStartErr, errDatabaseMissing):
 		p.Cause, p.Hint = computer.CauseMissingDatabase, "If you moved hearth.db, put it back and try again. Otherwise, a backup brings your data back."
-	case cause.Has[*access.IdentityError](s.err):
+	case cause.Has[*access.IdentityError](s.lastStartErr):
 		p.Cause = computer.CauseCorruptIdentity
 		p.Hint = "A repair takes only the key from an encrypted backup."
-	case sqlite.NeedsRepair(s.err):
+	case sqlite.NeedsRepair(s.lastStartErr):
 		p.Cause = computer.CauseCorruptDatabase
 		p.Message = "The file hearth.db is corrupt, or is not a Hearth database. It was not modified."
 		p.Hint = "Try a repair first, because a restore loses the changes since the backup. Both keep the corrupt file. " +

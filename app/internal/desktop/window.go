@@ -77,8 +77,8 @@ func (l Launcher) runSession(ctx context.Context, command *kong.Context, quit fu
 	}
 
 	sess := s.session.Load()
-	if sess == nil && s.err != nil && err == nil {
-		return nil, &terminal.PrintedError{Err: s.err}
+	if sess == nil && s.lastStartErr != nil && err == nil {
+		return nil, &terminal.PrintedError{Err: s.lastStartErr}
 	}
 	if sess == nil {
 		return nil, err // nil if another window is open

@@ -177,7 +177,7 @@ type Snapshot struct {
 	OldAddrs []string            // most recent first
 	Options  discovery.Options
 
-	PortTaken bool // see [discovery.Status]
+	PortTaken bool // nothing is announced, because another program has the mDNS port
 }
 
 // Snapshot returns the current state without starting to browse.

@@ -53,9 +53,9 @@ type CA struct {
 	root   *x509.Certificate // the certificate that clients install
 	issuer tls.Certificate   // the intermediate, or the root if the CA has none
 
-	mu   sync.Mutex
-	leaf *tls.Certificate
-	year int // of leaf
+	mu       sync.Mutex
+	leaf     *tls.Certificate
+	leafYear int
 }
 
 // GenerateCA returns a new CA for host as PEM: the intermediate, the root and the
@@ -136,7 +136,7 @@ func (ca *CA) Certificate(now time.Time) (*tls.Certificate, error) {
 	defer ca.mu.Unlock()
 
 	year := now.UTC().Year()
-	if ca.leaf != nil && ca.year == year {
+	if ca.leaf != nil && ca.leafYear == year {
 		return ca.leaf, nil
 	}
 
@@ -149,7 +149,7 @@ func (ca *CA) Certificate(now time.Time) (*tls.Certificate, error) {
 		leaf.Certificate = append(leaf.Certificate, ca.issuer.Leaf.Raw)
 	}
 	ca.leaf = leaf
-	ca.year = year
+	ca.leafYear = year
 	return leaf, nil
 }
 

@@ -65,7 +65,7 @@ type BackupContents struct {
 	Folders []BackupFolder // sorted by name; a folder that has moved appears once
 
 	Omitted     []string // streams that were corrupt when the backup was made
-	DamagedFile bool     // see [RestorePreview]
+	DamagedFile bool     // the backup's file has damaged blobs, so its checksum confirms nothing
 	LostBlobs   int      // missing or damaged, in all streams
 
 	// LostIDs lists the first of those blobs, after a check.
@@ -160,10 +160,10 @@ func (e Extraction) Complete() bool {
 // ExtractedFolder is the part of an [Extraction] for one folder.
 type ExtractedFolder struct {
 	Name    string
-	MovedTo string // see [BackupFolder]
+	MovedTo string // the stream that continues the folder, if that is not open
 	Dir     string
 	Written int   // files
-	Bytes   int64 // of these
+	Bytes   int64 // the size of the extracted files
 	Present int   // files that Dir already held, with the same content
 	Failed  []FileFailure
 	Damaged bool // the backup lacks the content of some of those

@@ -248,7 +248,7 @@ type FolderSummary struct {
 	Current, Earlier int64 // on the relay: for the current files, and for other versions
 
 	Changed  time.Time // of the last change; zero if there is none
-	Computer string    // that made it
+	Computer string    // the computer that made the last change
 
 	Unlisted bool     // the folder has format 1, so other computers join it by name
 	Former   []string // the streams from which it has moved

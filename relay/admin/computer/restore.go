@@ -140,5 +140,5 @@ type StreamChange struct {
 	admin.StreamRef
 	Before, After uint64 // heads; 0 if the stream does not exist
 	Result        string // such as "ends earlier"
-	Affected      bool   // see [RestoreSummary.Affected]
+	Affected      bool   // the stream loses entries, and does not hold system events
 }

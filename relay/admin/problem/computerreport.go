@@ -46,7 +46,7 @@ type ComputerReport struct {
 	Source      string   `json:"source"`                 // the [HashID] of the data folder
 	Codes       []string `json:"codes,omitempty"`        // the current problems
 	IfSilent    []string `json:"if_silent,omitempty"`    // replaces Codes when the reports end
-	MassChanges []string `json:"mass_changes,omitempty"` // see [List.MassChanges]
+	MassChanges []string `json:"mass_changes,omitempty"` // the IDs of the first [MaxMassChanges] mass changes
 }
 
 // Query encodes r for a request.

@@ -44,7 +44,7 @@ type parser struct {
 	settings    *Settings       // nil defers permission checks to execution
 	usedVars    map[string]bool // variables that the expressions use
 	steps       []string        // names of the steps parsed so far
-	urls        []urlTemplate   // of all webhooks
+	webhookURLs []urlTemplate
 	expressions int
 	errors      []rules.FieldError
 }

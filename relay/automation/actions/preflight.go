@@ -35,9 +35,9 @@ func (s *Set) BlockedAddresses(ctx context.Context, a rules.Action) ([]string, e
 	}
 	ctx, cancel := context.WithTimeout(ctx, lookupTimeout)
 	defer cancel()
-	blocked := make([]string, len(p.urls))
+	blocked := make([]string, len(p.webhookURLs))
 	var lookups sync.WaitGroup
-	for i, u := range p.urls {
+	for i, u := range p.webhookURLs {
 		lookups.Go(func() {
 			if d := (dialer{settings: s.options.Settings(), host: u.host, port: u.port}); d.isBlocked(ctx) {
 				blocked[i] = net.JoinHostPort(canonicalHost(u.host), u.port)

@@ -57,7 +57,7 @@ func (n node) url() urlTemplate {
 	}
 	a.parts[0].literal = start[len(a.origin):]
 	a.host, a.port = u.Hostname(), portOf(u)
-	n.parser.urls = append(n.parser.urls, a)
+	n.parser.webhookURLs = append(n.parser.webhookURLs, a)
 	if n.parser.settings != nil && !n.parser.settings.allows(a.host, a.port) {
 		if addr, err := netip.ParseAddr(a.host); err == nil && !isPublic(addr) {
 			n.fail("address", "%v", &blockedError{addr, a.host, a.port})

@@ -209,17 +209,17 @@ func (l *loader) activate(ctx context.Context, rule *version, row store.Progress
 // restart resets a rule whose condition has changed or whose state is lost, and returns its
 // initial states.
 func (l *loader) restart(ctx context.Context, m *activeRule) (states []store.ScopeState, err error) {
-	r := reset{engine: l.engine, stream: l.stream, rule: m.version, was: m.stored, size: l.stateBytes}
+	r := reset{engine: l.engine, stream: l.stream, rule: m.version, previousProgress: m.stored, size: l.stateBytes}
 	r.stream.Head = l.status.Head
 	reason := reasonChanged
 	switch {
-	case r.was.Definition == store.LostDefinition && r.keepsStates():
+	case r.previousProgress.Definition == store.LostDefinition && r.keepsStates():
 		reason = reasonReplayed
 		err = r.recover(ctx)
 		l.stateBytes = r.size
-	case r.was.Definition == store.LostDefinition:
+	case r.previousProgress.Definition == store.LostDefinition:
 		reason = reasonReplayed
-		r.progress = m.spec.Rebuild(m.progress, 0, r.was.SilentThrough)
+		r.progress = m.spec.Rebuild(m.progress, 0, r.previousProgress.SilentThrough)
 		r.states, err = l.arm(ctx, m.version, 0)
 	case m.isState():
 		err = r.change(ctx)

@@ -43,7 +43,7 @@ func (e *Engine) recallWarnings(ctx context.Context, ref store.Ref, v *version, 
 	}
 
 	for _, done := range pending {
-		done.statusIn(ref.Name).recalled.Store(true)
+		done.statusIn(ref.Name).warningsRecalled.Store(true)
 	}
 }
 
@@ -54,7 +54,7 @@ func (v *version) needsRecall(stream string) bool {
 	}
 
 	status := v.statusIn(stream)
-	if status.recalled.Load() {
+	if status.warningsRecalled.Load() {
 		return false
 	}
 

@@ -15,12 +15,12 @@ import (
 // would repeat the start of a state. After a cut, which leaves the cursor at the head, it would also
 // repeat the deadlines that have fired in the lost events.
 func (r *reset) keepsStates() bool {
-	return r.rule.isState() || r.rule.isAbsence() && r.was.Cursor > 0
+	return r.rule.isState() || r.rule.isAbsence() && r.previousProgress.Cursor > 0
 }
 
 // recover continues a rule with the states that a repair has left. They may name lost events.
 func (r *reset) recover(ctx context.Context) error {
-	r.progress = r.rule.spec.Rebuild(r.previous(), r.was.Cursor, r.was.SilentThrough)
+	r.progress = r.rule.spec.Rebuild(r.previous(), r.previousProgress.Cursor, r.previousProgress.SilentThrough)
 	stored, err := r.remainingStates(ctx)
 	if err != nil {
 		return err
@@ -58,7 +58,7 @@ func (r *reset) remainingStates(ctx context.Context) (map[string]*rules.State, e
 
 // isLost reports whether the last event of a state is past the cut.
 func (r *reset) isLost(s *rules.State) bool {
-	return len(s.Members) > 0 && s.Members[0].Seq > r.was.SilentThrough
+	return len(s.Members) > 0 && s.Members[0].Seq > r.previousProgress.SilentThrough
 }
 
 // recoverHeld keeps each active state, so that the next report can end it. A wait ends with its report.
@@ -68,13 +68,13 @@ func (r *reset) recoverHeld(ctx context.Context, stored map[string]*rules.State)
 		return err
 	}
 
-	if r.was.Cursor == 0 {
+	if r.previousProgress.Cursor == 0 {
 		if err := r.addStarted(ctx, stored); err != nil {
 			return err
 		}
 	}
 
-	through := r.was.SilentThrough
+	through := r.previousProgress.SilentThrough
 	for _, key := range slices.Sorted(maps.Keys(stored)) {
 		s := stored[key]
 		if r.isLost(s) {
@@ -124,7 +124,7 @@ func (r *reset) addStarted(ctx context.Context, stored map[string]*rules.State) 
 // remaining match stands in. A scope without a state has fired, unless that match is recent.
 func (r *reset) recoverAbsence(ctx context.Context, stored map[string]*rules.State) error {
 	history := historyReader{store: r.engine.store}
-	states, err := history.rearm(ctx, r.stream, r.rule, r.was.SilentThrough, nil)
+	states, err := history.rearm(ctx, r.stream, r.rule, r.previousProgress.SilentThrough, nil)
 	if err != nil {
 		return err
 	}

@@ -131,7 +131,7 @@ func (v *evaluator) planReplay(ctx context.Context, r Replay, rule *version, was
 		return nil, err
 	}
 
-	next := &reset{engine: v.engine, stream: stream, rule: rule, was: was}
+	next := &reset{engine: v.engine, stream: stream, rule: rule, previousProgress: was}
 	if r.Skip {
 		err = next.skip(ctx)
 	} else {

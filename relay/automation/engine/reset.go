@@ -24,10 +24,10 @@ const maxCarriedSize = maxCommitSize / 3
 
 // reset is the start of a new generation of a rule in a stream.
 type reset struct {
-	engine *Engine
-	stream store.Stream
-	rule   *version
-	was    store.Progress // of the previous generation
+	engine           *Engine
+	stream           store.Stream
+	rule             *version
+	previousProgress store.Progress
 
 	progress rules.Progress
 	states   map[string]*rules.State // initial states
@@ -37,16 +37,18 @@ type reset struct {
 }
 
 // previous returns the part of the previous progress that the next one depends on.
-func (r *reset) previous() rules.Progress { return rules.Progress{Generation: int(r.was.Generation)} }
+func (r *reset) previous() rules.Progress {
+	return rules.Progress{Generation: int(r.previousProgress.Generation)}
+}
 
 // change continues a state rule whose condition has changed, so that it misses no report. Like any
 // changed rule, it does not fire for the events that arrived while it was disabled.
 func (r *reset) change(ctx context.Context) error {
-	if !r.was.InStep || r.was.Cursor < r.was.SilentThrough {
+	if !r.previousProgress.InStep || r.previousProgress.Cursor < r.previousProgress.SilentThrough {
 		return r.skip(ctx)
 	}
-	r.progress = r.rule.spec.Reset(r.previous(), r.was.Cursor)
-	return r.carry(ctx, r.was.Cursor)
+	r.progress = r.rule.spec.Reset(r.previous(), r.previousProgress.Cursor)
+	return r.carry(ctx, r.previousProgress.Cursor)
 }
 
 // replay evaluates the events after from again.
@@ -68,8 +70,8 @@ func (r *reset) replay(ctx context.Context, from uint64, refire bool) error {
 	}
 
 	err = r.carry(ctx, r.stream.Head)
-	if len(r.states) > 0 && r.was.Cursor < from { // the events in between can end a state
-		r.progress.Cursor = r.was.Cursor
+	if len(r.states) > 0 && r.previousProgress.Cursor < from { // the events in between can end a state
+		r.progress.Cursor = r.previousProgress.Cursor
 		r.progress.SilentThrough = max(r.progress.SilentThrough, from)
 	}
 	return err
@@ -79,13 +81,13 @@ func (r *reset) replay(ctx context.Context, from uint64, refire bool) error {
 func (r *reset) skip(ctx context.Context) error {
 	head := r.stream.Head
 	r.progress = r.rule.spec.Rebuild(r.previous(), head, head)
-	evaluated := r.was != store.Progress{} && r.was.Definition != store.RetiredDefinition
+	evaluated := r.previousProgress != store.Progress{} && r.previousProgress.Definition != store.RetiredDefinition
 	switch {
 	case r.rule.isAbsence():
 		return r.skipAbsence(ctx)
 	case r.rule.isState() && evaluated:
 		// The next event, which is usually rule_reset, advances the rule's clock to now.
-		r.progress = r.rule.spec.Rebuild(r.previous(), r.was.Cursor, head+1)
+		r.progress = r.rule.spec.Rebuild(r.previous(), r.previousProgress.Cursor, head+1)
 		return r.carry(ctx, head+1)
 	}
 	return nil
@@ -122,7 +124,7 @@ func (r *reset) carry(ctx context.Context, through uint64) error {
 		return err
 	}
 
-	changed := r.was.Definition != r.progress.Definition
+	changed := r.previousProgress.Definition != r.progress.Definition
 	refires := r.progress.SilentThrough == 0
 	for key, s := range r.states {
 		if changed && len(s.Members) > 0 {

@@ -19,9 +19,9 @@ const maxActiveKeys = 20
 
 // streamStatus is the in-memory status of a rule version in one stream.
 type streamStatus struct {
-	warnings warningLog
-	recalled atomic.Bool               // see Engine.recallWarnings
-	savedAt  atomic.Pointer[time.Time] // cached by historyReader.savedAt
+	warnings         warningLog
+	warningsRecalled atomic.Bool
+	savedAt          atomic.Pointer[time.Time] // cached by historyReader.savedAt
 }
 
 func (v *version) statusIn(stream string) *streamStatus {

@@ -23,7 +23,7 @@ type fieldLog struct {
 	missingSeq uint64
 	evaluated  bool // some event had all the fields that expressions read
 
-	wrongType    string // see rules.Diagnostics
+	wrongType    string // describes a value that a test cannot compare
 	wrongTypeSeq uint64
 	wrongTypeIn  uint64
 	compared     uint64 // the bits of the tests that have compared some event

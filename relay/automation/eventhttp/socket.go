@@ -61,7 +61,7 @@ type socket struct {
 	handler     *Handler
 	client      access.Client
 	stream      string // from the path, not validated
-	path        string // of the upgrade request
+	upgradePath string
 	withoutData bool
 	bodies      guard.Room // the client's shares of the memory budgets
 	sending     guard.Room
@@ -185,7 +185,7 @@ func (s *socket) record(action Action, err error) *automation.Rejection {
 	if cause := s.ctx.Err(); cause == nil || !errors.Is(err, cause) {
 		s.handler.options.Observer.Refused(context.WithoutCancel(s.ctx), Refusal{
 			Visitor: s.client, Action: action, Stream: s.stream, Rejection: r, Err: err,
-			Method: http.MethodGet, Path: s.path,
+			Method: http.MethodGet, Path: s.upgradePath,
 		})
 	}
 	return r

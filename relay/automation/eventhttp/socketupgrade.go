@@ -66,7 +66,7 @@ func (x *request) upgrade(refusal error) error {
 		return store.ErrClosed
 	}
 	s := &socket{
-		handler: x.handler, client: x.client, stream: x.stream, path: x.r.URL.EscapedPath(), withoutData: withoutData,
+		handler: x.handler, client: x.client, stream: x.stream, upgradePath: x.r.URL.EscapedPath(), withoutData: withoutData,
 		bodies: x.handler.options.Bodies.Share(x.r), sending: x.handler.options.Sending.Share(x.r),
 		refusal: refusal, final: q.rejection() != nil || !mayAuthenticateInHello(x.r),
 	}

@@ -114,6 +114,6 @@ func (v *evaluation) settle(p *Holds, key string, s *State) {
 
 	s.Owed = nil
 	if !s.Active {
-		v.fireEdge(p, key, s, trigger{members: []Member{owed.Report}, chain: owed.Chain, cause: v.envelope.TS, edge: edgeOwedEnd})
+		v.fireEdge(p, key, s, trigger{members: []Member{owed.Report}, chain: owed.Chain, causeTime: v.envelope.TS, edge: edgeOwedEnd})
 	}
 }

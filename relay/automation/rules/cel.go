@@ -27,7 +27,7 @@ type CEL struct {
 
 	program cel.Program
 	inputs  *inputs // a pointer keeps CEL comparable
-	bit     uint64  // see testBit
+	bit     uint64  // the test's bit in Diagnostics.Compared
 }
 
 // maxExpressionDepth limits expression nesting. Type-checking nested lists is worse than
@@ -93,7 +93,7 @@ func (f CEL) evaluate(e *Envelope, strict bool) (truth, error) {
 	if err := e.Event.makeNative(); err != nil {
 		return isUnknown, err
 	}
-	if e.cost > maxCost {
+	if e.expressionCost > maxCost {
 		return isUnknown, errCost
 	}
 	e.mixedKind = ""
@@ -102,7 +102,7 @@ func (f CEL) evaluate(e *Envelope, strict bool) (truth, error) {
 	e.strict = strict
 	v, details, err := f.program.Eval(activation{e})
 	if cost := details.ActualCost(); cost != nil {
-		e.cost += *cost
+		e.expressionCost += *cost
 	}
 	if _, ok := errors.AsType[interpreter.EvalCancelledError](err); ok {
 		return isUnknown, errCost

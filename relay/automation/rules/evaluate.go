@@ -15,8 +15,8 @@ type Envelope struct {
 	Chain string // correlation ID
 
 	// Budget used by the current rule.
-	searched int    // see maxSearch
-	cost     uint64 // see maxCost
+	searchCost     int    // limited by maxSearch
+	expressionCost uint64 // limited by maxCost
 
 	diagnostics Diagnostics // of the current rule
 	terms       Terms       // of the current rule
@@ -30,7 +30,7 @@ type Envelope struct {
 type Progress struct {
 	Cursor        uint64 `json:"cursor"`     // last evaluated position
 	Generation    int    `json:"generation"` // number of resets
-	Definition    string `json:"definition"` // see [Rule.Definition]
+	Definition    string `json:"definition"` // a digest of the condition and scope
 	SilentThrough uint64 `json:"silent_through"`
 }
 
@@ -90,7 +90,7 @@ const NoDepth = -1
 func (r *Rule) Evaluate(p *Progress, m Memory, e *Envelope, maxDepth int) (Outcome, error) {
 	v := evaluation{rule: r, progress: p, memory: m, envelope: e, maxDepth: maxDepth}
 	p.Cursor = e.Seq
-	e.searched, e.cost, e.diagnostics = 0, 0, Diagnostics{}
+	e.searchCost, e.expressionCost, e.diagnostics = 0, 0, Diagnostics{}
 	e.terms = r.Terms
 	if err := v.grantGrace(); err != nil {
 		return Outcome{}, err
@@ -145,7 +145,7 @@ func (v *evaluation) fireDue() error {
 }
 
 func (v *evaluation) fireAbsence(key string, s *State) error {
-	t := trigger{members: s.Members, chain: s.Chain, cause: s.Deadline}
+	t := trigger{members: s.Members, chain: s.Chain, causeTime: s.Deadline}
 	if len(t.members) == 0 { // counted from saving
 		t.chain = v.envelope.Chain
 	}
@@ -219,7 +219,7 @@ func (v *evaluation) matchInScope(key string, s *State) error {
 		return fmt.Errorf("sequence step: %w", err)
 	}
 	if complete {
-		v.outcome.Stage = v.fire(key, s, trigger{members: members, chain: v.envelope.Chain, cause: v.envelope.cause()})
+		v.outcome.Stage = v.fire(key, s, trigger{members: members, chain: v.envelope.Chain, causeTime: v.envelope.cause()})
 	}
 	return nil
 }
@@ -277,10 +277,10 @@ func (v *evaluation) step(p Sequence, s *State, current Member) error {
 
 // trigger is a completed pattern.
 type trigger struct {
-	members []Member
-	chain   string // correlation ID of the last member
-	cause   int64  // see Firing.Cause
-	edge    string // empty unless the pattern is a state
+	members   []Member
+	chain     string // correlation ID of the last member
+	causeTime int64  // the time of the event, deadline or tick, in Unix microseconds
+	edge      string // empty unless the pattern is a state
 }
 
 // Edges of a state. They are part of the firing ID, because all three can fire at one position.
@@ -293,7 +293,7 @@ const (
 // fire records a firing unless the depth limit, the throttle or a rebuild suppresses it.
 func (v *evaluation) fire(key string, s *State, t trigger) Stage {
 	e := v.envelope
-	f := Firing{Seq: e.Seq, Scope: s.Scope, ScopeKey: key, Matched: make([]uint64, len(t.members)), Chain: t.chain, Cause: t.cause}
+	f := Firing{Seq: e.Seq, Scope: s.Scope, ScopeKey: key, Matched: make([]uint64, len(t.members)), Chain: t.chain, Cause: t.causeTime}
 	for i, m := range t.members {
 		f.Matched[i] = m.Seq
 		f.Depth = max(f.Depth, m.Depth)

@@ -15,11 +15,11 @@ type (
 	// operator exists with the value false.
 	Where struct {
 		Field string // dotted path
-		Op    string // see Ops
+		Op    string // one of [Ops]
 		Value any
 
 		pattern *limitedRegexp // set if Op is "matches"
-		bit     uint64         // see testBit
+		bit     uint64         // the test's bit in Diagnostics.Compared
 	}
 
 	// All matches if every filter matches.
@@ -95,7 +95,7 @@ func (f Where) matchesValue(e *Envelope, v any) (bool, error) {
 		if !ok {
 			return false, nil
 		}
-		return f.pattern.find(text, &e.searched)
+		return f.pattern.find(text, &e.searchCost)
 	}
 	return f.passes(v), nil
 }

@@ -70,7 +70,7 @@ func typesFirst(filters []Filter) []Filter {
 
 // add counts an event and returns its result. A failure counts as unknown.
 func (t *filterTally) add(e *Envelope) truth {
-	e.searched, e.cost = 0, 0
+	e.searchCost, e.expressionCost = 0, 0
 	return t.count(e)
 }
 

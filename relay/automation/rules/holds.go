@@ -109,7 +109,7 @@ func (v *evaluation) confirmStart(p *Holds, key string, s *State) {
 
 	s.Unfired = false
 	s.setLastReport(e)
-	v.outcome.Stage = v.fireEdge(p, key, s, trigger{members: s.Members, chain: s.Chain, cause: e.cause(), edge: edgeStart})
+	v.outcome.Stage = v.fireEdge(p, key, s, trigger{members: s.Members, chain: s.Chain, causeTime: e.cause(), edge: edgeStart})
 }
 
 // completeWait handles a scope whose deadline has passed.
@@ -134,7 +134,7 @@ func (v *evaluation) toggle(p *Holds, key string, s *State, cause int64) Stage {
 		s.Owed.Chain = s.Chain
 	}
 
-	t := trigger{members: s.Members, chain: s.Chain, cause: cause, edge: edgeEnd}
+	t := trigger{members: s.Members, chain: s.Chain, causeTime: cause, edge: edgeEnd}
 	if s.Active {
 		t.edge = edgeStart
 		v.outcome.Starts++

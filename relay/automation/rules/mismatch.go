@@ -10,7 +10,7 @@ import (
 // Mismatch explains to a user why the filter rejects an envelope. It returns "" if the
 // filter matches or fails.
 func (r *Rule) Mismatch(e *Envelope) string {
-	e.searched, e.cost = 0, 0
+	e.searchCost, e.expressionCost = 0, 0
 	if reason := mismatch(r.When.Filter, e); reason != "" || r.matchesType(e.Type) {
 		return reason
 	}

@@ -28,7 +28,7 @@ type Rule struct {
 	// Terms selects the words of what an evaluation or a [Tally] reports.
 	Terms Terms
 
-	types       typeSet // see EventTypes
+	types       typeSet // the event types that the rule can match
 	outline     Filter  // of the filter of a state or an absence; see the function outline
 	needsFields bool    // the filter cannot match an event without fields
 	ofJob       bool    // it watches a job, so its fields and senders cause no warning

@@ -52,7 +52,7 @@ type validator struct {
 	warnings    []FieldError
 	nodes       int // filters so far
 	expressions int // CEL expressions so far
-	tests       int // see testBit
+	testCount   int
 }
 
 // node is a JSON value and its location. Its methods convert the value and record

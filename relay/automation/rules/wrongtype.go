@@ -140,8 +140,8 @@ type valueAsTextError struct{ error }
 
 // testBit returns the bit of a new test in Diagnostics.Compared. After 64 tests, the bits repeat.
 func (v *validator) testBit() uint64 {
-	v.tests++
-	return 1 << (v.tests % 64)
+	v.testCount++
+	return 1 << (v.testCount % 64)
 }
 
 // shareBits makes the alternatives that read one field count as one test, because a rule may list

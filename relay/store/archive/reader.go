@@ -69,7 +69,7 @@ type Reader struct {
 	offset       int64 // bytes read
 	recordStart  int64 // offset of the current record, or of its block
 	records      uint64
-	size         uint64        // of those records
+	size         uint64        // the bytes of those records
 	decompressor *decompressor // nil unless the archive is compressed
 	manifest     Manifest
 	buffer       []byte

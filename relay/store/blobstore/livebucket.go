@@ -66,7 +66,7 @@ func (b *Bucket) write(ctx context.Context, request func() error) error {
 	return b.do(ctx, func() error {
 		err := request()
 		if b.live != nil && (err == nil || errors.Is(err, bucket.ErrFull) || bucket.Retained(err)) {
-			b.live.refusal.Store(&err)
+			b.live.lastPutRefusal.Store(&err)
 		}
 		return err
 	})
@@ -97,7 +97,7 @@ func Status(ctx context.Context, s Store) error {
 	if status := b.live.status.Load(); status != nil && status.err != nil {
 		return status.err
 	}
-	if refusal := b.live.refusal.Load(); refusal != nil && *refusal != nil {
+	if refusal := b.live.lastPutRefusal.Load(); refusal != nil && *refusal != nil {
 		return fmt.Errorf("%w: %w", ErrOffline, *refusal)
 	}
 	return nil

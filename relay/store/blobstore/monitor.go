@@ -25,11 +25,11 @@ var ErrIncomplete = errors.New("the bucket is incomplete")
 
 // monitor tracks whether a relay can and may use the bucket with its live blobs.
 type monitor struct {
-	probe   func(ctx context.Context) (dirs []string, err error)
-	status  atomic.Pointer[status] // nil before the first probe
-	refusal atomic.Pointer[error]  // of the last put
-	probing chan struct{}          // holds a value during a probe
-	wake    chan struct{}
+	probe          func(ctx context.Context) (dirs []string, err error)
+	status         atomic.Pointer[status] // nil before the first probe
+	lastPutRefusal atomic.Pointer[error]
+	probing        chan struct{} // holds a value during a probe
+	wake           chan struct{}
 }
 
 // status is the result of a probe.

@@ -67,7 +67,7 @@ type Upload struct {
 	Size    int64 // upper bound in bytes
 
 	IgnoreQuota bool
-	UseReserve  bool // of the disk
+	UseReserve  bool // the upload may use the disk's reserve
 }
 
 // Put stores and records a blob, and enables blobs for its stream. It returns the errors of

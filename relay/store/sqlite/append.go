@@ -111,7 +111,7 @@ func (a *appendOp) step(t *transaction) (finished bool, err error) {
 
 	// The batch is complete, so the head advances to the tail.
 	s.head = s.tail
-	s.link = s.tailLink
+	s.headLink = s.tailLink
 	s.epoch = a.Batch.Epoch
 	s.advanced = true
 	s.bytes += uint64(a.Batch.Entries.Bytes())

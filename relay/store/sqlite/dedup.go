@@ -200,10 +200,10 @@ const (
 // dedupFlush is the progress of moving the dedup buffer to the index. A flush inserts all
 // entries in index order, then deletes the buffer rows.
 type dedupFlush struct {
-	entries []dedupEntry // entries to insert; nil if no flush is in progress
-	added   int          // number already inserted
-	lastRow int64        // ID of the last buffer row to delete
-	done    bool         // that row is deleted
+	entries        []dedupEntry // entries to insert; nil if no flush is in progress
+	added          int          // number already inserted
+	lastRow        int64        // ID of the last buffer row to delete
+	lastRowDeleted bool
 
 	retryAt int // buffer size at which a failed flush is retried
 }
@@ -229,7 +229,7 @@ func (w *writer) flushDedup(took time.Duration) {
 		r.shift(next.added) // now in the index
 	}
 
-	if next.done {
+	if next.lastRowDeleted {
 		next = dedupFlush{}
 	}
 
@@ -252,10 +252,10 @@ func (w *writer) flushDedupUntil(deadline time.Time) (m dedupFlush, err error) {
 		}
 	}
 
-	for !m.done && time.Now().Before(deadline) {
+	for !m.lastRowDeleted && time.Now().Before(deadline) {
 		left := m.entries[m.added:]
 		if len(left) == 0 {
-			if m.done, err = w.stmts.deleteBuffered(m.lastRow); err != nil {
+			if m.lastRowDeleted, err = w.stmts.deleteBuffered(m.lastRow); err != nil {
 				return m, err
 			}
 			continue

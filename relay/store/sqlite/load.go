@@ -91,7 +91,7 @@ func (l *Loader) End(s store.Stream) error {
 		return err
 	}
 
-	head := streamState{key: l.key, epoch: s.Epoch, head: s.Head, link: s.Link, bytes: s.Bytes}
+	head := streamState{key: l.key, epoch: s.Epoch, head: s.Head, headLink: s.Link, bytes: s.Bytes}
 	if err := l.stmts.putHead(head, s.WrittenAt); err != nil {
 		return wrapError("loading "+s.Name, err)
 	}

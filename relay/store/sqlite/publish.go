@@ -121,7 +121,7 @@ func (p *publishOp) step(t *transaction) (finished bool, err error) {
 	}
 
 	s.head = s.tail
-	s.link = s.tailLink
+	s.headLink = s.tailLink
 	s.advanced = true
 	s.bytes += uint64(p.staged.bytes)
 	p.stream = s.id
@@ -223,8 +223,8 @@ func (p *publishOp) start(t *transaction, s *txStream) (_ *txStream, err error) 
 		if e.id == nil || e.duplicate {
 			continue
 		}
-		if _, mark, ok := store.ParseGeneratedID(p.Events[i].ID); ok && mark == t.w.mark {
-			t.w.mark = randomMark() // avoid a collision with a future generated ID
+		if _, mark, ok := store.ParseGeneratedID(p.Events[i].ID); ok && mark == t.w.eventIDMark {
+			t.w.eventIDMark = randomMark() // avoid a collision with a future generated ID
 		}
 	}
 
@@ -240,7 +240,7 @@ func (p *publishOp) start(t *transaction, s *txStream) (_ *txStream, err error) 
 
 	p.staged.writing = true
 	p.staged.first = s.tail + 1
-	p.staged.mark = t.w.mark
+	p.staged.mark = t.w.eventIDMark
 	return s, nil
 }
 

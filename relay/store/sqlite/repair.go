@@ -72,11 +72,11 @@ var repairPragmas = []string{"PRAGMA journal_mode = OFF", "PRAGMA fullfsync = ON
 // repairJob is the state of one repair.
 type repairJob struct {
 	Repair
-	old    *damagedFile
-	conn   *connection // to the new database
-	stmts  writerStatements
-	buffer []byte // for segments
-	report admin.DatabaseRepair
+	old           *damagedFile
+	conn          *connection // the connection to the new database
+	stmts         writerStatements
+	segmentBuffer []byte
+	report        admin.DatabaseRepair
 
 	damaged     map[string]bool // the tables that may have lost rows
 	lostCommits bool            // the WAL is corrupt
@@ -102,12 +102,12 @@ func (r Repair) Run(ctx context.Context) (_ admin.DatabaseRepair, err error) {
 	}
 
 	j := &repairJob{
-		Repair:      r,
-		buffer:      make([]byte, 0, readChunkSize+maxSegment),
-		damaged:     make(map[string]bool),
-		lostCommits: verifyWAL(from) != nil,
-		spaces:      make(map[int64]string),
-		streams:     make(map[int64]*salvagedStream),
+		Repair:        r,
+		segmentBuffer: make([]byte, 0, readChunkSize+maxSegment),
+		damaged:       make(map[string]bool),
+		lostCommits:   verifyWAL(from) != nil,
+		spaces:        make(map[int64]string),
+		streams:       make(map[int64]*salvagedStream),
 	}
 	j.old, err = openDamaged(from, r.To+".damaged")
 	if err != nil {

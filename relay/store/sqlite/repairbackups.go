@@ -253,7 +253,7 @@ func (p *backupPass) classify() error {
 
 	unknownLineage := len(j.lineage) == 0 || len(p.Lineage) == 0
 	switch {
-	case p.current && !diverged:
+	case p.onCurrentTimeline && !diverged:
 		p.class = backupAuthoritative
 	case p.inLineage && !diverged:
 		p.class = backupContinued
@@ -268,12 +268,12 @@ func (p *backupPass) classify() error {
 func (p *backupPass) classifyStream(b *backupStream) error {
 	if b.local == nil {
 		namesake := p.byName[b.Ref]
-		b.diverged = p.current && namesake != nil && namesake.verified.Seq() > 0
+		b.diverged = p.onCurrentTimeline && namesake != nil && namesake.verified.Seq() > 0
 		return nil
 	}
 
 	// A restore may have discarded the later entries of an earlier timeline.
-	b.ahead = b.ahead && p.current
+	b.ahead = b.ahead && p.onCurrentTimeline
 	if b.ahead {
 		return nil
 	}

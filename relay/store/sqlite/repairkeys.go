@@ -44,7 +44,7 @@ func (p *backupPass) revokeAgain(key store.AccessKey) error {
 	j := p.job
 	err := j.exec("UPDATE access_key SET revoked_at = ?, admin = 0 WHERE digest = ? AND revoked_at = 0", key.Revoked.UnixMicro(), key.Digest)
 	if j.conn.Changes() > 0 {
-		j.rolledBack = j.rolledBack || p.current
+		j.rolledBack = j.rolledBack || p.onCurrentTimeline
 		j.report.KeysRevokedAgain = append(j.report.KeysRevokedAgain, key.Name)
 	}
 	return err
@@ -79,7 +79,7 @@ func (j *repairJob) mendHooks() error {
 			switch {
 			case err != nil:
 			case kept && hook.Deleted() && !stored.Deleted() && !p.Guest:
-				j.rolledBack = j.rolledBack || p.current
+				j.rolledBack = j.rolledBack || p.onCurrentTimeline
 				j.report.DeletedAgain = append(j.report.DeletedAgain, hookName(stored))
 				err = putHooks(j.conn, []store.Hook{hook})
 			case !kept && i == 0 && p.shouldBeIn("hook"):

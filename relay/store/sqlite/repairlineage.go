@@ -33,9 +33,9 @@ func (j *repairJob) readLineage() error {
 
 // ancestry says where in the database's lineage a backup was made.
 type ancestry struct {
-	inLineage bool // on one of its timelines, before that ended
-	current   bool // on its current timeline
-	kept      bool // on a timeline that has keptSuffix
+	inLineage         bool // on one of its timelines, before that ended
+	onCurrentTimeline bool
+	kept              bool // on a timeline that has keptSuffix
 }
 
 func (j *repairJob) ancestryOf(b RepairBackup) ancestry {
@@ -48,7 +48,7 @@ func (j *repairJob) ancestryOf(b RepairBackup) ancestry {
 		id, kept := strings.CutSuffix(t.ID, keptSuffix)
 		if cmp.Or(id, b.Relay) == made.ID && made.End <= t.End {
 			current := i == len(j.lineage)-1 && !j.damaged["timeline"] && !b.Guest
-			return ancestry{inLineage: true, current: current, kept: kept}
+			return ancestry{inLineage: true, onCurrentTimeline: current, kept: kept}
 		}
 	}
 	return ancestry{}
@@ -99,7 +99,7 @@ func (p *backupPass) weigh() (entries uint64, holdsMore bool, err error) {
 		}
 
 		// The owner may have released the name of an erased stream.
-		mayBeLost := p.current || p.job.damaged["stream"] && !erased
+		mayBeLost := p.onCurrentTimeline || p.job.damaged["stream"] && !erased
 		if b.local == nil && !mayBeLost {
 			continue
 		}

@@ -101,7 +101,7 @@ func scanSalvagedStream(c *columns) *salvagedStream {
 	copy(s.Identity[:], c.blob())
 	c.int() // the epoch
 	s.Head = c.uint()
-	s.tail = c.uint()
+	s.storedTail = c.uint()
 	copy(s.Link[:], c.blob())
 	c.int() // the size
 	s.CreatedAt = time.UnixMilli(c.int())

@@ -16,9 +16,9 @@ import (
 type salvagedStream struct {
 	store.Stream // as stored, so any field may be wrong or missing until endStream
 	key, space   int64
-	hasRow       bool          // its row in the table of streams was readable
-	hasHead      bool          // that row says where it ends, and nothing shows that the row is outdated
-	tail         uint64        // as stored
+	hasRow       bool // its row in the table of streams was readable
+	hasHead      bool // that row says where it ends, and nothing shows that the row is outdated
+	storedTail   uint64
 	otherRef     store.Ref     // its name in the index, if that differs
 	firstLink    protocol.Link // stored with entry 1; it proves the identity in a backup
 	copied       uint64        // number of entries in its readable segments
@@ -124,8 +124,8 @@ func (c *segmentCopier) copyOrphan(row *sqlite.Stmt) error {
 
 func (c *segmentCopier) copyRow(row *sqlite.Stmt) error {
 	size := row.ColumnLen(5)
-	c.buffer = slices.Grow(c.buffer[:0], size)
-	wire := c.buffer[:size]
+	c.segmentBuffer = slices.Grow(c.segmentBuffer[:0], size)
+	wire := c.segmentBuffer[:size]
 	row.ColumnBytes(5, wire)
 	c.bytes += uint64(size)
 	c.Progress(c.bytes)
@@ -191,7 +191,7 @@ func (c *segmentCopier) startsStream(id int64, wire []byte) bool {
 // visit returns false. A segment is valid only during its visit.
 func (j *repairJob) eachSegment(key int64, after uint64, visit func(store.Segment) (bool, error)) error {
 	for after < maxPosition {
-		list, _, err := readSegments(j.conn, key, after+1, maxPosition, readChunkSize, j.buffer[:0])
+		list, _, err := readSegments(j.conn, key, after+1, maxPosition, readChunkSize, j.segmentBuffer[:0])
 		if err != nil || len(list) == 0 {
 			return err
 		}
@@ -280,7 +280,7 @@ func (j *repairJob) continuesPastHead(s *salvagedStream) (bool, error) {
 		return true, nil
 	}
 
-	known := min(max(s.tail, s.verified.Seq()), maxPosition)
+	known := min(max(s.storedTail, s.verified.Seq()), maxPosition)
 	return j.exists("SELECT 1 FROM run WHERE id > ? AND id <= ?", segmentID(s.key, known), segmentID(s.key, maxPosition))
 }
 

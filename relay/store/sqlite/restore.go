@@ -182,7 +182,7 @@ func (r *restoreOp) checkHead(s *txStream) error {
 		return &store.ReplacedError{Ref: r.Ref, Sent: r.Identity, Now: s.id}
 	case r.After == nil:
 		return &store.OutOfPlaceError{Ref: r.Ref, First: 1, Head: s.head}
-	case s.head != r.After.Seq || s.link != r.After.Link:
+	case s.head != r.After.Seq || s.headLink != r.After.Link:
 		return &store.OutOfPlaceError{Ref: r.Ref, First: r.After.Seq + 1, Head: s.head}
 	default:
 		return nil
@@ -222,7 +222,7 @@ func (r *restoreOp) write(t *transaction, s *txStream) error {
 	}
 
 	s.head = r.Head
-	s.link = r.Link
+	s.headLink = r.Link
 	s.tailLink = r.Link
 	s.epoch = r.Epoch
 	s.bytes = r.Bytes

@@ -82,7 +82,7 @@ func (s *writerStatements) insertStream(m store.Stream) error {
 
 // putHead stores a stream's head and the time of its last write.
 func (s *writerStatements) putHead(to streamState, at time.Time) error {
-	return bind(s.updateHead).uint(to.head).int(int64(to.epoch)).blob(to.link[:]).uint(to.bytes).int(at.UnixMilli()).int(to.key).exec()
+	return bind(s.updateHead).uint(to.head).int(int64(to.epoch)).blob(to.headLink[:]).uint(to.bytes).int(at.UnixMilli()).int(to.key).exec()
 }
 
 // insertSegment writes a segment at a stream's tail.

@@ -83,7 +83,7 @@ func newStore(conn *sqlite.Conn, reader *Reader, o Options) (*Store, error) {
 		tails:          &reader.tails,
 		cursors:        &reader.cursors,
 		publish:        o.Publish,
-		mark:           randomMark(),
+		eventIDMark:    randomMark(),
 		path:           reader.path,
 		walLimit:       maxWALSize,
 		flushThreshold: cmp.Or(o.flushThreshold, defaultFlushThreshold),

@@ -127,7 +127,7 @@ func (t *tailCache) advance(ref store.Ref, to streamState) {
 	}
 	t.setHead(s, streamRow{
 		key: to.key,
-		Ref: ref, Kind: to.kind, Identity: to.id, Epoch: to.epoch, Head: to.head, Link: to.link,
+		Ref: ref, Kind: to.kind, Identity: to.id, Epoch: to.epoch, Head: to.head, Link: to.headLink,
 	})
 }
 

@@ -107,13 +107,13 @@ func (t *transaction) apply(group []*request) (err error) {
 
 // streamState is the state of a stream that the writer caches between transactions.
 type streamState struct {
-	key   int64
-	kind  store.Kind
-	id    protocol.Identity
-	epoch uint32
-	head  uint64
-	link  protocol.Link // at the head
-	bytes uint64
+	key      int64
+	kind     store.Kind
+	id       protocol.Identity
+	epoch    uint32
+	head     uint64
+	headLink protocol.Link
+	bytes    uint64
 
 	clock clock.Stream // of an event stream; Last is loaded lazily
 
@@ -183,7 +183,7 @@ func (t *transaction) load(ref store.Ref) (streamState, bool, error) {
 	}
 	s.clock.Wall = time.UnixMilli(stmt.ColumnInt64(8))
 	stmt.ColumnBytes(2, s.id[:])
-	stmt.ColumnBytes(6, s.link[:])
+	stmt.ColumnBytes(6, s.headLink[:])
 	if err := finish(stmt, nil); err != nil {
 		return streamState{}, false, err
 	}
@@ -195,13 +195,13 @@ func (t *transaction) load(ref store.Ref) (streamState, bool, error) {
 	}
 
 	s.tail = s.head
-	s.tailLink = s.link
+	s.tailLink = s.headLink
 	newest, found, err := readSegmentAt(t.w.stmts.segmentAt, s.key, s.head)
 	if err != nil {
 		return streamState{}, false, t.w.corruption.readError(ref, s.head, err)
 	}
 
-	if reason := newest.checkHead(found, s.head, s.link); reason != "" {
+	if reason := newest.checkHead(found, s.head, s.headLink); reason != "" {
 		return streamState{}, false, t.w.corruption.record(&store.CorruptError{Ref: ref, Seq: s.head, Reason: reason})
 	}
 	return s, true, nil
@@ -243,7 +243,7 @@ func (t *transaction) insertStream(m store.Stream) (*txStream, error) {
 	link := protocol.Genesis(m.Identity)
 	s := &txStream{
 		Ref: m.Ref, pending: newSegmentBuilder(),
-		key: t.w.conn.LastInsertRowID(), kind: m.Kind, id: m.Identity, epoch: m.Epoch, link: link, tailLink: link,
+		key: t.w.conn.LastInsertRowID(), kind: m.Kind, id: m.Identity, epoch: m.Epoch, headLink: link, tailLink: link,
 	}
 	t.streams[m.Ref] = s
 	return s, nil

@@ -54,7 +54,7 @@ func verifyWAL(path string) error {
 		}
 	}
 
-	l := walScanner{order: binary.LittleEndian, salt: [8]byte(header[walSalt:]), offset: walHeaderSize}
+	l := walScanner{order: binary.LittleEndian, salt: [8]byte(header[walSalt:]), nextFrameOffset: walHeaderSize}
 	magic := binary.BigEndian.Uint32(header[:])
 	if magic&1 == 1 {
 		l.order = binary.BigEndian
@@ -88,11 +88,11 @@ func checksumsAt(b []byte) checksums {
 
 // walScanner checks WAL frames in order.
 type walScanner struct {
-	order    binary.ByteOrder
-	salt     [8]byte
-	sums     checksums // stored in the previous frame
-	computed checksums // computed for the previous frame
-	offset   int64     // of the next frame
+	order           binary.ByteOrder
+	salt            [8]byte
+	sums            checksums // stored in the previous frame
+	computed        checksums // computed for the previous frame
+	nextFrameOffset int64
 
 	broken    bool // an invalid frame was seen
 	committed bool // broken, and the previous frame ended a commit
@@ -122,7 +122,7 @@ func (l *walScanner) next(frame []byte) bool {
 	l.committed = l.broken && l.endsCommit(frame)
 	l.sums = stored
 	l.computed = sums
-	l.offset += int64(len(frame))
+	l.nextFrameOffset += int64(len(frame))
 	return true
 }
 
@@ -134,7 +134,7 @@ func (l *walScanner) endsCommit(frame []byte) bool {
 	if binary.BigEndian.Uint32(frame[frameCommit:]) == 0 {
 		return false
 	}
-	if (l.offset+frameCommit)/sectorSize == (l.offset+frameChecksum)/sectorSize {
+	if (l.nextFrameOffset+frameCommit)/sectorSize == (l.nextFrameOffset+frameChecksum)/sectorSize {
 		return true
 	}
 	stored := checksumsAt(frame[frameChecksum:])

@@ -58,25 +58,25 @@ type request struct {
 
 // writer owns the write connection and the goroutine that uses it.
 type writer struct {
-	conn       *sqlite.Conn
-	stmts      writerStatements
-	queries    *connection // conn with a cache for inline queries
-	chain      *protocol.Chain
-	states     map[store.Ref]streamState
-	corruption *corruptionSet
-	totals     *totals
-	quotas     quotas
-	usage      spaceUsage
-	diskSpace  func() (free, total uint64) // may be nil
-	erased     map[store.Ref]time.Time     // blocked names
-	tails      *tailCache
-	cursors    *lazyCursors
-	publish    func([]store.Moved)
-	fairness   fairness
-	delay      commitDelay
-	dedup      dedupBuffer
-	flush      dedupFlush
-	mark       store.Mark // for generated event IDs
+	conn        *sqlite.Conn
+	stmts       writerStatements
+	queries     *connection // conn with a cache for inline queries
+	chain       *protocol.Chain
+	states      map[store.Ref]streamState
+	corruption  *corruptionSet
+	totals      *totals
+	quotas      quotas
+	usage       spaceUsage
+	diskSpace   func() (free, total uint64) // may be nil
+	erased      map[store.Ref]time.Time     // blocked names
+	tails       *tailCache
+	cursors     *lazyCursors
+	publish     func([]store.Moved)
+	fairness    fairness
+	delay       commitDelay
+	dedup       dedupBuffer
+	flush       dedupFlush
+	eventIDMark store.Mark
 
 	// Scratch buffers for encoding events.
 	ts, id, envelope []byte

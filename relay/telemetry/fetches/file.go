@@ -88,8 +88,8 @@ func (t *Table) restore(r record, stream store.State) {
 
 	if stream.Stream.String() == r.Identity && stream.Head >= r.Position {
 		t.makeRoom()
-		t.counts.fetches++
-		r.used = t.counts.fetches
+		t.counts.fetchesAndRefusals++
+		r.used = t.counts.fetchesAndRefusals
 		t.rows[rowID{stream.Stream, r.Key}] = &r.Row
 	}
 }

@@ -77,8 +77,8 @@ func (r Refused) id() refusalID {
 // putRefusal makes r the newest refusal. The caller holds t.mu.
 func (t *Table) putRefusal(r Refused) {
 	_, known := t.refusals[r.id()]
-	t.counts.fetches++
-	r.used = t.counts.fetches
+	t.counts.fetchesAndRefusals++
+	r.used = t.counts.fetchesAndRefusals
 	t.refusals[r.id()] = r
 	t.hasRefusals.Store(true)
 

@@ -55,8 +55,8 @@ type Table struct {
 
 // counts tell whether a table has changed.
 type counts struct {
-	fetches  uint64 // and refusals
-	advances uint64 // new rows and positions, and refusals that began or ended
+	fetchesAndRefusals uint64
+	advances           uint64 // new rows and positions, and refusals that began or ended
 }
 
 // Note records that a key has read a stream up to a position, which ends the refusal of its cursor.
@@ -87,8 +87,8 @@ func (t *Table) NotePoll(key string, ref store.Ref, stream protocol.Identity, po
 		t.rows[rowID{stream, key}] = row
 	}
 
-	t.counts.fetches++
-	row.used = t.counts.fetches
+	t.counts.fetchesAndRefusals++
+	row.used = t.counts.fetchesAndRefusals
 	row.Time = now
 	if position > row.Position {
 		row.Position = position

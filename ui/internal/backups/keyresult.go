@@ -24,10 +24,10 @@ type keyResult struct {
 	keyChoice
 	keyState
 
-	cover     bool                // the user has agreed to cover this computer's folders
-	elsewhere []string            // uncovered folders that this computer does not sync
-	warning   string              // about the file's place
-	onlyCopy  *admin.RecoveryCopy // see [admin.Protection]
+	cover        bool     // the user has agreed to cover this computer's folders
+	elsewhere    []string // uncovered folders that this computer does not sync
+	placeWarning string
+	onlyCopy     *admin.RecoveryCopy // the recovery file, if its only known copy is on this computer
 
 	fileErr, recordErr, wrapErr error
 }
@@ -84,9 +84,9 @@ func (r *keyResult) updateFile() {
 		r.fileErr = fmt.Errorf("cannot update the file, so save a copy: %w", err)
 	}
 
-	r.warning = recovery.Exposure(r.path)
-	if r.warning == "" && recovery.OnThisComputer(r.path) {
-		r.warning = "The file is on this computer. Without a copy elsewhere, you lose the file in a disk failure, fire or theft."
+	r.placeWarning = recovery.Exposure(r.path)
+	if r.placeWarning == "" && recovery.OnThisComputer(r.path) {
+		r.placeWarning = "The file is on this computer. Without a copy elsewhere, you lose the file in a disk failure, fire or theft."
 	}
 }
 
@@ -167,9 +167,9 @@ func (d *keyDialog) showResult(r keyResult) {
 	coverage := widgets.NewMessage(theme.ColorNameForeground)
 	coverage.SetOrHide(r.coverageNote())
 	warning := widgets.NewMessage(theme.ColorNameWarning)
-	warning.SetOrHide(r.warning)
+	warning.SetOrHide(r.placeWarning)
 	if r.onlyCopy != nil {
-		warning.SetOrHide(strings.TrimSpace(r.warning + " Overview reminds you until you save or confirm a copy away from the relay."))
+		warning.SetOrHide(strings.TrimSpace(r.placeWarning + " Overview reminds you until you save or confirm a copy away from the relay."))
 	}
 
 	saveCopy := widgets.NewButton("Save a copy…", func() { d.saveCopy(r, d.showResult, func() { d.showResult(r) }) })

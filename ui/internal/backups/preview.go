@@ -20,9 +20,9 @@ const foldersNote = "Files in synced folders do not change. To get earlier files
 // preview is what a restore would do.
 type preview struct {
 	computer.RestorePreview
-	folders  []computer.BackupFolder // empty if unknown
-	replaces string                  // see [RestoreDialog]
-	database string                  // the target of a linked database, or ""
+	folders     []computer.BackupFolder // empty if unknown
+	linkedRelay string                  // the quoted name of the linked relay, if any
+	database    string                  // the target of a linked database, or ""
 
 	hasRecoveryFile bool
 }
@@ -157,10 +157,10 @@ func (p preview) joinNote() string {
 }
 
 func (p preview) linkNote() string {
-	if p.replaces == "" {
+	if p.linkedRelay == "" {
 		return ""
 	}
-	return "This computer disconnects from " + p.replaces + ". Do not start that relay again: devices cannot tell two copies apart."
+	return "This computer disconnects from " + p.linkedRelay + ". Do not start that relay again: devices cannot tell two copies apart."
 }
 
 // consequences returns the consequences of a restore, one on each line, or "" if it has none.

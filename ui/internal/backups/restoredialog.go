@@ -34,10 +34,10 @@ type RestoreDialog struct {
 	onStart  func()
 	onFinish func(*Restored)
 
-	request   computer.RestoreRequest // as the user chose it
-	places    recovery.Places         // of its recovery file
-	encrypted bool
-	replaces  string // the quoted name of the linked relay, if any
+	request     computer.RestoreRequest // as the user chose it
+	places      recovery.Places         // of its recovery file
+	encrypted   bool
+	linkedRelay string // the quoted name of the linked relay, if any
 
 	choices []computer.BackupChoice // in the place of the last preview
 }
@@ -66,7 +66,7 @@ func (d *RestoreDialog) open() bool {
 	d.request = computer.RestoreRequest{}
 	d.places = recovery.Places{}
 	d.encrypted = false
-	d.replaces = ""
+	d.linkedRelay = ""
 	d.choices = nil
 	return true
 }
@@ -122,7 +122,7 @@ func (d *RestoreDialog) check() {
 
 func (d *RestoreDialog) preview() {
 	request := d.request
-	p := preview{replaces: d.replaces, hasRecoveryFile: request.RecoveryFile != ""}
+	p := preview{linkedRelay: d.linkedRelay, hasRecoveryFile: request.RecoveryFile != ""}
 	runInDialog(d.env, d.dialog, "Verifying the backup…", func(ctx context.Context, progress func(done, total uint64)) error {
 		return p.load(ctx, d.env.Restorer, request, progress)
 	}, func(err error) {

@@ -29,10 +29,10 @@ func (d *RestoreDialog) OpenLost(relay string) {
 		return
 	}
 
-	d.replaces = quote(relay)
+	d.linkedRelay = quote(relay)
 	cancel := widgets.NewButton("Cancel", d.dialog.Close)
 	d.dialog.Show(widgets.Page(
-		text("The files on this computer are safe. If "+d.replaces+" is only switched off, or you are away from home, do nothing: syncing continues when it is back."),
+		text("The files on this computer are safe. If "+d.linkedRelay+" is only switched off, or you are away from home, do nothing: syncing continues when it is back."),
 		text("If it is gone for good, restore its backup on one computer, at best one that is usually on. You need the recovery file, and for off-site backups the bucket key."),
 		widgets.Bold("On another computer"),
 		text("Install Hearth there and choose “"+RecoverLabel+"” on its first page. On the same network, this computer finds it and uploads what "+

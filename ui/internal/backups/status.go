@@ -32,10 +32,10 @@ type statusRow struct {
 	foreign bool // the destination needs a takeover, which the takeover card explains
 
 	// The progress or result of a manual backup. It is shown until there is a newer backup.
-	result      string
-	resultColor fyne.ThemeColorName
-	resultTime  time.Time
-	resultCause cause.Code // of a failure
+	result       string
+	resultColor  fyne.ThemeColorName
+	resultTime   time.Time
+	failureCause cause.Code
 
 	times, message *widgets.Paragraph
 	lines          *fyne.Container
@@ -88,7 +88,7 @@ func (r *statusRow) setFailure(err error) {
 		return
 	}
 	r.setResult("Backup failed. "+format.Error(err), theme.ColorNameError)
-	r.resultCause = cause.Of(err)
+	r.failureCause = cause.Of(err)
 }
 
 // problem returns the text and the cause of the current failure, if there is one.
@@ -98,7 +98,7 @@ func (r *statusRow) problem() (string, cause.Code) {
 	case r.foreign && failed:
 		return "Not backed up: this relay needs the takeover above first.", ""
 	case failed:
-		return r.result, r.resultCause
+		return r.result, r.failureCause
 	case r.foreign:
 		return "", ""
 	case r.state.FailedCause == cause.CorruptDatabase:

@@ -37,7 +37,7 @@ type card struct {
 	limit  int
 	day    int // of the month on which the rows say "Today"
 
-	copyDismissed time.Time // see [computer.Folder.CopyFound]
+	copyDismissed time.Time // the CopyFound whose notice the user has dismissed
 
 	dot                                             *widgets.Panel
 	name, path, state, facts, bytes, left           *widgets.Label

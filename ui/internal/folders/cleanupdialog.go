@@ -45,9 +45,9 @@ type cleanupDialog struct {
 	screen *Screen
 	dir    string
 
-	saved   time.Duration // the weekly period
-	periods []time.Duration
-	plan    computer.CleanupPlan // as it is shown
+	saved     time.Duration // the weekly period
+	periods   []time.Duration
+	shownPlan computer.CleanupPlan
 
 	intro, effect, caveats *widgets.Paragraph
 	warning                *widgets.Paragraph
@@ -104,7 +104,7 @@ func (d *cleanupDialog) showForm(keep *time.Duration, plan computer.CleanupPlan)
 		d.replan()
 	})
 
-	d.weekly = widgets.NewCheck("Repeat every week", func(bool) { d.showPlan(d.plan) })
+	d.weekly = widgets.NewCheck("Repeat every week", func(bool) { d.showPlan(d.shownPlan) })
 	d.weekly.Checked = d.saved != forever
 
 	d.intro = widgets.NewParagraph("Earlier versions and deleted files use "+size(plan.History)+" on the relay.", style.ColorMuted)
@@ -181,7 +181,7 @@ func (d *cleanupDialog) replanAfter(failure error) {
 	}
 
 	d.preparing.Cancel()
-	d.plan.Run = nil
+	d.shownPlan.Run = nil
 	d.task.Button.Disable()
 	if failure != nil {
 		d.showError(failure)
@@ -199,7 +199,7 @@ func (d *cleanupDialog) replanAfter(failure error) {
 }
 
 func (d *cleanupDialog) showPlan(plan computer.CleanupPlan) {
-	d.plan = plan
+	d.shownPlan = plan
 	if plan.Run == nil { // the next plan is on its way
 		return
 	}
@@ -233,26 +233,26 @@ func (d *cleanupDialog) showButton() {
 	button := d.task.Button
 	button.Text = "Save"
 	button.Importance = widget.HighImportance
-	if d.plan.Removes() {
-		button.Text = "Remove " + size(d.plan.Frees) + " for good"
+	if d.shownPlan.Removes() {
+		button.Text = "Remove " + size(d.shownPlan.Frees) + " for good"
 		button.Importance = widget.DangerImportance
 	}
-	if d.plan.Lost > 0 && d.plan.Frees == 0 && d.plan.Expired+d.plan.Purged == 0 {
+	if d.shownPlan.Lost > 0 && d.shownPlan.Frees == 0 && d.shownPlan.Expired+d.shownPlan.Purged == 0 {
 		button.Text = "Remove damaged data"
 	}
-	if len(d.plan.GivenUp) > 0 {
+	if len(d.shownPlan.GivenUp) > 0 {
 		button.Text = "Give up and remove for good"
 	}
 
 	button.Disable()
-	if d.plan.Removes() || d.weeklyPeriod() != d.saved {
+	if d.shownPlan.Removes() || d.weeklyPeriod() != d.saved {
 		button.Enable()
 	}
 }
 
 // run saves the weekly period, and runs the plan that the dialog shows.
 func (d *cleanupDialog) run() {
-	plan := d.plan
+	plan := d.shownPlan
 	if plan.Run == nil {
 		return
 	}

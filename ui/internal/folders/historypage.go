@@ -28,13 +28,13 @@ type historyPage struct {
 	folder                computer.Folder
 	loader, versionLoader shell.Reloader
 
-	revision int                     // see computer.Folder
-	history  *history                // replaced when it is outdated
-	shown    historyQuery            // of the rows
-	changes  []computer.FolderChange // the rows without a search
-	files    []computer.FileVersion  // the rows of a search
-	selected int
-	file     string // the path of the selected row of a search
+	shownRevision int
+	history       *history // replaced when it is outdated
+	shownQuery    historyQuery
+	changes       []computer.FolderChange // the rows without a search
+	files         []computer.FileVersion  // the rows of a search
+	selected      int
+	file          string // the path of the selected row of a search
 
 	search   *widgets.Entry
 	deleted  *widget.Check
@@ -55,7 +55,7 @@ type historyQuery struct {
 }
 
 func (v *Screen) openHistory(f computer.Folder) {
-	p := &historyPage{screen: v, folder: f, revision: v.current(f).Revision, selected: -1}
+	p := &historyPage{screen: v, folder: f, shownRevision: v.current(f).Revision, selected: -1}
 	p.loader = shell.Reloader{RunAsync: v.env.RunAsync, Prepare: p.prepare, OnDone: p.showError}
 	p.versionLoader = shell.Reloader{RunAsync: v.env.RunAsync, Prepare: p.prepareVersions, OnDone: p.showError}
 	p.rows = widgets.NewRowList(historyColumns, style.TwoLineRowHeight, p)
@@ -82,8 +82,8 @@ func (v *Screen) openHistory(f computer.Folder) {
 
 // update reloads the page after a sync has changed the folder.
 func (p *historyPage) update() {
-	if revision := p.screen.current(p.folder).Revision; revision != p.revision {
-		p.revision = revision
+	if revision := p.screen.current(p.folder).Revision; revision != p.shownRevision {
+		p.shownRevision = revision
 		p.reload()
 	}
 }
@@ -97,7 +97,7 @@ func (p *historyPage) prepare() func(context.Context) (func(), error) {
 	h := p.history
 	q := historyQuery{deletedOnly: p.deleted.Checked, text: strings.ToLower(strings.TrimSpace(p.search.Text))}
 	q.byFile = q.deletedOnly || q.text != ""
-	if q.byFile != p.shown.byFile {
+	if q.byFile != p.shownQuery.byFile {
 		p.show(q, nil, nil)
 		p.versions.showText("Loading…", "")
 	}
@@ -126,7 +126,7 @@ func (p *historyPage) prepare() func(context.Context) (func(), error) {
 func (p *historyPage) show(q historyQuery, changes []computer.FolderChange, files []computer.FileVersion) {
 	selected := 0
 	switch {
-	case q != p.shown || p.selected < 0:
+	case q != p.shownQuery || p.selected < 0:
 		p.rows.ScrollToOffset(0)
 	case q.byFile:
 		selected = slices.IndexFunc(files, func(v computer.FileVersion) bool { return v.Path == p.file })
@@ -134,7 +134,7 @@ func (p *historyPage) show(q historyQuery, changes []computer.FolderChange, file
 		selected = slices.IndexFunc(changes, func(c computer.FolderChange) bool { return c.Number == p.changes[p.selected].Number })
 	}
 
-	p.shown = q
+	p.shownQuery = q
 	p.changes = changes
 	p.files = files
 	p.SelectRow(min(max(selected, 0), p.Count()-1))
@@ -151,7 +151,7 @@ func (p *historyPage) Count() int       { return len(p.changes) + len(p.files) }
 func (p *historyPage) SelectedRow() int { return p.selected }
 
 func (p *historyPage) Row(i int) widgets.RowState {
-	if p.shown.byFile {
+	if p.shownQuery.byFile {
 		v := p.files[i]
 		detail := p.screen.origin(v.Time, v.Computer)
 		if v.Deleted {
@@ -174,7 +174,7 @@ func (p *historyPage) SelectRow(i int) {
 	switch {
 	case i < 0:
 		p.versions.showText("Nothing found", "History lists what has been synced.")
-	case p.shown.byFile:
+	case p.shownQuery.byFile:
 		p.file = p.files[i].Path
 		p.versions.showText(printable(p.file), "Loading…")
 		p.versionLoader.Reload()

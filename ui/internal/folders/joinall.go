@@ -34,7 +34,7 @@ type joinAllDialog struct {
 	recoveryFile string
 	expected     []computer.BackupFolder
 
-	choices []*joinChoice // not yet joined
+	choices []*joinChoice // the folders that are not yet joined
 	locked  int           // folders that the file does not open
 	listErr error         // why choices may be incomplete
 	login   *widget.Check

@@ -121,7 +121,7 @@ func (l *versionList) show(title, note string, count int) {
 	l.count = count
 	l.title.Set(title)
 	l.note.Set(note)
-	l.rewind.Hidden = count == 0 || l.page.shown.byFile
+	l.rewind.Hidden = count == 0 || l.page.shownQuery.byFile
 	l.undo.Hidden = l.rewind.Hidden
 	l.body.Refresh()
 }

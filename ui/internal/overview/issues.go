@@ -35,7 +35,7 @@ type Health struct {
 	Folders  computer.Folders // may be nil
 	Network  admin.Neighbourhood
 
-	OnTrial bool // see [problem.TrialEnd]
+	OnTrial bool // a missing backup is still a next step instead of an issue
 	Linked  bool // the relay is on another computer
 	Offline bool // the link is down
 

@@ -34,7 +34,7 @@ var streamColumns = widgets.Columns{MinFlexWidth: 72, List: []widgets.Column{
 // listing is the result of listing all streams. It is immutable.
 type listing struct {
 	count  int            // without Hearth's own streams
-	latest []admin.Stream // see latestStreams
+	latest []admin.Stream // the streams of apps and folders that were written last
 	next   time.Time      // earliest time of the next listing
 	behind bool           // only latest has been read again since
 }

@@ -161,7 +161,7 @@ func (e *editor[D]) switchView(asText bool) {
 	}
 	e.check()
 	if unsupported {
-		e.footer.warning.SetOrHide("The form cannot show this " + e.kind.noun + ": it uses other options or is not valid JSON. Continue as text.")
+		e.footer.saveWarning.SetOrHide("The form cannot show this " + e.kind.noun + ": it uses other options or is not valid JSON. Continue as text.")
 	}
 	e.Content.Refresh()
 }
@@ -194,7 +194,7 @@ func (e *editor[D]) formErrors() mistakes {
 
 // check updates the warning, the errors and the preview.
 func (e *editor[D]) check() {
-	e.footer.warning.SetOrHide(e.warning())
+	e.footer.saveWarning.SetOrHide(e.warning())
 	// A dry run does not need the action.
 	if slices.ContainsFunc(e.formErrors(), func(m admin.Mistake) bool { return !strings.HasPrefix(m.Place, "then.") }) {
 		e.preview.request(nil)

@@ -22,23 +22,23 @@ const maxPreviewHeight = 150
 
 // footer shows the preview, or the errors that no form field shows.
 type footer struct {
-	goTo     func(line int)
-	warning  *widgets.Paragraph // about saving
-	mistakes *widgets.Paragraph // the warnings of the preview
-	message  *widgets.Paragraph
-	errors   *fyne.Container
-	content  *fyne.Container
+	goTo        func(line int)
+	saveWarning *widgets.Paragraph
+	mistakes    *widgets.Paragraph // the warnings of the preview
+	message     *widgets.Paragraph
+	errors      *fyne.Container
+	content     *fyne.Container
 }
 
 func newFooter(goTo func(line int)) *footer {
 	f := &footer{
-		goTo: goTo, warning: widgets.NewMessage(theme.ColorNameWarning), mistakes: widgets.NewMessage(theme.ColorNameWarning),
+		goTo: goTo, saveWarning: widgets.NewMessage(theme.ColorNameWarning), mistakes: widgets.NewMessage(theme.ColorNameWarning),
 		message: widgets.NewParagraph("", style.ColorMuted), errors: widgets.VBox(0),
 	}
 	preview := widgets.ScrolledUpTo(maxPreviewHeight, widgets.VBox(4, f.mistakes, f.message))
 	f.content = widgets.VBox(0,
 		widget.NewSeparator(),
-		widgets.Padded(widgets.VBox(4, f.warning, preview, widgets.Padded(f.errors, -style.SmallGap, 0)), style.Gap, 10),
+		widgets.Padded(widgets.VBox(4, f.saveWarning, preview, widgets.Padded(f.errors, -style.SmallGap, 0)), style.Gap, 10),
 	)
 	return f
 }

@@ -50,7 +50,7 @@ type listing struct {
 	hintJob *shell.Job
 
 	rows, previous map[uint64]row
-	times          timeRange // of the loaded rows
+	loadedTimes    timeRange
 	newestLoaded   uint64
 	job            *shell.Job
 	err            error // pauses loading until the next advance
@@ -150,7 +150,7 @@ func (l *listing) timeRange() *timeRange {
 	if l.groups != nil {
 		return &l.groups.shown.times
 	}
-	return &l.times
+	return &l.loadedTimes
 }
 
 // advance counts the entries up to head, and lets failed work start again.
@@ -340,7 +340,7 @@ func (l *listing) store(rows []row) {
 	for _, r := range rows {
 		r.fields = fieldNames{}
 		l.rows[r.Position] = r
-		l.times.add(r.Time)
+		l.loadedTimes.add(r.Time)
 		l.newestLoaded = max(l.newestLoaded, r.Position)
 	}
 }

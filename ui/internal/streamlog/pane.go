@@ -39,7 +39,7 @@ type pane struct {
 	link             *widgets.Label
 	linkLine         *fyne.Container
 	message          *widgets.Paragraph
-	titles           []string // of tabs
+	tabTitles        []string
 	tabs             []*widgets.Tab
 	tabLine, top     *fyne.Container
 	save             *shell.SaveButton
@@ -180,12 +180,12 @@ func (p *pane) show(e entry, failure string) {
 
 // setTabs creates the tabs. Unchanged tabs are reused, so that they keep the focus.
 func (p *pane) setTabs(titles []string) {
-	if slices.Equal(titles, p.titles) {
+	if slices.Equal(titles, p.tabTitles) {
 		return
 	}
 
 	widgets.UnfocusWithin(p.tabLine)
-	p.titles = titles
+	p.tabTitles = titles
 	p.tabs = nil
 	p.tabLine.RemoveAll()
 	for i, title := range titles {
@@ -200,7 +200,7 @@ func (p *pane) setTabs(titles []string) {
 }
 
 func (p *pane) setChainTitle(title string) {
-	if i := slices.Index(p.titles, chainTab); i >= 0 {
+	if i := slices.Index(p.tabTitles, chainTab); i >= 0 {
 		p.tabs[i].Title.Set(title)
 		p.top.Refresh()
 	}
@@ -209,7 +209,7 @@ func (p *pane) setChainTitle(title string) {
 func (p *pane) showView(view entryView) {
 	p.view = view
 	for i, tab := range p.tabs {
-		tab.SetSelected(p.titles[i] == view.title)
+		tab.SetSelected(p.tabTitles[i] == view.title)
 	}
 	p.size.Set(view.sizeLabel())
 

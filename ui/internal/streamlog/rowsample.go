@@ -137,17 +137,17 @@ func labelWidth(text string) float32 {
 
 // labelCache holds the labels of the names in a column.
 type labelCache struct {
-	names  *format.NameSet
-	count  int // of names
-	width  float32
-	labels map[string]string
+	names     *format.NameSet
+	nameCount int
+	width     float32
+	labels    map[string]string
 }
 
 // fit returns the label of a name of a set, for a column of the given width.
 func (c *labelCache) fit(names *format.NameSet, name string, width float32) string {
-	valid := c.names == names && c.count == names.Len() && c.width == width
+	valid := c.names == names && c.nameCount == names.Len() && c.width == width
 	if !valid || len(c.labels) >= cachedRows {
-		*c = labelCache{names: names, count: names.Len(), width: width, labels: map[string]string{}}
+		*c = labelCache{names: names, nameCount: names.Len(), width: width, labels: map[string]string{}}
 	}
 
 	label, ok := c.labels[name]

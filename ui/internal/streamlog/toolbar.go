@@ -38,8 +38,8 @@ type control struct {
 // toolbarLayout arranges the fields and the menus. Only its width and the stream decide the lines,
 // so that no choice moves a control to another line, or the rows of the log.
 type toolbarLayout struct {
-	v      *View
-	height float32 // of the latest layout
+	v          *View
+	lastHeight float32
 }
 
 func newToolbar(v *View) *fyne.Container {
@@ -75,7 +75,7 @@ func (l *toolbarLayout) lines(width float32) [][]control {
 	}
 }
 
-func (l *toolbarLayout) MinSize([]fyne.CanvasObject) fyne.Size { return fyne.NewSize(0, l.height) }
+func (l *toolbarLayout) MinSize([]fyne.CanvasObject) fyne.Size { return fyne.NewSize(0, l.lastHeight) }
 
 func (l *toolbarLayout) Layout(_ []fyne.CanvasObject, size fyne.Size) {
 	height := l.v.filter.text.MinSize().Height
@@ -96,7 +96,7 @@ func (l *toolbarLayout) Layout(_ []fyne.CanvasObject, size fyne.Size) {
 			c.Resize(fyne.NewSize(c.fixed+c.text+extra, height))
 			at.X += c.Size().Width + style.SmallGap
 		}
-		l.height = at.Y + height
+		l.lastHeight = at.Y + height
 	}
 
 	setHint(l.v.filter.text, "Search", ", as in room=attic", fullSearchWidth)

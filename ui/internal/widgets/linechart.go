@@ -27,7 +27,7 @@ type LineChart struct {
 	onSelect func(position uint64)
 
 	Plot
-	start, end time.Time // see SetSpan
+	start, end time.Time // the span of the time axis; zero stands for the first or last point
 	loading    bool
 
 	cursor  int        // index of the point under the pointer or the keyboard; -1 for none

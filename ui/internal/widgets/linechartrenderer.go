@@ -31,19 +31,19 @@ type lineChartRenderer struct {
 
 	plot             fyne.CanvasObject
 	frame, mark, dot *canvas.Rectangle
-	selection        *canvas.Rectangle // of a drag
+	dragSelection    *canvas.Rectangle
 	x, y             chartAxis
 	caption          *Label // describes the cursor, a drag or the axis
 }
 
 func newLineChartRenderer(c *LineChart) *lineChartRenderer {
 	r := &lineChartRenderer{
-		chart:     c,
-		frame:     &canvas.Rectangle{FillColor: color.Transparent, StrokeWidth: 1, CornerRadius: 4},
-		selection: new(canvas.Rectangle),
-		mark:      new(canvas.Rectangle),
-		dot:       &canvas.Rectangle{CornerRadius: plotDotSize / 2.0},
-		caption:   Caption(""),
+		chart:         c,
+		frame:         &canvas.Rectangle{FillColor: color.Transparent, StrokeWidth: 1, CornerRadius: 4},
+		dragSelection: new(canvas.Rectangle),
+		mark:          new(canvas.Rectangle),
+		dot:           &canvas.Rectangle{CornerRadius: plotDotSize / 2.0},
+		caption:       Caption(""),
 	}
 	r.plot = newRasterRenderer(fyne.Size{}, r.draw).Objects()[0]
 	return r
@@ -51,7 +51,7 @@ func newLineChartRenderer(c *LineChart) *lineChartRenderer {
 
 func (r *lineChartRenderer) Objects() []fyne.CanvasObject {
 	axes := r.x.appendObjects(r.y.appendObjects(nil))
-	return append(axes, r.selection, r.frame, r.mark, r.plot, r.dot, r.caption)
+	return append(axes, r.dragSelection, r.frame, r.mark, r.plot, r.dot, r.caption)
 }
 
 func (r *lineChartRenderer) MinSize() fyne.Size { return fyne.NewSize(240, 104) }
@@ -91,12 +91,12 @@ func (r *lineChartRenderer) refreshOverlay() {
 		r.frame.StrokeColor = r.color(theme.ColorNamePrimary)
 	}
 
-	r.selection.FillColor = color.Transparent
+	r.dragSelection.FillColor = color.Transparent
 	if first, last, ok := c.draggedRange(); ok {
-		r.selection.FillColor = r.color(theme.ColorNameSelection)
+		r.dragSelection.FillColor = r.color(theme.ColorNameSelection)
 		left := c.locate(point{x: first}, area).X
 		right := c.locate(point{x: last}, area).X
-		setBounds(r.selection, origin.AddXY(left, 0), fyne.NewSize(right-left, area.Height))
+		setBounds(r.dragSelection, origin.AddXY(left, 0), fyne.NewSize(right-left, area.Height))
 	}
 
 	r.mark.FillColor = color.Transparent
@@ -114,7 +114,7 @@ func (r *lineChartRenderer) refreshOverlay() {
 	}
 
 	r.frame.Refresh()
-	r.selection.Refresh()
+	r.dragSelection.Refresh()
 	r.mark.Refresh()
 	r.dot.Refresh()
 	r.refreshCaption()

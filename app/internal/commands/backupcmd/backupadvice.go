@@ -18,7 +18,7 @@ type adviser struct {
 	out   io.Writer
 
 	before, after admin.Values
-	keyMissing    bool // see [admin.Backups.KeyMissing]
+	keyMissing    bool // backups are refused, because the earlier ones are encrypted and no recipient is set
 }
 
 // newAdviser reads the settings. Call it before they change. With --json, it prints to standard error.

@@ -26,11 +26,11 @@ import (
 // stoppedRepair repairs the identity key and the database, which needs a stopped relay.
 type stoppedRepair struct {
 	Verify
-	folder  string
-	request admin.RepairRequest
-	out     io.Writer // discards the reports with --json
-	bar     *terminal.ProgressBar
-	asked   bool // for the recovery file
+	folder               string
+	request              admin.RepairRequest
+	out                  io.Writer // discards the reports with --json
+	bar                  *terminal.ProgressBar
+	askedForRecoveryFile bool
 }
 
 // run makes both repairs, prints their reports and adds them to result. It returns the first failure.
@@ -95,7 +95,7 @@ func (s *stoppedRepair) missesFrom(r admin.DatabaseRepair) bool {
 
 // identities returns the content of the recovery file. At a terminal, its first call asks for the file.
 func (s *stoppedRepair) identities(ctx context.Context) []byte {
-	for s.request.Identities == nil && !s.asked && !s.JSON {
+	for s.request.Identities == nil && !s.askedForRecoveryFile && !s.JSON {
 		s.bar.Clear()
 		answer, _ := terminal.Ask(ctx, "A backup is encrypted. Path of the recovery file, or Enter to skip: ")
 		if answer == "" {
@@ -111,7 +111,7 @@ func (s *stoppedRepair) identities(ctx context.Context) []byte {
 		}
 	}
 
-	s.asked = true
+	s.askedForRecoveryFile = true
 	return s.request.Identities
 }
 

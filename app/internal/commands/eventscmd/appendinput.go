@@ -103,11 +103,11 @@ func batchLines(from io.Reader, send func(lineBatch) error) error {
 		line := input.TrimBOM(scanner.Bytes()) // concatenated files have several
 		if len(line) > 0 {
 			batch.entries = batch.entries.Add(line)
-			batch.end = splitter.end
+			batch.end = splitter.lastTokenEnd
 			batch.unterminated = !splitter.ended
 		}
 		if batch.strayLine == 0 && !input.IsText(line) {
-			batch.strayLine = splitter.end.line
+			batch.strayLine = splitter.lastTokenEnd.line
 		}
 
 		full := batch.entries.Len() == maxBatchEvents || batch.entries.Bytes() >= maxBatchBytes
@@ -154,11 +154,11 @@ func (r batchReader) Read(p []byte) (int, error) {
 
 // lineSplitter splits text at LF, CRLF or CR.
 type lineSplitter struct {
-	end     linePosition // of the last token
-	lines   int          // LFs so far
-	started bool         // a token was not empty
-	ended   bool         // the last token had a line end
-	more    bool         // another line end is already in the buffer
+	lastTokenEnd linePosition
+	lines        int  // LFs so far
+	started      bool // a token was not empty
+	ended        bool // the last token had a line end
+	more         bool // another line end is already in the buffer
 }
 
 // split implements [bufio.SplitFunc]. If the LF of a CRLF arrives later, it yields an empty token.
@@ -175,10 +175,10 @@ func (s *lineSplitter) split(data []byte, atEOF bool) (advance int, token []byte
 		s.started = true
 	}
 
-	s.end.line = s.lines + 1
+	s.lastTokenEnd.line = s.lines + 1
 	s.ended = size >= 0
 	if !s.ended {
-		s.end.returns = 0
+		s.lastTokenEnd.returns = 0
 		return len(data), data, nil
 	}
 
@@ -188,9 +188,9 @@ func (s *lineSplitter) split(data []byte, atEOF bool) (advance int, token []byte
 	}
 	if data[advance-1] == '\n' {
 		s.lines++
-		s.end.returns = 0
+		s.lastTokenEnd.returns = 0
 	} else {
-		s.end.returns++
+		s.lastTokenEnd.returns++
 	}
 
 	s.more = bytes.ContainsAny(data[advance:], "\r\n")

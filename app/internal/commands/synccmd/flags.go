@@ -43,7 +43,7 @@ type session struct {
 	printer        *printer
 	unattended     bool // nothing is asked
 	moving         bool // no weekly clean-up starts during a move
-	saved          bool // see saveIfChanged
+	isSaved        bool // the key and the relay have been saved once
 
 	leaveOff, bringBack []string // the directories from the flags, until they are applied
 	unfreed             int      // the files that --leave-off has failed to delete

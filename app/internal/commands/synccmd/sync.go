@@ -199,11 +199,11 @@ func (c *Sync) openAndSync(ctx context.Context, data string, p *printer) error {
 
 // saveIfChanged saves the key and the relay on its first call, and then whenever the key changes.
 func (s *session) saveIfChanged(ctx context.Context, key []byte) {
-	if s.saved && bytes.Equal(key, s.Key) {
+	if s.isSaved && bytes.Equal(key, s.Key) {
 		return
 	}
 
-	s.saved = true
+	s.isSaved = true
 	if err := s.save(ctx, key); err != nil {
 		s.printer.printError(err)
 	}

@@ -60,16 +60,16 @@ type Window struct {
 	turn  chan struct{} // held by the first request that waits
 	freed chan struct{} // signals that a request has ended
 
-	mu        sync.Mutex
-	bytes     int64         // see Size
-	latency   time.Duration // of the fastest request
-	roundTrip time.Duration // see [Connection.Measure]; 0 if unknown
-	speed     float64       // in bytes per second; 0 if unknown
-	requests  int           // in flight
-	inFlight  int64
-	delivered int64 // in all
-	atReset   int64 // the value of delivered
-	lastEnd   time.Time
+	mu         sync.Mutex
+	bytes      int64 // the bytes that should be in flight
+	minLatency time.Duration
+	roundTrip  time.Duration // see [Connection.Measure]; 0 if unknown
+	speed      float64       // in bytes per second; 0 if unknown
+	requests   int           // in flight
+	inFlight   int64
+	delivered  int64 // in all
+	atReset    int64 // the value of delivered
+	lastEnd    time.Time
 }
 
 func newWindow(memory *semaphore.Weighted, least, most int64) *Window {
@@ -97,7 +97,7 @@ func (w *Window) hasPaused() bool { return w.inFlight == 0 && time.Since(w.lastE
 
 func (w *Window) reset() {
 	w.bytes = w.least
-	w.latency = maxLatency
+	w.minLatency = maxLatency
 	w.speed = 0
 	w.atReset = w.delivered
 }
@@ -168,7 +168,7 @@ func (w *Window) RequestSize() int64 {
 	size := w.sizeLocked()
 	requests := int64(w.requestsLocked())
 	if requests > RequestsPerWindow { // the end of a sync waits for the request on the slowest connection
-		size = min(size, max(w.bytesIn(time.Second+w.latency), requests*MinWindow))
+		size = min(size, max(w.bytesIn(time.Second+w.minLatency), requests*MinWindow))
 	}
 	return size / requests
 }
@@ -271,8 +271,8 @@ func (w *Window) leave(n, deliveredBefore int64, took time.Duration, err error) 
 
 	// Adding the latency keeps a connection full whose requests are slow for another reason than their size.
 	took = max(took, time.Millisecond)
-	w.latency = min(w.latency, took)
-	horizon := max(time.Second+w.latency, tripsPerWindow*w.roundTrip)
+	w.minLatency = min(w.minLatency, took)
+	horizon := max(time.Second+w.minLatency, tripsPerWindow*w.roundTrip)
 
 	// A quick request misses what the slow sockets of a long connection have moved meanwhile.
 	speed := float64(w.delivered-deliveredBefore) / took.Seconds()

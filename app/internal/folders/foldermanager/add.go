@@ -70,7 +70,7 @@ func (m *Manager) add(ctx context.Context, r computer.FolderRequest, wrapped *fo
 
 	// A moved folder keeps its place in the list.
 	folders := append(slices.Clone(m.folders), f)
-	if i := slices.IndexFunc(m.folders, func(old *folder) bool { return old.state == f.state }); i >= 0 {
+	if i := slices.IndexFunc(m.folders, func(old *folder) bool { return old.stateDir == f.stateDir }); i >= 0 {
 		old := m.folders[i]
 		old.stop()
 		defer func() {
@@ -82,7 +82,7 @@ func (m *Manager) add(ctx context.Context, r computer.FolderRequest, wrapped *fo
 		folders = slices.Replace(slices.Clone(m.folders), i, i+1, f)
 	}
 
-	_, stateErr := os.Stat(f.state)
+	_, stateErr := os.Stat(f.stateDir)
 	dirErr := os.Mkdir(dir, 0o700)
 	if dirErr != nil && !errors.Is(dirErr, fs.ErrExist) {
 		return dirErr
@@ -156,7 +156,7 @@ func (f *folder) setUp(ctx context.Context, r computer.FolderRequest, wrapped *f
 		o.Confirm = func(foldersync.Preview) error { return nil } // JoinWrapped has compared what the user saw
 	} else if strings.TrimSpace(r.Passphrase) == "" {
 		if known {
-			o.Key, _ = folderkey.Load(ctx, f.state) // the passphrase recovers it
+			o.Key, _ = folderkey.Load(ctx, f.stateDir) // the passphrase recovers it
 		}
 		if o.Key == nil {
 			return errors.New("enter a passphrase")
@@ -168,7 +168,7 @@ func (f *folder) setUp(ctx context.Context, r computer.FolderRequest, wrapped *f
 		}
 	}
 	if !known {
-		if err := errors.Join(durable.MakeFolder(f.state), localrelay.UnpinRelay(f.state)); err != nil {
+		if err := errors.Join(durable.MakeFolder(f.stateDir), localrelay.UnpinRelay(f.stateDir)); err != nil {
 			return err
 		}
 	}
@@ -227,7 +227,7 @@ func (m *Manager) checkLocation(dir string) (string, error) {
 
 	state := foldersync.StateDir(m.data, dir)
 	for _, f := range m.all() {
-		respelled := f.state == state && contains(f.options.Dir, dir) // or else it has moved
+		respelled := f.stateDir == state && contains(f.options.Dir, dir) // or else it has moved
 		if f.options.Dir == dir || respelled {
 			return "", fmt.Errorf("%s is already synced", dir)
 		}

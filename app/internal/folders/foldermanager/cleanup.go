@@ -21,7 +21,7 @@ func (m *Manager) SetWeeklyPeriod(dir string, keep *time.Duration) error {
 	if err != nil {
 		return err
 	}
-	if err := localrelay.SetWeeklyPeriod(f.state, keep); err != nil {
+	if err := localrelay.SetWeeklyPeriod(f.stateDir, keep); err != nil {
 		return err
 	}
 

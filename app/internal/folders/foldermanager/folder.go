@@ -27,9 +27,9 @@ const reopenInterval = 3 * time.Second
 
 // folder is a listed folder and its worker.
 type folder struct {
-	options foldersync.Options // without the stream and secrets, which a move changes
-	state   string             // see foldersync.StateDir
-	changed chan struct{}
+	options  foldersync.Options // without the stream and secrets, which a move changes
+	stateDir string
+	changed  chan struct{}
 
 	// Guarded by Manager.editing.
 	pause pauseState
@@ -59,14 +59,14 @@ type request struct {
 }
 
 func (m *Manager) newFolder(s savedFolder) *folder {
-	f := &folder{state: foldersync.StateDir(m.data, s.Dir), changed: m.changed, pause: s.pauseState(), stop: func() {}}
+	f := &folder{stateDir: foldersync.StateDir(m.data, s.Dir), changed: m.changed, pause: s.pauseState(), stop: func() {}}
 	f.options = foldersync.Options{
 		Dir: s.Dir, Data: m.data, KDF: m.kdf, Metered: m.metered,
-		Relay: localrelay.LocalRelay(m.data, f.state), Computer: localrelay.DeviceName(m.data), OnMoveRepeated: f.reportRepeatedMove,
+		Relay: localrelay.LocalRelay(m.data, f.stateDir), Computer: localrelay.DeviceName(m.data), OnMoveRepeated: f.reportRepeatedMove,
 		OnCopy: f.reportCopy,
 	}
 	f.status = computer.Folder{Dir: s.Dir, Stream: s.Stream}
-	for _, p := range savedProblems(f.state) {
+	for _, p := range savedProblems(f.stateDir) {
 		if p.Code == problem.FilesDropped { // the folder may not open
 			f.status.Dropped = p.Advice
 		}
@@ -85,7 +85,7 @@ func (m *Manager) restart(f *folder, r request) {
 	m.adoptStream(f)
 	f.update(func(d *computer.Folder) { d.PausedByAll = f.pause == pausedByAll })
 	if f.pause != notPaused {
-		recordPause(f.state)
+		recordPause(f.stateDir)
 		f.publish(computer.FolderPaused, "")
 		return
 	}
@@ -129,8 +129,8 @@ func (m *Manager) withOpen(ctx context.Context, f *folder, onStatus func(folders
 // run syncs until ctx is canceled or an error needs the user.
 func (f *folder) run(ctx context.Context, r request) {
 	sync := func() error { return f.sync(ctx, r) }
-	Retry(ctx, f.state, sync, func(err error) time.Duration {
-		RecordStatus(f.state, f.options.Dir, foldersync.Status{Phase: foldersync.Retrying, Err: err})
+	Retry(ctx, f.stateDir, sync, func(err error) time.Duration {
+		RecordStatus(f.stateDir, f.options.Dir, foldersync.Status{Phase: foldersync.Retrying, Err: err})
 		f.fail(err)
 		isElsewhere := errors.Is(err, localrelay.ErrOtherRelay) || errors.Is(err, foldersync.ErrCopy)
 		mayReturn := errors.Is(err, foldersync.ErrMissing) || errors.Is(err, foldersync.ErrStateReplaced)
@@ -180,7 +180,7 @@ func (f *folder) open(ctx context.Context, o foldersync.Options) (*foldersync.Fo
 }
 
 func (f *folder) syncAndClose(ctx context.Context, open *foldersync.Folder) error {
-	if err := clearExpected(f.state); err != nil { // quitting the window is no problem
+	if err := clearExpected(f.stateDir); err != nil { // quitting the window is no problem
 		slog.Warn("cannot record that the window syncs a folder", "folder", f.options.Dir, "error", err)
 	}
 	return errors.Join(open.Run(ctx), open.Close())
@@ -194,7 +194,7 @@ func (f *folder) withSecrets(ctx context.Context, passphrase string) (o foldersy
 	if key := f.key.Load(); key != nil {
 		o.Key = *key
 	} else if passphrase == "" {
-		if o.Key, err = folderkey.Load(ctx, f.state); err == nil {
+		if o.Key, err = folderkey.Load(ctx, f.stateDir); err == nil {
 			f.key.CompareAndSwap(nil, new(o.Key))
 		}
 	}
@@ -209,11 +209,11 @@ func (f *folder) saveKey(ctx context.Context, key []byte) error {
 		return nil
 	}
 	f.key.Store(&key)
-	return folderkey.Save(ctx, f.state, key)
+	return folderkey.Save(ctx, f.stateDir, key)
 }
 
 func (f *folder) report(s foldersync.Status) {
-	RecordStatus(f.state, f.options.Dir, s)
+	RecordStatus(f.stateDir, f.options.Dir, s)
 	if s.Position != f.position {
 		f.position = s.Position
 		f.measured.Store(false)

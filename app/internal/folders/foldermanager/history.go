@@ -130,7 +130,7 @@ func (m *Manager) DismissMassChanges(dir string) error {
 		}
 		status := f.snapshot()
 		status.MassChanges = nil
-		saveProblems(f.state, problem.OfFolder(status))
+		saveProblems(f.stateDir, problem.OfFolder(status))
 		f.update(func(d *computer.Folder) { d.MassChanges = nil })
 		return nil
 	})

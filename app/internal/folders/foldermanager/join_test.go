@@ -84,7 +84,7 @@ func TestMeasuringCreatesNoIndex(t *testing.T) {
 	f := newFixture(t)
 	check(t, f.Pause(f.dir))
 	folder := f.folders[0]
-	files, err := filepath.Glob(filepath.Join(folder.state, "index.db*"))
+	files, err := filepath.Glob(filepath.Join(folder.stateDir, "index.db*"))
 	check(t, err)
 	for _, name := range files {
 		check(t, os.Remove(name))

@@ -41,7 +41,7 @@ type Manager struct {
 	data    string
 	kdf     client.KDF
 	changed chan struct{}
-	ctx     context.Context // of all workers
+	ctx     context.Context // ends all workers
 	cancel  context.CancelFunc
 
 	stopReports func() // nil until Start; guarded by editing
@@ -49,11 +49,11 @@ type Manager struct {
 	traffic atomic.Pointer[computer.Traffic] // never nil
 	limiter *throttle.Limiter
 
-	wanted      chan struct{} // Joinable was called
-	surveyor    sync.WaitGroup
-	listed      atomic.Pointer[[]client.BlobStream] // never nil
-	answered    atomic.Bool                         // see JoinableKnown
-	commandDirs atomic.Pointer[map[string]string]   // the folders of "hearth sync", by stream; never nil
+	wanted        chan struct{} // Joinable was called
+	surveyor      sync.WaitGroup
+	listed        atomic.Pointer[[]client.BlobStream] // never nil
+	joinableKnown atomic.Bool
+	commandDirs   atomic.Pointer[map[string]string] // the folders of "hearth sync", by stream; never nil
 
 	editing sync.Mutex // serializes changes, which may be slow
 
@@ -138,7 +138,7 @@ func (m *Manager) List() (list []computer.Folder) {
 	for _, f := range m.all() {
 		f.mu.Lock()
 		status := f.status
-		status.From = f.transfer.from
+		status.From = f.transfer.sourceComputer
 		status.BothWays = f.transfer.last.BothWays
 		status.Left = f.transfer.left(time.Now())
 		f.transfer.overlay(&status, time.Now())
@@ -166,7 +166,7 @@ func (m *Manager) Resume(dir string, o computer.FolderResume) error {
 			return m.move(m.ctx, f, *stream, o.Passphrase, func(uint64, uint64) {}, func(*foldersync.Folder) {})
 		}
 		if o.AcceptRelay {
-			if err := localrelay.UnpinRelay(f.state); err != nil {
+			if err := localrelay.UnpinRelay(f.stateDir); err != nil {
 				return err
 			}
 		}

@@ -81,7 +81,7 @@ func (m *Manager) moveToNext(ctx context.Context, open *foldersync.Folder, passp
 // adoptStream updates the list if the folder's state names another stream: after a move here,
 // by "hearth sync", or just before a crash. The folder must have no worker.
 func (m *Manager) adoptStream(f *folder) {
-	stream := foldersync.SavedStream(f.state)
+	stream := foldersync.SavedStream(f.stateDir)
 	if stream == "" || stream == f.stream() {
 		return
 	}

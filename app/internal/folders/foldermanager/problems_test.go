@@ -152,7 +152,7 @@ func TestFolderThatNeedsSpaceGetsNoAdviceToStartOver(t *testing.T) {
 	} {
 		folder := f.folders[0]
 		folder.report(foldersync.Status{Phase: foldersync.Retrying, Err: err})
-		saved := savedProblems(folder.state)[0]
+		saved := savedProblems(folder.stateDir)[0]
 		shown := problem.OfFolder(folder.snapshot())[0]
 		if strings.Contains(saved.Hint, "--forget") != want || shown.Hint != saved.Hint {
 			t.Errorf("%v: got the hints %q and %q", err, saved.Hint, shown.Hint)
@@ -170,7 +170,7 @@ func TestProxyLimitGetsNoAdviceToForget(t *testing.T) {
 
 	folder := f.folders[0]
 	folder.report(foldersync.Status{Phase: foldersync.Retrying, Err: cause.With(cause.ProxyLimit, errors.New("too large"))})
-	for _, p := range []admin.Problem{savedProblems(folder.state)[0], problem.OfFolder(folder.snapshot())[0]} {
+	for _, p := range []admin.Problem{savedProblems(folder.stateDir)[0], problem.OfFolder(folder.snapshot())[0]} {
 		if strings.Contains(p.Hint, "--forget") || !strings.Contains(p.Hint, "proxy") {
 			t.Errorf("got the hint %q", p.Hint)
 		}

@@ -40,7 +40,7 @@ func (m *Manager) Joinable() []computer.RelayFolder {
 }
 
 // JoinableKnown implements [computer.Folders].
-func (m *Manager) JoinableKnown() bool { return m.answered.Load() }
+func (m *Manager) JoinableKnown() bool { return m.joinableKnown.Load() }
 
 // joinable leaves out the streams of this computer's folders, and those that a move has replaced.
 func (m *Manager) joinable(streams []client.BlobStream) (list []computer.RelayFolder) {
@@ -125,7 +125,7 @@ func (m *Manager) listStreams(ctx context.Context) (streams []client.BlobStream,
 	oldDirs := m.commandDirs.Swap(&dirs)
 	old := m.listed.Swap(&streams)
 	answered := err == nil || isRefusal(err)
-	wasAnswered := m.answered.Swap(answered)
+	wasAnswered := m.joinableKnown.Swap(answered)
 	if answered != wasAnswered || !slices.Equal(*old, streams) || !maps.Equal(*oldDirs, dirs) {
 		wake.Signal(m.changed)
 	}

@@ -21,10 +21,10 @@ const (
 
 // transfer adds up the rounds of passes that follow each other closely.
 type transfer struct {
-	start, end   time.Time         // end is zero during a pass
-	from         string            // see [foldersync.Status.From]
-	first, last  foldersync.Status // of the transfer
-	older, newer sample
+	start, end     time.Time // end is zero during a pass
+	sourceComputer string
+	first, last    foldersync.Status // the transfer's first and latest status
+	older, newer   sample
 }
 
 // sample is the bytes that were done at a time.
@@ -71,7 +71,7 @@ func (t *transfer) isOpen(now time.Time) bool {
 
 func (t *transfer) advance(s foldersync.Status, now time.Time) {
 	if s.DoneBytes > 0 || s.From != "" {
-		t.from = s.From
+		t.sourceComputer = s.From
 	}
 	t.last = s
 	t.end = time.Time{}

@@ -25,7 +25,7 @@ type batch struct {
 	status         *Status
 	windows        *windowsNames
 	checkDirectory func() error
-	noteChange     func() error // see [Folder.noteBatch]
+	noteChange     func() error // dates the marker before the index records a change
 	crashPoint     func()
 
 	bases   []fileState

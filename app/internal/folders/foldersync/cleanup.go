@@ -42,15 +42,15 @@ type Owner interface {
 // Cleanup frees space on the relay. It works on a copy of the folder's index, so the folder
 // can keep syncing. It is not safe for concurrent use.
 type Cleanup struct {
-	name    string // of the stream
-	options Options
-	owner   Owner
-	lock    *flock.Flock
-	log     *replica
+	streamName string
+	options    Options
+	owner      Owner
+	lock       *flock.Flock
+	log        *replica
 
 	folderRelay func() (client.Relay, error) // see RequireRelay; may be nil
 
-	crashPoint func() // as in Folder
+	crashPoint func() // is called between the steps; tests abort there
 }
 
 // OpenCleanup prepares a clean-up of a synced folder. The caller must call Close.
@@ -66,7 +66,7 @@ func OpenCleanup(ctx context.Context, o Options, owner Owner) (*Cleanup, error) 
 		return nil, ErrOldFormat
 	}
 
-	c := &Cleanup{name: m.Stream, options: o, owner: owner, crashPoint: func() {}}
+	c := &Cleanup{streamName: m.Stream, options: o, owner: owner, crashPoint: func() {}}
 	if c.lock, err = lockState(StateDir(o.Data, o.Dir), cleanupLock); err != nil {
 		return nil, err
 	}
@@ -145,7 +145,7 @@ func (c *Cleanup) refresh(ctx context.Context) (map[client.BlobID]client.Blob, e
 		return nil, err
 	}
 
-	lost, err := c.owner.LostBlobs(ctx, c.name)
+	lost, err := c.owner.LostBlobs(ctx, c.streamName)
 	if err != nil {
 		return nil, err
 	}
@@ -248,7 +248,7 @@ func (c *Cleanup) checkRelay(ctx context.Context) error {
 	o := c.options
 	o.Relay = c.folderRelay
 	o.Space = ""
-	stream, err := o.openStream(ctx, c.name)
+	stream, err := o.openStream(ctx, c.streamName)
 	if err != nil {
 		return err
 	}
@@ -441,7 +441,7 @@ func (c *Cleanup) delete(ctx context.Context, ids []client.BlobID) (freed int64,
 	}
 
 	c.crashPoint()
-	return c.owner.DeleteBlobs(ctx, c.name, cursor, ids)
+	return c.owner.DeleteBlobs(ctx, c.streamName, cursor, ids)
 }
 
 // RunUnattended applies a saved period, which counts as confirmed. notice says what it has left

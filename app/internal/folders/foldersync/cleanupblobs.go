@@ -22,14 +22,14 @@ const (
 
 // chooseBlobs finds the blobs to drop, to repack and to salvage. listed has the relay's intact ones.
 func (c *Cleanup) chooseBlobs(ctx context.Context, d *decision, listed map[client.BlobID]client.Blob) error {
-	protected, err := c.owner.ProtectedBlobs(ctx, c.name)
+	protected, err := c.owner.ProtectedBlobs(ctx, c.streamName)
 	if err != nil {
 		return err
 	}
 
-	d.protected = make(map[client.BlobID]bool)
+	d.protectedBlobs = make(map[client.BlobID]bool)
 	for _, id := range protected {
-		d.protected[id] = true
+		d.protectedBlobs[id] = true
 	}
 
 	live, err := c.log.index.liveBlobs()
@@ -66,10 +66,10 @@ func (c *Cleanup) chooseIntact(d *decision, live []client.BlobID, listed map[cli
 			return err
 		}
 
-		rest, purged := d.placePieces(a, d.now.Sub(blob.Stored) < d.spare)
+		rest, purged := d.placePieces(a, d.now.Sub(blob.Stored) < d.sparePeriod)
 		unused := a.size() - rest.size()
 		switch {
-		case d.protected[id]:
+		case d.protectedBlobs[id]:
 			d.protect(a, unused)
 		case len(rest.Pieces) == 0:
 			d.drop = append(d.drop, id)
@@ -129,9 +129,9 @@ func (c *Cleanup) chooseUnused(d *decision, blobs map[client.BlobID]client.Blob)
 		}
 
 		rest, purged := d.placePieces(a, false)
-		recent := d.now.Sub(blob.Stored) < d.spare && blob.Stored.Unix() > d.purgedAt // else it may hold purged content
+		recent := d.now.Sub(blob.Stored) < d.sparePeriod && blob.Stored.Unix() > d.purgedAt // else it may hold purged content
 		switch {
-		case d.protected[id]:
+		case d.protectedBlobs[id]:
 			d.protect(a, blob.Size-rest.size())
 		case !retired && recent:
 			d.Spared += blob.Size

@@ -164,7 +164,7 @@ func (c *Cleanup) checkGivenUp(ctx context.Context, d *decision, removed map[cli
 		return nil
 	}
 
-	lost, err := c.owner.LostBlobs(ctx, c.name)
+	lost, err := c.owner.LostBlobs(ctx, c.streamName)
 	if len(lost) > 0 || slices.ContainsFunc(d.salvage, func(a announcement) bool { return c.log.damaged[a.ID] && !removed[a.ID] }) {
 		return errGiveUpIncomplete
 	}

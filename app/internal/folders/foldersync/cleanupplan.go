@@ -19,9 +19,9 @@ type Plan struct {
 
 // Plan decides what p removes from the folder as it is now. It changes nothing.
 func (c *Cleanup) Plan(ctx context.Context, p computer.CleanupPolicy) (Plan, error) {
-	d := &decision{policy: p, spare: sparePeriod, chunks: make(map[int64]chunkState)}
+	d := &decision{policy: p, sparePeriod: sparePeriod, chunks: make(map[int64]chunkState)}
 	if p.Unfinished {
-		d.spare = math.MinInt64
+		d.sparePeriod = math.MinInt64
 	}
 
 	if err := c.decide(ctx, d); err != nil {
@@ -91,7 +91,7 @@ type choice struct {
 	expired  []record
 	purged   []record
 	repeated []record          // purged by an earlier clean-up on this computer
-	marked   []record          // see computer.CleanupPolicy.Marked
+	marked   []record          // versions that the log has purged or retired without a confirmation here
 	deleted  [][]loggedVersion // the histories of the deleted paths
 }
 
@@ -253,7 +253,7 @@ func (c *Cleanup) ageTest(ctx context.Context, d *decision) (func(loggedVersion)
 		keep = *p.Keep
 	}
 
-	now, position, err := c.owner.Cutoff(ctx, c.name, keep)
+	now, position, err := c.owner.Cutoff(ctx, c.streamName, keep)
 	d.now = now
 	if p.Keep == nil {
 		return func(loggedVersion) bool { return false }, err

@@ -128,10 +128,10 @@ func (c *Cleanup) checkPurged(ctx context.Context, d *decision, removed map[clie
 			continue
 		}
 
-		if d.protected[id] && len(d.policy.Purge) > 0 {
+		if d.protectedBlobs[id] && len(d.policy.Purge) > 0 {
 			return errPurgeProtected
 		}
-		if removed[id] || d.protected[id] { // the plan has said that a repeated purge must wait
+		if removed[id] || d.protectedBlobs[id] { // the plan has said that a repeated purge must wait
 			continue
 		}
 

@@ -26,18 +26,18 @@ const (
 // decision is the steps of a plan. A run can only take steps away.
 type decision struct {
 	computer.CleanupEffect
-	policy   computer.CleanupPolicy
-	cursor   client.Cursor // the end of the log that the plan describes
-	now      time.Time     // by the relay's clock
-	spare    time.Duration // see sparePeriod
-	purgedAt int64         // when the last of the purged paths was deleted, in Unix seconds
-	examined uint64        // the position up to which versions are in chunks
-	chunks   map[int64]chunkState
+	policy      computer.CleanupPolicy
+	cursor      client.Cursor // the end of the log that the plan describes
+	now         time.Time     // by the relay's clock
+	sparePeriod time.Duration
+	purgedAt    int64  // when the last of the purged paths was deleted, in Unix seconds
+	examined    uint64 // the position up to which versions are in chunks
+	chunks      map[int64]chunkState
 
-	purges    []record               // whose purge is still to be logged and confirmed
-	lost      map[hash][]record      // the versions that are given up, by their unreadable chunks
-	protected map[client.BlobID]bool // see Owner.ProtectedBlobs
-	purging   []client.BlobID        // the blobs with purged content
+	purges         []record               // whose purge is still to be logged and confirmed
+	lost           map[hash][]record      // the versions that are given up, by their unreadable chunks
+	protectedBlobs map[client.BlobID]bool // the data from before a restore needs them
+	purging        []client.BlobID        // the blobs with purged content
 
 	drop    []client.BlobID
 	repack  []announcement // with the pieces that stay

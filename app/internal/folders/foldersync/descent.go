@@ -17,7 +17,7 @@ import (
 type descent struct {
 	base      vector
 	device    uint64
-	lastReset uint64 // see resetFile
+	lastReset uint64 // when the relay was last found restored or wiped, in Unix milliseconds
 
 	known  vector // the highest counters of the versions so far
 	logged bool   // the base is among these versions

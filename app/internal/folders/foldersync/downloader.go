@@ -30,7 +30,7 @@ type downloader struct {
 	outage        error
 
 	room  *int64              // see roomAt; nil until it is needed
-	parts map[string][]string // see [temps.idle]
+	parts map[string][]string // partial downloads that no job writes, by their [partKey]
 }
 
 // add stages head to replace l.
@@ -42,7 +42,7 @@ func (d *downloader) add(head record, l local) {
 
 // addJob is like add, but leaves the content to a transfer.
 func (d *downloader) addJob(head record, l local, found int64) {
-	j := &job{file: l, size: head.size(), found: found, former: d.tree.former[l.Path], present: head.size() - d.need(head)}
+	j := &job{file: l, contentSize: head.size(), foundAt: found, former: d.tree.former[l.Path], present: head.size() - d.need(head)}
 	j.staged = d.stage(head, l, true)
 	d.transfers.add(j)
 }

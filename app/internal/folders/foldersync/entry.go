@@ -90,8 +90,8 @@ type retirement struct {
 // purge names a version whose content must leave the relay and not return.
 type purge struct {
 	_       struct{} `cbor:",toarray"`
-	Version hash     // see record.id
-	Content hash     // see record.contentID
+	Version hash     // the version's ID in every stream that holds it
+	Content hash     // the ID of the file's content
 	Size    int64
 }
 

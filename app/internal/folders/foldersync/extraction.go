@@ -17,7 +17,7 @@ var (
 
 // extraction is the state of [Reader.Extract].
 type extraction struct {
-	source  *rewind // of the current state
+	source  *rewind // reads the current state
 	tree    *tree
 	advance func(bytes int64)
 	result  computer.ExtractedFolder

@@ -11,7 +11,7 @@ import (
 // A copy can reuse the inode of a deleted directory, and on macOS it can keep the birth time.
 type fingerprint struct {
 	changed int64  // the marker's change time, in Unix nanoseconds
-	inode   uint64 // of the directory
+	inode   uint64 // the directory's inode
 	born    int64  // the directory's birth time, in Unix nanoseconds
 	dated   int64  // the marker's modification time, in Unix nanoseconds; see [Folder.dateMarker]
 }

@@ -23,20 +23,20 @@ import (
 
 // Folder is an open synced folder. It is not safe for concurrent use.
 type Folder struct {
-	options Options
-	state   string // see StateDir
-	marker  marker
-	owner   string // see [markerFile.Owner]
-	lock    *flock.Flock
-	db      *index
-	relay   client.Relay
-	client  *client.Stream // nil until the relay's address is known
+	options        Options
+	stateDir       string
+	marker         marker
+	dataFolderPath string // as the marker records it
+	lock           *flock.Flock
+	db             *index
+	relay          client.Relay
+	client         *client.Stream // nil until the relay's address is known
 
-	joining      bool       // see joiningFile
-	indexChecked bool       // see checkIndex
-	lastReset    uint64     // see resetFile
-	keysSaved    bool       // see saveEarlierKeys
-	startKeys    streamKeys // for the start entry, if a reset recreates the stream
+	joining          bool   // a join has begun, and has not ended
+	indexChecked     bool   // the index is known to skip no entry of the log
+	lastReset        uint64 // when the relay was last found restored or wiped, in Unix milliseconds
+	earlierKeysSaved bool
+	startKeys        streamKeys // for the start entry, if a reset recreates the stream
 
 	fingerprint  fingerprint // of the directory that the index describes
 	restingDate  int64       // the marker's date after the previous pass, in Unix nanoseconds
@@ -44,30 +44,30 @@ type Folder struct {
 
 	previewed *replica // has read the log for Confirm; the first pass takes it
 
-	queue      *queue
-	transfers  *transferPool
-	poll       *poll // of Run
-	ignore     ignoreRules
-	status     Status
-	mass       massWatch
-	wrapping   wrapSchedule
-	disk       disk
-	progress   progress
-	windows    windowsNames
-	dropped    unrecovered
-	deletions  ownDeletions
-	removals   removals
-	searched   map[string]string // see searchRenames
-	replayed   replaySchedule
-	movedAgain bool   // see [Options.OnMoveRepeated]
-	runID      uint16 // see record.Run
+	queue          *queue
+	transfers      *transferPool
+	poll           *poll // the long poll of Run
+	ignore         ignoreRules
+	status         Status
+	mass           massWatch
+	wrapping       wrapSchedule
+	disk           disk
+	progress       progress
+	windows        windowsNames
+	dropped        unrecovered
+	deletions      ownDeletions
+	removals       removals
+	awaitedRenames map[string]string // new names for which deletions wait, by the old names
+	replayed       replaySchedule
+	moveRepeated   bool   // the sync has repeated a move that a restore had undone
+	runID          uint16 // random for each start of a sync
 
 	temps    temps
 	repaired time.Time // when the relay's blobs were last compared with the log
 	foreign  time.Time // when a foreign entry was last skipped
 
-	damagedBlobs map[client.BlobID]bool // see [replica.damaged]
-	unconfirmed  map[client.BlobID]bool // see [replica.confirmUploads]
+	damagedBlobs       map[client.BlobID]bool // missing or corrupt on the relay
+	unconfirmedUploads map[client.BlobID]bool
 
 	// crashPoint is called between the steps that change files, the index or the stream.
 	// Tests abort there.
@@ -141,20 +141,20 @@ func Open(ctx context.Context, o Options) (*Folder, error) {
 
 	o.Stream = stream
 	f := &Folder{
-		options: o, state: StateDir(o.Data, o.Dir), owner: ownerPath(o.Data), queue: newQueue(), temps: temps{parts: make(map[string]bool)},
-		damagedBlobs: make(map[client.BlobID]bool),
-		unconfirmed:  make(map[client.BlobID]bool),
-		searched:     make(map[string]string),
-		runID:        newRun(), crashPoint: func() {},
+		options: o, stateDir: StateDir(o.Data, o.Dir), dataFolderPath: ownerPath(o.Data), queue: newQueue(), temps: temps{parts: make(map[string]bool)},
+		damagedBlobs:       make(map[client.BlobID]bool),
+		unconfirmedUploads: make(map[client.BlobID]bool),
+		awaitedRenames:     make(map[string]string),
+		runID:              newRun(), crashPoint: func() {},
 	}
-	f.transfers = newTransferPool(filepath.Join(f.state, indexFile))
-	f.progress = progress{status: &f.status, notify: f.notify, background: f.transfers.moved, outage: f.transfers.outage}
+	f.transfers = newTransferPool(filepath.Join(f.stateDir, indexFile))
+	f.progress = progress{status: &f.status, notify: f.notify, backgroundBytes: f.transfers.moved, outage: f.transfers.outage}
 
-	if err := durable.MakeFolder(f.state); err != nil {
+	if err := durable.MakeFolder(f.stateDir); err != nil {
 		return nil, err
 	}
 
-	if f.lock, err = lockState(f.state, lockFile); err != nil {
+	if f.lock, err = lockState(f.stateDir, lockFile); err != nil {
 		return nil, err
 	}
 
@@ -164,7 +164,7 @@ func Open(ctx context.Context, o Options) (*Folder, error) {
 		err = f.join(ctx)
 	}
 	if err == nil {
-		f.restingDate = readRemembered(f.state).fingerprint.dated
+		f.restingDate = readRemembered(f.stateDir).fingerprint.dated
 		err = f.relocate(ctx)
 	}
 	if err == nil {
@@ -184,16 +184,16 @@ func Open(ctx context.Context, o Options) (*Folder, error) {
 }
 
 func (f *Folder) resume(ctx context.Context) (err error) {
-	if f.marker, err = readState(f.state); err != nil {
+	if f.marker, err = readState(f.stateDir); err != nil {
 		return err
 	}
-	f.joining = appstate.ReadOptional[bool](f.state, joiningFile, nil)
-	f.lastReset = appstate.ReadOptional[uint64](f.state, resetFile, nil)
-	if f.db, err = openIndex(filepath.Join(f.state, indexFile)); err != nil {
+	f.joining = appstate.ReadOptional[bool](f.stateDir, joiningFile, nil)
+	f.lastReset = appstate.ReadOptional[uint64](f.stateDir, resetFile, nil)
+	if f.db, err = openIndex(filepath.Join(f.stateDir, indexFile)); err != nil {
 		return err
 	}
-	if isLost(f.state, streamFile) { // the index and the relay have all that it held
-		if err := removeDatabases(f.state, streamFile); err != nil {
+	if isLost(f.stateDir, streamFile) { // the index and the relay have all that it held
+		if err := removeDatabases(f.stateDir, streamFile); err != nil {
 			return err
 		}
 	}
@@ -208,7 +208,7 @@ func (f *Folder) resume(ctx context.Context) (err error) {
 
 // join starts with an empty index, so the first pass deletes nothing on either side.
 func (f *Folder) join(ctx context.Context) (err error) {
-	if err := removeDatabases(f.state, indexFile, streamFile); err != nil {
+	if err := removeDatabases(f.stateDir, indexFile, streamFile); err != nil {
 		return err
 	}
 
@@ -231,7 +231,7 @@ func (f *Folder) join(ctx context.Context) (err error) {
 		return err
 	}
 
-	if f.db, err = openIndex(filepath.Join(f.state, indexFile)); err != nil {
+	if f.db, err = openIndex(filepath.Join(f.stateDir, indexFile)); err != nil {
 		return err
 	}
 	if err := f.db.setStart(first.Start); err != nil {
@@ -252,11 +252,11 @@ func (f *Folder) join(ctx context.Context) (err error) {
 	}
 
 	f.marker = marker{Stream: f.options.Stream, Device: rand.Uint64()} //nolint:gosec // unique, not secret
-	if err := f.marker.write(f.options.Dir, f.owner); err != nil {
+	if err := f.marker.write(f.options.Dir, f.dataFolderPath); err != nil {
 		return err
 	}
 
-	return f.marker.save(f.state)
+	return f.marker.save(f.stateDir)
 }
 
 // firstEntry returns the entry after the key entry, if there is one.
@@ -278,7 +278,7 @@ func (f *Folder) checkMarker() error {
 		return err
 	}
 
-	hasOtherOwner := len(found.Owner) > 0 && string(found.Owner) != f.owner
+	hasOtherOwner := len(found.Owner) > 0 && string(found.Owner) != f.dataFolderPath
 	if found.marker() != f.marker || hasOtherOwner {
 		return markerChanged(f.options.Dir)
 	}
@@ -305,7 +305,7 @@ func (f *Folder) connect(ctx context.Context) error {
 
 func (f *Folder) dial(ctx context.Context, relay client.Relay, s *start) (err error) {
 	o := f.options.clientOptions(relay, f.options.Stream, s)
-	o.State = filepath.Join(f.state, streamFile)
+	o.State = filepath.Join(f.stateDir, streamFile)
 	o.Create = f.options.Create
 	o.Exclusive = f.options.Exclusive
 	if s != nil {
@@ -362,7 +362,7 @@ func (f *Folder) newReplica() *replica {
 	f.previewed = nil
 	r.connection = connectionTo(f.relay.URL)
 	r.damaged = f.damagedBlobs
-	r.unconfirmed = f.unconfirmed
+	r.unconfirmed = f.unconfirmedUploads
 	r.onPull = func() { f.progress.report(Syncing) }
 	r.onVersion = f.queue.noteVersion
 	r.onForeign = func() { f.foreign = time.Now() }

@@ -43,7 +43,7 @@ func (f *Folder) adoptCopy(ctx context.Context, backup time.Time) error {
 	}
 	defer t.root.Close()
 
-	kept, err := readKeptRules(f.state)
+	kept, err := readKeptRules(f.stateDir)
 	if err != nil {
 		return err
 	}

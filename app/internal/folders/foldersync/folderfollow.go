@@ -17,7 +17,7 @@ const followedFile = "followed.json"
 func (f *Folder) loadRules(ctx context.Context, t *tree) (changed bool, err error) {
 	rules := &f.ignore
 	rules.leaving = f.options.leaving
-	if changed, err = rules.load(t, f.state); err != nil {
+	if changed, err = rules.load(t, f.stateDir); err != nil {
 		return changed, err
 	}
 
@@ -61,7 +61,7 @@ func (f *Folder) keepNewRules() {
 // followRenames leaves off the new name of a directory that is left off. The old rule stays,
 // because the rename may be incomplete, a copy, or undone later.
 func (f *Folder) followRenames(rules *ignoreRules) error {
-	rules.followed = slices.DeleteFunc(rules.followed, func(p Problem) bool { return !rules.match(p.Path, true) })
+	rules.followedRenames = slices.DeleteFunc(rules.followedRenames, func(p Problem) bool { return !rules.match(p.Path, true) })
 	text := rules.localFile().text
 	leftOff := leftOffRules(text)
 	if len(leftOff) == 0 {
@@ -73,7 +73,7 @@ func (f *Folder) followRenames(rules *ignoreRules) error {
 		return err
 	}
 
-	seen := appstate.ReadOptional[uint64](f.state, followedFile, nil)
+	seen := appstate.ReadOptional[uint64](f.stateDir, followedFile, nil)
 	if seen > cursor.Seq { // as after a restore of the relay
 		seen = 0
 	}
@@ -90,7 +90,7 @@ func (f *Folder) followRenames(rules *ignoreRules) error {
 	for _, dir := range slices.Sorted(maps.Keys(renamed)) {
 		text = addRules(text, dir)
 		message := fmt.Sprintf("it is left off this computer too, because it holds the files of %s. To download it, bring it back", renamed[dir])
-		rules.followed = append(rules.followed, Problem{Path: dir, Message: message, Skipped: true})
+		rules.followedRenames = append(rules.followedRenames, Problem{Path: dir, Message: message, Skipped: true})
 	}
 	return f.saveRules(rules, text)
 }
@@ -104,7 +104,7 @@ func (f *Folder) saveRules(rules *ignoreRules, text string) error {
 	if err := rules.writeLocal(text); err != nil {
 		return err
 	}
-	return appstate.WriteJSON(f.state, followedFile, cursor.Seq)
+	return appstate.WriteJSON(f.stateDir, followedFile, cursor.Seq)
 }
 
 // findRenamed returns the old names of left-off directories by their new ones. A new name does not

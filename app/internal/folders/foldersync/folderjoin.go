@@ -17,7 +17,7 @@ const joiningFile = "joining.json"
 func (f *Folder) beginJoin() error {
 	f.joining = true
 	f.deletions.forget()
-	return appstate.WriteJSON(f.state, joiningFile, true)
+	return appstate.WriteJSON(f.stateDir, joiningFile, true)
 }
 
 // joinPosition returns the last position of the log that is older than the join.
@@ -46,7 +46,7 @@ func (f *Folder) endJoin(ctx context.Context, m *merger) error {
 	}
 
 	f.joining = false
-	return appstate.Remove(filepath.Join(f.state, joiningFile))
+	return appstate.Remove(filepath.Join(f.stateDir, joiningFile))
 }
 
 // Preview describes the stream that a folder is about to join.
@@ -97,7 +97,7 @@ func (f *Folder) confirmJoin(ctx context.Context) error {
 		return err
 	}
 
-	if p.Listing, err = listDirectories(f.db, t, f.state); err != nil {
+	if p.Listing, err = listDirectories(f.db, t, f.stateDir); err != nil {
 		return err
 	}
 
@@ -110,7 +110,7 @@ func (f *Folder) findSibling() *Remembered {
 	list, _ := List(f.options.Data) // the state directory has just been created there
 	found, _ := readMarker(f.options.Dir)
 	for _, r := range list {
-		itself := r.state == f.state || r.Dir == "" && r.device == found.Device // moved before its path was recorded
+		itself := r.state == f.stateDir || r.Dir == "" && r.device == found.Device // moved before its path was recorded
 		if itself || r.Stream != f.options.Stream {
 			continue
 		}

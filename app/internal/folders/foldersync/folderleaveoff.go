@@ -11,7 +11,7 @@ import (
 // Freed is the progress or the result of [Folder.LeaveOff].
 type Freed struct {
 	Files       int   // deleted on this computer
-	Bytes       int64 // of these files
+	Bytes       int64 // the size of the files
 	Read, Total int64 // the bytes that are read back, and that have to be
 
 	// Kept lists what stays on this computer and why, sorted by path. A later LeaveOff may free
@@ -263,7 +263,7 @@ func (f *Folder) withRules(leaving []string, do func(*ignoreRules) error) error 
 	defer t.root.Close()
 
 	rules := &ignoreRules{leaving: leaving}
-	if _, err := rules.load(t, f.state); err != nil {
+	if _, err := rules.load(t, f.stateDir); err != nil {
 		return err
 	}
 	return do(rules)

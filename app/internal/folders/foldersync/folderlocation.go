@@ -22,7 +22,7 @@ func (f *Folder) relocate(ctx context.Context) error {
 		return err
 	}
 
-	r := readRemembered(f.state)
+	r := readRemembered(f.stateDir)
 	if r.fingerprint != current && f.isStateReplaced() {
 		return ErrStateReplaced
 	}
@@ -79,12 +79,12 @@ func (f *Folder) checkDirectory() error {
 // claimMarker makes this data folder the marker's owner, after a move or an upgrade.
 func (f *Folder) claimMarker() error {
 	found, err := readMarkerFile(f.options.Dir)
-	if err != nil || found.marker() != f.marker || string(found.Owner) == f.owner {
+	if err != nil || found.marker() != f.marker || string(found.Owner) == f.dataFolderPath {
 		return err
 	}
 
-	if f.marker.write(f.options.Dir, f.owner) != nil { // a read-only or full folder can still send its files
-		f.owner = string(found.Owner)
+	if f.marker.write(f.options.Dir, f.dataFolderPath) != nil { // a read-only or full folder can still send its files
+		f.dataFolderPath = string(found.Owner)
 	}
 	return nil
 }

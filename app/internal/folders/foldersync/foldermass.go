@@ -83,11 +83,11 @@ func (f *Folder) saveUnannounced() error {
 	if !errors.Is(err, fs.SkipAll) {
 		return err
 	}
-	return appstate.WriteJSON(f.state, unannouncedFile, first)
+	return appstate.WriteJSON(f.stateDir, unannouncedFile, first)
 }
 
 func (f *Folder) restoreUnannounced() error {
-	first := appstate.ReadOptional[*versionRef](f.state, unannouncedFile, nil)
+	first := appstate.ReadOptional[*versionRef](f.stateDir, unannouncedFile, nil)
 	if first == nil {
 		return nil
 	}
@@ -101,7 +101,7 @@ func (f *Folder) restoreUnannounced() error {
 	if err != nil {
 		return err
 	}
-	return appstate.Remove(filepath.Join(f.state, unannouncedFile))
+	return appstate.Remove(filepath.Join(f.stateDir, unannouncedFile))
 }
 
 // DismissMassChanges ends the announcement of the mass changes so far. It works during a sync,

@@ -87,7 +87,7 @@ func (f *Folder) Move(ctx context.Context, name, passphrase string) error {
 	// A move by an earlier release leaves the key out of the new stream.
 	keys := streamKeys{f.options.Stream: f.Key()}
 	maps.Copy(keys, first.Keys)
-	if err := saveKeys(f.state, name, target, keys); err != nil {
+	if err := saveKeys(f.stateDir, name, target, keys); err != nil {
 		return err
 	}
 
@@ -97,7 +97,7 @@ func (f *Folder) Move(ctx context.Context, name, passphrase string) error {
 
 	// This is the commit point on this computer.
 	next := marker{Stream: name, Device: f.marker.Device}
-	if err := next.save(f.state); err != nil {
+	if err := next.save(f.stateDir); err != nil {
 		return err
 	}
 
@@ -125,13 +125,13 @@ func (f *Folder) completeMove() error {
 	if found, err := readMarker(f.options.Dir); err != nil || found == f.marker {
 		return err
 	}
-	if err := removeDatabases(f.state, streamFile); err != nil {
+	if err := removeDatabases(f.stateDir, streamFile); err != nil {
 		return err
 	}
 	if err := f.forgetStream(); err != nil {
 		return err
 	}
-	return f.marker.write(f.options.Dir, f.owner)
+	return f.marker.write(f.options.Dir, f.dataFolderPath)
 }
 
 // openTarget opens or creates a stream that continues one of the streams in from.
@@ -206,7 +206,7 @@ func (f *Folder) adoptLost(name string, s *start, moving bool) error {
 
 // nextStart returns the start entry of a stream that continues the folder's.
 func (f *Folder) nextStart(ctx context.Context) (entry, error) {
-	keys, err := earlierKeys(ctx, f.state, f.options.Stream, f.client)
+	keys, err := earlierKeys(ctx, f.stateDir, f.options.Stream, f.client)
 	if err != nil {
 		return entry{}, err
 	}
@@ -256,12 +256,12 @@ func (f *Folder) LeftBehind() (versions, deleted int, err error) {
 
 // copyTo copies the folder to target, and ends its stream.
 func (f *Folder) copyTo(ctx context.Context, name string, target *client.Stream) error {
-	if err := removeDatabases(f.state, moveFile); err != nil {
+	if err := removeDatabases(f.stateDir, moveFile); err != nil {
 		return err
 	}
-	defer removeDatabases(f.state, moveFile) //nolint:errcheck // the next move removes it
+	defer removeDatabases(f.stateDir, moveFile) //nolint:errcheck // the next move removes it
 
-	x, err := openIndex(filepath.Join(f.state, moveFile))
+	x, err := openIndex(filepath.Join(f.stateDir, moveFile))
 	if err != nil {
 		return err
 	}
@@ -311,8 +311,8 @@ func (f *Folder) runMover(ctx context.Context, m *mover, name string) error {
 
 // reportRepeatedMove calls [Options.OnMoveRepeated] once for the moves of a pass.
 func (f *Folder) reportRepeatedMove(ctx context.Context) {
-	if f.movedAgain && f.options.OnMoveRepeated != nil {
+	if f.moveRepeated && f.options.OnMoveRepeated != nil {
 		f.options.OnMoveRepeated(ctx, f)
 	}
-	f.movedAgain = false
+	f.moveRepeated = false
 }

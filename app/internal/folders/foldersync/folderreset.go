@@ -13,7 +13,7 @@ const resetFile = "reset.json"
 
 func (f *Folder) noteReset() error {
 	f.lastReset = uint64(time.Now().UnixMilli())
-	return appstate.WriteJSON(f.state, resetFile, f.lastReset)
+	return appstate.WriteJSON(f.stateDir, resetFile, f.lastReset)
 }
 
 // forgetStream empties the index after a restore or a move. The bases stay, and so do the heads that
@@ -29,7 +29,7 @@ func (f *Folder) forgetStream() error {
 		return err
 	}
 
-	heads, absent, err := unsyncedHeads(f.db, t, f.state)
+	heads, absent, err := unsyncedHeads(f.db, t, f.stateDir)
 	if err != nil {
 		return err
 	}
@@ -37,7 +37,7 @@ func (f *Folder) forgetStream() error {
 		return err
 	}
 
-	f.dropped.add(f.state, absent)
+	f.dropped.add(f.stateDir, absent)
 	f.replayed = replaySchedule{}
 	f.mass.search = massSearch{}
 	f.deletions.forget()
@@ -60,13 +60,13 @@ func (f *Folder) keepLost(lost []record) error {
 		}
 	}
 
-	f.dropped.add(f.state, absent)
+	f.dropped.add(f.stateDir, absent)
 	return f.db.addFormerHeads(heads)
 }
 
 // saveEarlierKeys copies the keys in the start entry to this computer, since a restore can drop that entry.
 func (f *Folder) saveEarlierKeys(ctx context.Context) error {
-	if f.keysSaved || len(f.db.earlierNames()) == 0 {
+	if f.earlierKeysSaved || len(f.db.earlierNames()) == 0 {
 		return nil
 	}
 
@@ -75,7 +75,7 @@ func (f *Folder) saveEarlierKeys(ctx context.Context) error {
 		return err
 	}
 
-	err = saveKeys(f.state, f.options.Stream, f.client, first.Keys)
-	f.keysSaved = err == nil
+	err = saveKeys(f.stateDir, f.options.Stream, f.client, first.Keys)
+	f.earlierKeysSaved = err == nil
 	return err
 }

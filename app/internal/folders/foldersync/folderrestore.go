@@ -64,7 +64,7 @@ func (f *Folder) dateMarker() error {
 	if f.isStateReplaced() {
 		return ErrStateReplaced
 	}
-	if err := readRemembered(f.state).record(f.options.Dir, current); err != nil {
+	if err := readRemembered(f.stateDir).record(f.options.Dir, current); err != nil {
 		return fmt.Errorf("%w: %w", ErrState, err)
 	}
 	f.fingerprint = current
@@ -112,7 +112,7 @@ func (f *Folder) awaitRestore(ctx context.Context) error {
 
 	var last uint64
 	for start := time.Now(); time.Since(start) < maxRestoreWait; {
-		current, err := digestStamps(ctx, f.options.Dir, f.state, start)
+		current, err := digestStamps(ctx, f.options.Dir, f.stateDir, start)
 		if err != nil || current == last {
 			return err
 		}
@@ -149,7 +149,7 @@ func digestStamps(ctx context.Context, dir, state string, start time.Time) (uint
 		if gone != nil {
 			return ctx.Err()
 		}
-		if info.IsDir() && fileSystemID(info) != t.fileSystem {
+		if info.IsDir() && fileSystemID(info) != t.rootFileSystem {
 			return fs.SkipDir
 		}
 

@@ -102,7 +102,7 @@ func TestEachKindOfChangeDatesTheMarker(t *testing.T) {
 		a.apply(change.a)
 		b.apply(change.b)
 		syncAll(b, a, b)
-		if after := readRemembered(a.state).fingerprint.dated; after <= before || after > time.Now().UnixNano() {
+		if after := readRemembered(a.stateDir).fingerprint.dated; after <= before || after > time.Now().UnixNano() {
 			t.Errorf("%v: the date went from %d to %d", change, before, after)
 		}
 	}

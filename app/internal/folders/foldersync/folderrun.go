@@ -90,13 +90,13 @@ func (f *Folder) Run(ctx context.Context) error {
 	defer w.Close()
 
 	f.queue.setRunning(true)
-	f.transfers.patience = outagePatience
+	f.transfers.outagePatience = outagePatience
 	f.removals = removals{pause: f.options.quietTime}
 	defer func() {
 		f.poll.stop()
 		f.stopTransfers()
 		f.queue.setRunning(false)
-		f.transfers.patience = 0
+		f.transfers.outagePatience = 0
 		f.removals = removals{}
 	}()
 
@@ -206,7 +206,7 @@ func (f *Folder) wait(ctx context.Context, w *folderwatch.Watcher, retry <-chan 
 				return everything(), nil //nolint:nilerr // the pass handles a folder that is missing or replaced
 			}
 		case <-requests:
-			if takeScanRequest(f.state) {
+			if takeScanRequest(f.stateDir) {
 				return everything(), nil
 			}
 		case <-closed:

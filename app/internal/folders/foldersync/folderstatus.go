@@ -31,7 +31,7 @@ func (f *Folder) reportResult() error {
 	}
 	maps.Copy(problems, f.queue.problems)
 
-	f.status.Problems = slices.Concat(f.blockedNotices(), f.foreignNotice(), f.ignore.keptNotices(), f.ignore.followed)
+	f.status.Problems = slices.Concat(f.blockedNotices(), f.foreignNotice(), f.ignore.keptNotices(), f.ignore.followedRenames)
 	byNoticePath := func(a, b string) int {
 		return cmp.Or(cmp.Compare(noticePath(a, problems[a]), noticePath(b, problems[b])), cmp.Compare(a, b))
 	}
@@ -50,7 +50,7 @@ func (f *Folder) reportResult() error {
 	if err != nil {
 		return err
 	}
-	f.status.Dropped, err = f.dropped.warning(f.state, f.db)
+	f.status.Dropped, err = f.dropped.warning(f.stateDir, f.db)
 	if err != nil {
 		return err
 	}

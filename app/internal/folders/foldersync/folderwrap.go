@@ -64,7 +64,7 @@ func (f *Folder) announceIfDue(ctx context.Context) {
 }
 
 func (f *Folder) keyWrapper() keyWrapper {
-	return keyWrapper{data: f.options.Data, state: f.state, dir: f.options.Dir, stream: f.options.Stream, relay: f.relay}
+	return keyWrapper{data: f.options.Data, state: f.stateDir, dir: f.options.Dir, stream: f.options.Stream, relay: f.relay}
 }
 
 // nextSearch returns when to look for the entry again after an attempt with this result.
@@ -98,5 +98,5 @@ func (f *Folder) adoptWrapped(ctx context.Context) error {
 		}
 	}
 
-	return saveKeys(f.state, s.Stream, f.client, s.key.earlier)
+	return saveKeys(f.stateDir, s.Stream, f.client, s.key.earlier)
 }

@@ -137,7 +137,7 @@ func TestNewFileGoesNextOnASlowConnection(t *testing.T) {
 	s.await(t)
 
 	for _, j := range a.transfers.queued {
-		j.found-- // as if a second had passed
+		j.foundAt-- // as if a second had passed
 	}
 	a.write(files{"z scan": seededText(100, fullTransfer)})
 	a.pass("z scan")

@@ -17,7 +17,7 @@ type formerRules struct {
 	queue  *queue
 	state  string // the state directory
 
-	joining bool // see [Folder.joining]
+	joining bool // a join has begun, and has not ended
 }
 
 // keep copies the shared rules before a head replaces them, unless there is a copy. The copy takes

@@ -42,7 +42,7 @@ type ignoreRules struct {
 	leaving []string // the directories that [Folder.LeaveOff] is uploading; see staysOff
 	lifted  []string // those, and their parents that are left off
 
-	followed []Problem // see [Folder.followRenames]
+	followedRenames []Problem // notices about left-off directories with a new name
 }
 
 // scope holds the rules for the children of a directory.

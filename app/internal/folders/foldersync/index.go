@@ -42,14 +42,14 @@ type index struct {
 	conn *sqlite.Conn
 
 	// From the folder table.
-	start       *start // nil in format 1
-	maxFileSize int64
-	hasJoined   bool
-	joined      uint64
-	restored    bool // see setRestored
+	start           *start // nil in format 1
+	maxFileSize     int64
+	hasJoined       bool
+	joined          uint64
+	moveMayBeUndone bool
 
-	hasPurges bool // if not, each file saves three queries
-	frozen    bool // see freeze
+	hasPurges  bool // if not, each file saves three queries
+	isSnapshot bool
 }
 
 // IsDatabaseFull reports whether SQLite has run out of disk space.
@@ -122,7 +122,7 @@ func (x *index) readFolder() error {
 		x.hasPurges = s.ColumnBool(2)
 		x.hasJoined = !s.ColumnIsNull(3)
 		x.joined = uint64(s.ColumnInt64(3))
-		x.restored = s.ColumnBool(4)
+		x.moveMayBeUndone = s.ColumnBool(4)
 		return readColumn(s, 0, &x.start)
 	})
 }
@@ -222,7 +222,7 @@ func (x *index) query(sql string, row func(*sqlite.Stmt) error, args ...any) err
 
 // exec runs a statement that may write.
 func (x *index) exec(sql string, args ...any) error {
-	if x.frozen {
+	if x.isSnapshot {
 		if err := x.detach(); err != nil {
 			return err
 		}

@@ -120,7 +120,7 @@ func (x *index) setRestored(restored bool) error {
 	if err := x.exec("UPDATE folder SET restored = ?", restored); err != nil {
 		return err
 	}
-	x.restored = restored
+	x.moveMayBeUndone = restored
 	return nil
 }
 

@@ -192,8 +192,8 @@ func TestIndexIsCopiedOnlyIfBehind(t *testing.T) {
 	defer r.Close()
 	_, err = r.restore(t.Context(), r.selection.wanted["f"])
 	check(t, err)
-	if !c.log.index.frozen || !r.log.index.frozen {
-		t.Fatalf("copied for the clean-up: %t; for the restore: %t", !c.log.index.frozen, !r.log.index.frozen)
+	if !c.log.index.isSnapshot || !r.log.index.isSnapshot {
+		t.Fatalf("copied for the clean-up: %t; for the restore: %t", !c.log.index.isSnapshot, !r.log.index.isSnapshot)
 	}
 
 	wantVersions := func(x *index, want int) {

@@ -11,7 +11,7 @@ func TestEmptiedDatabase(t *testing.T) {
 	inBothFormats(t, func(t *testing.T, w *world) {
 		a, b := w.pair(files{"f": "0"})
 		for _, name := range []string{indexFile, streamFile} {
-			state := b.state
+			state := b.stateDir
 			b.close()
 			check(t, os.Truncate(filepath.Join(state, name), 0))
 			if name == indexFile {
@@ -33,7 +33,7 @@ func TestEmptiedDatabase(t *testing.T) {
 func TestDamagedIndexIsNamed(t *testing.T) {
 	t.Parallel()
 	_, _, b := pair(t, files{"f": "0"})
-	name := filepath.Join(b.state, indexFile)
+	name := filepath.Join(b.stateDir, indexFile)
 	b.close()
 	intact, err := os.ReadFile(name)
 	check(t, err)
@@ -51,7 +51,7 @@ func TestDamagedIndexIsNamed(t *testing.T) {
 func TestIndexBehindClient(t *testing.T) {
 	t.Parallel()
 	_, a, b := pair(t, files{"f": "0"})
-	name := filepath.Join(b.state, indexFile)
+	name := filepath.Join(b.stateDir, indexFile)
 	b.close()
 	earlier, err := os.ReadFile(name)
 	check(t, err)

@@ -13,7 +13,7 @@ func (x *index) freeze() error {
 	if err := errors.Join(x.exec("PRAGMA query_only = ON"), x.exec("BEGIN")); err != nil {
 		return err
 	}
-	x.frozen = true
+	x.isSnapshot = true
 	return x.readFolder() // the first read starts the transaction
 }
 
@@ -39,6 +39,6 @@ func (x *index) detach() error {
 
 	shared := x.conn
 	x.conn = conn
-	x.frozen = false
+	x.isSnapshot = false
 	return shared.Close()
 }

@@ -5,12 +5,12 @@ import "errors"
 // job is the upload or the download of one large file. It moves only content: a later merge of
 // the path decides what becomes of it.
 type job struct {
-	file  local // as the merge has found it
-	size  int64 // of the content
-	found int64 // see [task.found]
+	file        local // as the merge has found it
+	contentSize int64
+	foundAt     int64 // when a round first found the job, in Unix seconds
 
 	staged  *stagedFile // nil in an upload
-	former  location    // see [tree.former]
+	former  location    // a file under another name whose metadata the new file takes
 	present int64       // bytes from an earlier download
 
 	transfer *transfer // nil while it is queued

@@ -48,7 +48,7 @@ type wrapState struct {
 	Entry   hash `json:"entry"`
 	Earlier int  `json:"earlier"` // the number of earlier keys in that entry
 
-	Recipient string `json:"recipient,omitempty"` // of a failed attempt
+	Recipient string `json:"recipient,omitempty"` // the recipient of a failed attempt
 	Failure   string `json:"failure,omitempty"`
 }
 

@@ -143,7 +143,7 @@ func TestSyncWrapsWhatTheChoiceCouldNot(t *testing.T) {
 	file := w.protect()
 
 	a.remember()
-	check(t, os.WriteFile(filepath.Join(a.state, "key"), nil, 0o600))
+	check(t, os.WriteFile(filepath.Join(a.stateDir, "key"), nil, 0o600))
 	coverage, err := ChooseRecoveryKey(t.Context(), a.o.Data, a, file.publicKey)
 	if err != nil || coverage.Folders[0].State != computer.CoverageLocked || coverage.Recipient != file.publicKey {
 		t.Fatalf("without a stored key: %+v, %v", coverage, err)

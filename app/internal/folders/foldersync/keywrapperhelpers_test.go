@@ -58,7 +58,7 @@ func (c *machine) ForFolder(string) (client.Relay, error) { return c.o.Relay() }
 
 // remember saves the key, as "hearth sync" does.
 func (c *machine) remember() {
-	check(c.t, os.WriteFile(filepath.Join(c.state, "key"), c.Key(), 0o600))
+	check(c.t, os.WriteFile(filepath.Join(c.stateDir, "key"), c.Key(), 0o600))
 }
 
 func (c *machine) choose(file recoveryFile) computer.FolderCoverage {

@@ -13,7 +13,7 @@ import (
 // clone copies the folder and its state to another computer, as a migration tool does.
 func (w *world) clone(c *machine, name string) *machine {
 	twin := w.computer(name)
-	state := twin.state
+	state := twin.stateDir
 	twin.close()
 	c.close()
 	for from, to := range map[string]string{c.o.Dir: twin.o.Dir, StateDir(c.o.Data, c.o.Dir): state} {
@@ -140,7 +140,7 @@ func TestForgottenDirectoryRevertsNothing(t *testing.T) {
 type image struct{ relay, dir, state string }
 
 func (w *world) takeImage(c *machine) image {
-	state := c.state
+	state := c.stateDir
 	c.close()
 	i := image{relay: w.backUp(), dir: c.copyFolder(), state: w.t.TempDir()}
 	check(w.t, os.CopyFS(i.state, os.DirFS(state)))
@@ -150,7 +150,7 @@ func (w *world) takeImage(c *machine) image {
 }
 
 func (w *world) restoreImage(c *machine, i image) {
-	state := c.state
+	state := c.stateDir
 	c.close()
 	for from, to := range map[string]string{i.dir: c.o.Dir, i.state: state} {
 		check(w.t, os.RemoveAll(to))

@@ -10,7 +10,7 @@ type local struct {
 	record
 	location
 	stamp  stamp
-	access privacy // see [tree.access]
+	access privacy // the privacy that the mode and the ACL give the path
 
 	// closedEarlier says that the path may have been closed since before a join or an upgrade, and that no
 	// version says so. That alone is no change to send, but the next version is closed.

@@ -27,7 +27,7 @@ func TestRenamedFolderKeepsItsState(t *testing.T) {
 		a.apply(files{"deleted": gone, "old": gone, "new/f": "1"})
 		syncAll(a)
 
-		first, state := Resolve(b.o.Dir), b.state
+		first, state := Resolve(b.o.Dir), b.stateDir
 		b.apply(files{"edited": "by b", "removed": gone})
 		for _, dir := range []string{first + "-\xff", first + "-2"} {
 			b.close()
@@ -36,8 +36,8 @@ func TestRenamedFolderKeepsItsState(t *testing.T) {
 				t.Errorf("no history before the first sync at the new path: %v", err)
 			}
 			b.openAt(dir)
-			if got := Follow(b.o.Data, first); b.state != state || got != dir {
-				t.Errorf("state %s at %q, want %s at %q", b.state, got, state, dir)
+			if got := Follow(b.o.Data, first); b.stateDir != state || got != dir {
+				t.Errorf("state %s at %q, want %s at %q", b.stateDir, got, state, dir)
 			}
 		}
 		syncAll(b, a)

@@ -15,7 +15,7 @@ type logDigest struct {
 // changeDigest stands for the steps of a change. It knows a content by its first chunk.
 type changeDigest struct {
 	arrivals, departures map[int64]bool
-	isLarge              bool // see burst.endsBefore
+	isLarge              bool // it replaces at least minMassFiles files
 }
 
 // newLogDigest digests all steps of a log. They must have no changes yet, and are useless afterwards.

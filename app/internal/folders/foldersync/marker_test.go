@@ -19,7 +19,7 @@ func TestOnlyOneDataFolderSyncs(t *testing.T) {
 	_, err := Open(t.Context(), copied)
 	wantError(t, err, ErrCopy)
 
-	hidden := filepath.Join(a.state, markerCopy)
+	hidden := filepath.Join(a.stateDir, markerCopy)
 	check(t, os.Rename(hidden, hidden+".hidden"))
 	f, err := Open(t.Context(), copied)
 	check(t, err)

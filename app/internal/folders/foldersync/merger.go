@@ -24,18 +24,18 @@ type merger struct {
 
 	device       uint64
 	author       author
-	found        int64          // see [task.found]; of the current path
+	foundAt      int64          // when a round first found the current path, in Unix seconds
 	pulledBefore uint64         // the position that the index had reached before the round
-	joined       uint64         // see [Folder.joinPosition]
-	lastReset    uint64         // see resetFile
-	metered      bool           // see [Options.Metered]
+	joinPosition uint64         // the last position of the log that is older than the join
+	lastReset    uint64         // when the relay was last found restored or wiped, in Unix milliseconds
+	metered      bool           // large files are held back
 	attempts     map[string]int // jobs of the pass, by path
-	uploadPurged []string       // see [Options.UploadPurged]
+	uploadPurged []string       // paths that are uploaded even if their content was purged
 
-	current  map[hash]bool // see isCurrent
-	inTheWay []*fileError  // see noteInTheWay
-	upcoming []string      // paths that are being merged, until examineUpcoming has seen them
-	pulled   bool          // during the round, so another one must follow
+	currentContent map[hash]bool // the content IDs that a head has
+	inTheWay       []*fileError  // files that could not become conflict copies
+	upcoming       []string      // paths that are being merged, until examineUpcoming has seen them
+	pulled         bool          // during the round, so another one must follow
 }
 
 // merge reconciles three states of a path: the local file, the base from which it derives,
@@ -143,7 +143,7 @@ func (m *merger) mayBeNamesake(f fileState) bool {
 func (m *merger) mergeExisting(ctx context.Context, l local, f fileState) error {
 	head, base := f.head, f.base
 	d := newDescent(base.Vector, m.device, m.lastReset)
-	n, err := readLineage(m.log.index, l, f, d, m.pulledBefore, m.joined)
+	n, err := readLineage(m.log.index, l, f, d, m.pulledBefore, m.joinPosition)
 	if err != nil {
 		return err
 	}

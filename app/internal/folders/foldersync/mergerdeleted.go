@@ -5,7 +5,7 @@ import "context"
 // mergeDeleted handles a joining computer's copy of a deleted path. It returns to the other computers
 // only as [ownDeletions] says. But it may be a backup, so it stays unless its content is elsewhere in the folder.
 func (m *merger) mergeDeleted(ctx context.Context, l local, f fileState) error {
-	d, returns, err := m.deletions.find(m.log.index, f.head, m.device, m.joined)
+	d, returns, err := m.deletions.find(m.log.index, f.head, m.device, m.joinPosition)
 	if err != nil {
 		return err
 	}
@@ -47,10 +47,10 @@ func (m *merger) bringBack(ctx context.Context, l local, f fileState, last recor
 // isCurrent caches [index.isCurrent], which is slow for content that many files share.
 func (m *merger) isCurrent(v record) (current bool, err error) {
 	content := v.contentID()
-	current, ok := m.current[content]
+	current, ok := m.currentContent[content]
 	if !ok {
 		current, err = m.log.index.isCurrent(v)
-		m.current[content] = current
+		m.currentContent[content] = current
 	}
 	return current, err
 }

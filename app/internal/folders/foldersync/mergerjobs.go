@@ -64,7 +64,7 @@ func (m *merger) uploadLater(l local) error {
 		return nil
 	}
 
-	m.transfers.add(&job{file: l, size: size, found: m.found})
+	m.transfers.add(&job{file: l, contentSize: size, foundAt: m.foundAt})
 	return errTransfer
 }
 
@@ -78,7 +78,7 @@ func (m *merger) fetch(l local, head record) error {
 	}
 
 	if m.takesJob(l.Path, head.size()) {
-		m.downloads.addJob(head, l, m.found)
+		m.downloads.addJob(head, l, m.foundAt)
 		return errTransfer
 	}
 	m.downloads.add(head, l)

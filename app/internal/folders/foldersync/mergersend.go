@@ -76,9 +76,9 @@ func (m *merger) newVersion(content record, f fileState) record {
 	version.Vector = successor(f.base.Vector, f.head.Vector, m.device)
 	version.Previous = max(f.base.Vector[m.device], f.head.Vector[m.device])
 	version.Computer = m.author.computer
-	version.Synced = m.found
+	version.Synced = m.foundAt
 	if content.Kind == kindNone { // both halves of a rename belong to one change
-		version.Synced = cmp.Or(m.renames.newNameTime(f.base), m.found)
+		version.Synced = cmp.Or(m.renames.newNameTime(f.base), m.foundAt)
 	}
 	version.Run = m.author.run
 	version.Restored = false

@@ -224,9 +224,9 @@ func TestRefilledMountPointSyncsAndMountReturns(t *testing.T) {
 
 func TestMountOfEarlierReleaseKeepsLocalChanges(t *testing.T) {
 	a, b, m := mountedPair(t)
-	saved := appstate.ReadOptional[savedMarker](a.state, markerCopy, nil)
+	saved := appstate.ReadOptional[savedMarker](a.stateDir, markerCopy, nil)
 	saved.Mounts = nil
-	check(t, appstate.WriteJSON(a.state, markerCopy, saved))
+	check(t, appstate.WriteJSON(a.stateDir, markerCopy, saved))
 
 	a.apply(files{"d/photos/1": "edited", "d/photos/2": gone})
 	a.reopen()
@@ -239,8 +239,8 @@ func TestMountOfEarlierReleaseKeepsLocalChanges(t *testing.T) {
 
 func TestMountIsSavedOnce(t *testing.T) {
 	a, _, m := mountedPair(t)
-	check(t, a.marker.save(a.state)) // as a move does
-	name := filepath.Join(a.state, markerCopy)
+	check(t, a.marker.save(a.stateDir)) // as a move does
+	name := filepath.Join(a.stateDir, markerCopy)
 	before, err := os.Stat(name)
 	check(t, err)
 

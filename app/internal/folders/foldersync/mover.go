@@ -19,7 +19,7 @@ type mover struct {
 	onLost func([]record) error
 
 	progress   *progress
-	crashPoint func() // as in Folder
+	crashPoint func() // is called between the steps; tests abort there
 }
 
 // copyAfter copies the versions after a position, and the heads that the new stream lacks.

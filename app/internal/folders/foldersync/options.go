@@ -36,7 +36,7 @@ type Options struct {
 	Passphrase string     // surrounding spaces and the Unicode form do not matter
 	Key        []byte     // from [Folder.Key]
 	Create     bool       // create the stream if it does not exist
-	Exclusive  bool       // see [client.Options.Exclusive]
+	Exclusive  bool       // with Create: a stream without a state is new, and must not exist
 	KDF        client.KDF // for a new stream
 
 	// Wrapped, if set, replaces Stream and the secrets. Unless Dir is empty, a join then needs a
@@ -70,7 +70,7 @@ type Options struct {
 
 	Space string // on the relay, if the access key is the owner's token
 
-	leaving     []string      // see [ignoreRules.leaving]
+	leaving     []string      // the directories that [Folder.LeaveOff] is uploading
 	quietTime   time.Duration // replaces the constant in tests
 	closeAtOnce bool          // spares tests the wait in settleDate
 	dateUnit    time.Duration // of the marker's date; a second, except in the tests that skip that wait

@@ -29,13 +29,13 @@ type packer struct {
 	chunks   map[hash]bool     // added, and not in a blob that failed
 	err      error             // the first failure
 
-	blob      packedBlob // being filled
-	running   int
-	unsent    sync.WaitGroup // the running puts that wait for the window
-	results   chan packedBlob
-	stored    []announcement // not yet announced
-	announced time.Time
-	firstPut  time.Time // when the first blob was stored
+	blob        packedBlob // being filled
+	running     int
+	unsent      sync.WaitGroup // the running puts that wait for the window
+	results     chan packedBlob
+	unannounced []announcement
+	announced   time.Time
+	firstPut    time.Time // when the first blob was stored
 }
 
 type packedBlob struct {
@@ -77,7 +77,7 @@ func (p *packer) add(ctx context.Context, h hash, data []byte) error {
 		p.put(ctx)
 	}
 
-	due := len(p.stored) >= announceBlobs || len(p.stored) > 0 && time.Since(p.announced) >= announceDelay
+	due := len(p.unannounced) >= announceBlobs || len(p.unannounced) > 0 && time.Since(p.announced) >= announceDelay
 	if due && p.err == nil {
 		p.err = p.announce(ctx)
 	}
@@ -152,7 +152,7 @@ func (p *packer) collect() {
 	b := <-p.results
 	p.running--
 	if b.err == nil {
-		p.stored = append(p.stored, b.announcement)
+		p.unannounced = append(p.unannounced, b.announcement)
 		p.firstPut = cmp.Or(p.firstPut, b.stored)
 		return
 	}
@@ -176,8 +176,8 @@ func (p *packer) wait() []announcement {
 	for p.running > 0 {
 		p.collect()
 	}
-	stored := p.stored
-	p.stored = nil
+	stored := p.unannounced
+	p.unannounced = nil
 	return stored
 }
 
@@ -189,8 +189,8 @@ func (p *packer) flush(ctx context.Context) []announcement {
 
 func (p *packer) announce(ctx context.Context) error {
 	w := newEntryWriter(format2)
-	w.addBlobs(p.stored)
-	p.stored = nil
+	w.addBlobs(p.unannounced)
+	p.unannounced = nil
 	p.announced = time.Now()
 
 	err := p.replica.send(ctx, w)
@@ -202,7 +202,7 @@ func (p *packer) announce(ctx context.Context) error {
 
 // finish stores and announces all chunks.
 func (p *packer) finish(ctx context.Context) error {
-	p.stored = p.flush(ctx)
+	p.unannounced = p.flush(ctx)
 	err := p.announce(ctx)
 	return cmp.Or(p.err, err)
 }

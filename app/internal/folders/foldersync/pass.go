@@ -18,23 +18,23 @@ const (
 
 // pass is one sync of a folder. It repeats rounds until one finds nothing to do.
 type pass struct {
-	folder   *Folder
-	log      *replica
-	uploads  *uploader
-	watch    func(dir string) // receives each scanned directory
-	computer string           // see [Options.Computer]
-	attempts map[string]int   // see [merger.attempts]
-	checked  bool             // for lost blobs
+	folder           *Folder
+	log              *replica
+	uploads          *uploader
+	watch            func(dir string) // receives each scanned directory
+	computerName     string
+	attempts         map[string]int // the number of jobs for each path
+	lostBlobsChecked bool
 }
 
 func newPass(f *Folder, watch func(dir string)) *pass {
 	return &pass{
-		folder:   f,
-		log:      f.newReplica(),
-		uploads:  &uploader{queue: f.queue, progress: &f.progress, crashPoint: f.crashPoint, limit: MaxFileSizeLimit},
-		attempts: make(map[string]int),
-		watch:    watch,
-		computer: f.options.computer(),
+		folder:       f,
+		log:          f.newReplica(),
+		uploads:      &uploader{queue: f.queue, progress: &f.progress, crashPoint: f.crashPoint, limit: MaxFileSizeLimit},
+		attempts:     make(map[string]int),
+		watch:        watch,
+		computerName: f.options.computer(),
 	}
 }
 
@@ -94,7 +94,7 @@ func (p *pass) runRound(ctx context.Context) (again bool, err error) {
 		return false, err
 	}
 	defer t.root.Close()
-	t.state = f.state
+	t.state = f.stateDir
 	if f.options.afterCheck != nil {
 		t.afterCheck = f.options.afterCheck
 	}
@@ -121,7 +121,7 @@ func (p *pass) runRound(ctx context.Context) (again bool, err error) {
 	// round has replaced or deleted may have made room.
 	madeRoom := f.status.Received > received && len(f.queue.waiting) > 0 && !f.isBusy()
 	again = r.merger.pulled || p.uploads.pushed || len(f.queue.dirty) > 0
-	return again || r.scheduler.canceled || unused || madeRoom, nil
+	return again || r.scheduler.canceledAnyJob || unused || madeRoom, nil
 }
 
 // removeEnded drops the jobs that have ended. It reports whether the round has left the file of one unused.
@@ -212,14 +212,14 @@ func (p *pass) newRound(t *tree, pulledBefore uint64) *round {
 		log: p.log, tree: t, ignore: &f.ignore, disk: &f.disk, queue: q, renames: renames,
 		uploads: p.uploads, downloads: downloads, transfers: f.transfers, batch: b, deletions: &f.deletions,
 		metered: order.metered, attempts: p.attempts,
-		device: f.marker.Device, author: author{computer: p.computer, run: f.runID}, found: time.Now().Unix(),
-		pulledBefore: pulledBefore, joined: f.joinPosition(), lastReset: f.lastReset,
-		uploadPurged: f.options.UploadPurged, current: make(map[hash]bool),
+		device: f.marker.Device, author: author{computer: p.computerName, run: f.runID}, foundAt: time.Now().Unix(),
+		pulledBefore: pulledBefore, joinPosition: f.joinPosition(), lastReset: f.lastReset,
+		uploadPurged: f.options.UploadPurged, currentContent: make(map[hash]bool),
 	}
-	former := formerRules{index: f.db, tree: t, ignore: &f.ignore, queue: q, state: f.state, joining: f.joining}
+	former := formerRules{index: f.db, tree: t, ignore: &f.ignore, queue: q, state: f.stateDir, joining: f.joining}
 	return &round{
 		queue: q, scanner: s, scheduler: order, merger: m, renames: renames, removals: &f.removals,
-		batch: b, former: former, progress: &f.progress, searched: f.searched,
+		batch: b, former: former, progress: &f.progress, awaitedRenames: f.awaitedRenames,
 		loadRules: func(ctx context.Context) (bool, error) { return f.loadRules(ctx, t) },
 		endJoin:   func(ctx context.Context) error { return f.endJoin(ctx, m) },
 	}
@@ -236,7 +236,7 @@ func (p *pass) prepare(ctx context.Context, s *scanner) error {
 	}
 
 	f.disk.probe(s.tree)
-	return s.rehash(f.state)
+	return s.rehash(f.stateDir)
 }
 
 // confirmUploads reports whether another round must repair what the relay may have lost of the uploads.
@@ -246,7 +246,7 @@ func (p *pass) confirmUploads(ctx context.Context) (again bool, err error) {
 		return false, err
 	}
 
-	p.checked = false
+	p.lostBlobsChecked = false
 	p.folder.repaired = time.Time{}
 	return true, nil
 }
@@ -254,10 +254,10 @@ func (p *pass) confirmUploads(ctx context.Context) (again bool, err error) {
 // repair finds what the relay has lost. It sends lost purges again, and adds the files with
 // lost content to the round's work.
 func (p *pass) repair(ctx context.Context) error {
-	if p.log.index.format() == format1 || p.checked || time.Since(p.folder.repaired) < repairInterval {
+	if p.log.index.format() == format1 || p.lostBlobsChecked || time.Since(p.folder.repaired) < repairInterval {
 		return nil
 	}
-	p.checked = true
+	p.lostBlobsChecked = true
 
 	// Any other refusal, such as for a read-only access key, is reported by the first upload.
 	if err := p.log.stream.EnableBlobs(ctx); errors.Is(err, client.ErrUnavailable) {
@@ -320,7 +320,7 @@ func (p *pass) resetStream(ctx context.Context) error {
 	}
 
 	// The new connection recreates a missing stream in its current format.
-	f.startKeys, _ = savedKeys(f.state, f.options.Stream, f.client) // repeatMoves reports a failure
+	f.startKeys, _ = savedKeys(f.stateDir, f.options.Stream, f.client) // repeatMoves reports a failure
 	if err := f.disconnect(); err != nil {
 		return err
 	}
@@ -340,7 +340,7 @@ func (p *pass) resetStream(ctx context.Context) error {
 	}
 
 	f.crashPoint()
-	p.checked = false
+	p.lostBlobsChecked = false
 	f.repaired = time.Time{}
 	f.queue.rescanAll()
 	f.queue.clearPostponed()
@@ -363,7 +363,7 @@ func (p *pass) finish() error {
 	f.status.Downloaded = true
 
 	refusal := p.uploads.refused()
-	if p.checked && (refusal == nil || len(p.log.damaged) == 0) {
+	if p.lostBlobsChecked && (refusal == nil || len(p.log.damaged) == 0) {
 		f.repaired = time.Now()
 	}
 	if refusal != nil {

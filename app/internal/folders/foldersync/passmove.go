@@ -31,14 +31,14 @@ func cannotRepeat(from string, err error) error {
 func (p *pass) repeatMoves(ctx context.Context) error {
 	f := p.folder
 	err := f.saveEarlierKeys(ctx)
-	if !f.db.restored {
+	if !f.db.moveMayBeUndone {
 		return nil // nothing needs the keys yet, and the next round tries again
 	}
 	if err != nil {
 		return err
 	}
 
-	keys, err := savedKeys(f.state, f.options.Stream, f.client)
+	keys, err := savedKeys(f.stateDir, f.options.Stream, f.client)
 	if err != nil {
 		return err
 	}
@@ -72,11 +72,11 @@ func (p *pass) endStreams(ctx context.Context, names []string, keys streamKeys) 
 	file := "move-" + name + ".db"
 	defer func() {
 		if err == nil || isDataLoss(err) || errors.Is(err, ErrState) {
-			_ = removeDatabases(f.state, file) // only a cache
+			_ = removeDatabases(f.stateDir, file) // only a cache
 		}
 	}()
 
-	x, err := openIndex(filepath.Join(f.state, file))
+	x, err := openIndex(filepath.Join(f.stateDir, file))
 	if err != nil {
 		return err
 	}
@@ -121,7 +121,7 @@ func (p *pass) openPredecessor(ctx context.Context, names []string, keys streamK
 	s.stream, s.err = client.Open(ctx, o)
 	switch {
 	case s.err == nil:
-		s.addKeys(ctx, f.state, keys)
+		s.addKeys(ctx, f.stateDir, keys)
 	case errors.Is(s.err, client.ErrWrongPassphrase) && !known:
 		// Only an empty stream shows that the move was undone, and that nobody has repeated it.
 		filled, err := f.db.hasHeads()
@@ -149,7 +149,7 @@ func (p *pass) moveAgain(ctx context.Context, name string, from *replica) error 
 		err = f.runMover(ctx, &mover{from: from, to: p.log, onLost: f.keepLost}, f.options.Stream)
 	}
 	if err == nil {
-		f.movedAgain = true
+		f.moveRepeated = true
 		return nil
 	}
 

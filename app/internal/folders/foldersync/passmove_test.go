@@ -136,7 +136,7 @@ func TestRepeatedMoveSaysWhatItNeeds(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	a, b, backup := w.moveAfterBackup()
-	check(t, os.Remove(filepath.Join(a.state, keysFile("moved")))) // as after a join with an earlier release
+	check(t, os.Remove(filepath.Join(a.stateDir, keysFile("moved")))) // as after a join with an earlier release
 	w.restore(backup)
 	for range 2 {
 		a.reopen()

@@ -76,7 +76,7 @@ func (p *pass) logFormerHeads(ctx context.Context) ([][]record, error) {
 			}
 		}
 
-		if err := kept.release(ctx, w, author{computer: p.computer, run: p.folder.runID}); err != nil {
+		if err := kept.release(ctx, w, author{computer: p.computerName, run: p.folder.runID}); err != nil {
 			return nil, err
 		}
 		if err := kept.save(); err != nil {

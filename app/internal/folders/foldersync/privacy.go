@@ -52,8 +52,8 @@ func (p privacy) exceeds(other privacy) bool {
 // lostDirs has the privacy of a round's missing directories on a disk without modes, where any new
 // directory may be a new name.
 type lostDirs struct {
-	renamed privacy            // for every new directory
-	carried map[string]privacy // by the base name, which a closed directory keeps when its parent moves
+	ofNewDirs privacy
+	carried   map[string]privacy // by the base name, which a closed directory keeps when its parent moves
 }
 
 func (d *lostDirs) add(name string, p privacy, isParentMissing bool) {
@@ -63,17 +63,17 @@ func (d *lostDirs) add(name string, p privacy, isParentMissing bool) {
 			d.carried = make(map[string]privacy)
 		}
 		d.carried[path.Base(name)] = p
-	case p.exceeds(d.renamed):
-		d.renamed = p
+	case p.exceeds(d.ofNewDirs):
+		d.ofNewDirs = p
 	}
 }
 
 // privacy returns the privacy of a new directory.
 func (d *lostDirs) privacy(name string) privacy {
-	if p := d.carried[path.Base(name)]; p.exceeds(d.renamed) {
+	if p := d.carried[path.Base(name)]; p.exceeds(d.ofNewDirs) {
 		return p
 	}
-	return d.renamed
+	return d.ofNewDirs
 }
 
 // privacyOf returns the privacy with which the path of r is created. A conflict copy of a closed

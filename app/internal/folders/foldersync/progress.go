@@ -6,11 +6,11 @@ const progressInterval = 100 * time.Millisecond
 
 // progress keeps the counters of a [Status], and reports it. Bytes count once they have arrived.
 type progress struct {
-	status     *Status
-	notify     func(Status)
-	background func() int64 // see [transferPool.moved]
-	outage     func() error // see [transferPool.outage]
-	reported   time.Time
+	status          *Status
+	notify          func(Status)
+	backgroundBytes func() int64 // returns the bytes that the active transfers have completed
+	outage          func() error // returns the error with which an active transfer keeps failing, or nil
+	reported        time.Time
 
 	settled int64 // bytes of the files that are done
 	partial int64 // bytes that the round has moved since
@@ -70,7 +70,7 @@ func (p *progress) advance(bytes int64) {
 func (p *progress) report(phase Phase) {
 	s := p.status
 	s.Phase = phase
-	s.DoneBytes = min(p.settled+p.partial+p.background(), s.TotalBytes)
+	s.DoneBytes = min(p.settled+p.partial+p.backgroundBytes(), s.TotalBytes)
 	p.reported = time.Now()
 
 	shown := *s

@@ -169,7 +169,7 @@ func (q *queue) clearWork() { clear(q.work) }
 func (q *queue) dateWork() []string {
 	now := time.Now().Unix()
 	for name, t := range q.work {
-		t.found = now
+		t.foundAt = now
 		q.work[name] = t
 	}
 	return slices.Sorted(maps.Keys(q.work))

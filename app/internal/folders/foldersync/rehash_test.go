@@ -45,10 +45,10 @@ func TestRehashTakesTurnsWithinItsBudget(t *testing.T) {
 	// pass starts a sync whose budget has the given credit.
 	pass := func(credit time.Duration, after string) string {
 		s := rehashState{After: after, Paid: time.Now().Add(-credit)}
-		check(t, appstate.WriteJSON(a.state, rehashFile, s))
+		check(t, appstate.WriteJSON(a.stateDir, rehashFile, s))
 		a.disk = disk{probed: true}
 		syncAll(a, b)
-		_, err := appstate.ReadRequired(a.state, rehashFile, &s)
+		_, err := appstate.ReadRequired(a.stateDir, rehashFile, &s)
 		check(t, err)
 		return s.After
 	}

@@ -18,10 +18,10 @@ const (
 type removals struct {
 	pause time.Duration // without a removal, which ends a series; 0 if no deletion waits
 
-	count   int             // of the files in the current series
-	last    time.Time       // when a round found the last of them
-	since   time.Time       // when the wait began
-	waiting map[string]bool // the paths whose deletions wait
+	count     int       // of the files in the current series
+	last      time.Time // when a round found the last of them
+	waitStart time.Time
+	waiting   map[string]bool // the paths whose deletions wait
 
 	// released holds the sync times of the deletions whose wait this round ends, by path. They date from
 	// the start of the wait, so that the history shows one change, and one undo brings all files back.
@@ -33,7 +33,7 @@ type removals struct {
 func (r *removals) review(bases []record, scanned time.Time) {
 	now := time.Now()
 	if !r.isWaiting() {
-		r.since = now
+		r.waitStart = now
 	}
 	if !r.isWaiting() && now.Sub(r.last) > r.pause {
 		r.count = 0
@@ -57,7 +57,7 @@ func (r *removals) review(bases []record, scanned time.Time) {
 	default:
 		r.released = make(map[string]int64)
 		for _, base := range bases {
-			r.released[base.Path] = max(r.since.Unix(), min(base.Synced, now.Unix()))
+			r.released[base.Path] = max(r.waitStart.Unix(), min(base.Synced, now.Unix()))
 		}
 	}
 }
@@ -66,7 +66,7 @@ func (r *removals) isWaiting() bool { return len(r.waiting) > 0 }
 
 // deadline returns the time from which a full scan ends the wait.
 func (r *removals) deadline() time.Time {
-	return r.since.Add(min(r.last.Sub(r.since)+r.pause, maxRemovalWait))
+	return r.waitStart.Add(min(r.last.Sub(r.waitStart)+r.pause, maxRemovalWait))
 }
 
 // check fails if the deletion of a path waits.

@@ -81,7 +81,7 @@ func TestDelayedDeletionsAreOneChange(t *testing.T) {
 	a, b := delayingPair(t, distinctFiles("d", massRemovals))
 	a.apply(files{"d": gone})
 	a.pass("d")
-	began := a.removals.since.Unix()
+	began := a.removals.waitStart.Unix()
 	apptest.Eventually(t, "the next second begins", func() bool { return time.Now().Unix() > began })
 
 	a.removals.pause = time.Nanosecond

@@ -280,7 +280,7 @@ func (s *renameSearch) searchDirectory(ctx context.Context, dir string) {
 		info, _ := entry.Info() // the file may have gone
 		switch {
 		case info == nil:
-		case info.IsDir() && fileSystemID(info) != t.fileSystem:
+		case info.IsDir() && fileSystemID(info) != t.rootFileSystem:
 			return fs.SkipDir
 		case isRegular(info):
 			s.wait(ctx, dir+norm.NFC.String(filepath.ToSlash(disk[len(top):])), info)

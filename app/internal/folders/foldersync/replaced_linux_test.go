@@ -168,7 +168,7 @@ func TestUnknownFingerprintIsOnlyRecorded(t *testing.T) {
 	for name, former := range map[string]string{"upgrade": "", "after a downgrade": "\x00fingerprint 2 3 4"} {
 		t.Run(name, func(t *testing.T) {
 			_, a, b := pair(t, files{"deleted": "0", "old/video": "1"})
-			state := b.state
+			state := b.stateDir
 			dir := readRemembered(state).Dir // without symbolic links
 			wantOfflineChangesSynced(a, b, func() {
 				check(t, os.WriteFile(filepath.Join(state, pathsFile), []byte("1\x00"+dir+former+"\x00/former"), 0o600))

@@ -16,7 +16,7 @@ import (
 // formerHead is a head from before a restore or a move.
 type formerHead struct {
 	Versions  []record `cbor:"1,keyasint"`           // the head, and then the file's earlier contents, newest first
-	Namesakes []record `cbor:"2,keyasint,omitempty"` // see [ancestry.namesakes]
+	Namesakes []record `cbor:"2,keyasint,omitempty"` // deletions of the files that may have become this file
 }
 
 func (h formerHead) head() record { return h.Versions[0] }

@@ -298,7 +298,7 @@ func TestWarningEndsForFilesThatChangedElsewhere(t *testing.T) {
 			b.wantDropped("Photos/new/photo")
 			if name == "renamed" { // as release 0.5 saves it
 				saved := unrecovered{Since: b.dropped.Since, Contents: b.dropped.Contents}
-				saved.save(b.state)
+				saved.save(b.stateDir)
 			}
 
 			b.reopen()

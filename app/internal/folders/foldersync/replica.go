@@ -29,7 +29,7 @@ type replica struct {
 	retries    int    // how often fill repeats a download while the relay is unavailable
 
 	damaged map[client.BlobID]bool // missing or corrupt: no safe copy, but some pieces may be intact
-	lost    map[client.BlobID]bool // not read at all
+	lost    map[client.BlobID]bool // blobs that are not read at all
 	corrupt map[place]bool         // pieces that are not read again
 
 	// See confirmUploads.
@@ -41,7 +41,7 @@ type replica struct {
 	patience time.Duration
 	outage   atomic.Pointer[error] // while a request waits for its end
 
-	evidence evidence // see custodyOf
+	evidence evidence // what the relay has said about the content that a change would drop
 
 	onVersion func(name string) // is called for each pulled version, and with "." for purges
 	onForeign func()            // is called when a pull skips entries that a writer without the key has added

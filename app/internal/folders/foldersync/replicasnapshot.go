@@ -59,7 +59,7 @@ func (r *replica) update(ctx context.Context) error {
 
 // pullIfBehind is like pull, but leaves a frozen index alone if the stream has nothing new.
 func (r *replica) pullIfBehind(ctx context.Context) error {
-	if !r.index.frozen {
+	if !r.index.isSnapshot {
 		return r.pull(ctx)
 	}
 

@@ -85,7 +85,7 @@ func TestHistoryOutlivesMoves(t *testing.T) {
 		}
 		joined.wantCopy(computer.Rewind{Path: ".", Before: 2}, original)
 
-		index := filepath.Join(joined.state, retiredIndexFile("notes"))
+		index := filepath.Join(joined.stateDir, retiredIndexFile("notes"))
 		check(t, os.WriteFile(index, []byte(randomText(8192)), 0o600)) // it is built again
 		_, err := Restore(t.Context(), joined.o, "d/note", 1)
 		check(t, err)

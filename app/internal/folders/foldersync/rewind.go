@@ -13,14 +13,14 @@ import (
 
 // rewind is an earlier state of a part of a folder.
 type rewind struct {
-	log       *replica // a snapshot
-	selection *selection
-	options   Options
-	timeline  *timeline
-	computer  string // see [Options.Computer]
-	top       string // the path that is restored
-	isUndo    bool
-	movedTo   string // set if a move has ended the stream
+	log          *replica // a snapshot
+	selection    *selection
+	options      Options
+	timeline     *timeline
+	computerName string
+	top          string // the path that is restored
+	isUndo       bool
+	movedTo      string // set if a move has ended the stream
 
 	expired []string          // files that are not in wanted, because their content is gone
 	retired *retiredContent   // empty unless the log lacks a wanted version
@@ -40,7 +40,7 @@ func openRewind(ctx context.Context, o Options, w computer.Rewind) (*rewind, err
 	}
 
 	r := &rewind{
-		log: log, options: o, computer: o.computer(), top: w.Path, isUndo: w.Undo > 0,
+		log: log, options: o, computerName: o.computer(), top: w.Path, isUndo: w.Undo > 0,
 		expired: []string{}, retired: new(retiredContent), sources: make(map[hash]*replica),
 	}
 	if err := r.find(ctx, w); err != nil {

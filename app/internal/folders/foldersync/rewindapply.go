@@ -122,7 +122,7 @@ func (r *rewind) logSteps(ctx context.Context, steps []*step) error {
 		s.Vector = successor(r.timeline.heads[s.Path].Vector, nil, device)
 		s.Previous = 0
 		s.Synced = now
-		s.Computer = r.computer
+		s.Computer = r.computerName
 		s.Run = run
 		s.Restored = true
 		s.Outgrown = false

@@ -109,7 +109,7 @@ func (r *rewind) restore(ctx context.Context, version record) (kept string, err 
 
 	t.syncStaged(s)
 	if !restorable && s.err == nil {
-		l.Computer = r.computer
+		l.Computer = r.computerName
 		if kept, err = t.moveAside(l); err != nil {
 			return "", err
 		}

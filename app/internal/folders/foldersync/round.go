@@ -26,8 +26,8 @@ type round struct {
 	loadRules func(context.Context) (changed bool, err error)
 	endJoin   func(context.Context) error
 
-	searched   map[string]string // see searchRenames
-	committing []string          // the merged files, which are done after the commit
+	awaitedRenames map[string]string // new names for which deletions wait, by the old names
+	committing     []string          // the merged files, which are done after the commit
 }
 
 func (r *round) run(ctx context.Context) error {
@@ -114,7 +114,7 @@ func (r *round) plan(ctx context.Context) (early, late []string, err error) {
 // with the last new paths, so that a receiver sees both parts of a rename.
 func (r *round) mergeLate(ctx context.Context, names []string) error {
 	if len(names) == 0 {
-		clear(r.searched)
+		clear(r.awaitedRenames)
 		r.reviewRemovals(nil, stuck{})
 		return nil
 	}
@@ -128,7 +128,7 @@ func (r *round) mergeLate(ctx context.Context, names []string) error {
 		return err
 	}
 
-	unscanned, err := searchRenames(ctx, r.merger, missing, r.searched)
+	unscanned, err := searchRenames(ctx, r.merger, missing, r.awaitedRenames)
 	if err != nil {
 		return err
 	}
@@ -196,7 +196,7 @@ func (r *round) settle(name string, err error) error {
 	t := r.queue.work[name]
 	switch {
 	case errors.Is(err, errTransfer):
-		t.size = r.merger.transfers.jobs[name].size
+		t.size = r.merger.transfers.jobs[name].contentSize
 		r.queue.wait(name, t)
 	case isAny(err, errHeld, errNoSpace):
 		need, _ := errors.AsType[spaceError](err)
@@ -229,7 +229,7 @@ func (r *round) mergeTask(ctx context.Context, name string, s stuck) (err error)
 		err = r.removals.check(name)
 	}
 	if err == nil {
-		r.merger.found = cmp.Or(r.removals.released[name], r.queue.work[name].found)
+		r.merger.foundAt = cmp.Or(r.removals.released[name], r.queue.work[name].foundAt)
 		err = r.merger.merge(ctx, name)
 	}
 

@@ -22,10 +22,10 @@ type scheduler struct {
 	temps     *temps
 	tree      *tree
 	ignore    *ignoreRules
-	metered   bool // see [Options.Metered]
+	metered   bool // large files are held back
 
-	canceled bool   // any job
-	next     string // of the backlog; it is merged even if new changes fill every round
+	canceledAnyJob bool
+	next           string // of the backlog; it is merged even if new changes fill every round
 }
 
 // cancelStale ends the jobs whose results would be of no use. Their paths are merged again.
@@ -33,7 +33,7 @@ func (s *scheduler) cancelStale(dirty map[string]bool) error {
 	q := s.queue
 	stale := s.transfers.remove(func(j *job) bool { return s.isStale(j, dirty) })
 	for _, j := range stale {
-		s.canceled = true
+		s.canceledAnyJob = true
 		q.pushBacklog(j.file.Path)
 		s.temps.release(j.staged)
 	}
@@ -59,9 +59,9 @@ func (s *scheduler) isStale(j *job, dirty map[string]bool) bool {
 	switch {
 	case s.queue.outdated[name], s.queue.outdated["."] && j.isUpload():
 		return true
-	case s.metered && j.size > heldSize && !j.hasEnded():
+	case s.metered && j.contentSize > heldSize && !j.hasEnded():
 		return true
-	case j.isUpload() && j.transfer == nil && j.size > s.uploads.limit:
+	case j.isUpload() && j.transfer == nil && j.contentSize > s.uploads.limit:
 		return true
 	case !covers(dirty, name):
 		return false

@@ -41,9 +41,9 @@ var (
 // Names are relative and have slashes; "." is the folder. Paths that do not sync are hidden, except
 // scratch files.
 type Served struct {
-	data, dir string
-	patience  time.Duration // see historyWait
-	reserve   uint64        // see uploadReserve
+	data, dir     string
+	historyWait   time.Duration
+	uploadReserve uint64
 
 	mu     sync.Mutex
 	recent *view // see withRecentView; guarded by mu
@@ -55,7 +55,7 @@ var served sync.Map
 // Serve returns the files of the folder at dir. Its methods check the folder; a successful read
 // may rely on a check from the last second.
 func Serve(data, dir string) *Served {
-	s, _ := served.LoadOrStore([2]string{data, dir}, &Served{data: data, dir: dir, patience: historyWait, reserve: uploadReserve})
+	s, _ := served.LoadOrStore([2]string{data, dir}, &Served{data: data, dir: dir, historyWait: historyWait, uploadReserve: uploadReserve})
 	return s.(*Served)
 }
 

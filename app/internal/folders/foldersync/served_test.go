@@ -228,7 +228,7 @@ func TestServedRefusalsChangeNothing(t *testing.T) {
 
 	_, err = p.Create("f", 11, nil)
 	wantError(t, err, ErrTooLarge)
-	p.reserve = 1 << 60
+	p.uploadReserve = 1 << 60
 	wantError(t, p.put("f", "x", nil), ErrNoSpace)
 
 	syncAll(a, b)

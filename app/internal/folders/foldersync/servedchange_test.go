@@ -68,7 +68,7 @@ func TestServedWaitsForTheHistory(t *testing.T) {
 	a.run()(Idle)
 
 	p := a.phone()
-	p.patience = time.Minute
+	p.historyWait = time.Minute
 	check(t, p.put("f", "1", nil))
 	check(t, p.put("f", "2", nil))
 	check(t, p.remove("f"))
@@ -91,7 +91,7 @@ func TestServedWakesSyncWithoutWatcher(t *testing.T) {
 	a.queue.scanned = time.Now().Add(time.Hour) // no scan is due
 
 	p := a.phone()
-	p.patience = time.Minute
+	p.historyWait = time.Minute
 	check(t, p.put("f", "1", nil))
 	ctx, saved := context.WithCancel(t.Context())
 	var saveErr error
@@ -245,7 +245,7 @@ func TestMergeWaitsForAPhone(t *testing.T) {
 	b.apply(files{"f": "b"})
 	syncAll(b)
 
-	unlock, err := lockChanges(a.state, os.O_CREATE)
+	unlock, err := lockChanges(a.stateDir, os.O_CREATE)
 	check(t, err)
 	var merge sync.WaitGroup
 	merge.Go(func() { a.Sync(t.Context()) })

@@ -24,7 +24,7 @@ const seenEntrySize = 24
 type Seen struct {
 	mu            sync.Mutex
 	recent, older map[uint64]seenVersion // by seenKey
-	changed       bool                   // see TakeChanged
+	changed       bool                   // it has changed since the last TakeChanged
 }
 
 // seenVersion identifies a version. The ETag does not, because a rename or a chmod changes it.

@@ -38,12 +38,12 @@ type Upload struct {
 	numbered  bool
 	expected  int64 // bytes, or -1
 
-	tree    *tree // nil once the upload has ended
-	staged  *stagedFile
-	release func() // see holdTemp
-	file    *os.File
-	size    int64
-	flushed int64 // of size
+	tree         *tree // nil once the upload has ended
+	staged       *stagedFile
+	releaseTemp  func() // ends the temporary file's protection from scans
+	file         *os.File
+	size         int64
+	flushedBytes int64
 }
 
 // Create starts a file that [Upload.Commit] puts at name. size is its length, or -1 if that is unknown.
@@ -74,7 +74,7 @@ func (s *Served) start(u *Upload) (*Upload, error) {
 		}
 
 		u.staged = stage(target.record, target)
-		u.release = holdTemp(u.staged.temp)
+		u.releaseTemp = holdTemp(u.staged.temp)
 		if u.file, err = u.tree.createTemp(u.staged); err != nil {
 			u.Abort()
 		}
@@ -87,7 +87,7 @@ func (s *Served) start(u *Upload) (*Upload, error) {
 }
 
 func (s *Served) checkSpace(size int64) error {
-	if free, total := diskspace.Of(s.dir); total > 0 && free < s.reserve+uint64(size) {
+	if free, total := diskspace.Of(s.dir); total > 0 && free < s.uploadReserve+uint64(size) {
 		return ErrNoSpace
 	}
 	return nil
@@ -165,12 +165,12 @@ func (u *Upload) Write(p []byte) (int, error) {
 		return 0, err
 	}
 
-	if u.size-u.flushed >= uploadStep {
+	if u.size-u.flushedBytes >= uploadStep {
 		if err := u.served.checkSpace(int64(len(p))); err != nil {
 			return 0, err
 		}
-		startWriteback(u.file, u.flushed, u.size-u.flushed)
-		u.flushed = u.size
+		startWriteback(u.file, u.flushedBytes, u.size-u.flushedBytes)
+		u.flushedBytes = u.size
 	}
 
 	n, err := u.file.Write(p)
@@ -258,7 +258,7 @@ func (u *Upload) Abort() {
 
 	_ = u.file.Close() // its content is dropped
 	u.tree.discard(u.staged)
-	u.release()
+	u.releaseTemp()
 	_ = u.tree.root.Close()
 	u.tree = nil
 }

@@ -27,7 +27,7 @@ func TestDamagedOptionalStateStopsNoSync(t *testing.T) {
 	t.Parallel()
 	_, a, b := pair(t, nil)
 	for _, name := range []string{unannouncedFile, followedFile, wrappedFile, rehashFile} {
-		check(t, os.WriteFile(filepath.Join(a.state, name), nil, 0o600))
+		check(t, os.WriteFile(filepath.Join(a.stateDir, name), nil, 0o600))
 	}
 
 	a.reopen()

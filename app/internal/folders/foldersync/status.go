@@ -22,9 +22,9 @@ const (
 type Status struct {
 	Phase                 Phase
 	Done, Total           int    // files checked and to check; both are 0 while the stream is read
-	DoneBytes, TotalBytes int64  // of these files
+	DoneBytes, TotalBytes int64  // the bytes of the files in Done and Total
 	Earlier               int    // the sum of Done in all earlier rounds
-	EarlierBytes          int64  // and that of DoneBytes
+	EarlierBytes          int64  // the sum of DoneBytes in all earlier rounds
 	From                  string // the computer from which most of these bytes come, or ""; untrusted text
 	BothWays              bool   // more than a small file remains in each direction
 	Sent, Received        int    // changes since the folder was last idle

@@ -12,7 +12,7 @@ type task struct {
 	dir      bool  // progress counts only files
 	stamp    stamp // as scanned, if it differs from that of the base
 	size     int64 // bytes to send or receive, at most
-	found    int64 // when a round first found it, in Unix seconds; the sync time of its version
+	foundAt  int64 // when a round first found it, in Unix seconds; the sync time of its version
 	blocked  error // why it does not even wait for its turn, or nil
 	need     int64 // the bytes that it needs, if there is no space for them
 
@@ -45,7 +45,7 @@ func (t task) withPending(f fileState) task {
 func (t task) unblocked() task {
 	t.blocked = nil
 	t.need = 0
-	t.found = time.Now().Unix()
+	t.foundAt = time.Now().Unix()
 	return t
 }
 

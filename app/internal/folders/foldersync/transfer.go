@@ -39,9 +39,9 @@ func newTransfer(jobs []*job, w *flowcontrol.Window) *transfer {
 	}
 
 	n := 1
-	size := jobs[0].size
-	for n < len(jobs) && size+jobs[n].size <= batch && jobs[n].found == jobs[0].found {
-		size += jobs[n].size
+	size := jobs[0].contentSize
+	for n < len(jobs) && size+jobs[n].contentSize <= batch && jobs[n].foundAt == jobs[0].foundAt {
+		size += jobs[n].contentSize
 		n++
 	}
 

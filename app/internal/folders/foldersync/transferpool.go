@@ -34,10 +34,10 @@ const (
 // transferPool moves the content of large files in the background, across rounds and passes. Only
 // the goroutine that syncs may call its methods.
 type transferPool struct {
-	indexPath string
-	patience  time.Duration // see [replica.patience]
-	ended     chan struct{} // signals that a transfer has ended
-	ending    chan struct{} // signals that a transfer can get a follower
+	indexPath      string
+	outagePatience time.Duration // how long a request waits for the end of an outage
+	ended          chan struct{} // signals that a transfer has ended
+	ending         chan struct{} // signals that a transfer can get a follower
 
 	// Tests lower smallFile, and delay transfers in hold, which is called before and after their work.
 	smallFile int64
@@ -118,9 +118,9 @@ func (tp *transferPool) next(upload bool, w *flowcontrol.Window) *transfer {
 		return nil
 	}
 
-	leaders := tp.blockers(upload, max(jobs[0].size, limit))
+	leaders := tp.blockers(upload, max(jobs[0].contentSize, limit))
 	busy := slices.ContainsFunc(leaders, func(t *transfer) bool { return !t.isEnding() })
-	inAdvance := len(leaders) == 1 && w.IsFast() && jobs[0].size <= limit
+	inAdvance := len(leaders) == 1 && w.IsFast() && jobs[0].contentSize <= limit
 	mustWait := busy && !inAdvance
 	if mustWait || len(leaders) > maxLeaders {
 		return nil
@@ -139,7 +139,7 @@ func (tp *transferPool) next(upload bool, w *flowcontrol.Window) *transfer {
 func (tp *transferPool) sorted(upload bool, limit int64) []*job {
 	jobs := slices.DeleteFunc(slices.Clone(tp.queued), func(j *job) bool { return j.isUpload() != upload })
 	slices.SortStableFunc(jobs, func(a, b *job) int {
-		return cmp.Or(cmp.Compare(max(a.size, limit), max(b.size, limit)), cmp.Compare(b.found, a.found))
+		return cmp.Or(cmp.Compare(max(a.contentSize, limit), max(b.contentSize, limit)), cmp.Compare(b.foundAt, a.foundAt))
 	})
 	return jobs
 }
@@ -168,7 +168,7 @@ func (tp *transferPool) open(tr *transfer, log *replica, t *tree) error {
 	tr.log = newReplica(x, log.stream)
 	tr.log.connection = log.connection
 	tr.log.queued = true
-	tr.log.patience = tp.patience
+	tr.log.patience = tp.outagePatience
 	tr.log.addDamage(log)
 	return nil
 }
@@ -278,7 +278,7 @@ func (tp *transferPool) roomAt(dir string) int64 {
 	room := roomAt(dir)
 	for _, j := range tp.jobs {
 		if !j.isUpload() && !j.hasEnded() {
-			room -= j.size - j.present
+			room -= j.contentSize - j.present
 		}
 	}
 	for _, t := range tp.active {
@@ -291,6 +291,6 @@ func (tp *transferPool) roomAt(dir string) int64 {
 
 // runsAbove reports whether a running transfer holds a file above a size in bytes.
 func (tp *transferPool) runsAbove(size int64) bool {
-	isAbove := func(j *job) bool { return j.size > size && !j.hasEnded() }
+	isAbove := func(j *job) bool { return j.contentSize > size && !j.hasEnded() }
 	return slices.ContainsFunc(tp.active, func(t *transfer) bool { return slices.ContainsFunc(t.jobs, isAbove) })
 }

@@ -230,7 +230,7 @@ func TestTransferOutlastsAnOutage(t *testing.T) {
 			}
 			return fails
 		})
-		c.transfers.patience = outagePatience
+		c.transfers.outagePatience = outagePatience
 		c.transfers.hold = func(context.Context) { holds.Add(1) }
 
 		syncAll(c)
@@ -311,7 +311,7 @@ func TestNewChangePassesBacklog(t *testing.T) {
 
 	// The rest keeps the time at which it was found.
 	for name, task := range a.queue.waiting {
-		task.found = 1e9
+		task.foundAt = 1e9
 		a.queue.waiting[name] = task
 	}
 	last := a.queue.backlog[0]

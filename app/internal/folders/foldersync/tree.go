@@ -18,21 +18,21 @@ import (
 // tree maps the stream's paths, which are case-sensitive and in NFC, to files on disk. It
 // follows no symbolic links. It caches directories, so it is used for one round only.
 type tree struct {
-	root        *os.Root
-	state       string // the state directory with the lock for changes; "" if the caller holds it, or needs none
-	fileSystem  uint64 // of root
-	maxFileSize int64
-	chunking    func(size int64) (format, error) // see index.chunking
-	dirs        map[string]*directory
-	changed     map[string]bool     // directories on disk whose entries are not yet durable
-	former      map[string]location // by path: a file under another name whose metadata a new file takes
-	mounts      map[string]bool     // the remembered mount points on disk; true once found unmounted
-	newMounts   map[string]bool     // the other mount points that have been listed
-	hashed      int64               // bytes that split has read
-	splitter    splitter
-	flusher     *flusher         // nil except on macOS
-	writers     procinfo.Writers //nolint:unused // only macOS needs a snapshot of the open files
-	kept        []string         // the conflict copies from keepSpare, which no scan has seen
+	root           *os.Root
+	state          string // the state directory with the lock for changes; "" if the caller holds it, or needs none
+	rootFileSystem uint64
+	maxFileSize    int64
+	chunking       func(size int64) (format, error) // returns the format whose chunker splits files of a size
+	dirs           map[string]*directory
+	changed        map[string]bool     // directories on disk whose entries are not yet durable
+	former         map[string]location // by path: a file under another name whose metadata a new file takes
+	mounts         map[string]bool     // the remembered mount points on disk; true once found unmounted
+	newMounts      map[string]bool     // the other mount points that have been listed
+	hashed         int64               // bytes that split has read
+	splitter       splitter
+	flusher        *flusher         // nil except on macOS
+	writers        procinfo.Writers //nolint:unused // only macOS needs a snapshot of the open files
+	kept           []string         // the conflict copies from keepSpare, which no scan has seen
 
 	// Tests replace these.
 	renameAs   func(root *os.Root, from, to string, mode renameMode) error
@@ -64,7 +64,7 @@ func openTree(dir string, maxFileSize int64, chunking func(size int64) (format, 
 		return nil, errors.Join(err, root.Close())
 	}
 	return &tree{
-		root: root, fileSystem: fileSystemID(info), maxFileSize: maxFileSize, chunking: chunking, flusher: newFlusher(),
+		root: root, rootFileSystem: fileSystemID(info), maxFileSize: maxFileSize, chunking: chunking, flusher: newFlusher(),
 		dirs: make(map[string]*directory), changed: make(map[string]bool), former: make(map[string]location),
 		mounts: make(map[string]bool), newMounts: make(map[string]bool),
 		renameAs: renameAs, afterCheck: func(string) {},

@@ -18,7 +18,7 @@ const recheckChunks = 32
 // checkFile returns the reason why a file cannot be synced, if any.
 func (t *tree) checkFile(info fs.FileInfo) error {
 	switch {
-	case info.IsDir() && fileSystemID(info) != t.fileSystem:
+	case info.IsDir() && fileSystemID(info) != t.rootFileSystem:
 		return errMount // unmounting it would look like deleting its files
 	case info.IsDir():
 		return nil

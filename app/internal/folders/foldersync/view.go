@@ -34,12 +34,12 @@ var (
 
 // view is a folder for one call of [Served], or a few. It only reads the index.
 type view struct {
-	state    string // see StateDir
+	stateDir string
 	patience time.Duration
 	index    *index
 	tree     *tree
 	rules    ignoreRules
-	stamps   [3]stamp // see readStamps
+	stamps   [3]stamp // the stamps of the files that decide what is served
 }
 
 func openView(s *Served) (*view, error) {
@@ -55,7 +55,7 @@ func openView(s *Served) (*view, error) {
 		return nil, errors.Join(err, x.Close())
 	}
 
-	v := &view{state: state, patience: s.patience, index: x, tree: t, rules: ignoreRules{admitsScratch: true}}
+	v := &view{stateDir: state, patience: s.historyWait, index: x, tree: t, rules: ignoreRules{admitsScratch: true}}
 	v.stamps = v.readStamps()
 	err = m.check(state, dir) // the open tree keeps the disk mounted
 	if err == nil && !x.hasJoined {

@@ -157,7 +157,7 @@ func (v *view) awaitHistory(ctx context.Context, files ...local) (map[string]loc
 		unsaved[l.Path] = l
 	}
 
-	wakeSync := sync.OnceFunc(func() { requestScan(v.state) })
+	wakeSync := sync.OnceFunc(func() { requestScan(v.stateDir) })
 	for deadline := time.Now().Add(patience); ; time.Sleep(historyPoll) {
 		for name, l := range unsaved {
 			saved, err := v.isSaved(l)
@@ -185,7 +185,7 @@ func (v *view) awaitHistory(ctx context.Context, files ...local) (map[string]loc
 
 // change calls do under the lock if ctx has not ended and files are unchanged, and makes the result durable.
 func (v *view) change(ctx context.Context, files []local, do func() error) error {
-	unlock, err := lockChanges(v.state, os.O_CREATE)
+	unlock, err := lockChanges(v.stateDir, os.O_CREATE)
 	if err != nil {
 		return err
 	}

@@ -55,7 +55,7 @@ type Watcher struct {
 	filter  Filter
 	root    fs.FileInfo       // of dir, when watching began
 	notify  *fsnotify.Watcher // only on Linux, and nil if the system has none left
-	checks  <-chan time.Time  // see missedChanges
+	checks  <-chan time.Time  // ticks when it is time to look for missed changes
 	stop    func()
 	changes chan map[string]bool
 	partial atomic.Bool // some directories are not watched

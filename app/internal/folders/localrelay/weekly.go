@@ -74,7 +74,7 @@ func SetWeeklyPeriod(state string, keep *time.Duration) error {
 
 // Weekly applies a folder's saved period in the background, beside its sync.
 type Weekly struct {
-	RelayData string                       // see [WithCleanup]
+	RelayData string                       // the data folder of the relay or link that gives the owner's rights
 	OnResult  func(freed int64, err error) // called in the background after each attempt
 
 	next    time.Time // of the next check, by the monotonic clock

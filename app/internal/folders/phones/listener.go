@@ -36,17 +36,17 @@ type listener struct {
 	server    *Server
 	settings  config.Phones
 	port      uint16
-	id        string // of the mDNS service
+	serviceID string // names the mDNS service
 	localName string // announced by mDNS
 	lastHello atomic.Pointer[nameHello]
 	page      *page
 
-	http     *http.Server
-	gate     *guard.Gate
-	closed   chan struct{}
-	serving  sync.WaitGroup
-	networks atomic.Pointer[[]netip.Prefix] // that may connect
-	served   atomic.Pointer[[]netip.Prefix] // of networks; the others get only a refusal
+	http            *http.Server
+	gate            *guard.Gate
+	closed          chan struct{}
+	serving         sync.WaitGroup
+	allowedNetworks atomic.Pointer[[]netip.Prefix]
+	served          atomic.Pointer[[]netip.Prefix] // of networks; the others get only a refusal
 
 	announcer *discovery.Announcer // nil on other networks
 	announced []netip.Addr
@@ -57,9 +57,9 @@ type connKey struct{}
 // listen starts a listener for the data folder with the ID owner. It admits only this computer
 // until update is called.
 func (s *Server) listen(ctx context.Context, e endpoint, owner string) (*listener, error) {
-	l := &listener{server: s, settings: e.Phones, id: serviceID(owner), closed: make(chan struct{})}
-	l.localName = discovery.HostName(l.id)
-	l.networks.Store(new([]netip.Prefix))
+	l := &listener{server: s, settings: e.Phones, serviceID: serviceID(owner), closed: make(chan struct{})}
+	l.localName = discovery.HostName(l.serviceID)
+	l.allowedNetworks.Store(new([]netip.Prefix))
 	l.served.Store(new([]netip.Prefix))
 
 	secure := &tls.Config{MinVersion: tls.VersionTLS12, GetConfigForClient: l.noteHello}
@@ -99,7 +99,7 @@ func (s *Server) listen(ctx context.Context, e endpoint, owner string) (*listene
 	}
 
 	startTLS := func(c net.Conn) net.Conn { return tls.Server(c, secure) }
-	conns := netkit.OptionalTLS(guard.Listener(networkFilter{tcp, &l.networks, s.noteRefused}), startTLS, headerTimeout)
+	conns := netkit.OptionalTLS(guard.Listener(networkFilter{tcp, &l.allowedNetworks, s.noteRefused}), startTLS, headerTimeout)
 	l.serving.Go(func() { _ = l.http.Serve(conns) }) // it retries until it is closed
 	go l.recheckUntilClosed()
 	return l, nil
@@ -112,12 +112,12 @@ func (l *listener) update(e endpoint, reg *registry, revoked []revocation) {
 	for _, p := range reg.Phones {
 		networks = append(networks, p.Networks...)
 	}
-	l.served.Store(new(slices.Concat(networks, e.vpns)))
+	l.served.Store(new(slices.Concat(networks, e.vpnAddresses)))
 
 	for _, r := range revoked {
 		networks = append(networks, r.networks...)
 	}
-	l.networks.Store(new(slices.Concat(networks, e.vpns)))
+	l.allowedNetworks.Store(new(slices.Concat(networks, e.vpnAddresses)))
 
 	addrs := e.addrsIn(networks)
 	if slices.Equal(addrs, l.announced) {
@@ -127,7 +127,7 @@ func (l *listener) update(e endpoint, reg *registry, revoked []revocation) {
 	l.stopAnnouncing()
 	l.announced = addrs
 	if len(addrs) > 0 {
-		service := discovery.Service{Type: serviceType, Name: "Hearth for phones", ID: l.id, Port: int(l.port), Only: addrs}
+		service := discovery.Service{Type: serviceType, Name: "Hearth for phones", ID: l.serviceID, Port: int(l.port), Only: addrs}
 		l.announcer = discovery.Announce(service, e.Discovery)
 	}
 }

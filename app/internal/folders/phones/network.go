@@ -17,10 +17,10 @@ import (
 // endpoint says where phones can reach this computer now.
 type endpoint struct {
 	config.Phones
-	cert    *certs.Files // the owner's, or nil
-	subnets []netip.Prefix
-	addrs   []netip.Addr   // in the subnets, best first
-	vpns    []netip.Prefix // see [discovery.VPNAddresses]
+	cert         *certs.Files // the owner's, or nil
+	subnets      []netip.Prefix
+	addrs        []netip.Addr // in the subnets, best first
+	vpnAddresses []netip.Prefix
 }
 
 func readEndpoint(data string) (e endpoint, err error) {
@@ -30,7 +30,7 @@ func readEndpoint(data string) (e endpoint, err error) {
 
 	e.subnets = discovery.Subnets(e.Discovery)
 	e.addrs = discovery.Addresses(e.Discovery)
-	e.vpns = discovery.VPNAddresses()
+	e.vpnAddresses = discovery.VPNAddresses()
 	if e.TLSCert != "" {
 		e.cert, err = certs.OpenFiles(e.TLSCert, e.TLSKey, slog.Default())
 	}
@@ -72,7 +72,7 @@ func (e endpoint) addrsIn(networks []netip.Prefix) []netip.Addr {
 // host returns the name or address for p, or "" if it cannot reach this computer.
 func (e endpoint) host(p *phone) string {
 	addrs := e.addrsIn(p.Networks)
-	for _, vpn := range e.vpns {
+	for _, vpn := range e.vpnAddresses {
 		if e.listensOn(vpn.Addr()) {
 			addrs = append(addrs, vpn.Addr())
 		}

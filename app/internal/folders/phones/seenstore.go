@@ -16,9 +16,9 @@ const seenInterval = time.Minute
 // seenStore keeps the versions that each app has seen across restarts. A crash loses the last
 // seenInterval. Only the method "of" may run concurrently with the others.
 type seenStore struct {
-	data    string
-	unsaved bool
-	saved   time.Time // of the last attempt
+	data            string
+	unsaved         bool
+	lastSaveAttempt time.Time
 
 	mu     sync.Mutex
 	phones seenByPhone
@@ -62,7 +62,7 @@ func (s *seenStore) dropRevoked(reg *registry) {
 
 // saveIfDue is like save, but does nothing for seenInterval after a save.
 func (s *seenStore) saveIfDue(now time.Time) {
-	if now.Sub(s.saved) >= seenInterval {
+	if now.Sub(s.lastSaveAttempt) >= seenInterval {
 		s.save()
 	}
 }
@@ -74,7 +74,7 @@ func (s *seenStore) save() {
 		return
 	}
 
-	s.saved = time.Now()
+	s.lastSaveAttempt = time.Now()
 	if err := appstate.WriteJSON(s.data, seenFile, phones); err != nil {
 		slog.Warn("cannot save the versions that the phones have seen", "error", err)
 		return

@@ -46,7 +46,7 @@ func TestSeenIsSavedOnlyWhenDue(t *testing.T) {
 	}
 	wantSave := func(what string, after time.Duration, want bool) {
 		t.Helper()
-		s.saveIfDue(s.saved.Add(after))
+		s.saveIfDue(s.lastSaveAttempt.Add(after))
 		if saved := os.Remove(filepath.Join(data, seenFile)) == nil; saved != want {
 			t.Errorf("%s: saved %v, want %v", what, saved, want)
 		}

@@ -38,26 +38,26 @@ const (
 type Server struct {
 	*Store
 	stop func()
-	page atomic.Pointer[page] // of the latest listener
+	page atomic.Pointer[page] // the latest listener's page
 	seen *seenStore           // set before the first listener starts
 
 	// Used only by run.
 	listener  *listener // nil unless listening
 	refreshed time.Time
-	endpoint  endpoint // as of refreshed
+	endpoint  endpoint // the endpoint at the time refreshed
 	current   status
 	published status
 	reported  map[string][]computer.PhoneProblem // by phone ID; see report
 
-	mu           sync.Mutex
-	owner        string               // the data folder's ID, once needed
-	read         *registry            // as in the file
-	active       *registry            // without the phones of another data folder
-	grants       map[string]grant     // by phone ID
-	lastRequests map[string]time.Time // by phone ID
-	failures     map[string]failure   // by phone ID
-	refused      refusedAddress
-	revocations  []revocation
+	mu             sync.Mutex
+	owner          string // the data folder's ID, once needed
+	storedRegistry *registry
+	active         *registry            // without the phones of another data folder
+	grants         map[string]grant     // by phone ID
+	lastRequests   map[string]time.Time // by phone ID
+	failures       map[string]failure   // by phone ID
+	refused        refusedAddress
+	revocations    []revocation
 }
 
 // grant lasts until its phone is revoked or loses a right.
@@ -218,18 +218,18 @@ func (s *Server) reload() (*registry, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
-	read, err := readRegistry(s.data, s.read)
-	if err == nil && read == s.read {
+	read, err := readRegistry(s.data, s.storedRegistry)
+	if err == nil && read == s.storedRegistry {
 		return s.active, nil
 	}
 	if err == nil && len(read.Phones) > 0 && s.owner == "" {
 		s.owner, err = datafolder.FolderID(s.data)
 	}
 
-	s.read = nil
+	s.storedRegistry = nil
 	s.active = new(registry)
 	if err == nil {
-		s.read = read
+		s.storedRegistry = read
 		*s.active = *read
 		s.active.Phones = slices.DeleteFunc(slices.Clone(read.Phones), func(p *phone) bool { return p.Owner != s.owner })
 	}
