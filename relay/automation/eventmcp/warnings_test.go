@@ -9,7 +9,7 @@ import (
 func TestDryRunWarnings(t *testing.T) {
 	r := start(t)
 	s := r.connect(credentials{}, nil)
-	r.call(s, "publish_event", `{"stream_id":"home","event":{"type":"a","c":"9","n":1}}`, nil)
+	r.call(s, "publish_event", `{"stream_id":"home","event":{"type":"a","c":"09","n":1}}`, nil)
 	for filter, want := range map[string]string{
 		`{"kind":"where","field":"c","op":"gt","value":"30°C"}`: "when.filter.value",
 		`{"kind":"where","field":"c","op":"eq","value":5}`:      "event 1",
