@@ -74,7 +74,7 @@ type commandLine struct {
 	Restore  backupcmd.Restore  `cmd:"" page:"backups/restore" help:"Restore a backup."`
 	Recovery backupcmd.Recovery `cmd:"" page:"backups/recovery-file" help:"Create the recovery file, or show what it covers."`
 	Verify   backupcmd.Verify   `cmd:"" page:"backups/repair" help:"Verify the integrity of stored data."`
-	Takeover backupcmd.Takeover `cmd:"" page:"reference/backups" help:"Let a restored or copied relay continue the backups and automations."`
+	Takeover backupcmd.Takeover `cmd:"" page:"reference/backups" help:"Let a restored or copied relay continue its backups and rules."`
 }
 
 // grammarFor returns a pointer to the grammar that args need. If the first argument names a command,

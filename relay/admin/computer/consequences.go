@@ -58,6 +58,8 @@ func (s RestoreSummary) Consequences(list func(names []string, limit int) string
 	add(s.NewRelay, "left out", NotInBackups)
 
 	// Automations.
+	addStep(s.OnHold, "on hold", "Schedules and timers call no webhook or program until you end the hold. Do not end it if this restore is only a test.",
+		"takeover", "After the restore, take over, or choose “End hold…” on Overview.")
 	add(s.LacksSecrets, "secrets", "Unencrypted backups omit the secrets, so enter the secrets that your rules use again.")
 	addStep(len(s.UnreadyChannels) > 0, "channels", "These channels cannot send until you complete them: "+some(s.UnreadyChannels)+".",
 		"channels list", "They are under Settings > Alerts.")

@@ -97,6 +97,9 @@ type RestoreSummary struct {
 	StateRules []string `json:"state_rules,omitempty"` // names of rules whose states may differ from their devices
 	HeldRules  []string `json:"held_rules,omitempty"`  // names of rules whose runs for the ticks since the backup are held
 
+	// OnHold reports that the restored rules call no device by themselves until a takeover.
+	OnHold bool `json:"on_hold,omitempty"`
+
 	// OmittedSettings lists the backup's settings that do not apply, as keys of settings.json.
 	OmittedSettings []string `json:"omitted_settings,omitempty"`
 

@@ -26,9 +26,7 @@ type Takeover struct {
 func (Takeover) Help() string {
 	return `A backup folder, a bucket and a blobs folder behind a symbolic link each belong to one data folder. A restored, copied or moved relay backs up there on schedule, and deletes there, only after a takeover. The previous owner then stops, until it takes the place back. Do not take over from a test restore. The relay may be running.
 
-A takeover also ends the hold of a restore, so that schedules and timers call webhooks and programs again. Without a place, the hold ends even if no backup can be reached.
-
-For the bucket of the setting blob_store, this also uploads the blobs that are only in the data folder. If some are in neither place, it takes over no place unless you add --force.
+A takeover also ends the hold of a restore, so that schedules and timers call devices again. Without a place, the hold ends even if no backup can be reached. For the bucket of the setting blob_store, this also uploads the blobs that are only in the data folder. If some are in neither place, it takes over no place unless you add --force.
 
 Examples:
 
