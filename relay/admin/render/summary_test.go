@@ -24,6 +24,7 @@ func TestSummary(t *testing.T) {
 		{"empty values", `{"type":"x","a":null,"b":"","c":false}`, "c false"},
 		{"type only", `{"type":"tick"}`, ""},
 		{"control characters", `{"type":"x","text":" a\n\tb\u202ec\u0007 "}`, `a b\u202ec\u0007`},
+		{"joiners", `{"type":"x","text":"À\u200c A\u200c"}`, "À\u200c " + `A\u200c`},
 		{"message is an object", `{"type":"x","message":{"a":1},"error":"E"}`, "E · message"},
 		{"truncated message", `{"type":"x","message":"\u00e4` + strings.Repeat("y", 10_000) + `"}`, "ä" + strings.Repeat("y", 239) + "…"},
 		{"truncated string", `{"type":"x","text":"a","b":"` + strings.Repeat("x", 10_000) + `"}`, "a · b " + strings.Repeat("x", 60) + "…"},
@@ -40,6 +41,8 @@ func TestSummary(t *testing.T) {
 }
 
 func TestSummaryIsOnePrintableLine(t *testing.T) {
+	wantPrintableLine(t, Summary([]byte(`{"text":"À\u200c"}`)))
+
 	rapid.Check(t, func(t *rapid.T) {
 		event := rapid.OneOf(
 			rapid.SliceOf(rapid.Byte()),
@@ -51,16 +54,26 @@ func TestSummaryIsOnePrintableLine(t *testing.T) {
 				return data
 			}),
 		).Draw(t, "event")
-		summary := Summary(event)
-		if len(summary) > 12*(maxSummaryLen+1) || !utf8.ValidString(summary) {
-			t.Fatalf("summary of %d bytes is too long or invalid UTF-8: %q", len(summary), summary)
-		}
-		for _, r := range summary {
-			if !unicode.IsGraphic(r) || r != ' ' && unicode.IsSpace(r) {
-				t.Fatalf("%q contains %q", summary, r)
-			}
-		}
+		wantPrintableLine(t, Summary(event))
 	})
+}
+
+// wantPrintableLine accepts a joiner only after a graphic character outside ASCII, where emoji and
+// some scripts need it.
+func wantPrintableLine(t rapid.TB, summary string) {
+	t.Helper()
+	if len(summary) > 12*(maxSummaryLen+1) || !utf8.ValidString(summary) {
+		t.Fatalf("summary of %d bytes is too long or invalid UTF-8: %q", len(summary), summary)
+	}
+
+	var before rune
+	for _, r := range summary {
+		joins := unicode.Is(unicode.Join_Control, r) && before > unicode.MaxASCII && unicode.IsGraphic(before)
+		if !unicode.IsGraphic(r) && !joins || r != ' ' && unicode.IsSpace(r) {
+			t.Fatalf("%q contains %q", summary, r)
+		}
+		before = r
+	}
 }
 
 func TestLine(t *testing.T) {
