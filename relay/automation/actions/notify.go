@@ -90,8 +90,11 @@ func (n notifyAction) message(ctx context.Context, a *attempt) message {
 	text, textErr := n.text.evalLenient(a.vars)
 	name, priorityErr := n.priority.evalString(a.vars)
 	level, nameErr := parsePriority(name)
+	if nameErr != nil && slices.ContainsFunc(n.priority.parts, part.readsSteps) {
+		nameErr = permanent(automation.ReasonStepOutput, nameErr)
+	}
 	if err := cmp.Or(titleErr, textErr, priorityErr, nameErr); err != nil && a.options.Warn != nil {
-		a.options.Warn(ctx, &a.Run, oneLine(a.redactor.redact(err.Error()), maxExcerpt))
+		a.options.Warn(ctx, &a.Run, a.describeIncomplete(err))
 	}
 
 	title = cmp.Or(oneLine(title, maxTitle), a.Run.Rule)
@@ -101,6 +104,15 @@ func (n notifyAction) message(ctx context.Context, a *attempt) message {
 		text = a.describeFiring(ctx, time.Now())
 	}
 	return message{title: title, text: text, priority: level}
+}
+
+// describeIncomplete returns the warning for an error in an alert. Access keys see it, so it must not
+// quote a response.
+func (a *attempt) describeIncomplete(err error) string {
+	if f, ok := errors.AsType[*Failure](err); ok && f.Reason == automation.ReasonStepOutput {
+		return fmt.Sprintf("an expression in step %s that reads an earlier step failed; compare it with the run's output", a.step)
+	}
+	return oneLine(a.redactor.redact(err.Error()), maxExcerpt)
 }
 
 // evalLenient is like evalString, but replaces each failed expression with a placeholder.

@@ -131,6 +131,15 @@ func (t textTemplate) eval(b rules.Bindings) (any, error) {
 	return t.evalString(b)
 }
 
+// readsSteps reports whether p is an expression that reads the output of an earlier step.
+func (p part) readsSteps() bool {
+	if p.expression == nil {
+		return false
+	}
+	_, reads := p.expression.Uses["steps"]
+	return reads
+}
+
 // evalPart evaluates one part.
 func (t textTemplate) evalPart(p part, b rules.Bindings) (any, error) {
 	if p.expression == nil {
@@ -139,7 +148,7 @@ func (t textTemplate) evalPart(p part, b rules.Bindings) (any, error) {
 	v, err := p.expression.Value(b)
 	if err != nil {
 		reason := invalidParams
-		if _, readsSteps := p.expression.Uses["steps"]; readsSteps {
+		if p.readsSteps() {
 			reason = automation.ReasonStepOutput
 		}
 		param := strings.TrimPrefix(t.path, "then.params.")

@@ -76,6 +76,19 @@ func TestHiddenOutput(t *testing.T) {
 	}
 }
 
+// The warning about an incomplete alert does not quote a response.
+func TestHiddenOutputInAlertWarning(t *testing.T) {
+	t.Parallel()
+	for _, params := range []string{`"text":"{{ event[steps.login.body.token] }}"`, `"priority":"{{ steps.login.body.token }}"`} {
+		h := startHooked(t, stepsAction(loginStep, `{"name":"tell","action":"notify","params":{`+params+`}}`))
+		h.ring(t, "succeeded")
+		status := h.get(t, nil, "/streams/house/rules")
+		if bytes.Contains(status, []byte(credential)) || !bytes.Contains(status, []byte("reads an earlier step")) {
+			t.Errorf("%s: got %s, want a warning without the credential", params, status)
+		}
+	}
+}
+
 // A run that resumes under an edited rule hides the response that its checkpoint holds.
 func TestHiddenOutputOfEarlierVersion(t *testing.T) {
 	t.Parallel()
