@@ -81,3 +81,27 @@ func TestRequestUnderWay(t *testing.T) {
 		}
 	}
 }
+
+// A backup can catch a request under way. Its restored run waits for the owner, and does not start
+// to block its scope, because the runs behind it would then escape a hold.
+func TestRestoredRequestUnderWay(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := newTestPool(t, testActions{"toggle": func(ctx context.Context, task *actions.Task) ([]byte, error) {
+			if err := task.BeforeSend(); err != nil {
+				return nil, err
+			}
+			return hangs(ctx, task)
+		}})
+		p.put("toggle", `,"safe_to_repeat":false,"on_dead_letter":"block"`)
+		ids := p.fire("toggle", "a", 2, true) // they do not block, as after a restore that starts a hold
+		p.waitStatus(ids[0], store.Running)
+		p.hold(ids[0])
+
+		p = openTestPool(t, p.crashCopy(t), testActions{"toggle": works})
+		sleep(time.Minute)
+		p.wantStatus(store.Succeeded, ids[1])
+		if run := p.run(ids[0]); !run.Held || run.Reason != automation.ReasonUnanswered || len(run.Attempts) != 1 {
+			t.Errorf("got %+v, want a held run with one unanswered attempt", run)
+		}
+	})
+}

@@ -94,7 +94,9 @@ func (p *Pool) fail(ctx context.Context, run *store.RuleRun, rule *rules.Rule, n
 	wasOrdered := run.Ordered
 	var delay time.Duration
 	if rule != nil {
-		run.Ordered, run.Blocks = rule.Ordering == rules.OrderScope, blocks(rule)
+		letsPass := run.Held && !run.Blocks // a hold has decided that
+		run.Ordered = rule.Ordering == rules.OrderScope
+		run.Blocks = blocks(rule) && !letsPass
 		retry = retry || run.Tried < rule.Retry.MaxAttempts && !failure.Permanent
 		delay = max(p.retryDelay(rule.Retry, run.Tried), min(failure.After, maxRetryAfter))
 	}
