@@ -3,9 +3,7 @@ package rules
 import (
 	"bytes"
 	"encoding/json"
-	"maps"
 	"slices"
-	"strconv"
 	"strings"
 
 	"hearth/internal/base/lazyregexp"
@@ -29,9 +27,8 @@ func (r *Rule) CheckSpelling(text, stored []byte) error {
 // gives the right spelling.
 func MisleadingSpellings(text []byte) []FieldError {
 	root := node{v: new(validator)}
-	decoder := json.NewDecoder(bytes.NewReader(text))
-	decoder.UseNumber()             // unlike a Number, a json.Number keeps its spelling
-	_ = decoder.Decode(&root.value) // the text is valid
+	d := decoder{keepsSpelling: true}
+	root.value, _ = d.decode(text) // the text is valid
 
 	root.at("when").checkCondition()
 	root.at("then").checkAction()
@@ -160,39 +157,4 @@ func (p node) checkBodyType() {
 	}
 	p.at("body").fail("content_type", "has no type, so a quote or an & in a value can break it; "+
 		"add the header Content-Type: %s, or Content-Type: text/plain to send the values unescaped", mediaType)
-}
-
-// at returns the named member of p, whose value comes from encoding/json.
-func (p node) at(name string) node {
-	object, _ := p.value.(map[string]any)
-	value, present := object[name]
-	return p.child(excerpt(name), value, present)
-}
-
-// parts returns the members or elements of p, whose value comes from encoding/json.
-func (p node) parts() (parts []node) {
-	switch v := p.value.(type) {
-	case []any:
-		for i, element := range v {
-			parts = append(parts, p.child(strconv.Itoa(i), element, true))
-		}
-	case map[string]any:
-		for _, name := range slices.Sorted(maps.Keys(v)) {
-			parts = append(parts, p.at(name))
-		}
-	}
-	return parts
-}
-
-// scalars returns p if it has no parts, and otherwise the scalars of its parts.
-func (p node) scalars() (scalars []node) {
-	parts := p.parts()
-	if len(parts) == 0 {
-		return []node{p}
-	}
-
-	for _, part := range parts {
-		scalars = append(scalars, part.scalars()...)
-	}
-	return scalars
 }

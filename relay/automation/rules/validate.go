@@ -95,20 +95,48 @@ func (p node) object(names ...string) (member func(name string) node, ok bool) {
 	}, true
 }
 
-// checkFinite rejects numbers that overflowed, at any depth.
-func (p node) checkFinite() {
+// at returns the named member of p, which need not be an object.
+func (p node) at(name string) node {
+	object, _ := p.value.(Object)
+	value, present := object[name]
+	return p.child(excerpt(name), value, present)
+}
+
+// parts returns the members or elements of p.
+func (p node) parts() (parts []node) {
 	switch v := p.value.(type) {
-	case Number:
-		if v.infinite() {
-			p.fail("range", "number is out of range; if it is an ID, put it in quotes")
-		}
 	case List:
 		for i, element := range v {
-			p.child(strconv.Itoa(i), element, true).checkFinite()
+			parts = append(parts, p.child(strconv.Itoa(i), element, true))
 		}
 	case Object:
 		for _, name := range slices.Sorted(maps.Keys(v)) {
-			p.child(name, v[name], true).checkFinite()
+			parts = append(parts, p.at(name))
+		}
+	}
+	return parts
+}
+
+// scalars returns the values in p that have no parts, at any depth. That can be p itself.
+func (p node) scalars() []node { return p.appendScalars(nil) }
+
+func (p node) appendScalars(scalars []node) []node {
+	parts := p.parts()
+	if len(parts) == 0 {
+		return append(scalars, p)
+	}
+
+	for _, part := range parts {
+		scalars = part.appendScalars(scalars)
+	}
+	return scalars
+}
+
+// checkFinite rejects numbers that overflowed, at any depth.
+func (p node) checkFinite() {
+	for _, scalar := range p.scalars() {
+		if n, ok := scalar.value.(Number); ok && n.infinite() {
+			scalar.fail("range", "number is out of range; if it is an ID, put it in quotes")
 		}
 	}
 }

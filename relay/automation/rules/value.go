@@ -51,15 +51,9 @@ func Decode(text []byte) (any, error) {
 
 // decode is like Decode but also returns the number of values.
 func decode(text []byte) (v any, values int, err error) {
-	d := decoder{tokens: getTokenReader(text)}
-	defer putTokenReader(d.tokens)
-	if v, err = d.value(); err != nil {
-		return nil, d.values, err
-	}
-	if _, err := d.tokens.ReadToken(); !errors.Is(err, io.EOF) {
-		return nil, d.values, errTrailingData
-	}
-	return v, d.values, nil
+	var d decoder
+	v, err = d.decode(text)
+	return v, d.values, err
 }
 
 // tokenReaders pools readers, because every event needs at least one.
@@ -93,6 +87,22 @@ func (eof) Read([]byte) (int, error) { return 0, io.EOF }
 type decoder struct {
 	tokens *tokenReader
 	values int // number decoded so far
+
+	keepsSpelling bool // a number becomes a [json.Number]
+}
+
+func (d *decoder) decode(text []byte) (any, error) {
+	d.tokens = getTokenReader(text)
+	defer putTokenReader(d.tokens)
+
+	v, err := d.value()
+	if err != nil {
+		return nil, err
+	}
+	if _, err := d.tokens.ReadToken(); !errors.Is(err, io.EOF) {
+		return nil, errTrailingData
+	}
+	return v, nil
 }
 
 func (d *decoder) value() (any, error) {
@@ -115,6 +125,9 @@ func (d *decoder) value() (any, error) {
 	case '"':
 		return token.String(), nil
 	case '0':
+		if d.keepsSpelling {
+			return json.Number(token.String()), nil
+		}
 		return parseNumber(token.String()), nil
 	case '[':
 		return d.list()

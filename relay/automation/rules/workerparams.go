@@ -1,9 +1,7 @@
 package rules
 
 import (
-	"maps"
 	"slices"
-	"strconv"
 	"strings"
 )
 
@@ -16,20 +14,9 @@ func (p node) checkWorkerParams() {
 }
 
 // templates returns the strings in p that open an expression, at any depth.
-func (p node) templates() (found []node) {
-	switch v := p.value.(type) {
-	case string:
-		if strings.Contains(v, ExpressionStart) {
-			found = append(found, p)
-		}
-	case List:
-		for i, element := range v {
-			found = append(found, p.child(strconv.Itoa(i), element, true).templates()...)
-		}
-	case Object:
-		for _, name := range slices.Sorted(maps.Keys(v)) {
-			found = append(found, p.child(excerpt(name), v[name], true).templates()...)
-		}
-	}
-	return found
+func (p node) templates() []node {
+	return slices.DeleteFunc(p.scalars(), func(scalar node) bool {
+		text, _ := scalar.value.(string)
+		return !strings.Contains(text, ExpressionStart)
+	})
 }
