@@ -37,19 +37,21 @@ type Responses struct {
 // ResponsesOf returns the responses of an action.
 func ResponsesOf(a rules.Action) Responses {
 	var r Responses
-	r.add(rules.Object{"action": a.Name, "params": a.Params})
+	r.add(a.Steps())
 	return r
 }
 
-func (r *Responses) add(then any) {
-	visitPrivate(then, nil, func(action rules.Object, loc []string) {
-		name, _ := action["name"].(string)
-		if len(loc) == 0 {
+func (r *Responses) add(steps []rules.Step) {
+	for _, step := range steps {
+		name, _ := step.Members["name"].(string)
+		switch {
+		case !step.CallsDevice():
+		case len(step.Loc) == 0:
 			r.whole = true
-		} else if !slices.Contains(r.steps, name) {
+		case !slices.Contains(r.steps, name):
 			r.steps = append(r.steps, name)
 		}
-	})
+	}
 }
 
 // AddVersions adds the responses of each version that the rule has had since run was created,
@@ -63,7 +65,7 @@ func (r *Responses) AddVersions(ctx context.Context, history RuleHistory, run *s
 
 		spec, _ := rules.Decode(list[0].Spec) // an invalid version has executed nothing
 		members, _ := spec.(rules.Object)
-		r.add(members["then"])
+		r.add(rules.StepsOf(members["then"]))
 		r.version = list[0].Version
 		r.savedAt = list[0].At
 	}

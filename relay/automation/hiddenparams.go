@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
-	"strconv"
 
 	"hearth/relay/automation/rules"
 )
@@ -15,9 +14,6 @@ const (
 	hiddenMember = "hidden"
 	hiddenText   = "only the relay's owner sees these parameters"
 )
-
-// isPrivate reports whether the parameters of the named action are hidden.
-func isPrivate(action any) bool { return action == "webhook" || action == "exec" }
 
 // HideParams returns a rule's JSON with a placeholder for the parameters of each webhook
 // and program. It does not validate the rule, because a stored rule may be invalid.
@@ -34,13 +30,14 @@ func HideParams(spec json.RawMessage) (json.RawMessage, error) {
 		return nil, fmt.Errorf("decode action: %w", err)
 	}
 
-	changed := false
-	visitPrivate(then, nil, func(action rules.Object, _ []string) {
-		action["params"] = rules.Object{hiddenMember: hiddenText}
-		changed = true
-	})
-	if !changed {
+	steps := rules.StepsOf(then)
+	if !slices.ContainsFunc(steps, rules.Step.CallsDevice) {
 		return spec, nil
+	}
+	for _, step := range steps {
+		if step.CallsDevice() {
+			step.Members["params"] = rules.Object{hiddenMember: hiddenText}
+		}
 	}
 
 	members["then"], err = PlainJSON(then)
@@ -53,40 +50,15 @@ func HideParams(spec json.RawMessage) (json.RawMessage, error) {
 // CheckNotHidden returns a *rules.InvalidError if an action has the placeholder of
 // [HideParams]. Storing that action would discard the real parameters.
 func CheckNotHidden(a rules.Action) error {
-	var errs []rules.FieldError
-	then := rules.Object{"action": a.Name, "params": a.Params}
-	visitPrivate(then, []string{"then"}, func(action rules.Object, loc []string) {
-		params, _ := action["params"].(rules.Object)
-		if _, hidden := params[hiddenMember]; !hidden || errs != nil {
-			return
+	for _, step := range a.Steps() {
+		params, _ := step.Members["params"].(rules.Object)
+		if _, hidden := params[hiddenMember]; hidden && step.CallsDevice() {
+			return &rules.InvalidError{What: "rule", Errors: []rules.FieldError{{
+				Loc:  slices.Concat([]string{"then"}, step.Loc, []string{"params"}),
+				Msg:  "is a placeholder for hidden parameters; read the rule with the owner token, or write the parameters again",
+				Type: "hidden",
+			}}}
 		}
-		errs = []rules.FieldError{{
-			Loc:  slices.Concat(loc, []string{"params"}),
-			Msg:  "is a placeholder for hidden parameters; read the rule with the owner token, or write the parameters again",
-			Type: "hidden",
-		}}
-	})
-
-	if errs == nil {
-		return nil
 	}
-	return &rules.InvalidError{What: "rule", Errors: errs}
-}
-
-// visitPrivate calls visit for an action, or for each of its steps, that has private
-// parameters. loc is the action's path in the rule.
-func visitPrivate(value any, loc []string, visit func(action rules.Object, loc []string)) {
-	action, _ := value.(rules.Object)
-	if isPrivate(action["action"]) {
-		visit(action, loc)
-	}
-	if action["action"] != "steps" {
-		return
-	}
-
-	params, _ := action["params"].(rules.Object)
-	steps, _ := params["steps"].(rules.List)
-	for i, step := range steps {
-		visitPrivate(step, slices.Concat(loc, []string{"params", "steps", strconv.Itoa(i)}), visit)
-	}
+	return nil
 }

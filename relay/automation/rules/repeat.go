@@ -48,22 +48,13 @@ func (r *Rule) completeRepeat(given Object, stored []byte) []Default {
 // canRepeatEffect reports whether an event can make the rule send a request that is not idempotent.
 func (r *Rule) canRepeatEffect() bool {
 	onlyTicks := maps.Equal(r.types, typeSet{"tick": true})
-	return !r.Waits() && !onlyTicks && hasUnsafeRequest(Object{"action": r.Then.Name, "params": r.Then.Params})
+	return !r.Waits() && !onlyTicks && slices.ContainsFunc(r.Then.Steps(), Step.isUnsafeRequest)
 }
 
-// hasUnsafeRequest reports whether an action, or one of its steps, is a webhook that is not idempotent.
-func hasUnsafeRequest(value any) bool {
-	action, _ := value.(Object)
-	params := action.object("params")
-	switch action["action"] {
-	case "webhook":
-		method, _ := params["method"].(string)
-		return !IsIdempotent(method)
-	case "steps":
-		steps, _ := params["steps"].(List)
-		return slices.ContainsFunc(steps, hasUnsafeRequest)
-	}
-	return false
+// isUnsafeRequest reports whether s is a webhook that is not idempotent.
+func (s Step) isUnsafeRequest() bool {
+	method, _ := s.Members.object("params")["method"].(string)
+	return s.Members["action"] == "webhook" && !IsIdempotent(method)
 }
 
 // warnOfRepeats warns if the field at p forbids repeats that the rule makes anyway.

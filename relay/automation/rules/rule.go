@@ -1,7 +1,5 @@
 package rules
 
-import "slices"
-
 // Rule runs an action when events in a stream meet a condition. [Parse] returns one with
 // all defaults applied.
 type Rule struct {
@@ -142,20 +140,6 @@ type Retry struct {
 func (r *Rule) FiresEnds() bool {
 	p, isState := r.When.Pattern.(Holds)
 	return isState && p.Fire != FireStart
-}
-
-// CallsDevice reports whether r's action, or one of its steps, is a webhook or a program.
-func (r *Rule) CallsDevice() bool {
-	calls := func(action any) bool { return action == "webhook" || action == "exec" }
-	if r.Then.Name != "steps" {
-		return calls(r.Then.Name)
-	}
-
-	steps, _ := r.Then.Params["steps"].(List)
-	return slices.ContainsFunc(steps, func(value any) bool {
-		step, _ := value.(Object)
-		return calls(step["action"])
-	})
 }
 
 // SetsRetry reports whether the rule's retry policy differs from the default. Rules are

@@ -31,7 +31,9 @@ func MisleadingSpellings(text []byte) []FieldError {
 	root.value, _ = d.decode(text) // the text is valid
 
 	root.at("when").checkCondition()
-	root.at("then").checkAction()
+	for _, step := range StepsOf(root.at("then").value) {
+		node{v: root.v, loc: slices.Concat([]string{"then"}, step.Loc), value: step.Members}.checkStep()
+	}
 	return slices.CompactFunc(root.v.errors, func(a, b FieldError) bool { return a.String() == b.String() })
 }
 
@@ -78,17 +80,10 @@ func (p node) checkCondition() {
 	}
 }
 
-// checkAction checks the action or step at p.
-func (p node) checkAction() {
+// checkStep checks the [Step] at p.
+func (p node) checkStep() {
 	action := p.at("action").value
 	params := p.at("params")
-	if action == "steps" {
-		for _, step := range params.at("steps").parts() {
-			step.checkAction()
-		}
-		return
-	}
-
 	if action == "webhook" {
 		params.checkBodyType()
 	}
