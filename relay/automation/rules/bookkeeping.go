@@ -35,18 +35,7 @@ func (r *Rule) excludeBookkeeping(stored []byte) bool {
 		return false
 	}
 
-	tests := []Filter{r.When.Filter}
-	switch p := r.When.Pattern.(type) {
-	case Sequence:
-		tests = append(tests, p.Steps...)
-	case Holds:
-		tests = append(tests, p.Is)
-		if p.Until != nil {
-			tests = append(tests, p.Until)
-		}
-	}
-	everyTest := outline(Any{Of: tests})
-
+	everyTest := outline(Any{Of: r.When.filters()})
 	excluded := slices.DeleteFunc(slices.Clone(bookkeepingTypes), func(name string) bool {
 		e := bareEnvelope(name)
 		return passesBare(filter, e) == isFalse || asksFor(everyTest, e, bareEnvelope(blankType))
@@ -92,29 +81,14 @@ func bareEnvelope(eventType string) *Envelope {
 
 // passesBare tests a bare envelope. The result is unknown if it depends on the time.
 func passesBare(f Filter, e *Envelope) truth {
-	switch f := f.(type) {
-	case All:
-		result := isTrue
-		for _, part := range f.Of {
-			result = min(result, passesBare(part, e))
+	return combine(f, func(test Filter) truth {
+		if in := inputsOf(test); in.time && len(in.fields) == 0 {
+			return isUnknown
 		}
-		return result
-	case Any:
-		result := isFalse
-		for _, part := range f.Of {
-			result = max(result, passesBare(part, e))
-		}
-		return result
-	case Not:
-		return passesBare(f.Filter, e).not()
-	}
 
-	if in := inputsOf(f); in.time && len(in.fields) == 0 {
-		return isUnknown
-	}
-
-	ok, _ := f.matches(e) // false after an error
-	return truthOf(ok)
+		ok, _ := test.matches(e) // false after an error
+		return truthOf(ok)
+	})
 }
 
 // asksFor reports whether a test in f passes the bare envelope e, but not the blank one.

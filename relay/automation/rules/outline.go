@@ -93,3 +93,24 @@ func celTypes(e ast.Expr) (names []string) {
 	}
 	return names
 }
+
+// combine returns the result of f if judge gives the result of each single test in it.
+func combine(f Filter, judge func(test Filter) truth) truth {
+	switch f := f.(type) {
+	case All:
+		result := isTrue
+		for _, part := range f.Of {
+			result = min(result, combine(part, judge))
+		}
+		return result
+	case Any:
+		result := isFalse
+		for _, part := range f.Of {
+			result = max(result, combine(part, judge))
+		}
+		return result
+	case Not:
+		return combine(f.Filter, judge).not()
+	}
+	return judge(f)
+}

@@ -59,6 +59,21 @@ type When struct {
 	Throttle *Throttle // optional
 }
 
+// filters returns the filter, and those of the pattern.
+func (w When) filters() []Filter {
+	filters := []Filter{w.Filter}
+	switch p := w.Pattern.(type) {
+	case Sequence:
+		filters = append(filters, p.Steps...)
+	case Holds:
+		filters = append(filters, p.Is)
+		if p.Until != nil {
+			filters = append(filters, p.Until)
+		}
+	}
+	return filters
+}
+
 // Filter selects envelopes. It is one of [On], [Where], [All], [Any], [Not] and [CEL].
 type Filter interface {
 	matches(e *Envelope) (bool, error)

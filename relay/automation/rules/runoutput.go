@@ -14,7 +14,7 @@ func (r *Rule) OutputPaths() []string {
 		return nil
 	}
 
-	paths := slices.DeleteFunc(r.readFields(), func(path string) bool { return !isWithin(path, "output") })
+	paths := slices.DeleteFunc(r.readFields(), func(path string) bool { return !isOutput(path) })
 	return slices.DeleteFunc(slices.Clone(paths), func(parent string) bool {
 		return slices.ContainsFunc(paths, func(path string) bool { return path != parent && isWithin(path, parent) })
 	})
@@ -23,15 +23,7 @@ func (r *Rule) OutputPaths() []string {
 // readFields returns the fields that the condition and the scope read, and those of the action's
 // expressions that mention an output.
 func (r *Rule) readFields() []string {
-	filters := []Filter{r.When.Filter}
-	switch p := r.When.Pattern.(type) {
-	case Sequence:
-		filters = append(filters, p.Steps...)
-	case Holds:
-		filters = append(filters, p.Is, p.Until)
-	}
-
-	fields := append(inputsOf(filters...).fields, r.Scope.Fields...)
+	fields := append(inputsOf(r.When.filters()...).fields, r.Scope.Fields...)
 	if r.When.Dedupe != nil {
 		fields = append(fields, r.When.Dedupe.Key...)
 	}
@@ -49,6 +41,8 @@ func (r *Rule) readFields() []string {
 	return fields
 }
 
+func isOutput(path string) bool { return isWithin(path, "output") }
+
 // isWithin reports whether a dotted path is parent or lies below it.
 func isWithin(path, parent string) bool { return strings.HasPrefix(path+".", parent+".") }
 
@@ -56,27 +50,17 @@ func isWithin(path, parent string) bool { return strings.HasPrefix(path+".", par
 // a suitable output.
 func (r *Rule) MayMatchSuccess(rule string) bool {
 	event, err := ReadEvent([]byte(Text(Object{"type": runSucceeded, "rule": rule})))
-	return err == nil && rule != r.Name && !rejectsAnyOutput(r.When.Filter, &Envelope{Type: runSucceeded, Event: event})
-}
-
-// rejectsAnyOutput reports whether f rejects e, which has no output, whatever output it gets. A
-// comparison with the missing output is unknown, so only a test for its presence needs care.
-func rejectsAnyOutput(f Filter, e *Envelope) bool {
-	switch f := f.(type) {
-	case All:
-		return slices.ContainsFunc(f.Of, func(part Filter) bool { return rejectsAnyOutput(part, e) })
-	case Any:
-		return !slices.ContainsFunc(f.Of, func(part Filter) bool { return !rejectsAnyOutput(part, e) })
-	case Where:
-		if isWithin(f.Field, "output") {
-			return false
-		}
-	case CEL:
-		if strings.Contains(f.Expression, "has(event.output") {
-			return false
-		}
+	if err != nil || rule == r.Name {
+		return false
 	}
 
-	result, err := f.test(e)
-	return result == isFalse && err == nil
+	success := &Envelope{Type: runSucceeded, Event: event}
+	judge := func(f Filter) truth {
+		result, err := f.test(success)
+		if err != nil || slices.ContainsFunc(inputsOf(f).fields, isOutput) {
+			return isUnknown
+		}
+		return result
+	}
+	return combine(outline(r.When.Filter), judge) != isFalse
 }
