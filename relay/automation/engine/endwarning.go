@@ -23,7 +23,7 @@ func (o *request) warnOfLostEnds(ctx context.Context, prev, next *store.Rule) st
 
 	warning := ""
 	for _, stream := range old.spec.Streams {
-		lost := next.Archived || old.spec.LosesEnd(&spec, stream) || old.spec.LeavesDeviceOn(&spec, stream)
+		lost := next.Archived || old.spec.LosesEnd(&spec, stream)
 		if !lost && spec.Enabled {
 			continue
 		}

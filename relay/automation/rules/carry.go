@@ -36,17 +36,17 @@ func (r *Rule) CarriedKey(s *State) string {
 	return Text(values)
 }
 
-// LosesEnd reports whether a state of r that is active in a stream fires no end once next replaces r.
+// LosesEnd reports whether a state of r that is active in a stream loses its end once next replaces r.
+// An alert is no substitute for the end of another action.
 func (r *Rule) LosesEnd(next *Rule, stream string) bool {
 	carried := next.FiresEnds() && r.HasScopeOf(next) && slices.Contains(next.Streams, stream)
-	return r.FiresEnds() && !carried
+	becomesAlert := r.Then.Name != "notify" && next.Then.Name == "notify"
+	return r.FiresEnds() && (!carried || becomesAlert)
 }
 
-// LeavesDeviceOn is like [Rule.LosesEnd] for an end that may switch a device off. An alert cannot
-// do that, so the end is also lost if next only raises an alert.
+// LeavesDeviceOn is like [Rule.LosesEnd] for an end that may switch a device off.
 func (r *Rule) LeavesDeviceOn(next *Rule, stream string) bool {
-	switchesOff := r.FiresEnds() && r.Then.Name != "notify"
-	return switchesOff && (r.LosesEnd(next, stream) || next.Then.Name == "notify")
+	return r.Then.Name != "notify" && r.LosesEnd(next, stream)
 }
 
 // HasScopeOf reports whether two rules have the same scope fields, in any order.
