@@ -66,17 +66,15 @@ func (p node) checkCondition() {
 	case isCEL:
 		p.at("expression").checkExpression(filterLanguage.parse(expression))
 	case p.at("types").present:
-		p.at("types").checkEventTypes()
+		p.at("types").visitScalars(node.checkTypeName)
 	case field == "type":
-		p.at("value").checkEventTypes()
+		p.at("value").visitScalars(node.checkTypeName)
 	case !isWhere:
-		for _, part := range p.parts() {
+		for part := range p.parts() {
 			part.checkCondition()
 		}
 	case !Where{Op: op}.orders(): // nobody orders IDs
-		for _, value := range p.at("value").scalars() {
-			value.checkID()
-		}
+		p.at("value").visitScalars(node.checkID)
 	}
 }
 
@@ -87,13 +85,13 @@ func (p node) checkStep() {
 	if action == "webhook" {
 		params.checkBodyType()
 	}
-	for _, value := range params.scalars() {
-		value.checkID()
-		if action == "worker" { // its expressions are not evaluated
-			continue
-		}
-		for _, tree := range value.expressionsWith("") {
-			value.checkExpression(tree)
+	params.visitScalars(node.checkID)
+	if action == "worker" { // its expressions are not evaluated
+		return
+	}
+	for _, template := range params.templates() {
+		for _, tree := range template.expressionsWith("") {
+			template.checkExpression(tree)
 		}
 	}
 }
@@ -113,11 +111,9 @@ func (p node) checkID() {
 // qualifiedType matches the names that newer versions of reflexr give to the relay's own events.
 var qualifiedType = lazyregexp.New(`^reflexr:(rule_\w*|run_\w*|tick|feedback_given)$`)
 
-func (p node) checkEventTypes() {
-	for _, value := range p.scalars() {
-		name, _ := value.value.(string)
-		value.checkEventType(name)
-	}
+func (p node) checkTypeName() {
+	name, _ := p.value.(string)
+	p.checkEventType(name)
 }
 
 // checkEventType refuses a qualified name, which occurs at p.
@@ -134,7 +130,7 @@ var structuredText = lazyregexp.New(`(?s)^\s*(\{|<[^\s\d=]|\[\s*["{]|\[.*\]\s*$)
 // checkBodyType refuses the parameters of a webhook if its body is JSON or XML in a string with
 // expressions, and it has no Content-Type. That header selects how the values are escaped.
 func (p node) checkBodyType() {
-	for _, header := range p.at("headers").parts() {
+	for header := range p.at("headers").parts() {
 		if strings.EqualFold(header.loc[len(header.loc)-1], "Content-Type") && header.value != "" {
 			return
 		}

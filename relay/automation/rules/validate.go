@@ -2,6 +2,7 @@ package rules
 
 import (
 	"fmt"
+	"iter"
 	"maps"
 	"math"
 	"slices"
@@ -103,42 +104,43 @@ func (p node) at(name string) node {
 }
 
 // parts returns the members or elements of p.
-func (p node) parts() (parts []node) {
-	switch v := p.value.(type) {
-	case List:
-		for i, element := range v {
-			parts = append(parts, p.child(strconv.Itoa(i), element, true))
+func (p node) parts() iter.Seq[node] {
+	return func(yield func(node) bool) {
+		list, _ := p.value.(List)
+		for i, element := range list {
+			if !yield(p.child(strconv.Itoa(i), element, true)) {
+				return
+			}
 		}
-	case Object:
-		for _, name := range slices.Sorted(maps.Keys(v)) {
-			parts = append(parts, p.at(name))
+
+		object, _ := p.value.(Object)
+		for _, name := range slices.Sorted(maps.Keys(object)) {
+			if !yield(p.at(name)) {
+				return
+			}
 		}
 	}
-	return parts
 }
 
-// scalars returns the values in p that have no parts, at any depth. That can be p itself.
-func (p node) scalars() []node { return p.appendScalars(nil) }
-
-func (p node) appendScalars(scalars []node) []node {
-	parts := p.parts()
-	if len(parts) == 0 {
-		return append(scalars, p)
+// visitScalars calls visit for each value in p that is no list or object, at any depth.
+func (p node) visitScalars(visit func(node)) {
+	switch p.value.(type) {
+	case List, Object:
+		for part := range p.parts() {
+			part.visitScalars(visit)
+		}
+	default:
+		visit(p)
 	}
-
-	for _, part := range parts {
-		scalars = part.appendScalars(scalars)
-	}
-	return scalars
 }
 
 // checkFinite rejects numbers that overflowed, at any depth.
 func (p node) checkFinite() {
-	for _, scalar := range p.scalars() {
+	p.visitScalars(func(scalar node) {
 		if n, ok := scalar.value.(Number); ok && n.infinite() {
 			scalar.fail("range", "number is out of range; if it is an ID, put it in quotes")
 		}
-	}
+	})
 }
 
 // failType records that the value is missing or has the wrong type.

@@ -1,9 +1,6 @@
 package rules
 
-import (
-	"slices"
-	"strings"
-)
+import "strings"
 
 // checkWorkerParams warns about expressions in the parameters of a worker, which the relay
 // does not evaluate.
@@ -14,9 +11,11 @@ func (p node) checkWorkerParams() {
 }
 
 // templates returns the strings in p that open an expression, at any depth.
-func (p node) templates() []node {
-	return slices.DeleteFunc(p.scalars(), func(scalar node) bool {
-		text, _ := scalar.value.(string)
-		return !strings.Contains(text, ExpressionStart)
+func (p node) templates() (found []node) {
+	p.visitScalars(func(scalar node) {
+		if text, _ := scalar.value.(string); strings.Contains(text, ExpressionStart) {
+			found = append(found, scalar)
+		}
 	})
+	return found
 }
