@@ -1,7 +1,6 @@
 package adminservice
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -188,7 +187,7 @@ func (svc *Service) TryRule(ctx context.Context, in admin.StreamRef, text string
 	trial := admin.Trial{Stream: in, Events: r.Events, Since: r.Since, Fired: r.Fired, Errors: r.Errors, Error: r.Error, AllFailed: r.AllFailed}
 	for _, w := range slices.Concat(r.FormWarnings, d.Warnings()) {
 		if forForm {
-			reason := render.Line(cmp.Or(w.FormMsg, w.Msg), maxSummaryLen)
+			reason := render.Line(w.Msg, maxSummaryLen)
 			trial.FormWarnings = append(trial.FormWarnings, admin.Mistake{Place: strings.Join(w.Loc, "."), Reason: reason})
 		} else {
 			r.Warnings = append(r.Warnings, w.String())

@@ -20,7 +20,7 @@ const maxDryRunFirings = 20
 // their deadlines, up to now. A missing stream yields an empty result. The error is a
 // *[rules.InvalidError] or comes from the store.
 func (a *Inspector) DryRun(ctx context.Context, c automation.Caller, stream string, r automation.DryRunRequest) (automation.DryRunResult, error) {
-	rule := newVersion(store.Rule{Spec: r.Rule})
+	rule := newVersionInTerms(store.Rule{Spec: r.Rule}, r.Terms)
 	if rule.err != nil {
 		return automation.DryRunResult{}, rule.err
 	}
@@ -28,7 +28,6 @@ func (a *Inspector) DryRun(ctx context.Context, c automation.Caller, stream stri
 	if err != nil {
 		return automation.DryRunResult{}, err
 	}
-	rule.spec.Terms = r.Terms
 	rule.spec.Complete(r.Rule, installedSpec(newest))
 	if err := rule.spec.CheckSpelling(r.Rule, installedSpec(newest)); err != nil {
 		return automation.DryRunResult{}, err

@@ -131,9 +131,11 @@ func (e *Engine) current(ctx context.Context, space string) (*ruleset, error) {
 }
 
 // newVersion parses a stored rule.
-func newVersion(r store.Rule) *version {
+func newVersion(r store.Rule) *version { return newVersionInTerms(r, rules.FileTerms) }
+
+func newVersionInTerms(r store.Rule, terms rules.Terms) *version {
 	v := &version{Rule: r}
-	if v.spec, v.err = rules.Parse(r.Spec); v.err == nil {
+	if v.spec, v.err = rules.ParseInTerms(r.Spec, terms); v.err == nil {
 		v.types, v.anyType = v.spec.EventTypes()
 	}
 	return v

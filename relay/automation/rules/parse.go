@@ -29,8 +29,14 @@ const (
 )
 
 // Parse parses and validates a rule. The error is an *InvalidError.
-func Parse(text []byte) (Rule, error) {
-	rule, err := parse("rule", text, node.rule)
+func Parse(text []byte) (Rule, error) { return ParseInTerms(text, FileTerms) }
+
+// ParseInTerms is like [Parse], but the rule's warnings, evaluations and tallies use the given terms.
+func ParseInTerms(text []byte, terms Terms) (Rule, error) {
+	rule, err := parse("rule", text, func(root node) Rule {
+		root.v.terms = terms
+		return root.rule()
+	})
 	if err == nil {
 		rule.types = rule.relevantTypes()
 		rule.needsFields = missingField(rule.When.Filter, func(Where) bool { return false }) != ""
@@ -59,6 +65,7 @@ func parse[T any](what string, text []byte, read func(node) T) (result T, err er
 
 func (p node) rule() Rule {
 	rule := defaults()
+	rule.Terms = p.v.terms
 	member, ok := p.object("name", "description", "streams", "when", "scope", "then", "retry", "ordering", "on_dead_letter",
 		"start", "timeout", "expires", "safe_to_repeat", "enabled")
 	if !ok {

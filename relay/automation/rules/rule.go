@@ -23,7 +23,7 @@ type Rule struct {
 	// Warnings lists values that are valid but probably mistakes.
 	Warnings []FieldError
 
-	// Terms selects the words of what an evaluation or a [Tally] reports.
+	// Terms selects the words of the warnings, and of what an evaluation or a [Tally] reports.
 	Terms Terms
 
 	types       typeSet // the event types that the rule can match

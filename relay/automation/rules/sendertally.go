@@ -77,7 +77,7 @@ func (t *senderTally) warning(r *Rule) string {
 		s := t.scopes[scope]
 		for _, f := range s.Fields() {
 			if f.Events == s.events && f.SplitsState(t.tested) {
-				return r.describeShared(r.Terms, fmt.Sprintf("any of %d senders", f.Senders), f.Path)
+				return r.describeShared(fmt.Sprintf("any of %d senders", f.Senders), f.Path)
 			}
 		}
 	}

@@ -9,7 +9,8 @@ import (
 )
 
 // describeShared returns the warning that senders, which differ in a field, share one state or one deadline.
-func (r *Rule) describeShared(t Terms, senders, field string) string {
+func (r *Rule) describeShared(senders, field string) string {
+	t := r.Terms
 	var each string
 	if len(r.Scope.Fields) > 0 {
 		each = " for each " + strings.Join(r.Scope.Fields, " and ")

@@ -1,7 +1,6 @@
 package rules
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -27,18 +26,14 @@ func (p node) warnOfReports(r *Rule) {
 	h, isState := r.When.Pattern.(Holds)
 	filter := p.child("when", nil, true).child("filter", nil, true)
 	if isState && slices.ContainsFunc(slices.Concat(conjuncts(r.When.Filter), conjuncts(r.outline)), h.hiddenBy) {
-		filter.warnInTerms("state", func(t Terms) string {
-			return "must pass the reports that start the " + t.pick("state", "condition") + " and the reports that end it"
-		})
+		filter.warn("state", "must pass the reports that start the %s and the reports that end it", r.Terms.pick("state", "condition"))
 	}
 	if isState && inputsOf(r.When.Filter).time {
-		filter.warnInTerms("state", func(t Terms) string {
-			return "tests the time, so a state stays active if its end comes at another time; " + moveToIs(t)
-		})
+		filter.warn("state", "tests the time, so a state stays active if its end comes at another time; %s", moveToIs(r.Terms))
 	}
 
 	if types := r.sharedTypes(); types != "" {
-		filter.warnInTerms("state", func(t Terms) string { return r.describeShared(t, types, "type") })
+		filter.warn("state", "%s", r.describeShared(types, "type"))
 	}
 }
 
@@ -85,14 +80,10 @@ func (p node) warnOfActive(r *Rule) {
 	switch {
 	case i < 0:
 	case isState:
-		templates[i].warnInTerms("active", func(t Terms) string {
-			return fmt.Sprintf("active is always %t, because the rule fires only at the %s of the %s", h.Fire == FireStart, h.Fire,
-				t.pick("state; add fire: both to the pattern", "condition; under Fire, choose “At the start and at the end”"))
-		})
+		templates[i].warn("active", "active is always %t, because the rule fires only at the %s of the %s", h.Fire == FireStart, h.Fire,
+			r.Terms.pick("state; add fire: both to the pattern", "condition; under Fire, choose “At the start and at the end”"))
 	default:
-		templates[i].warnInTerms("active", func(t Terms) string {
-			return "active has a value only " + t.pick("in a rule with the pattern state and fire: both", "with “A condition holds”")
-		})
+		templates[i].warn("active", "active has a value only %s", r.Terms.pick("in a rule with the pattern state and fire: both", "with “A condition holds”"))
 	}
 }
 

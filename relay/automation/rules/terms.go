@@ -23,10 +23,3 @@ func (t Terms) part(part string) string {
 	}
 	return t.pick(`"until"`, "the end")
 }
-
-// warnInTerms is like warn, for a message that depends on the terms.
-func (p node) warnInTerms(kind string, message func(Terms) string) {
-	if len(p.v.warnings) < maxErrors {
-		p.v.warnings = append(p.v.warnings, FieldError{Loc: p.loc, Msg: message(FileTerms), FormMsg: message(FormTerms), Type: kind})
-	}
-}

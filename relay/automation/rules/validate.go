@@ -18,8 +18,6 @@ type FieldError struct {
 	Loc  []string // path of member names and list indexes
 	Msg  string
 	Type string // machine-readable code
-
-	FormMsg string // a warning in [FormTerms], or "" if Msg fits
 }
 
 // String returns the dotted location and the message.
@@ -51,8 +49,9 @@ const maxErrors = 20
 type validator struct {
 	errors      []FieldError
 	warnings    []FieldError
-	nodes       int // filters so far
-	expressions int // CEL expressions so far
+	terms       Terms // of the warnings
+	nodes       int   // filters so far
+	expressions int   // CEL expressions so far
 	testCount   int
 }
 

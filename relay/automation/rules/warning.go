@@ -156,9 +156,7 @@ func (p node) checkOrdered(f Where) {
 			p.warn("comparison", "%s is text and never matches a number; write a number without quotes or unit, such as 30.5", formatValue(v))
 		}
 	default:
-		p.warnInTerms("comparison", func(t Terms) string {
-			return t.pick(f.Op, "the test") + " never matches with the value " + formatValue(v) + "; write a number, such as 30.5"
-		})
+		p.warn("comparison", "%s never matches with the value %s; write a number, such as 30.5", p.v.terms.pick(f.Op, "the test"), formatValue(v))
 	}
 }
 
@@ -183,10 +181,8 @@ var wildcard = lazyregexp.New(`\*|(^|/)[+#](/|$)`)
 func (p node) checkTypes(types []string) {
 	for _, name := range types {
 		if symbol := strings.Trim(wildcard().FindString(name), "/"); symbol != "" {
-			p.warnInTerms("wildcard", func(t Terms) string {
-				return "the " + symbol + " in " + formatValue(name) + " is not a wildcard; " +
-					t.pick("list each type, or use a where filter with field: type and op: matches", "tick each type in the list")
-			})
+			cure := p.v.terms.pick("list each type, or use a where filter with field: type and op: matches", "tick each type in the list")
+			p.warn("wildcard", "the %s in %s is not a wildcard; %s", symbol, formatValue(name), cure)
 		}
 	}
 }
