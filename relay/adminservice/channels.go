@@ -39,11 +39,8 @@ func notifies(action any, channel string) bool {
 
 // hasAction reports whether an action, or one of its steps, has a name and matching parameters.
 func hasAction(action any, name string, match func(params rules.Object) bool) bool {
-	object, _ := action.(rules.Object)
-	params, _ := object["params"].(rules.Object)
-	if object["action"] == "steps" {
-		steps, _ := params["steps"].(rules.List)
-		return slices.ContainsFunc(steps, func(step any) bool { return hasAction(step, name, match) })
-	}
-	return object["action"] == name && match(params)
+	return slices.ContainsFunc(rules.StepsOf(action), func(step rules.Step) bool {
+		params, _ := step.Members["params"].(rules.Object)
+		return step.Members["action"] == name && match(params)
+	})
 }
