@@ -120,8 +120,9 @@ func (c *Sync) keepSyncing(ctx context.Context, data, dir string, p *printer) {
 	sync := func() error { return (&Sync{Dir: dir, Traffic: c.Traffic, All: true}).sync(ctx, data, p) }
 	foldermanager.Retry(ctx, foldersync.StateDir(data, dir), sync, func(err error) time.Duration {
 		p.recovered = time.Time{} // as in the next status
-		status := foldersync.Status{Phase: foldersync.Retrying, Err: withFolderHint(err, data, dir)}
-		recordStatus(data, foldersync.StateDir(data, dir), dir, status)
+		status := foldersync.Status{Phase: foldersync.Retrying, Err: err}
+		recordStatus(data, foldersync.StateDir(data, dir), dir, status) // the saved problem has its own hint
+		status.Err = withFolderHint(err, data, dir)
 		p.printStatus(status)
 		if errors.Is(err, foldersync.ErrMissing) || errors.Is(err, foldersync.ErrInUse) || errors.Is(err, foldersync.ErrCopy) {
 			return listInterval
