@@ -125,13 +125,13 @@ func Open(ctx context.Context, o Options) (*Link, error) {
 
 	const portHint = "choose another port with --listen 127.0.0.1:PORT"
 	if err := server.CheckFirstStart(ctx, l.folder, o.Listen); err != nil {
-		return nil, cause.WithHint(err, portHint)
+		return nil, cause.ReplaceHint(err, portHint)
 	}
 	if l.lock, err = lockFolder(ctx, l.folder); err != nil {
 		return nil, err
 	}
 	if l.listeners, err = listen(ctx, o); err != nil {
-		return nil, errors.Join(cause.WithHint(err, portHint), l.lock.Close())
+		return nil, errors.Join(cause.ReplaceHint(err, portHint), l.lock.Close())
 	}
 	l.failed = make(chan error, len(l.listeners))
 	return l, nil

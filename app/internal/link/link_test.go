@@ -17,6 +17,7 @@ import (
 	"hearth/app/internal/apptest"
 	"hearth/app/internal/attach"
 	"hearth/app/internal/config"
+	"hearth/internal/base/cause"
 	"hearth/internal/testutil/needtest"
 	"hearth/internal/testutil/porttest"
 	"hearth/relay/admin"
@@ -177,8 +178,12 @@ func TestOpenRefuses(t *testing.T) {
 	} {
 		o := options(test.folder, config.File{})
 		o.Listen = test.listen
-		if _, err := Open(t.Context(), o); err == nil || !strings.Contains(err.Error(), test.want) {
+		_, err := Open(t.Context(), o)
+		if err == nil || !strings.Contains(err.Error(), test.want) {
 			t.Errorf("got %v, want %q", err, test.want)
+		}
+		if hint := cause.Hint(err); strings.Contains(hint, "--port") {
+			t.Errorf("the hint %q names a flag that a link lacks", hint)
 		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"hearth/app/internal/config"
+	"hearth/internal/base/cause"
 	"hearth/internal/base/escape"
 	"hearth/relay/admin"
 )
@@ -29,7 +30,7 @@ func (srv *Server) applyNetwork(ctx context.Context, after config.Settings) (str
 		srv.relay.SetOpen(prev.Open.Value && next.Open.Value)
 		if err := srv.rebind(ctx, to); err != nil {
 			srv.relay.SetOpen(prev.Open.Value)
-			return "", err
+			return "", cause.ReplaceHint(err, "") // flags apply only to a start
 		}
 	}
 	srv.setSettings(after)

@@ -20,6 +20,7 @@ import (
 	"hearth/app/internal/autostart"
 	"hearth/app/internal/config"
 	"hearth/discovery"
+	"hearth/internal/base/cause"
 	"hearth/internal/testutil/needtest"
 	"hearth/internal/testutil/porttest"
 	"hearth/relay/admin"
@@ -59,6 +60,9 @@ func TestChangePortInUse(t *testing.T) {
 	_, err = srv.Change(t.Context(), admin.Change{Port: &port, Name: new("New")})
 	if err == nil || !strings.Contains(err.Error(), fmt.Sprintf("port %d is in use", port)) {
 		t.Errorf("got %v, want a port-in-use error", err)
+	}
+	if hint := cause.Hint(err); hint != "" {
+		t.Errorf("the window gets the command line's hint %q", hint)
 	}
 	wantUnchanged(t, srv, before)
 }

@@ -3,7 +3,6 @@ package phones
 import (
 	"context"
 	"crypto/tls"
-	"fmt"
 	"log/slog"
 	"net"
 	"net/http"
@@ -16,6 +15,7 @@ import (
 	"hearth/app/internal/config"
 	"hearth/app/internal/server"
 	"hearth/discovery"
+	"hearth/internal/base/cause"
 	"hearth/internal/connect/netkit"
 	"hearth/relay/guard"
 )
@@ -81,7 +81,7 @@ func (s *Server) listen(ctx context.Context, e endpoint, owner string) (*listene
 	}
 	tcp, err := server.ListenAt(ctx, e.Listen)
 	if err != nil {
-		return nil, fmt.Errorf("%w; phone_listen in %s selects another address", err, config.FileName)
+		return nil, cause.ReplaceHint(err, "phone_listen in "+config.FileName+" selects another address")
 	}
 
 	l.port = config.ListenerAddr(tcp).Port

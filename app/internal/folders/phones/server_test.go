@@ -217,6 +217,7 @@ func TestBusyPortIsReportedAndRetried(t *testing.T) {
 	h.configure(fmt.Sprintf(`{"phone_listen": %q}`, busy.Addr()))
 	h.pairingURL()
 	h.wantProblem("is in use by")
+	h.wantProblem("selects another address.") // the relay's flags are no remedy
 
 	check(t, busy.Close())
 	h.followServer()
