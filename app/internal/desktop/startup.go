@@ -101,7 +101,7 @@ func (s *startup) usePort(ctx context.Context, port uint16) error {
 	}
 	addr := config.ListenAddr{Addr: settings.ListenAddr().Addr, Port: port}
 	if err := server.CheckListen(ctx, addr); err != nil {
-		return err
+		return cause.ReplaceHint(err, "") // the page asks for another port
 	}
 	if !s.launcher.replacePort(port) {
 		_, err = settings.Save(admin.Change{Port: new(int(port))})
@@ -151,7 +151,8 @@ func (s *startup) diagnose(ctx context.Context) computer.StartupProblem {
 		p.Cause, p.Hint = computer.CauseMissingDatabase, "If you moved hearth.db, put it back and try again. Otherwise, a backup brings your data back."
 	case cause.Has[*access.IdentityError](s.lastStartErr):
 		p.Cause = computer.CauseCorruptIdentity
-		p.Hint = "A repair takes only the key from an encrypted backup."
+		p.Hint = "A repair takes only the key from an encrypted backup. " +
+			"If you have no such backup, move identity.pem out of the data folder, try again, and pair your devices again."
 	case sqlite.NeedsRepair(s.lastStartErr):
 		p.Cause = computer.CauseCorruptDatabase
 		p.Message = "The file hearth.db is corrupt, or is not a Hearth database. It was not modified."

@@ -20,6 +20,9 @@ import (
 	"hearth/app/internal/attach"
 	"hearth/app/internal/config"
 	"hearth/app/internal/folders/phones"
+	"hearth/internal/base/cause"
+	"hearth/relay"
+	"hearth/relay/admin"
 	"hearth/relay/admin/computer"
 )
 
@@ -61,9 +64,23 @@ func TestTakenPortIsRefused(t *testing.T) {
 	if s.Problem().FreePort == int(port) {
 		t.Error("the taken port is suggested")
 	}
-	if _, err := s.Retry(t.Context(), computer.Remedy{Port: port}); err == nil {
-		t.Error("the taken port is accepted")
+	if _, err := s.Retry(t.Context(), computer.Remedy{Port: port}); err == nil || cause.Hint(err) != "" {
+		t.Errorf("got %v with the hint %q, want a refusal that names no flag", err, cause.Hint(err))
 	}
+}
+
+func TestCorruptIdentityNeedsNoBackup(t *testing.T) {
+	folder := t.TempDir()
+	check(t, relay.Edit(t.Context(), folder, func(admin.StoppedEditor) error { return nil }))
+	key := filepath.Join(folder, "identity.pem")
+	check(t, os.WriteFile(key, []byte("corrupt"), 0o600))
+	s := failStart(t, folder, 0, computer.CauseCorruptIdentity)
+	if hint := s.Problem().Hint; !strings.Contains(hint, "move identity.pem") {
+		t.Errorf("got the hint %q", hint)
+	}
+
+	check(t, os.Remove(key))
+	wantStarted(t, s, computer.Remedy{})
 }
 
 // A relay on a network address needs its port on loopback too.
