@@ -51,7 +51,8 @@ func Read(ctx context.Context, owner admin.Owner, o admin.Overview, q admin.Prot
 		return f
 	}
 	if err != nil {
-		protection = admin.Protection{State: admin.ProtectionUnavailable, Summary: "Not known: " + cause.Text(err) + "."}
+		protection = admin.Protection{State: admin.ProtectionUnavailable, Summary: "Not known: " + err.Error() + "."}
+		protection.Advice = wording.Sentence(cause.Hint(err))
 	}
 	f.Protection = &protection
 
