@@ -102,8 +102,8 @@ func (s site) addSecret(c apptest.Computer, name, value string) {
 }
 
 // sync returns the arguments that sync dir once.
-func (s site) sync(dir, stream string, flags ...string) []string {
-	return append([]string{"sync", dir, "--once", "--stream", stream, "--passphrase-file", s.passphrase}, flags...)
+func (s site) sync(dir, stream string) []string {
+	return []string{"sync", dir, "--once", "--stream", stream, "--passphrase-file", s.passphrase}
 }
 
 // backup returns the arguments of an off-site backup.

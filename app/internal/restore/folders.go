@@ -144,7 +144,7 @@ func (b *Backup) open(ctx context.Context, f *folder, passphrase string) error {
 		return b.temp.explain(b.explain(err))
 	case err != nil:
 		f.Problem = cause.Text(err)
-		return nil //nolint:nilerr // one folder does not stop the others
+		return nil // one folder does not stop the others
 	}
 
 	f.Open = true

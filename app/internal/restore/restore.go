@@ -14,6 +14,7 @@ import (
 	"hearth/app/internal/config"
 	"hearth/app/internal/folders/localrelay"
 	"hearth/app/internal/runas"
+	"hearth/internal/base/cause"
 	"hearth/internal/bucket"
 	"hearth/internal/data/appstate"
 	"hearth/relay"
@@ -96,9 +97,9 @@ func Run(ctx context.Context, folder string, s Source, o Options) (Result, error
 	}
 
 	ctx = context.WithoutCancel(ctx)
-	warn := func(message string, err error) {
+	warn := func(effect string, err error) {
 		if err != nil {
-			slog.Warn("the backup is restored, but "+message, "error", err)
+			slog.Warn("the backup is restored, but a later step has failed", "effect", effect, "error", cause.Text(err))
 		}
 	}
 

@@ -34,9 +34,9 @@ func WithPeriod(s string) string {
 
 // ErrorSentence returns the message of err and each of its hints as a [Sentence], on one line.
 func ErrorSentence(err error) string {
-	text := Sentence(strings.ReplaceAll(err.Error(), "\n", "; "))
+	sentences := []string{Sentence(strings.ReplaceAll(err.Error(), "\n", "; "))}
 	for _, hint := range cause.Hints(err) {
-		text += " " + Sentence(hint)
+		sentences = append(sentences, Sentence(hint))
 	}
-	return text
+	return strings.Join(sentences, " ")
 }
