@@ -158,10 +158,24 @@ func TestHoldFollowsCauses(t *testing.T) {
 
 		h.wait(11, "tick")
 		h.send(`{"type":"press"}`)
-		time.Sleep(3 * time.Minute)
-		synctest.Wait()
+		synctest.Sleep(3 * time.Minute)
 		if got := h.device.received(); !slices.Equal(got, []string{"PUT /valve"}) {
 			h.t.Errorf("the switch got %q, want only the command of the button", got)
+		}
+	})
+}
+
+func TestHoldLetsEndFollowItsStart(t *testing.T) {
+	withHoldTest(t, func(h holdTest) {
+		const state = `,"pattern":{"kind":"state","is":{"kind":"where","field":"on","op":"eq","value":true},"until_for":"PT1M","fire":"both"}`
+		h.put(house, "light", "report", state, h.call("{{ active }}"), "")
+		h.restore(h.backUp(), h.t.TempDir(), true)
+
+		h.send(`{"type":"report","on":true}`)
+		h.send(`{"type":"report","on":false}`)
+		synctest.Sleep(3 * time.Minute)
+		if got := h.device.received(); !slices.Equal(got, []string{"PUT /true", "PUT /false"}) {
+			h.t.Errorf("the switch got %q, want the start and the end", got)
 		}
 	})
 }
@@ -173,8 +187,7 @@ func TestEndOfHoldResumesStates(t *testing.T) {
 			h.putState("siren", "start", more)
 			h.device.down.Store(true)
 			h.send(`{"type":"report","on":true}`)
-			time.Sleep(reportInterval) // the backup has both starts
-			synctest.Wait()
+			synctest.Sleep(reportInterval) // the backup has both starts
 			h.restore(h.backUp(), h.t.TempDir(), true)
 			h.device.down.Store(false)
 

@@ -15,7 +15,7 @@ import (
 
 // A test restore or a copy has the rules of the relay in use, and reaches the same devices. While
 // its hold is active, the pool starts a run that calls a device only if a client or the owner has
-// caused the run. It holds every other such run when the run becomes due.
+// caused the run, or the start that the run ends. It holds every other such run when it becomes due.
 //
 // Only the goroutine of [Pool.Run] holds and resumes runs, so the end of a hold misses no run.
 
@@ -31,7 +31,7 @@ func (p *Pool) withoutHeld(ctx context.Context, rule *rules.Rule, due []store.Ru
 
 	for i := range due {
 		listed := &due[i]
-		if p.isRequested(ctx, listed, since) {
+		if p.isRequested(ctx, listed, since) || p.endsRequestedStart(ctx, listed, since) {
 			rest = append(rest, *listed)
 			continue
 		}
@@ -82,6 +82,24 @@ func (p *Pool) isRequested(ctx context.Context, run *store.RuleRun, since time.T
 	parents := p.possibleParents(ctx, run, event)
 	isOwn := func(parent store.RuleRun) bool { return !p.isRequested(ctx, &parent, since) }
 	return len(parents) > 0 && !slices.ContainsFunc(parents, isOwn)
+}
+
+// endsRequestedStart reports whether a run ends a state whose start the hold has let pass. To hold
+// that end would leave on a device that this relay has switched on.
+func (p *Pool) endsRequestedStart(ctx context.Context, end *store.RuleRun, since time.Time) bool {
+	if end.Active == nil || *end.Active {
+		return false
+	}
+
+	filter := store.RunFilter{Rule: end.Rule, ScopeKeys: []string{end.ScopeKey}, Before: end.Number}
+	earlier, err := p.store.RuleRuns(ctx, end.Ref, filter, 1)
+	if err != nil || len(earlier) == 0 {
+		return false
+	}
+
+	start := &earlier[0]
+	hasRun := start.Tried > 0 && !start.Held
+	return hasRun && p.isRequested(ctx, start, since)
 }
 
 // possibleParents returns the runs that may have published the event that fired a run. The event
