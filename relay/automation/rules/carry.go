@@ -37,11 +37,13 @@ func (r *Rule) CarriedKey(s *State) string {
 }
 
 // LosesEnd reports whether a state of r that is active in a stream loses its end once next replaces r.
-// An alert is no substitute for the end of another action.
+// An alert is no substitute for the end of another action, and neither is a call of another device.
 func (r *Rule) LosesEnd(next *Rule, stream string) bool {
 	carried := next.FiresEnds() && r.HasScopeOf(next) && slices.Contains(next.Streams, stream)
 	becomesAlert := r.Then.Name != "notify" && next.Then.Name == "notify"
-	return r.FiresEnds() && (!carried || becomesAlert)
+	devices := next.Then.devices()
+	dropsDevice := slices.ContainsFunc(r.Then.devices(), func(d string) bool { return !slices.Contains(devices, d) })
+	return r.FiresEnds() && (!carried || becomesAlert || dropsDevice)
 }
 
 // LeavesDeviceOn is like [Rule.LosesEnd] for an end that may switch a device off.

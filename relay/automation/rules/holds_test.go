@@ -102,7 +102,7 @@ func TestCauseOfLateTick(t *testing.T) {
 
 func TestEditLeavesDeviceOn(t *testing.T) {
 	t.Parallel()
-	const heater = "{name: r, streams: [hall, shed], scope: {fields: [a, b]}, then: {action: webhook}, " +
+	const heater = "{name: r, streams: [hall, shed], scope: {fields: [a, b]}, then: {action: webhook, params: {url: 'http://plug:80/on'}}, " +
 		"when: {filter: {kind: on, types: [x, y]}, pattern: {kind: state, is: {kind: on, types: [x]}, fire: both}}}"
 	old := parseYAML(t, heater)
 	for _, test := range []struct {
@@ -116,7 +116,10 @@ func TestEditLeavesDeviceOn(t *testing.T) {
 		{"both", "end", false},
 		{"both", "start", true},
 		{"types: [x]", "types: [y]", false},
-		{"webhook", "steps", false},
+		{"webhook, params: {url: 'http://plug:80/on'}", "steps, params: {steps: [{action: webhook, params: {url: 'http://plug:80'}}]}", false},
+		{"plug:80/on", "PLUG:80/{{ active }}", false},
+		{"plug", "lamp", true},
+		{"webhook, params: {url: 'http://plug:80/on'}", "exec, params: {program: plug}", true},
 		{"webhook", "notify", true},
 	} {
 		edited := strings.Replace(heater, test.from, test.to, 1)

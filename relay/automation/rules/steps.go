@@ -3,6 +3,9 @@ package rules
 import (
 	"slices"
 	"strconv"
+	"strings"
+
+	"hearth/internal/base/lazyregexp"
 )
 
 // A Step is a step of the action "steps", or any other action as a whole.
@@ -34,6 +37,28 @@ func (a Action) Steps() []Step { return StepsOf(Object{"action": a.Name, "params
 // CallsDevice reports whether s is a webhook or a program.
 func (s Step) CallsDevice() bool {
 	return s.Members["action"] == "webhook" || s.Members["action"] == "exec"
+}
+
+// urlHost matches the host and port of a URL, which need not be valid before its expressions are evaluated.
+var urlHost = lazyregexp.New(`://([^/?#]+)`)
+
+// devices returns the hosts of a's webhooks, and the names of its programs.
+func (a Action) devices() (names []string) {
+	for _, s := range a.Steps() {
+		if !s.CallsDevice() {
+			continue
+		}
+
+		params := s.Members.object("params")
+		url, _ := params["url"].(string)
+		program, _ := params["program"].(string)
+		if host := urlHost().FindStringSubmatch(url); host != nil {
+			names = append(names, strings.ToLower(host[1]))
+		} else if program != "" {
+			names = append(names, program)
+		}
+	}
+	return names
 }
 
 // CallsDevice reports whether a step of r's action is a webhook or a program.
