@@ -127,6 +127,7 @@ func TestCompleteRepeat(t *testing.T) {
 		"state becomes each":   {toggle, storedForm(t, rule(state+calls)), "false"},
 		"no longer says so":    {toggle, storedForm(t, safe), "false"},
 		"gains a retry":        {rule(each + calls + `,"retry":{"max_attempts":9}`), storedForm(t, once), "true"},
+		"has declined":         {rule(each + calls + `,"retry":{"max_attempts":9}`), storedForm(t, rule(each+calls+`,"retry":{"max_attempts":9},"safe_to_repeat":false`)), "false"},
 	} {
 		complete := func(text string) string {
 			r, err := Parse([]byte(text))

@@ -38,8 +38,9 @@ func (r *Rule) completeRepeat(given Object, stored []byte) []Default {
 	members := len(given.object("retry"))
 	hasOwnRetry := r.SetsRetry() || members > 0 && members < len(r.Retry.canonical())
 
-	r.SafeToRepeat = &hasOwnRetry
-	if hasOwnRetry {
+	hasDeclined := err == nil && old.SendsOnce() && old.SetsRetry() // although it had its own retry
+	r.SafeToRepeat = new(hasOwnRetry && !hasDeclined)
+	if *r.SafeToRepeat {
 		return []Default{defaultRepeat}
 	}
 	return []Default{defaultSendOnce}
