@@ -260,6 +260,9 @@ type DeadLetter struct {
 	Run      string    `json:"run,omitempty"` // run ID; empty for an evaluation error
 	Error    string    `json:"error"`
 	At       time.Time `json:"at"`
+
+	// Unanswered means that the run's request may have been carried out.
+	Unanswered bool `json:"unanswered,omitempty"`
 }
 
 // RunValues holds the retention settings for finished runs. Their events stay in the

@@ -161,7 +161,7 @@ func (svc *Service) DeadLetters(ctx context.Context, before uint64, limit int) (
 			for i, l := range deadLetters {
 				out[i] = admin.DeadLetter{
 					StreamRef: admin.StreamRef(ref), Number: l.Number, Rule: l.Rule, Position: l.Seq, Run: l.RunID,
-					Error: render.Line(l.Error, maxErrorLen), At: l.At,
+					Error: render.Line(l.Error, maxErrorLen), At: l.At, Unanswered: l.Reason == automation.ReasonUnanswered,
 				}
 			}
 			return out, err

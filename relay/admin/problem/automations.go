@@ -94,6 +94,9 @@ func (l *List) addDeadLetters(letters []admin.DeadLetter) {
 	if n := len(runs); n > 1 || n == 1 && !l.Has(AlertsUndelivered) {
 		p := l.add(DeadLetters, atLeast+english.Plural(n, "action", "actions")+" of "+ruleNames(runs)+" failed.", "")
 		p.Hint = "See hearth rules dead-letters, then use hearth runs retry --all or skip --all."
+		if slices.ContainsFunc(letters, func(d admin.DeadLetter) bool { return d.Unanswered }) {
+			p.Advice = "A request got no response, but may have been carried out. Check its device before you retry or skip the run."
+		}
 	}
 	if n := len(events); n > 0 {
 		title := atLeast + english.Plural(n, "event", "events") + " could not be evaluated by " + ruleNames(events) + "."

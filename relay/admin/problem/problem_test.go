@@ -162,3 +162,12 @@ func TestComputerProblems(t *testing.T) {
 		t.Errorf("away from home: got %q", got)
 	}
 }
+
+func TestUnansweredRequestAdvisesCheck(t *testing.T) {
+	for _, unanswered := range []bool{false, true} {
+		facts := Facts{DeadLetters: []admin.DeadLetter{{Rule: "gate", Run: "r", Unanswered: unanswered}}}
+		if advice := facts.Problems()[0].Advice; strings.Contains(advice, "Check its device") != unanswered {
+			t.Errorf("unanswered %t: got the advice %q", unanswered, advice)
+		}
+	}
+}
