@@ -9,6 +9,7 @@ import (
 	"fyne.io/fyne/v2/test"
 
 	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 )
@@ -38,6 +39,36 @@ func (l *operationLog) OperateRun(ctx context.Context, ref admin.RunRef, op admi
 	}
 	l.positions = append(l.positions, run.FiredAt)
 	return l.Owner.OperateRun(ctx, ref, op)
+}
+
+// onHold is a relay that may be a test restore.
+type onHold struct{ admin.Owner }
+
+func (onHold) Overview(context.Context) (admin.Overview, error) {
+	return admin.Overview{Problems: problem.OfHold(true, "")}, nil
+}
+
+func TestResumeAllAsksOnHold(t *testing.T) {
+	s, v := openAutomations(t)
+	s.SaveRule(failingRule)
+	s.Publish(screentest.NumberedEvents("bell", 1)...)
+	v.ShowDeadLetters()
+	s.WaitFor("a dead letter", func() bool { return len(v.runs.failed.all) == 1 })
+
+	log := &operationLog{Owner: onHold{s.Env.Owner}}
+	s.Env.Owner = log
+	v.held.show(1)
+	test.Tap(uitest.FindButton(t, v.held.content, "Resume all"))
+	s.Drain()
+	if len(log.positions) > 0 {
+		t.Fatal("a run was resumed without a question")
+	}
+
+	s.TapDialog("Resume all")
+	s.Drain()
+	if len(log.positions) != 1 {
+		t.Errorf("resumed the runs at %v, want one run", log.positions)
+	}
 }
 
 // A retry follows the firing order, even if the runs failed in another. A skip goes

@@ -28,7 +28,7 @@ type heldBanner struct {
 
 func newHeldBanner(env *shell.Env, openList func()) *heldBanner {
 	h := &heldBanner{message: widgets.NewParagraph("", theme.ColorNameForeground)}
-	resume := widgets.NewButton("Resume all", func() { h.applyToAll(admin.RetryRun) })
+	resume := widgets.NewButton("Resume all", func() { h.resumeAll(env) })
 	skip := widgets.NewButton("Skip all", func() { h.applyToAll(admin.SkipRun) })
 	h.bulk = newBulkOperation(env, h.render, resume, skip)
 	view := widgets.NewButton("View runs", openList)
@@ -58,6 +58,22 @@ func (h *heldBanner) render() {
 	}
 	h.content.Hidden = h.count == 0
 	h.content.Refresh()
+}
+
+// resumeAll retries the held runs. It asks first if the relay is on hold, and so may be a test.
+func (h *heldBanner) resumeAll(env *shell.Env) {
+	const text = "This relay is on hold, because it may be a test restore or a copy. The runs call your real devices, " +
+		"and later runs are held again. Overview says how to end the hold."
+	resume := func() { h.applyToAll(admin.RetryRun) }
+	window := widgets.WindowOf(h.content)
+
+	env.RunAsync(func(ctx context.Context) (func(), error) {
+		overview, err := env.Owner.Overview(ctx)
+		if !problem.List(overview.Problems).Has(problem.OnHold, problem.CopyOnHold) {
+			return resume, err
+		}
+		return func() { shell.Confirm(window, "Resume the held runs?", text, "Resume all", resume) }, err
+	}, func(err error) { widgets.ShowError(window, "Cannot resume the runs", err) })
 }
 
 func (h *heldBanner) applyToAll(op admin.RunOperation) {
