@@ -14,6 +14,9 @@ import (
 const (
 	ReasonUnanswered = "unanswered"  // a request got no response, and must not be repeated
 	ReasonStepOutput = "step_output" // an expression that reads a step failed; its error can quote a response
+
+	// ReasonResponses is no failure. It marks a successful run whose output holds [Responses], and is never shown.
+	ReasonResponses = "responses"
 )
 
 // errorSummaries maps the failure reasons of webhooks and programs to the texts that replace

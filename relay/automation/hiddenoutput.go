@@ -56,8 +56,13 @@ func (r *Responses) add(steps []rules.Step) {
 
 // AddVersions adds the responses of each version that the rule has had since run was created,
 // because a run does not record which versions have executed it. It reads no version twice.
+//
+// The dates mislead if the clock has gone back, so it reads all versions for a run that is known
+// to hold responses, or has stopped after a step.
 func (r *Responses) AddVersions(ctx context.Context, history RuleHistory, run *store.RuleRun) error {
-	for r.version == 0 || !r.savedAt.Before(run.CreatedAt) {
+	isStopped := run.Status != store.Running && run.Status != store.Succeeded
+	readsAll := run.Reason == ReasonResponses || isStopped && len(run.Checkpoint) > 0
+	for readsAll || r.version == 0 || !r.savedAt.Before(run.CreatedAt) {
 		list, err := history.RuleHistory(ctx, run.Space, run.Rule, r.version, 1)
 		if err != nil || len(list) == 0 {
 			return err

@@ -98,6 +98,10 @@ func (s *Service) Run(ctx context.Context, c Caller, stream, id string, full boo
 // checkpoint. It does not hide the [Responses] in the output of a successful run.
 func (c Caller) ShowRun(run store.RuleRun) Run {
 	run.Error = c.showRunError(run)
+	if run.Reason == ReasonResponses {
+		run.Reason = ""
+	}
+
 	out := Run{
 		ID: run.ID, Rule: run.Rule, ScopeKey: run.ScopeKey, Scope: run.Scope, FiredSeq: run.FiredSeq, Matched: append([]uint64{}, run.Matched...),
 		CorrelationID: run.Chain, Depth: run.Depth, Status: run.Status.String(), Held: run.Held, AttemptCount: run.Tried,

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"hearth/internal/base/testhook"
 	"hearth/internal/testutil/waittest"
 	"hearth/relay/automation"
 )
@@ -73,6 +74,23 @@ func TestHiddenOutput(t *testing.T) {
 			h.putChat(t, "update_rule", workerAction)
 			h.wantResponseHidden(t, id)
 		})
+	}
+}
+
+// The test changes the clock of all relays, so it is not parallel.
+func TestHiddenOutputAfterClockWentBack(t *testing.T) {
+	t.Cleanup(func() { testhook.ClockOffset.Store(0) })
+	for status, then := range map[string]string{"succeeded": loginAction, "dead_lettered": stepsAction(loginStep, quotingStep)} {
+		testhook.ClockOffset.Store(0)
+		h := startHooked(t, then)
+		id := h.ring(t, status)
+
+		testhook.ClockOffset.Store(int64(-time.Hour))
+		h.putChat(t, "update_rule", workerAction)
+		h.wantResponseHidden(t, id)
+		if run := h.get(t, nil, "/streams/house/runs/"+id); bytes.Contains(run, []byte(automation.ReasonResponses)) {
+			t.Errorf("the run shows its mark: %s", run)
+		}
 	}
 }
 

@@ -74,6 +74,10 @@ func checkpoint(run *store.RuleRun, step string, state []byte) (store.ReservedEv
 func succeed(run *store.RuleRun, now time.Time, output []byte, responses automation.Responses) (store.ReservedEvent, error) {
 	endAttempt(run, now, "", "")
 	run.Status, run.Error, run.Reason, run.Output = store.Succeeded, "", "", normalizeOutput(output)
+	if responses.Hides("output") {
+		run.Reason = automation.ReasonResponses
+	}
+
 	event := automation.RunSucceeded{RunID: run.ID, Rule: run.Rule}
 	if len(run.Output) > 0 {
 		event.Output = jsontext.Value(responses.HideOutput(run.Output))
