@@ -2,9 +2,13 @@
 package format
 
 import (
+	"errors"
+	"fmt"
+
 	"hearth/internal/base/cause"
 	"hearth/internal/base/wording"
 	"hearth/relay/admin/refusal"
+	"hearth/relay/store"
 )
 
 // MaxTitleLen is the number of characters of a name that fit in a title.
@@ -75,6 +79,9 @@ func Error(err error) string {
 	case cause.CorruptDatabase, cause.CorruptStream:
 		err = cause.ReplaceHint(err, RepairAdvice)
 	case cause.Quota: // its message is for a device
+		if e, ok := errors.AsType[*store.QuotaError](err); ok {
+			return fmt.Sprintf("The write would exceed the quota of the space %q (%d bytes): raise it.", e.Space, e.Limit)
+		}
 		return wording.Sentence(refusal.Reason(code, err.Error()))
 	}
 	return wording.ErrorSentence(err)
