@@ -12,6 +12,7 @@ import (
 
 	"hearth/app/internal/attach"
 	"hearth/app/internal/config"
+	"hearth/app/internal/folders/foldersync"
 	"hearth/app/internal/restore"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
@@ -189,6 +190,9 @@ func (c Restore) printRestored(out io.Writer, folder string, source restore.Sour
 
 	if config.HasLink(folder) {
 		fmt.Fprintln(t, "link\tThis computer is still linked. If that relay is lost, end the link before you start Hearth:", command("link --disconnect"))
+		if result.ID == "" && foldersync.HasStates(folder) { // only a relay's ID can lead its folders here
+			fmt.Fprintln(t, "folders\tStart the relay, and sync each folder once with:", command("sync DIR --relay local"))
+		}
 	}
 
 	listAll := func(names []string, _ int) string { return wording.ListFunc(names, len(names), escape.Quote) }
