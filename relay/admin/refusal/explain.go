@@ -38,7 +38,7 @@ type template struct {
 }
 
 // templates lists all templates. The first that matches is used.
-var templates = slices.Concat(pathTemplates, requestTemplates, connectionTemplates)
+var templates = slices.Concat(pathTemplates, requestTemplates, accessTemplates, connectionTemplates)
 
 // Explain explains a refusal. An unknown code gets a generic explanation that
 // quotes the refusal's message.
