@@ -329,14 +329,14 @@ func (r *responder) status() Status {
 		switch name := reg.conn.iface.name; {
 		case !r.hasAddresses(reg):
 			notListening++
-			s.Unused = append(s.Unused, Unused{name, "the service does not listen on it"})
+			s.Unused = append(s.Unused, Unused{Interface: name, Reason: "the service does not listen on it"})
 		case reg.announced() && reg.err == nil:
 			s.Announced = append(s.Announced, Announcement{
 				Interface: name, Addresses: r.zone.addresses(reg.conn.iface), Name: r.service.Name, Instance: r.zone.label,
 			})
 		case reg.err != nil:
 			problems = append(problems, wording.ErrorSentence(reg.err))
-			s.Unused = append(s.Unused, Unused{name, reg.err.Error()})
+			s.Unused = append(s.Unused, Unused{Interface: name, Reason: reg.err.Error()})
 		}
 	}
 	slices.SortFunc(s.Announced, func(x, y Announcement) int { return cmp.Compare(x.Interface, y.Interface) })

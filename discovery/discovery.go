@@ -98,6 +98,7 @@ type Announcement struct {
 type Unused struct {
 	Interface string
 	Reason    string // a clause to follow "not used: "
+	vpn       bool   // it is skipped as a VPN
 }
 
 // Found is a discovered service.

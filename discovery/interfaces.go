@@ -46,8 +46,6 @@ var dockerBridge = lazyregexp.New(`^br-[0-9a-f]{12}$`)
 const (
 	reasonContainer = "it is a container network"
 	reasonVM        = "it is a virtual machine network"
-	reasonVPN       = "it is a VPN"
-	reasonTunnel    = "it is a point-to-point link, such as a VPN"
 	reasonApple     = "it is an Apple peer-to-peer interface"
 )
 
@@ -109,13 +107,19 @@ func virtualReason(name string, flags net.Flags) string {
 	case flags&net.FlagLoopback != 0:
 		return "it is a loopback interface"
 	case flags&net.FlagPointToPoint != 0:
-		return reasonTunnel
+		return "it is a point-to-point link, such as a VPN"
 	case flags&net.FlagMulticast == 0:
 		return "it does not support multicast"
-	case dockerBridge().MatchString(name):
-		return reasonContainer
 	case hasVPNName(name):
-		return reasonVPN
+		return "it is a VPN"
+	}
+	return localReason(name)
+}
+
+// localReason explains a name that marks a virtual network other than a VPN, or returns "".
+func localReason(name string) string {
+	if dockerBridge().MatchString(name) {
+		return reasonContainer
 	}
 	for _, m := range virtualPrefixes {
 		if strings.HasPrefix(name, m.prefix) {
@@ -140,6 +144,12 @@ func (o Options) excludeReason(name string, flags net.Flags) string {
 	}
 }
 
+// skipsAsVPN reports whether i is left out because it is a tunnel, and not by the settings.
+func (o Options) skipsAsVPN(i net.Interface) bool {
+	bySettings := len(o.Interfaces) > 0 || slices.Contains(o.Except, i.Name)
+	return !bySettings && (i.Flags&net.FlagPointToPoint != 0 || hasVPNName(i.Name))
+}
+
 // listInterfaces returns the selected interfaces that are running and have an address,
 // and a reason for each of the others. It fails if none is usable.
 func (o Options) listInterfaces() (all []iface, unused []Unused, err error) {
@@ -150,14 +160,14 @@ func (o Options) listInterfaces() (all []iface, unused []Unused, err error) {
 	for _, i := range interfaces {
 		ifc, reason := o.inspect(i)
 		if reason != "" {
-			unused = append(unused, Unused{i.Name, reason})
+			unused = append(unused, Unused{Interface: i.Name, Reason: reason, vpn: o.skipsAsVPN(i)})
 		} else {
 			all = append(all, ifc)
 		}
 	}
 	for _, name := range o.Interfaces {
 		if !slices.ContainsFunc(interfaces, func(i net.Interface) bool { return i.Name == name }) {
-			unused = append(unused, Unused{name, "it does not exist"})
+			unused = append(unused, Unused{Interface: name, Reason: "it does not exist"})
 		}
 	}
 	switch {

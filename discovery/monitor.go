@@ -76,7 +76,7 @@ func (m *interfaceMonitor) poll(now time.Time) (changes []change) {
 		c, err := open(ifc, m.in)
 		if err != nil {
 			m.err = err
-			m.unused = append(m.unused, Unused{ifc.name, err.Error()})
+			m.unused = append(m.unused, Unused{Interface: ifc.name, Reason: err.Error()})
 			m.log.Debug("skipping interface", "interface", ifc.name, "error", err)
 			continue
 		}
@@ -107,7 +107,7 @@ func (m *interfaceMonitor) healthy() bool {
 // countVPNs returns the number of interfaces that the last poll skipped as VPNs.
 func (m *interfaceMonitor) countVPNs() (n int) {
 	for _, u := range m.unused {
-		if u.Reason == reasonVPN || u.Reason == reasonTunnel {
+		if u.vpn {
 			n++
 		}
 	}

@@ -43,8 +43,11 @@ func VPNAddresses() (all []netip.Prefix) {
 
 // isVPN decides by the name if it is known, and otherwise by the flags.
 func isVPN(name string, flags net.Flags) bool {
-	if reason := virtualReason(name, net.FlagMulticast); reason != "" {
-		return reason == reasonVPN
+	switch {
+	case hasVPNName(name):
+		return true
+	case localReason(name) != "", flags&net.FlagLoopback != 0:
+		return false
 	}
-	return flags&net.FlagLoopback == 0 && virtualReason(name, flags) != ""
+	return virtualReason(name, flags) != ""
 }

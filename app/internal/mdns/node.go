@@ -204,7 +204,7 @@ func (n *Node) announced() admin.Neighbourhood {
 		result.Announced = append(result.Announced, announcement)
 	}
 	for _, u := range status.Unused {
-		result.Unused = append(result.Unused, admin.UnusedInterface(u))
+		result.Unused = append(result.Unused, admin.UnusedInterface{Interface: u.Interface, Reason: u.Reason})
 	}
 	return result
 }
