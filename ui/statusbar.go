@@ -3,12 +3,6 @@ package ui
 import (
 	"strings"
 
-	"fyne.io/fyne/v2"
-	"fyne.io/fyne/v2/container"
-	"fyne.io/fyne/v2/theme"
-	"fyne.io/fyne/v2/widget"
-
-	"hearth/internal/base/cause"
 	"hearth/internal/base/wording"
 	"hearth/internal/connect/netkit"
 	"hearth/relay/admin"
@@ -18,6 +12,11 @@ import (
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/container"
+	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
 )
 
 // statusBar shows this computer's name, the health, how the relay is reached, and the screen's main button.
@@ -201,7 +200,7 @@ func (b *statusBar) setScreen(s shell.Screen, usable bool) {
 func (b *statusBar) showUnreachable(err error) {
 	b.setState("Not reachable",
 		theme.ColorNameError,
-		strings.TrimSpace(wording.Sentence("cannot reach the relay: "+cause.Text(err))+" "+b.serviceHint),
+		strings.TrimSpace(wording.Sentence("cannot reach the relay: "+format.ErrorClause(err))+" "+b.serviceHint),
 	)
 	b.issues = 0
 	b.fixButton.Hide()

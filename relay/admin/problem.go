@@ -1,6 +1,10 @@
 package admin
 
-import "strings"
+import (
+	"strings"
+
+	"hearth/internal/base/cause"
+)
 
 // Problem is a condition that the owner should know of. Package problem declares the codes and
 // creates the values. The texts are untrusted.
@@ -11,7 +15,8 @@ type Problem struct {
 	Advice   string   `json:"advice"`         // the cause and the cure
 	Hint     string   `json:"hint,omitempty"` // names the commands for which the window has a button
 
-	Stream StreamRef `json:"stream,omitzero"` // set if it concerns one stream
+	Cause  cause.Code `json:"cause,omitempty"` // of the failure that Advice describes, if it has a code
+	Stream StreamRef  `json:"stream,omitzero"` // set if it concerns one stream
 
 	// MassChangeID tells mass changes apart. It stays the same while a mass change grows.
 	MassChangeID string `json:"id,omitempty"`

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/base/wording"
 	"hearth/relay/protocol"
 )
@@ -72,6 +73,9 @@ type Protection struct {
 	State     string `json:"state"`            // one of the Protection constants; later versions add states
 	Summary   string `json:"summary"`          // one sentence
 	Advice    string `json:"advice,omitempty"` // the next step, in sentences
+
+	// Cause is the code of the failure that Advice describes, if it has one.
+	Cause cause.Code `json:"cause,omitempty"`
 
 	// ProtectedBy lists the folder and the bucket that protect the data.
 	ProtectedBy []string `json:"protected_by,omitempty"`

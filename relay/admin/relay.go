@@ -3,6 +3,8 @@ package admin
 import (
 	"context"
 	"time"
+
+	"hearth/internal/base/cause"
 )
 
 // Relay inspects a relay. Its methods read from short snapshots and are safe for
@@ -121,8 +123,9 @@ type Overview struct {
 
 	// BackedUp is the time of the newest backup. BackupFailed explains why a due backup
 	// is missing. See Backups.
-	BackedUp     time.Time `json:"backed_up,omitzero"`
-	BackupFailed string    `json:"backup_failed,omitempty"`
+	BackedUp          time.Time  `json:"backed_up,omitzero"`
+	BackupFailed      string     `json:"backup_failed,omitempty"`
+	BackupFailedCause cause.Code `json:"backup_failed_cause,omitempty"`
 }
 
 // Damage describes corruption in a stream.

@@ -31,7 +31,7 @@ func (sv StoreView) Backups(context.Context) (admin.Backups, error) {
 func toBackups(s backup.State) admin.Backups {
 	b := admin.Backups{
 		Folder: s.Folder, Every: s.Every, Keep: s.Keep, Recipient: s.Recipient, Next: s.Next,
-		Failed: backupProblem(s), FailedCause: cause.Of(s.Failed),
+		Failed: backupProblem(s), FailedCause: backupCause(s),
 		Running: s.Running, Done: s.Done, Total: s.Total, Kept: toBackupList(s.Kept), Others: toBackupList(s.Others),
 		At: s.At, KeepWeekly: s.KeepWeekly, KeepMonthly: s.KeepMonthly, Uncounted: toBackupList(slices.Concat(s.Damaged, s.Unrecorded)),
 		KeyMissing: s.KeyMissing,
@@ -104,6 +104,14 @@ func backupProblem(s backup.State) string {
 	}
 }
 
+// backupCause returns the code of the [backupProblem], or "".
+func backupCause(s backup.State) cause.Code {
+	if s.Failed == nil && len(s.Kept) > 0 && len(s.Kept[0].Lacking) > 0 {
+		return cause.CorruptStream
+	}
+	return cause.Of(s.Failed)
+}
+
 func folderTakeoverProblem(folder string) admin.Problem {
 	return takeoverProblem("Automatic backups are paused", folder)
 }
@@ -117,6 +125,7 @@ func AddBackupStatus(sv StoreView, o *admin.Overview) {
 		o.Problems = append(o.Problems, folderTakeoverProblem(local.Folder))
 	} else {
 		o.BackupFailed = backupProblem(local)
+		o.BackupFailedCause = backupCause(local)
 	}
 	o.Problems = slices.Concat(o.Problems, offsiteProblems(offsite), otherBackupProblems(local), otherBackupProblems(offsite))
 }

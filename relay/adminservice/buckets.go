@@ -202,7 +202,9 @@ func offsiteProblems(s backup.State) problem.List {
 	case errors.Is(s.Failed, bucket.ErrOtherCopy):
 		return problem.List{takeoverProblem("Off-site backups are paused", s.Bucket.URL)}
 	case failure != "":
-		return problem.List{problem.New(problem.OffsiteFailed, "The off-site backup has a problem.", failure)}
+		p := problem.New(problem.OffsiteFailed, "The off-site backup has a problem.", failure)
+		p.Cause = backupCause(s)
+		return problem.List{p}
 	}
 	return nil
 }

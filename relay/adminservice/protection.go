@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"hearth/internal/base/cause"
@@ -129,6 +128,12 @@ func unprotected(state, reason, advice string) verdict {
 	return verdict{Protection: p, reason: reason}
 }
 
+// causedBy adds the code of a failure.
+func (v verdict) causedBy(code cause.Code) verdict {
+	v.Cause = code
+	return v
+}
+
 // bestProtection judges each destination, and returns the best result. The folder is first.
 func bestProtection(states []backup.State, awake time.Duration, covered ...coveredFolder) admin.Protection {
 	var all []verdict
@@ -163,7 +168,7 @@ func bestProtection(states []backup.State, awake time.Duration, covered ...cover
 			continue
 		}
 
-		best.Gap = strings.ToUpper(p.reason[:1]) + p.reason[1:] + "."
+		best.Gap = wording.Sentence(p.reason)
 		best.GapAdvice = "Back up there now."
 		switch p.State {
 		case admin.ProtectionFirstBackup:
@@ -217,13 +222,14 @@ func judge(s backup.State, awake time.Duration) verdict {
 	case len(s.Kept) == 0 && progressing(s):
 		return unprotected(admin.ProtectionFirstBackup, "the first backup to "+s.Folder+" is "+describeProgress(s), "Keep the relay running. It counts once it is complete.")
 	case len(s.Kept) == 0 && s.Failed != nil:
-		return unprotected(admin.ProtectionFailed, "the backup to "+s.Folder+" failed", sentence(s.Failed))
+		return unprotected(admin.ProtectionFailed, "the backup to "+s.Folder+" failed", sentence(s.Failed)).causedBy(cause.Of(s.Failed))
 	case len(s.Kept) == 0:
 		return unprotected(admin.ProtectionFirstBackup, s.Folder+" has no backup", "Back up now.")
 	case late(s) && catchingUp(s, awake) && s.Failed == nil:
 		return unprotected(admin.ProtectionPending, "the last backup "+describeAge(s), "Hearth is about to make the next one, or is making it.")
 	case late(s):
-		return unprotected(admin.ProtectionOverdue, "the backup to "+s.Folder+" is overdue, and the last one "+describeAge(s), overdueAdvice(s, awake))
+		return unprotected(admin.ProtectionOverdue, "the backup to "+s.Folder+" is overdue, and the last one "+describeAge(s), overdueAdvice(s, awake)).
+			causedBy(cause.Of(s.Failed))
 	case age(s) > maxBackupAge:
 		return unprotected(admin.ProtectionOverdue, "the last backup "+describeAge(s), "Choose a shorter interval.")
 	}
@@ -234,7 +240,7 @@ func judge(s backup.State, awake time.Duration) verdict {
 		return judgeLoss(s)
 	case len(last.Lacking) > 0 || last.LostBlobs > 0 || last.Risk != "":
 		s.Failed = nil // describe the backup, not a later attempt
-		return unprotected(admin.ProtectionIncomplete, "the last backup in "+s.Folder+" is incomplete or at risk", backupProblem(s))
+		return unprotected(admin.ProtectionIncomplete, "the last backup in "+s.Folder+" is incomplete or at risk", backupProblem(s)).causedBy(backupCause(s))
 	}
 
 	summary := fmt.Sprintf("Protected: the last backup in %s %s", s.Folder, describeAge(s))

@@ -6,10 +6,12 @@ import (
 	"testing"
 	"time"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/bucket"
 	"hearth/relay/admin"
 	"hearth/relay/backup"
 	"hearth/relay/backup/recovery"
+	"hearth/relay/store"
 )
 
 func TestJudgeDestination(t *testing.T) {
@@ -126,5 +128,13 @@ func TestKeyGapWithoutPositions(t *testing.T) {
 	s := backup.State{Folder: "/nas", Recipient: key, Kept: []backup.Kept{{Encrypted: true, Recipient: key}}}
 	if got := describeKeyGap(s, []coveredFolder{{seq: 1}}); !strings.Contains(got, "no longer records") {
 		t.Errorf("got %q, which must not claim that a folder stays locked", got)
+	}
+}
+
+// The window chooses its words for corruption by the cause.
+func TestProtectionHasCause(t *testing.T) {
+	failed := backup.State{Folder: "/nas", Every: day, Listed: true, Failed: &store.CorruptError{}}
+	if p := bestProtection([]backup.State{failed}, day); p.Cause != cause.CorruptStream {
+		t.Errorf("got %+v", p)
 	}
 }

@@ -2,6 +2,7 @@
 package wording
 
 import (
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -14,8 +15,10 @@ var leadingName = lazyregexp.New(`^\S*(?:://|\w\.\w)`)
 
 // Sentence capitalizes a message, unless it begins with an address or a file name, and ends it
 // with a period. It changes nothing else.
-func Sentence(s string) string {
-	s = WithPeriod(s)
+func Sentence(s string) string { return Capitalize(WithPeriod(s)) }
+
+// Capitalize is like [Sentence], but adds no period.
+func Capitalize(s string) string {
 	if leadingName().MatchString(s) {
 		return s
 	}
@@ -39,4 +42,9 @@ func ErrorSentence(err error) string {
 		sentences = append(sentences, Sentence(hint))
 	}
 	return strings.Join(sentences, " ")
+}
+
+// Join joins the parts that are not empty.
+func Join(separator string, parts ...string) string {
+	return strings.Join(slices.DeleteFunc(slices.Clone(parts), func(s string) bool { return s == "" }), separator)
 }

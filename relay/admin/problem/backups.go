@@ -7,7 +7,7 @@ import (
 
 func (l *List) addBackups(f Facts) {
 	if f.Overview.BackupFailed != "" {
-		l.add(BackupFailed, "", sentence(f.Overview.BackupFailed))
+		l.add(BackupFailed, "", sentence(f.Overview.BackupFailed)).Cause = f.Overview.BackupFailedCause
 	}
 	explained := l.Has(BackupFailed, OffsiteFailed, BackupOverdue, Takeover, DatabaseFailing)
 
@@ -23,7 +23,9 @@ func (l *List) addBackups(f Facts) {
 	case p.State == admin.ProtectionInsideData, p.State == admin.ProtectionUnscheduled:
 		l.add(Unscheduled, p.Summary, p.Advice).IsProtection = true
 	case p.Loss, p.State == admin.ProtectionKeyPending, !explained:
-		l.add(Unprotected, p.Summary, p.Advice).IsProtection = true
+		unprotected := l.add(Unprotected, p.Summary, p.Advice)
+		unprotected.IsProtection = true
+		unprotected.Cause = p.Cause
 	}
 	if p.AbsentDisk != nil {
 		l.addAbsentDisk(*p.AbsentDisk)

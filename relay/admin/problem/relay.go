@@ -51,8 +51,10 @@ func Read(ctx context.Context, owner admin.Owner, o admin.Overview, q admin.Prot
 		return f
 	}
 	if err != nil {
-		protection = admin.Protection{State: admin.ProtectionUnavailable, Summary: "Not known: " + err.Error() + "."}
-		protection.Advice = wording.Sentence(cause.Hint(err))
+		protection = admin.Protection{
+			State: admin.ProtectionUnavailable, Summary: "Not known: " + err.Error() + ".",
+			Advice: wording.Sentence(cause.Hint(err)), Cause: cause.Of(err),
+		}
 	}
 	f.Protection = &protection
 

@@ -7,18 +7,17 @@ import (
 	"strings"
 	"time"
 
-	"fyne.io/fyne/v2"
-	"fyne.io/fyne/v2/container"
-	"fyne.io/fyne/v2/theme"
-	"fyne.io/fyne/v2/widget"
-
-	"hearth/internal/base/cause"
 	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/container"
+	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
 )
 
 const (
@@ -51,7 +50,7 @@ func newRunPane(env *shell.Env, onToggle func()) *runPane {
 	}
 	p.reloader = &shell.Reloader{RunAsync: env.RunAsync, Prepare: p.prepare, OnDone: func(err error) {
 		if err != nil {
-			p.ShowError(wording.Sentence("cannot load the run: " + cause.Text(err)))
+			p.ShowError(wording.Sentence("cannot load the run: " + format.ErrorClause(err)))
 		}
 	}}
 	p.retry = widgets.NewIconButton("Retry", theme.ViewRefreshIcon(), func() { p.operate(admin.RetryRun) })

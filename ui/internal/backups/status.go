@@ -102,9 +102,9 @@ func (r *statusRow) problem() (string, cause.Code) {
 	case r.foreign:
 		return "", ""
 	case r.state.FailedCause == cause.CorruptDatabase:
-		return "Backup failed. The database is corrupt. " + format.RepairAdvice, r.state.FailedCause
+		return "Backup failed. " + format.Failure(r.state.FailedCause, r.state.Failed), r.state.FailedCause
 	default:
-		return r.state.Failed, r.state.FailedCause
+		return format.Failure(r.state.FailedCause, r.state.Failed), r.state.FailedCause
 	}
 }
 

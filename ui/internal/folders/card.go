@@ -98,7 +98,7 @@ func (c *card) menu() (items []*fyne.MenuItem) {
 		items = append(items, widgets.NewMenuItem("Pause", func() { v.pause(f) }))
 	}
 	items = append(items,
-		widgets.NewMenuItem(freeUpSpace, func() { v.openDirectoryDialog(f, freeUpSpace) }),
+		widgets.NewMenuItem(freeUpSpace, func() { v.openDirectoryDialog(f, freeUpTitle) }),
 		widgets.NewMenuItem("Delete earlier versions…", func() { v.openCleanupDialog(f) }),
 		widgets.NewMenuItem("Move to a new passphrase…", func() { v.openMoveDialog(f) }),
 		widgets.NewMenuItem("Use the recovery file…", v.coverage.choose),
@@ -259,7 +259,7 @@ func (c *card) spaceRows() []fyne.CanvasObject {
 		return nil
 	}
 
-	choose := widgets.NewButton(chooseDirectories, func() { c.screen.openDirectoryDialog(c.folder, chooseDirectories) })
+	choose := widgets.NewButton(chooseDirectories, func() { c.screen.openDirectoryDialog(c.folder, chooseTitle) })
 
 	var leftOff string
 	if len(c.folder.LeftOff) > 0 {

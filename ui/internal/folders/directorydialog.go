@@ -5,17 +5,16 @@ import (
 	"errors"
 	"io/fs"
 	"path/filepath"
-	"strings"
 	"sync/atomic"
-
-	"fyne.io/fyne/v2/theme"
-	"fyne.io/fyne/v2/widget"
 
 	"hearth/relay/admin/computer"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
+
+	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
 )
 
 // maxKeptRows limits the files that the result of leaving off names.
@@ -33,10 +32,10 @@ type directoryDialog struct {
 	leaving computer.LeaveOffRequest // as the question shows it
 }
 
-// openDirectoryDialog opens the dialog under the label of the button that leads to it.
-func (v *Screen) openDirectoryDialog(f computer.Folder, label string) {
+// openDirectoryDialog opens the dialog under a title that repeats the button that leads to it.
+func (v *Screen) openDirectoryDialog(f computer.Folder, title string) {
 	d := &directoryDialog{screen: v, dir: f.Dir, name: quotedName(f)}
-	d.taskDialog = newTaskDialog(v, strings.TrimSuffix(label, "…"), "", d.leaveOff)
+	d.taskDialog = newTaskDialog(v, title, "", d.leaveOff)
 	if !d.dialog.Open() {
 		return
 	}

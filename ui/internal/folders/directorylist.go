@@ -17,8 +17,10 @@ import (
 
 // The menu's item and the card's button open the same dialog. The button also leads to Bring back.
 const (
-	freeUpSpace       = "Free up space on this computer…"
-	chooseDirectories = "Choose directories…"
+	freeUpTitle       = "Free up space on this computer"
+	chooseTitle       = "Choose directories"
+	freeUpSpace       = freeUpTitle + "…"
+	chooseDirectories = chooseTitle + "…"
 )
 
 var directoryColumns = &widgets.Columns{List: []widgets.Column{

@@ -5,17 +5,17 @@ import (
 	"context"
 	"errors"
 
-	"fyne.io/fyne/v2/theme"
-	"fyne.io/fyne/v2/widget"
-
-	"hearth/internal/base/cause"
 	"hearth/internal/base/input"
 	"hearth/internal/base/wording"
 	"hearth/internal/data/foldername"
 	"hearth/relay/admin/computer"
 	"hearth/relay/backup/recovery"
+	"hearth/ui/internal/format"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
+
+	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
 )
 
 const newPassphraseNote = "Write the passphrase down: other computers need it to join."
@@ -110,7 +110,7 @@ func passphraseNote(passphrase *widgets.Entry, text string, onResize func()) *wi
 	passphrase.OnChanged = widgets.GuardArg(func(typed string) {
 		var warning string
 		if err := input.CheckPassphrase(typed); err != nil && typed != "" {
-			warning = cause.Text(err)
+			warning = format.ErrorClause(err)
 		}
 
 		if warning != shown {

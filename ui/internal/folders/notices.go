@@ -3,9 +3,9 @@ package folders
 import (
 	"context"
 	"slices"
-	"strings"
 	"time"
 
+	"hearth/internal/base/wording"
 	"hearth/relay/admin/computer"
 	"hearth/relay/admin/problem"
 	"hearth/ui/internal/format"
@@ -50,5 +50,5 @@ func (v *Screen) Follow(l shell.Link) {
 
 // origin returns a text such as "Today 14:02, Laptop".
 func (v *Screen) origin(t time.Time, computer string) string {
-	return strings.TrimSuffix(format.When(t, v.env.Now())+", "+printable(computer), ", ")
+	return wording.Join(", ", format.When(t, v.env.Now()), printable(computer))
 }

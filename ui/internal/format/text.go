@@ -69,20 +69,38 @@ func ElideToFit(text []rune, middle bool, fits func(string) bool) string {
 // RepairAdvice is the window's remedy for corruption.
 const RepairAdvice = "Choose Repair on Overview."
 
+// Failure returns the relay's text about a failure that has the given cause. For corruption, that
+// text names a command, so the window has its own.
+func Failure(code cause.Code, text string) string {
+	switch code {
+	case cause.CorruptDatabase:
+		return "The database is corrupt. " + RepairAdvice
+	case cause.CorruptStream:
+		return "A stream is corrupt, so a backup cannot be complete. All older backups are being kept. " + RepairAdvice
+	}
+	return text
+}
+
 // Error formats err and its remedy as sentences, or returns "" for nil.
 func Error(err error) string {
 	if err == nil {
 		return ""
 	}
-
-	switch code := cause.Of(err); code {
-	case cause.CorruptDatabase, cause.CorruptStream:
-		err = cause.ReplaceHint(err, RepairAdvice)
-	case cause.Quota: // its message is for a device
-		if e, ok := errors.AsType[*store.QuotaError](err); ok {
-			return fmt.Sprintf("The write would exceed the quota of the space %q (%d bytes): raise it.", e.Space, e.Limit)
-		}
-		return wording.Sentence(refusal.Reason(code, err.Error()))
+	if e, ok := errors.AsType[*store.QuotaError](err); ok { // its message is for a device
+		return fmt.Sprintf("The write would exceed the quota of the space %q (%d bytes): raise it.", e.Space, e.Limit)
 	}
-	return wording.ErrorSentence(err)
+	if cause.Of(err) == cause.Quota { // from another process
+		return wording.Sentence(refusal.Reason(cause.Quota, err.Error()))
+	}
+	return wording.ErrorSentence(withOwnRemedy(err))
+}
+
+// ErrorClause is like [cause.Text], with the window's remedies.
+func ErrorClause(err error) string { return cause.Text(withOwnRemedy(err)) }
+
+func withOwnRemedy(err error) error {
+	if code := cause.Of(err); code == cause.CorruptDatabase || code == cause.CorruptStream {
+		return cause.ReplaceHint(err, RepairAdvice)
+	}
+	return err
 }

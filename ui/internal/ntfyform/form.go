@@ -9,16 +9,15 @@ import (
 	"strconv"
 	"strings"
 
-	"fyne.io/fyne/v2"
-	"fyne.io/fyne/v2/theme"
-
-	"hearth/internal/base/cause"
 	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/theme"
 )
 
 const (
@@ -142,7 +141,7 @@ func TestButton(env *shell.Env, showStatus func(string, fyne.ThemeColorName), re
 			}, env.Owner.TestChannel(ctx, r)
 		}, func(err error) {
 			button.Enable()
-			showStatus(format.Shorten(wording.Sentence("not sent: "+cause.Text(err)), maxErrorLen), theme.ColorNameError)
+			showStatus(format.Shorten(wording.Sentence("not sent: "+format.ErrorClause(err)), maxErrorLen), theme.ColorNameError)
 		})
 	})
 	return button

@@ -139,7 +139,7 @@ var severities = map[admin.Severity]shell.Severity{admin.SeverityCritical: shell
 
 // issueOf adds the buttons to a problem.
 func (h Health) issueOf(p admin.Problem) shell.Issue {
-	issue := shell.Issue{Code: p.Code, Severity: severities[p.Severity], Title: p.Title, Advice: p.Advice}
+	issue := shell.Issue{Code: p.Code, Severity: severities[p.Severity], Title: p.Title, Advice: format.Failure(p.Cause, p.Advice)}
 	switch p.Code {
 	case problem.Open:
 		issue.Severity = shell.Reminder
@@ -306,7 +306,7 @@ func (s Inbox) ruleRow(alerts []admin.Alert) shell.Issue {
 		a := repeats[0]
 		text := alertLine(a.Text)
 		if a.Title != newest.Title || text == "" {
-			text = strings.TrimSuffix(alertLine(cmp.Or(a.Title, a.Rule))+": "+text, ": ")
+			text = wording.Join(": ", alertLine(cmp.Or(a.Title, a.Rule)), text)
 		}
 		lines = append(lines, fmt.Sprintf("Earlier: %s (%s)", text, s.dateAndCount(repeats)))
 	}

@@ -2,18 +2,20 @@ package overview
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
-	"github.com/google/go-cmp/cmp"
-
+	"hearth/internal/base/cause"
 	"hearth/relay/admin"
 	"hearth/relay/admin/jobs"
 	"hearth/relay/admin/problem"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/settings"
 	"hearth/ui/internal/shell"
+
+	"github.com/google/go-cmp/cmp"
 )
 
 func TestIssues(t *testing.T) {
@@ -212,6 +214,22 @@ func TestFailedJobIsOneIssue(t *testing.T) {
 		}
 		if got := h.Issues(); len(got) != 1 || got[0].Title != want {
 			t.Errorf("got %+v, want only %q", got, want)
+		}
+	}
+}
+
+// The relay's advice on corruption names a command, and the window has a button instead.
+func TestCorruptionHasOwnAdvice(t *testing.T) {
+	const advice = "Run hearth verify --repair."
+	var failed, unknown Health
+	failed.Overview = admin.Overview{BackupFailed: advice, BackupFailedCause: cause.CorruptStream}
+	unknown.Protection = &admin.Protection{State: admin.ProtectionUnavailable, Advice: advice, Cause: cause.CorruptDatabase}
+
+	for code, h := range map[string]Health{problem.BackupFailed: failed, problem.Unprotected: unknown} {
+		list := h.Problems()
+		i := slices.IndexFunc(list, func(p admin.Problem) bool { return p.Code == code })
+		if got := h.issueOf(list[i]).Advice; strings.Contains(got, advice) || !strings.HasSuffix(got, format.RepairAdvice) {
+			t.Errorf("%s: got the advice %q", code, got)
 		}
 	}
 }

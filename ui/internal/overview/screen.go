@@ -6,14 +6,8 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"sync/atomic"
 	"time"
-
-	"fyne.io/fyne/v2"
-	"fyne.io/fyne/v2/theme"
-	"fyne.io/fyne/v2/widget"
-	"github.com/dustin/go-humanize"
 
 	"hearth/internal/base/wording"
 	"hearth/relay/admin"
@@ -25,6 +19,11 @@ import (
 	"hearth/ui/internal/streams"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
+	"github.com/dustin/go-humanize"
 )
 
 // maxReportAge is the age from which a relay's report no longer describes the present.
@@ -332,7 +331,7 @@ func (v *Screen) explainsProtection() bool {
 
 // backupLine describes one destination. An unused one is no problem if the other has a backup.
 func (v *Screen) backupLine(name string, b admin.Backups) line {
-	status, color := strings.TrimSuffix(wording.Sentence(format.Ago(b.Last, v.env.Now())), "."), theme.ColorNameSuccess
+	status, color := wording.Capitalize(format.Ago(b.Last, v.env.Now())), theme.ColorNameSuccess
 	switch {
 	case b.Failed != "" && b.Last.IsZero(): // the list may be out of reach
 		status, color = "Failed", theme.ColorNameWarning

@@ -5,15 +5,14 @@ import (
 	"fmt"
 	"strings"
 
-	"fyne.io/fyne/v2"
-	"fyne.io/fyne/v2/theme"
-	"fyne.io/fyne/v2/widget"
-
-	"hearth/internal/base/cause"
 	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/widgets"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
 )
 
 const (
@@ -45,7 +44,7 @@ func ShowRepair(env *Env, w fyne.Window) {
 	job.Start(env, func(ctx context.Context) (func(), error) {
 		r, err := env.Owner.RepairBlobs(ctx, admin.RepairRequest{})
 		return func() { finish(repairSummary(r)) }, err
-	}, func(err error) { finish(wording.Sentence("cannot repair: " + cause.Text(err))) }, bar.Stop)
+	}, func(err error) { finish(wording.Sentence("cannot repair: " + format.ErrorClause(err))) }, bar.Stop)
 }
 
 // repairSummary describes the result of a repair.

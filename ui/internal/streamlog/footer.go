@@ -55,10 +55,7 @@ func (f *footer) render(v *View) {
 
 	f.clear.Hidden = !isFiltered(v.listing.query)
 	f.save.Hidden = v.listing.matches() == 0 || v.Kind() == Folder
-	f.save.Text = "Save matches…"
-	if v.listing.search == nil {
-		f.save.Text = "Save all…"
-	}
+	f.save.Text = v.saveTitle() + "…"
 	f.line.Refresh()
 	widgets.Relayout(f.buttons) // a button knows its width only after its refresh
 	widgets.Relayout(f.line)

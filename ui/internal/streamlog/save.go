@@ -22,9 +22,17 @@ func (v *View) chooseFormat() {
 	)
 }
 
+// saveTitle says what the button saves.
+func (v *View) saveTitle() string {
+	if v.listing.search == nil {
+		return "Save all"
+	}
+	return "Save matches"
+}
+
 // chooseFile asks where to save the matches. A typed extension overrides the suggested format.
 func (v *View) chooseFile(extension string) {
-	title := strings.TrimSuffix(v.footer.save.Text, "…")
+	title := v.saveTitle()
 	if v.state.Group != "" {
 		title = "Save " + newestOfEach(v.state.Group)
 	}

@@ -4,17 +4,16 @@ import (
 	"context"
 	"fmt"
 
-	"fyne.io/fyne/v2"
-	"fyne.io/fyne/v2/container"
-	"fyne.io/fyne/v2/theme"
-	"fyne.io/fyne/v2/widget"
-
-	"hearth/internal/base/cause"
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
+
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/container"
+	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
 )
 
 const (
@@ -59,7 +58,7 @@ func (e *epochs) show(s admin.Stream) {
 			e.all.Show()
 		}
 		e.content.Refresh()
-	}, func(err error) { e.line.Set("unknown: " + cause.Text(err)) })
+	}, func(err error) { e.line.Set("unknown: " + format.ErrorClause(err)) })
 }
 
 // read loads epochs and drops the result if another stream was selected meanwhile.
@@ -114,7 +113,7 @@ func (e *epochs) showAll() {
 		title := "Epochs of " + format.ShortenMiddle(format.StreamName(e.stream.StreamRef), format.MaxTitleLen)
 		table := container.NewBorder(nil, note, nil, nil, list.WithHeader(widgets.NewHeader(&epochColumns)))
 		widgets.ShowDialog(widgets.WindowOf(o), title, size.Min(widgets.DialogSize(o)), table, widgets.CloseButton())
-	}, func(err error) { e.line.Set("unknown: " + cause.Text(err)) })
+	}, func(err error) { e.line.Set("unknown: " + format.ErrorClause(err)) })
 }
 
 // epochRows implements widgets.RowModel, newest epoch first.
