@@ -26,11 +26,21 @@ func (s *Store) SaveResult(ctx context.Context, c store.Command, result []byte) 
 	if err := checkResult(result); err != nil {
 		return nil, err
 	}
-	op := &commandResultOp{command: c, key: c.Key(), result: result}
-	if err := s.writer.do(ctx, op); err != nil {
+
+	key := c.Key()
+	ref := store.Ref{Space: c.Space, Name: c.Stream} // orders the operation with other copies of the command
+	var saved []byte
+	err = s.writer.apply(ctx, ref, func(t *transaction) (err error) {
+		if saved, err = t.commandResult(key); err != nil || saved != nil {
+			return err
+		}
+		saved = result
+		return t.saveCommandResult(key, result)
+	})
+	if err != nil {
 		return nil, err
 	}
-	return op.first, nil
+	return saved, nil
 }
 
 func checkResult(result []byte) error {
@@ -39,31 +49,6 @@ func checkResult(result []byte) error {
 	}
 	return nil
 }
-
-// commandResultOp saves the result of a command that has no effect.
-type commandResultOp struct {
-	command       store.Command
-	key           [16]byte
-	result, first []byte
-}
-
-// ref returns the command's stream, which orders the operation with other copies of the
-// command.
-func (c *commandResultOp) ref() store.Ref {
-	return store.Ref{Space: c.command.Space, Name: c.command.Stream}
-}
-
-func (*commandResultOp) large() bool { return false }
-
-func (c *commandResultOp) step(t *transaction) (finished bool, err error) {
-	if c.first, err = t.commandResult(c.key); err != nil || c.first != nil {
-		return true, err
-	}
-	c.first = c.result
-	return true, t.saveCommandResult(c.key, c.result)
-}
-
-func (*commandResultOp) committed() bool { return true }
 
 // commandResult returns the saved result of a command, or nil.
 func (t *transaction) commandResult(key [16]byte) (result []byte, err error) {

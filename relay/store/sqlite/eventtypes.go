@@ -8,50 +8,37 @@ import (
 )
 
 // PutType implements [store.Store].
-func (s *Store) PutType(ctx context.Context, t store.Type) error {
-	return s.writer.do(ctx, &typeOp{Type: t})
+func (s *Store) PutType(ctx context.Context, typ store.Type) error {
+	return s.writer.apply(ctx, typesOf(typ.Space), func(t *transaction) error {
+		var others int64
+		_, err := bind(t.w.stmts.otherTypes).text(typ.Space).text(typ.Name).one(func(row *columns) { others = row.int() })
+		if err != nil {
+			return err
+		}
+		if others >= store.MaxTypes {
+			return &store.TooManyTypesError{Space: typ.Space}
+		}
+
+		typ.ChangedAt = t.now
+		return t.w.stmts.insertType(typ)
+	})
 }
 
 // DropType implements [store.Store].
 func (s *Store) DropType(ctx context.Context, space, name string) error {
-	return s.writer.do(ctx, &typeOp{Space: space, Name: name, drop: true})
-}
-
-// typeOp creates, replaces or deletes an event type.
-type typeOp struct {
-	store.Type
-	drop bool
-}
-
-// ref names no stream, so the operation is ordered only with other type changes in the
-// space.
-func (c *typeOp) ref() store.Ref { return store.Ref{Space: c.Space} }
-
-func (*typeOp) large() bool { return false }
-
-func (c *typeOp) step(t *transaction) (finished bool, err error) {
-	if c.drop {
-		if err := bind(t.w.stmts.dropType).text(c.Space).text(c.Name).exec(); err != nil {
-			return false, err
+	return s.writer.apply(ctx, typesOf(space), func(t *transaction) error {
+		if err := bind(t.w.stmts.dropType).text(space).text(name).exec(); err != nil {
+			return err
 		}
 		if t.w.conn.Changes() == 0 {
-			return false, &store.UnknownTypeError{Space: c.Space, Name: c.Name}
+			return &store.UnknownTypeError{Space: space, Name: name}
 		}
-		return true, nil
-	}
-	var others int64
-	_, err = bind(t.w.stmts.otherTypes).text(c.Space).text(c.Name).one(func(row *columns) { others = row.int() })
-	if err != nil {
-		return false, err
-	}
-	if others >= store.MaxTypes {
-		return false, &store.TooManyTypesError{Space: c.Space}
-	}
-	c.ChangedAt = t.now
-	return true, t.w.stmts.insertType(c.Type)
+		return nil
+	})
 }
 
-func (*typeOp) committed() bool { return true }
+// typesOf names no stream, so an operation is ordered only with other type changes in the space.
+func typesOf(space string) store.Ref { return store.Ref{Space: space} }
 
 // Types implements [store.Store].
 func (r *Reader) Types(ctx context.Context, space string) (list []store.Type, err error) {

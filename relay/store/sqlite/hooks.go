@@ -33,7 +33,8 @@ func (r *Reader) Hooks(ctx context.Context) (list []store.Hook, err error) {
 
 // PutHooks creates or updates hooks atomically. A deleted hook stays deleted.
 func (s *Store) PutHooks(ctx context.Context, hooks ...store.Hook) error {
-	return s.writer.do(ctx, hooksOp(hooks))
+	ref := store.Ref{Name: "the hook table"} // not a valid stream, as in PutAccessKeys
+	return s.writer.apply(ctx, ref, func(t *transaction) error { return putHooks(t.w.queries, hooks) })
 }
 
 // Hooks writes hooks, like [Store.PutHooks].
@@ -44,17 +45,6 @@ func (l *Loader) Hooks(hooks []store.Hook) (err error) {
 	}
 	return wrapIfError("loading hooks", putHooks(l.queries, hooks))
 }
-
-type hooksOp []store.Hook
-
-// ref is not a valid stream; see keysOp.
-func (hooksOp) ref() store.Ref { return store.Ref{Name: "the hook table"} }
-
-func (hooksOp) large() bool { return false }
-
-func (h hooksOp) step(t *transaction) (bool, error) { return true, putHooks(t.w.queries, h) }
-
-func (hooksOp) committed() bool { return true }
 
 func putHooks(conn *connection, hooks []store.Hook) error {
 	stmt := conn.Prep(`INSERT INTO hook (digest, state) VALUES (?, ?)

@@ -52,7 +52,8 @@ const (
 // PutAccessKeys creates or updates keys atomically. An update changes only the name, the
 // usage, Admin and Sync, and may add a revocation.
 func (s *Store) PutAccessKeys(ctx context.Context, keys ...store.AccessKey) error {
-	return s.writer.do(ctx, keysOp(keys))
+	ref := store.Ref{Name: "the key table"} // not a valid stream, so no batch blocks the operation; errors quote the name
+	return s.writer.apply(ctx, ref, func(t *transaction) error { return putKeys(t.w.queries, keys) })
 }
 
 // AccessKeys writes access keys, like [Store.PutAccessKeys].
@@ -63,17 +64,6 @@ func (l *Loader) AccessKeys(keys []store.AccessKey) (err error) {
 	}
 	return wrapIfError("loading access keys", putKeys(l.queries, keys))
 }
-
-type keysOp []store.AccessKey
-
-// ref is not a valid stream, so no batch blocks the operation. Errors quote the name.
-func (keysOp) ref() store.Ref { return store.Ref{Name: "the key table"} }
-
-func (keysOp) large() bool { return false }
-
-func (k keysOp) step(t *transaction) (bool, error) { return true, putKeys(t.w.queries, k) }
-
-func (keysOp) committed() bool { return true }
 
 func putKeys(conn *connection, keys []store.AccessKey) error {
 	stmt := conn.Prep(`INSERT INTO access_key (` + keyColumns + `, admin_digest, admin, ` + syncColumns + `)

@@ -120,18 +120,7 @@ func (s *Store) saveCursors() {
 	if len(s.cursors.all()) == 0 {
 		return
 	}
-	if err := s.writer.do(context.Background(), saveCursorsOp{}); err != nil {
+	if err := s.writer.apply(context.Background(), store.Ref{}, (*transaction).saveCursors); err != nil {
 		s.logger.Warn("saving rule cursors failed; the rules will evaluate the latest events again", "error", err)
 	}
 }
-
-// saveCursorsOp writes all unsaved cursors.
-type saveCursorsOp struct{}
-
-func (saveCursorsOp) ref() store.Ref { return store.Ref{} }
-
-func (saveCursorsOp) large() bool { return false }
-
-func (saveCursorsOp) step(t *transaction) (bool, error) { return true, t.saveCursors() }
-
-func (saveCursorsOp) committed() bool { return false }

@@ -21,20 +21,11 @@ func TestPrepareError(t *testing.T) {
 			t.Fatal("invalid read succeeded")
 		}
 	}
-	if err := s.writer.do(t.Context(), invalidOp{}); err == nil {
+	unpreparable := func(t *transaction) error { return exec(t.prep("DELETE FROM nowhere")) }
+	if err := s.writer.apply(t.Context(), store.Ref{Space: "default", Name: "a"}, unpreparable); err == nil {
 		t.Fatal("invalid write succeeded")
 	}
 	if err := s.PutType(t.Context(), store.Type{Space: "default", Name: "a", Schema: []byte(`{}`)}); err != nil {
 		t.Errorf("PutType after the errors: %v", err)
 	}
-}
-
-// invalidOp is an operation whose statement cannot be prepared.
-type invalidOp struct{}
-
-func (invalidOp) ref() store.Ref  { return store.Ref{Space: "default", Name: "a"} }
-func (invalidOp) large() bool     { return false }
-func (invalidOp) committed() bool { return false }
-func (invalidOp) step(t *transaction) (bool, error) {
-	return true, exec(t.prep("DELETE FROM nowhere"))
 }

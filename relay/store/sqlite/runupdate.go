@@ -279,31 +279,19 @@ const pruneRuns = `DELETE FROM firing WHERE number IN (
 
 // PruneRuns implements [store.Store].
 func (s *Store) PruneRuns(ctx context.Context, r store.Retention) (pruned int, err error) {
-	op := &pruneOp{Retention: r}
-	if err := s.writer.do(ctx, op); err != nil {
+	keep := uint64(math.MaxInt64)
+	if r.Most > 0 {
+		keep = min(keep, r.Most)
+	}
+
+	var deleted int
+	err = s.writer.apply(ctx, store.Ref{}, func(t *transaction) error { // not tied to a stream
+		err := bind(t.prep(pruneRuns)).int(pruneBatch).time(r.Since).uint(keep).exec()
+		deleted = t.w.conn.Changes()
+		return err
+	})
+	if err != nil {
 		return 0, err
 	}
-	return op.pruned, nil
+	return deleted, nil
 }
-
-// pruneOp deletes finished runs.
-type pruneOp struct {
-	store.Retention
-	pruned int
-}
-
-func (*pruneOp) ref() store.Ref { return store.Ref{} } // not tied to a stream
-
-func (*pruneOp) large() bool { return false }
-
-func (p *pruneOp) step(t *transaction) (finished bool, err error) {
-	keep := uint64(math.MaxInt64)
-	if p.Most > 0 {
-		keep = min(keep, p.Most)
-	}
-	err = bind(t.prep(pruneRuns)).int(pruneBatch).time(p.Since).uint(keep).exec()
-	p.pruned = t.w.conn.Changes()
-	return true, err
-}
-
-func (*pruneOp) committed() bool { return true }

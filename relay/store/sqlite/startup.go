@@ -159,16 +159,9 @@ func (s *Store) startCleanup(unfinished []streamRow) {
 }
 
 // cleanupOp removes the rows of an incomplete batch from a stream.
-type cleanupOp store.Ref
-
-func (s cleanupOp) ref() store.Ref { return store.Ref(s) }
-
-func (cleanupOp) large() bool { return false }
-
-// step loads the stream, which removes the rows as a side effect.
-func (s cleanupOp) step(t *transaction) (bool, error) {
-	_, err := t.stream(s.ref())
-	return true, err
+func cleanupOp(ref store.Ref) operation {
+	return smallOp{ref, func(t *transaction) error {
+		_, err := t.stream(ref) // loading removes the rows as a side effect
+		return err
+	}}
 }
-
-func (cleanupOp) committed() bool { return false }

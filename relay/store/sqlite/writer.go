@@ -42,6 +42,25 @@ type operation interface {
 	committed() (started bool)
 }
 
+// smallOp is an operation of one step, with nothing to do after the commit.
+type smallOp struct {
+	stream store.Ref
+	apply  func(*transaction) error // may be rolled back and called again
+}
+
+func (o smallOp) ref() store.Ref { return o.stream }
+
+func (smallOp) large() bool { return false }
+
+func (o smallOp) step(t *transaction) (bool, error) { return true, o.apply(t) }
+
+func (smallOp) committed() bool { return false } // never partly written
+
+// apply writes a [smallOp], in order with the other operations on ref.
+func (w *writer) apply(ctx context.Context, ref store.Ref, f func(*transaction) error) error {
+	return w.do(ctx, smallOp{ref, f})
+}
+
 // request is a queued operation.
 type request struct {
 	op   operation
