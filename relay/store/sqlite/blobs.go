@@ -10,10 +10,7 @@ import (
 
 // BlobStreams lists the streams that have blobs enabled, ordered by space and name.
 func (r *Reader) BlobStreams(ctx context.Context) (list []blobstore.Usage, err error) {
-	err = r.read(ctx, func(conn *connection) error {
-		if !conn.hasVersion(blobsVersion) {
-			return nil
-		}
+	err = r.readSince(ctx, blobsVersion, func(conn *connection) error {
 		stmt := conn.Prep(`SELECT p.name, s.name, s.id, b.count, b.bytes, b.lost
 			FROM blob_stream b CROSS JOIN stream s ON s.key = b.stream CROSS JOIN space p ON p.key = s.space
 			ORDER BY p.name, s.name`)

@@ -79,10 +79,7 @@ func (t *transaction) pruneCommands() error {
 
 // Commands implements [store.Store].
 func (r *Reader) Commands(ctx context.Context, after uint64, limit int) (list []store.SavedResult, err error) {
-	err = r.read(ctx, func(conn *connection) error {
-		if !conn.hasVersion(eventsVersion) {
-			return nil
-		}
+	err = r.readSince(ctx, eventsVersion, func(conn *connection) error {
 		stmt := conn.Prep("SELECT seq, at, result, key FROM command WHERE seq > ? ORDER BY seq LIMIT ?")
 		err := bind(stmt).uint(after).int(int64(limit)).each(func(c *columns) bool {
 			saved := store.SavedResult{Seq: c.uint(), At: time.UnixMilli(c.int()).UTC(), Result: c.blob()}

@@ -10,10 +10,7 @@ import (
 // ErasedNames returns the blocked names, and when their streams were erased.
 func (r *Reader) ErasedNames(ctx context.Context) (map[store.Ref]time.Time, error) {
 	names := make(map[store.Ref]time.Time)
-	err := r.read(ctx, func(conn *connection) error {
-		if !conn.hasVersion(blobsVersion) {
-			return nil
-		}
+	err := r.readSince(ctx, blobsVersion, func(conn *connection) error {
 		return bind(conn.Prep(`SELECT space, name, erased_at FROM erased_stream`)).each(func(c *columns) bool {
 			ref := store.Ref{Space: c.text(), Name: c.text()}
 			names[ref] = c.time()

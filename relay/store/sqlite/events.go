@@ -87,11 +87,7 @@ const maxYear = 9999
 
 // Find implements [store.Store].
 func (r *Reader) Find(ctx context.Context, ref store.Ref, id string) (record store.Record, err error) {
-	err = r.read(ctx, func(conn *connection) error {
-		s, err := r.find(conn, ref)
-		if err != nil {
-			return err
-		}
+	err = r.readStream(ctx, ref, func(conn *connection, s streamRow) error {
 		candidates, err := r.eventCandidates(conn, s, id)
 		if err != nil {
 			return wrapError("looking up an event in "+ref.Name, err)

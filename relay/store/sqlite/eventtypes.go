@@ -42,10 +42,7 @@ func typesOf(space string) store.Ref { return store.Ref{Space: space} }
 
 // Types implements [store.Store].
 func (r *Reader) Types(ctx context.Context, space string) (list []store.Type, err error) {
-	err = r.read(ctx, func(conn *connection) error {
-		if !conn.hasVersion(eventsVersion) {
-			return nil
-		}
+	err = r.readSince(ctx, eventsVersion, func(conn *connection) error {
 		stmt := conn.Prep(`SELECT p.name, t.name, t.schema, t.changed_at FROM space p JOIN event_type t ON t.space = p.key
 			WHERE ?1 IN (p.name, '') ORDER BY p.name, t.name`)
 		err := bind(stmt).text(space).each(func(c *columns) bool {

@@ -79,10 +79,7 @@ func (r *Reader) Deadlines(ctx context.Context) (list []Deadline, err error) {
 // SavedResult returns the saved result of a command.
 func (r *Reader) SavedResult(ctx context.Context, c store.Command) (result []byte, found bool, err error) {
 	key := c.Key()
-	err = r.read(ctx, func(conn *connection) error {
-		if !conn.hasVersion(eventsVersion) {
-			return nil
-		}
+	err = r.readSince(ctx, eventsVersion, func(conn *connection) error {
 		stmt := conn.Prep("SELECT result FROM command WHERE key = ?")
 		found, err = bind(stmt).blob(key[:]).one(func(c *columns) { result = c.blob() })
 		return wrapIfError("reading a command result", err)

@@ -11,10 +11,7 @@ import (
 
 // Hooks lists all hooks, including deleted ones, oldest first.
 func (r *Reader) Hooks(ctx context.Context) (list []store.Hook, err error) {
-	err = r.read(ctx, func(conn *connection) error {
-		if !conn.hasVersion(hooksVersion) {
-			return nil
-		}
+	err = r.readSince(ctx, hooksVersion, func(conn *connection) error {
 		return bind(conn.Prep(`SELECT digest, state FROM hook ORDER BY rowid`)).each(func(c *columns) bool {
 			list = append(list, store.Hook{Digest: c.blob(), State: []byte(c.text())})
 			return true

@@ -10,10 +10,7 @@ import (
 
 // AccessKeys lists all access keys, oldest first.
 func (r *Reader) AccessKeys(ctx context.Context) (list []store.AccessKey, err error) {
-	err = r.read(ctx, func(conn *connection) error {
-		if !conn.hasVersion(keysVersion) {
-			return nil
-		}
+	err = r.readSince(ctx, keysVersion, func(conn *connection) error {
 		selected := keyColumns + ", admin_digest, admin"
 		if !conn.hasVersion(adminsVersion) {
 			selected = keyColumns + ", x'', 0"

@@ -20,11 +20,7 @@ const forkAfterErasure = `
 
 // Lineage returns the database's lineage. It is never empty.
 func (r *Reader) Lineage(ctx context.Context) (lineage store.Lineage, err error) {
-	err = r.read(ctx, func(conn *connection) error {
-		if !conn.hasVersion(lineageVersion) {
-			return nil
-		}
-
+	err = r.readSince(ctx, lineageVersion, func(conn *connection) error {
 		stmt := conn.Prep(`SELECT id, ifnull(entries, (SELECT ifnull(sum(head), 0) FROM stream)) FROM timeline ORDER BY seq DESC LIMIT ?`)
 		return bind(stmt).int(maxTimelines).each(func(c *columns) bool {
 			lineage = append(lineage, store.Timeline{ID: c.text(), End: c.uint()})

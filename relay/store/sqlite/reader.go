@@ -122,6 +122,27 @@ func (r *Reader) Close() error {
 	return errors.Join(errs...)
 }
 
+// readStream is like read, but first finds the stream.
+func (r *Reader) readStream(ctx context.Context, ref store.Ref, f func(*connection, streamRow) error) error {
+	return r.read(ctx, func(conn *connection) error {
+		s, err := r.find(conn, ref)
+		if err != nil {
+			return err
+		}
+		return f(conn, s)
+	})
+}
+
+// readSince is like read, but does nothing if the schema is older than version.
+func (r *Reader) readSince(ctx context.Context, version int, f func(*connection) error) error {
+	return r.read(ctx, func(conn *connection) error {
+		if !conn.hasVersion(version) {
+			return nil
+		}
+		return f(conn)
+	})
+}
+
 // read runs f on a snapshot. An open snapshot blocks checkpoints, so f should do about
 // one page of work.
 func (r *Reader) read(ctx context.Context, f func(*connection) error) (err error) {

@@ -16,11 +16,7 @@ const segmentsBackward = `SELECT id, count, bytes, body, written_at, coalesce(wr
 
 // Back implements [store.Store].
 func (r *Reader) Back(ctx context.Context, ref store.Ref, before uint64, limit int) (list []store.Record, err error) {
-	err = r.read(ctx, func(conn *connection) error {
-		s, err := r.find(conn, ref)
-		if err != nil {
-			return err
-		}
+	err = r.readStream(ctx, ref, func(conn *connection, s streamRow) error {
 		last := s.Head
 		if before > 0 {
 			last = min(last, before-1)
@@ -33,11 +29,7 @@ func (r *Reader) Back(ctx context.Context, ref store.Ref, before uint64, limit i
 
 // Record implements [store.Store].
 func (r *Reader) Record(ctx context.Context, ref store.Ref, seq uint64) (record store.Record, err error) {
-	err = r.read(ctx, func(conn *connection) error {
-		s, err := r.find(conn, ref)
-		if err != nil {
-			return err
-		}
+	err = r.readStream(ctx, ref, func(conn *connection, s streamRow) error {
 		if seq == 0 || seq > s.Head {
 			return &store.NotFoundError{Ref: ref, Seq: seq}
 		}
@@ -54,11 +46,7 @@ func (r *Reader) Record(ctx context.Context, ref store.Ref, seq uint64) (record 
 // Epochs implements [store.Store]. Epochs never decrease, so a binary search finds each
 // start.
 func (r *Reader) Epochs(ctx context.Context, ref store.Ref, limit int) (list []store.EpochStart, err error) {
-	err = r.read(ctx, func(conn *connection) error {
-		s, err := r.find(conn, ref)
-		if err != nil {
-			return err
-		}
+	err = r.readStream(ctx, ref, func(conn *connection, s streamRow) error {
 		for last := s.Head; last > 0 && len(list) < limit; last = list[len(list)-1].Seq - 1 {
 			epoch, err := r.epochAt(conn, s, last)
 			if err != nil {

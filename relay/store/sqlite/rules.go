@@ -83,10 +83,7 @@ func (r *Reader) RuleHistory(ctx context.Context, space, rule string, before uin
 // readAutomations runs f on a snapshot. It does nothing if the schema predates
 // automations.
 func (r *Reader) readAutomations(ctx context.Context, action string, f func(*connection) error) error {
-	return r.read(ctx, func(conn *connection) error {
-		if !conn.hasVersion(automationsVersion) {
-			return nil
-		}
+	return r.readSince(ctx, automationsVersion, func(conn *connection) error {
 		err := f(conn)
 		if isRefusal(err) {
 			return err

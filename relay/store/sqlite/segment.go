@@ -170,12 +170,7 @@ var earliestDate = time.Date(2020, time.January, 1, 0, 0, 0, 0, time.UTC)
 // An entry that is dated before an earlier one, as by a computer that starts in the past, takes
 // the time of the next plausible entry. It returns the same errors as Page.
 func (r *Reader) WrittenUntil(ctx context.Context, ref store.Ref, t time.Time) (position uint64, err error) {
-	err = r.read(ctx, func(conn *connection) error {
-		s, err := r.find(conn, ref)
-		if err != nil {
-			return err
-		}
-
+	err = r.readStream(ctx, ref, func(conn *connection, s streamRow) error {
 		latest := earliestDate.UnixMilli()
 		stmt := conn.Prep(`SELECT id + count - 1, written_at FROM run WHERE id BETWEEN ? AND ? ORDER BY id`)
 		return bind(stmt).int(segmentID(s.key, 1)).int(segmentID(s.key, s.Head)).each(func(c *columns) bool {
