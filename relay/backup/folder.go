@@ -110,7 +110,7 @@ func (f folder) readMarker(ctx context.Context) (marker, error) {
 	f.recordMount()
 	claimed, err := f.checkOwner()
 	if err == nil && m.Relay != f.maker.Relay && !claimed && !f.insideData() {
-		err = otherCopyError{f.path}
+		err = otherCopyError(f.path)
 	}
 	m.Relay = f.maker.Relay
 	return m, err

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/base/durable"
 	"hearth/internal/bucket"
 )
@@ -40,17 +41,6 @@ const (
 	abandonedAfter = 24 * time.Hour
 )
 
-// otherCopyError reports that another data folder owns a backup folder.
-type otherCopyError struct{ folder string }
-
-func (e otherCopyError) Error() string {
-	return fmt.Sprintf("folder %s belongs to another copy of this relay", e.folder)
-}
-
-func (otherCopyError) Hint() string { return bucket.TakeOverHint }
-
-func (otherCopyError) Is(target error) bool { return target == bucket.ErrOtherCopy }
-
 // checkOwner returns an otherCopyError, or whether the folder names this data folder. A maker
 // without a folder ID owns every folder of its relay.
 func (f folder) checkOwner() (claimed bool, err error) {
@@ -75,7 +65,7 @@ func (f folder) checkOwner() (claimed bool, err error) {
 	case f.insideData():
 		return false, nil
 	}
-	return false, otherCopyError{f.path}
+	return false, otherCopyError(f.path)
 }
 
 // insideData reports whether the folder is a part of the data folder, so that each copy of the
@@ -180,4 +170,9 @@ func (mgr *Manager) takeOver(ctx context.Context, p Plan) error {
 	mgr.refresh(ctx)
 	mgr.reschedule()
 	return nil
+}
+
+// otherCopyError reports that another data folder owns a backup folder.
+func otherCopyError(folder string) error {
+	return cause.Reword(bucket.ErrOtherCopy, "folder "+folder+" belongs to another copy of this relay")
 }

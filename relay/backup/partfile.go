@@ -9,9 +9,10 @@ import (
 	"runtime"
 	"syscall"
 
-	"github.com/dustin/go-humanize"
-
+	"hearth/internal/base/cause"
 	"hearth/internal/base/durable"
+
+	"github.com/dustin/go-humanize"
 )
 
 const (
@@ -85,13 +86,6 @@ func (f *partFile) explain(err error, unwritten int) error {
 	if f.incremental {
 		advice = "even with --incremental, this one needs a disk without that limit"
 	}
-	return fileSizeError(fmt.Sprintf("the backup is too large for %s, where a file can have at most %s: %s", filepath.Dir(f.file.Name()), limit, advice))
+	message := fmt.Sprintf("the backup is too large for %s, where a file can have at most %s: %s", filepath.Dir(f.file.Name()), limit, advice)
+	return cause.Reword(syscall.EFBIG, message) // the same cause on every system
 }
-
-// fileSizeError reports that a backup exceeds a limit on the size of files. It matches EFBIG on
-// every system.
-type fileSizeError string
-
-func (e fileSizeError) Error() string { return string(e) }
-
-func (fileSizeError) Unwrap() error { return syscall.EFBIG }

@@ -28,11 +28,6 @@ type folder struct {
 	superseded   bool // it is locked, and an open folder has moved from it
 }
 
-type wrongPassphraseError struct{}
-
-func (wrongPassphraseError) Error() string { return "the passphrase opens none of the locked folders" }
-func (wrongPassphraseError) Unwrap() error { return computer.ErrFolderLocked }
-
 func (b *Backup) relay(space string) client.Relay {
 	return client.Relay{URL: b.view.URL, AccessKey: b.view.Keys[space]}
 }
@@ -182,7 +177,7 @@ func (b *Backup) openAll(ctx context.Context, passphrase string) ([]*folder, err
 	needed := slices.ContainsFunc(folders, func(f *folder) bool { return f.locked() && !f.Unlisted })
 	accepted := slices.ContainsFunc(b.folders, func(f *folder) bool { return f.byPassphrase })
 	if passphrase != "" && needed && !accepted {
-		return nil, wrongPassphraseError{}
+		return nil, cause.Reword(computer.ErrFolderLocked, "the passphrase opens none of the locked folders")
 	}
 	return folders, nil
 }

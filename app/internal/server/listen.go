@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -51,7 +52,8 @@ func ListenAt(ctx context.Context, p config.ListenAddr) (net.Listener, error) {
 	config.SetMultipathTCP(false) // such a connection can outlive the port by which localuser finds its account
 	l, err := config.Listen(ctx, network, p.String())
 	if errors.Is(err, errAddrInUse) {
-		return nil, &portInUseError{addr: p, owner: portOwner(p.Port), err: err}
+		message := fmt.Sprintf("port %d is in use by %s", p.Port, cmp.Or(portOwner(p.Port), "another program"))
+		return nil, cause.WithHint(cause.Reword(err, message), "stop that program, or choose another port with --port PORT; port 0 picks a free one")
 	}
 	if err != nil {
 		return nil, cause.WithHint(
@@ -77,27 +79,6 @@ func CheckFirstStart(ctx context.Context, folder string, p config.ListenAddr) er
 		return nil
 	}
 	return CheckListen(ctx, p)
-}
-
-// portInUseError reports that another process is listening on the port.
-type portInUseError struct {
-	addr  config.ListenAddr
-	owner string // "name (process 12)", or empty if unknown
-	err   error
-}
-
-func (e *portInUseError) Error() string {
-	if e.owner == "" {
-		return fmt.Sprintf("port %d is in use by another program", e.addr.Port)
-	}
-	return fmt.Sprintf("port %d is in use by %s", e.addr.Port, e.owner)
-}
-
-func (e *portInUseError) Unwrap() error { return e.err }
-
-// Hint suggests a fix.
-func (e *portInUseError) Hint() string {
-	return "stop that program, or choose another port with --port PORT; port 0 picks a free one"
 }
 
 // clientURLs returns the URLs that reach addrs, with loopback last. They match the

@@ -92,6 +92,18 @@ func (e *codedError) CauseCode() Code { return e.code }
 
 func (e *codedError) Unwrap() error { return e.error }
 
+// Reword returns an error that wraps err, but has another message.
+func Reword(err error, message string) error { return &rewordedError{err, message} }
+
+type rewordedError struct {
+	err     error
+	message string
+}
+
+func (e *rewordedError) Error() string { return e.message }
+
+func (e *rewordedError) Unwrap() error { return e.err }
+
 // Has reports whether err or one of its causes has the type E.
 func Has[E error](err error) bool {
 	_, ok := errors.AsType[E](err)

@@ -65,14 +65,6 @@ func (*CorruptFileError) Hint() string { return "run hearth verify --repair" }
 
 func (e *CorruptFileError) Unwrap() error { return e.Err }
 
-// badPageError reports that a statement has read a corrupt page. SQLite's words add nothing to that.
-type badPageError struct{ err error }
-
-func (badPageError) Error() string         { return "the database is corrupt" }
-func (badPageError) Hint() string          { return "stop the relay and run hearth verify --repair" }
-func (badPageError) CauseCode() cause.Code { return cause.CorruptDatabase }
-func (e badPageError) Unwrap() error       { return e.err }
-
 // NeedsRepair reports whether err, from opening or reading a relay's database, means that its file
 // is damaged. A destroyed header looks like another program's file.
 func NeedsRepair(err error) bool {
@@ -130,7 +122,8 @@ func wrapError(action string, err error) error {
 	case sqlite.ResultFull:
 		return &store.FullError{Err: err}
 	case sqlite.ResultCorrupt:
-		return fmt.Errorf("%s: %w", action, badPageError{err})
+		err = cause.Reword(err, action+": the database is corrupt") // SQLite's words add nothing to that
+		return cause.With(cause.CorruptDatabase, cause.WithHint(err, "stop the relay and run hearth verify --repair"))
 	default:
 		return fmt.Errorf("%s: %w", action, err)
 	}
