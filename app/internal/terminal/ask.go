@@ -8,6 +8,8 @@ import (
 	"os"
 	"strings"
 
+	"hearth/internal/base/cause"
+
 	"golang.org/x/term"
 )
 
@@ -48,6 +50,23 @@ func ConfirmChange(ctx context.Context, question string) error {
 		return nil
 	case err == nil:
 		return errors.New("nothing was changed")
+	}
+	return err
+}
+
+// RequireConsent asks unless confirmed is set. If the user declines or there is no terminal, it
+// fails with the message otherwise.
+func RequireConsent(ctx context.Context, confirmed bool, question, otherwise string) error {
+	if confirmed {
+		return nil
+	}
+
+	yes, err := Confirm(ctx, question)
+	if errors.Is(err, ErrNoTerminal) {
+		return cause.WithHint(fmt.Errorf("%s: %w", otherwise, err), "this needs a confirmation: run it in a terminal, or pass --yes")
+	}
+	if err == nil && !yes {
+		return errors.New(otherwise)
 	}
 	return err
 }

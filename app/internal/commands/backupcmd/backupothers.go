@@ -6,13 +6,12 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/dustin/go-humanize"
-	"github.com/dustin/go-humanize/english"
-
 	"hearth/app/internal/terminal"
-	"hearth/internal/base/cause"
 	"hearth/internal/bucket"
 	"hearth/relay/admin"
+
+	"github.com/dustin/go-humanize"
+	"github.com/dustin/go-humanize/english"
 )
 
 // checkDeleteOthers refuses flags that contradict --delete-others.
@@ -60,27 +59,12 @@ func (c Backup) deleteOthers(ctx context.Context, o admin.Reader, out io.Writer)
 		return err
 	}
 
-	if err := c.confirmDeletion(ctx); err != nil {
+	if err := terminal.RequireConsent(ctx, c.Yes, "Delete them for good?", "nothing was deleted"); err != nil {
 		return err
 	}
 	if err := o.DeleteOtherBackups(ctx, admin.BackupDeletion{Place: place, Names: names}); err != nil {
 		return err
 	}
 	_, err = fmt.Fprintf(out, "Deleted %s.\n", english.Plural(len(names), "backup", "backups"))
-	return err
-}
-
-func (c Backup) confirmDeletion(ctx context.Context) error {
-	if c.Yes {
-		return nil
-	}
-
-	yes, err := terminal.Confirm(ctx, "Delete them for good?")
-	if errors.Is(err, terminal.ErrNoTerminal) {
-		return cause.WithHint(fmt.Errorf("nothing was deleted: %w", err), "pass --yes to delete without confirmation")
-	}
-	if err == nil && !yes {
-		return errors.New("canceled; nothing was deleted")
-	}
 	return err
 }

@@ -72,16 +72,5 @@ func (c Verify) confirmGiveUp(ctx context.Context, o admin.Reader) error {
 		return cause.WithHint(fmt.Errorf("nothing was given up, because %q may be a synced folder", c.Stream),
 			`for a folder, run "hearth cleanup DIR --give-up", which names the files. For an app's stream, add --not-a-folder`)
 	}
-	if c.Yes {
-		return nil
-	}
-
-	yes, err := terminal.Confirm(ctx, "Delete the lost blobs, with any readable parts? No repair can bring them back.")
-	if errors.Is(err, terminal.ErrNoTerminal) {
-		return cause.WithHint(errors.New("giving up needs a confirmation"), "run it in a terminal, or add --yes")
-	}
-	if err == nil && !yes {
-		return errors.New("nothing was given up")
-	}
-	return err
+	return terminal.RequireConsent(ctx, c.Yes, "Delete the lost blobs, with any readable parts? No repair can bring them back.", "nothing was given up")
 }

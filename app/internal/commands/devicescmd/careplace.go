@@ -2,7 +2,6 @@ package devicescmd
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -10,7 +9,6 @@ import (
 	"hearth/app/internal/attach"
 	"hearth/app/internal/server"
 	"hearth/app/internal/terminal"
-	"hearth/internal/base/cause"
 	"hearth/relay/admin"
 )
 
@@ -26,7 +24,7 @@ func (c CA) replace(ctx context.Context, out io.Writer, folder string) error {
 	}
 
 	fmt.Fprint(os.Stderr, replaceCAEffects)
-	if err := c.confirm(ctx); err != nil {
+	if err := terminal.RequireConsent(ctx, c.Yes, "Replace the CA?", "the CA was not replaced"); err != nil {
 		return err
 	}
 
@@ -56,19 +54,4 @@ func (c CA) checkReplaceable(ctx context.Context, folder string) error {
 
 	// The relay stays free to start while the user reads the question.
 	return server.WithReader(ctx, c.FolderFlag, server.Configure, func(admin.Reader) error { return nil })
-}
-
-func (c CA) confirm(ctx context.Context) error {
-	if c.Yes {
-		return nil
-	}
-
-	yes, err := terminal.Confirm(ctx, "Replace the CA?")
-	if errors.Is(err, terminal.ErrNoTerminal) {
-		return cause.WithHint(fmt.Errorf("the CA was not replaced: %w", err), "pass --yes to replace it without confirmation")
-	}
-	if err == nil && !yes {
-		return errors.New("the CA was not replaced")
-	}
-	return err
 }
