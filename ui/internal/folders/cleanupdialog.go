@@ -25,19 +25,10 @@ const forever time.Duration = -1
 // frameHeight is the most that the dialog needs besides its choices, which scroll if they are taller.
 const frameHeight = 210
 
-// fitHeight is a layout that makes a scroller as tall as its content, up to a limit.
-type fitHeight struct {
-	content fyne.CanvasObject
-	limit   float32
+// fitHeight returns a layout that makes a scroller as tall as its content, up to a limit.
+func fitHeight(content fyne.CanvasObject, limit float32) widgets.MinSizeFunc {
+	return func(own fyne.Size) fyne.Size { return fyne.NewSize(own.Width, min(content.MinSize().Height, limit)) }
 }
-
-// MinSize implements fyne.Layout.
-func (l fitHeight) MinSize(objects []fyne.CanvasObject) fyne.Size {
-	return fyne.NewSize(objects[0].MinSize().Width, min(l.content.MinSize().Height, l.limit))
-}
-
-// Layout implements fyne.Layout.
-func (fitHeight) Layout(objects []fyne.CanvasObject, size fyne.Size) { objects[0].Resize(size) }
 
 // cleanupDialog shows what a clean-up frees, and runs it.
 type cleanupDialog struct {
@@ -133,7 +124,7 @@ func (d *cleanupDialog) showForm(keep *time.Duration, plan computer.CleanupPlan)
 
 	limit := d.screen.window.Canvas().Size().Height - frameHeight
 	d.setForm(d.period,
-		widgets.NewContainer(fitHeight{content: choices, limit: limit}, widgets.Scrolled(choices)),
+		widgets.NewContainer(fitHeight(choices, limit), widgets.Scrolled(choices)),
 		widgets.VBox(2, d.warning, widgets.NewParagraph("The data is removed from History on all devices. This cannot be undone.", theme.ColorNameForeground)),
 	)
 	d.showPlan(plan)

@@ -130,16 +130,22 @@ func (headerBodyLayout) Layout(objects []fyne.CanvasObject, size fyne.Size) {
 
 // FixedWidth overrides the minimum width of o.
 func FixedWidth(width float32, o fyne.CanvasObject) *fyne.Container {
-	return NewContainer(widthLayout(width), o)
+	return NewContainer(MinSizeFunc(func(own fyne.Size) fyne.Size { return fyne.NewSize(width, own.Height) }), o)
 }
 
-type widthLayout float32
-
-func (w widthLayout) MinSize(objects []fyne.CanvasObject) fyne.Size {
-	return fyne.NewSize(float32(w), objects[0].MinSize().Height)
+// FixedHeight returns a layout that overrides the minimum height of an object.
+func FixedHeight(height float32) fyne.Layout {
+	return MinSizeFunc(func(own fyne.Size) fyne.Size { return fyne.NewSize(own.Width, height) })
 }
 
-func (w widthLayout) Layout(objects []fyne.CanvasObject, size fyne.Size) { objects[0].Resize(size) }
+// MinSizeFunc is a layout that gives one object all the space, and changes its minimum size.
+type MinSizeFunc func(own fyne.Size) fyne.Size
+
+// MinSize implements fyne.Layout.
+func (f MinSizeFunc) MinSize(objects []fyne.CanvasObject) fyne.Size { return f(objects[0].MinSize()) }
+
+// Layout implements fyne.Layout.
+func (MinSizeFunc) Layout(objects []fyne.CanvasObject, size fyne.Size) { objects[0].Resize(size) }
 
 // MaxWidth is a layout that limits the width of an object.
 type MaxWidth float32
@@ -172,18 +178,6 @@ func (TwoColumns) Layout(objects []fyne.CanvasObject, size fyne.Size) {
 
 // TopMargin returns a layout that adds space above an object.
 func TopMargin(height float32) fyne.Layout { return layout.NewCustomPaddedLayout(height, 0, 0, 0) }
-
-// FixedHeight is a layout that overrides the minimum height of an object.
-type FixedHeight float32
-
-// MinSize implements fyne.Layout.
-func (h FixedHeight) MinSize(objects []fyne.CanvasObject) fyne.Size {
-	m := objects[0].MinSize()
-	return fyne.NewSize(m.Width, float32(h))
-}
-
-// Layout implements fyne.Layout.
-func (h FixedHeight) Layout(objects []fyne.CanvasObject, size fyne.Size) { objects[0].Resize(size) }
 
 // LeftMargin is a layout that indents an object unless its width is zero.
 type LeftMargin float32
