@@ -95,12 +95,8 @@ func sharesDisk(dir, folder string) bool {
 // withDefaults fills in the unset fields of p.
 func withDefaults(dir string, p backup.Plan) backup.Plan {
 	defaultFolder := BackupFolder(dir)
-	if p.Folder == "" {
-		p.Folder = defaultFolder
-	}
-	if p.Keep == 0 {
-		p.Keep = retention.DefaultKeep
-	}
+	p.Folder = cmp.Or(p.Folder, defaultFolder)
+	p.Keep = cmp.Or(p.Keep, retention.DefaultKeep)
 	p.Own = p.Folder == defaultFolder
 	return p
 }

@@ -12,6 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"hearth/internal/base/cause"
 	"hearth/relay"
 	"hearth/relay/admin"
 	"hearth/relay/relaytest"
@@ -28,7 +29,7 @@ func TestDataFolderLock(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, err := relay.Open(t.Context(), dir, relay.Options{}); !relaytest.IsError[*relay.InUseError](err) {
+		if _, err := relay.Open(t.Context(), dir, relay.Options{}); !cause.Has[*relay.InUseError](err) {
 			t.Errorf("second Open: got %v, want an InUseError", err)
 		}
 		id := r.ID()
@@ -59,7 +60,7 @@ func TestUnusableDataFolder(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, dir := range []string{file, filepath.Join(file, "below")} {
-		if _, err := relay.Open(t.Context(), dir, relay.Options{}); !relaytest.IsError[*relay.FolderError](err) {
+		if _, err := relay.Open(t.Context(), dir, relay.Options{}); !cause.Has[*relay.FolderError](err) {
 			t.Errorf("Open(%s): got %v, want a FolderError", dir, err)
 		}
 	}
@@ -89,7 +90,7 @@ func TestOpenReadOnly(t *testing.T) {
 			r, err := relay.Open(context.Background(), dir, relay.Options{})
 			if err == nil {
 				_, openErr := relay.OpenReadOnly(t.Context(), dir)
-				if !relaytest.IsError[*relay.InUseError](openErr) {
+				if !cause.Has[*relay.InUseError](openErr) {
 					t.Errorf("OpenReadOnly of a running relay: got %v, want an InUseError", openErr)
 				}
 				err = r.Shutdown(context.Background())

@@ -15,6 +15,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"hearth/internal/base/cause"
 	"hearth/relay"
 	"hearth/relay/admin"
 	"hearth/relay/automation"
@@ -79,7 +80,7 @@ func TestSystemEvents(t *testing.T) {
 			}
 			time.Sleep(time.Minute)
 			elsewhere := filepath.Join(t.TempDir(), "not", "there")
-			if _, err := r.Owner().BackUp(t.Context(), elsewhere, nil); !relaytest.IsError[*backup.NoFolderError](err) {
+			if _, err := r.Owner().BackUp(t.Context(), elsewhere, nil); !cause.Has[*backup.NoFolderError](err) {
 				t.Fatal(err)
 			}
 			time.Sleep(time.Minute)

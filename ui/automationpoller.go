@@ -1,6 +1,7 @@
 package ui
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -70,10 +71,7 @@ const maxNotifications = 3
 // showNotifications sends rule notifications as desktop notifications.
 func (di *desktopIntegration) showNotifications(notifications []admin.Notification) {
 	for _, n := range notifications[:min(len(notifications), maxNotifications)] {
-		title := n.Title
-		if title == "" {
-			title = n.Rule
-		}
+		title := cmp.Or(n.Title, n.Rule)
 		di.notify(format.Shorten(title, format.MaxNotificationLen), format.Shorten(n.Text, format.MaxNotificationLen))
 	}
 	if more := len(notifications) - maxNotifications; more > 0 {

@@ -3,6 +3,11 @@ package ui
 import (
 	"strings"
 
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/container"
+	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
+
 	"hearth/internal/base/wording"
 	"hearth/internal/connect/netkit"
 	"hearth/relay/admin"
@@ -12,11 +17,6 @@ import (
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
-
-	"fyne.io/fyne/v2"
-	"fyne.io/fyne/v2/container"
-	"fyne.io/fyne/v2/theme"
-	"fyne.io/fyne/v2/widget"
 )
 
 // statusBar shows this computer's name, the health, how the relay is reached, and the screen's main button.

@@ -2,6 +2,7 @@ package adminservice
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/json"
@@ -97,9 +98,7 @@ func (d *draft) toTextError(err error) error {
 // targetStream returns the stream that takes the command to save the draft: the first of
 // streams, or else in. The error is a *admin.TextError.
 func (d *draft) targetStream(in admin.StreamRef, streams []string) (admin.StreamRef, error) {
-	if in.Space == "" {
-		in.Space = access.DefaultSpace
-	}
+	in.Space = cmp.Or(in.Space, access.DefaultSpace)
 	if len(streams) > 0 {
 		in.Name = streams[0]
 	}

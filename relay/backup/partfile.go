@@ -9,10 +9,10 @@ import (
 	"runtime"
 	"syscall"
 
+	"github.com/dustin/go-humanize"
+
 	"hearth/internal/base/cause"
 	"hearth/internal/base/durable"
-
-	"github.com/dustin/go-humanize"
 )
 
 const (

@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"testing"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/testutil/mounttest"
 	"hearth/relay"
 	"hearth/relay/backup"
@@ -45,7 +46,7 @@ func TestImportOfCompressedBackupNeedsRoom(t *testing.T) {
 	to.must(err)
 
 	mounttest.Tmpfs(t, to.dir, "8m") // 6 MiB besides the reserve
-	if err := to.load(file); !relaytest.IsError[*store.FullError](err) {
+	if err := to.load(file); !cause.Has[*store.FullError](err) {
 		t.Errorf("got %v, want a *store.FullError", err)
 	}
 	to.must(newBlobRelay(t).load(file))
@@ -70,7 +71,7 @@ func TestImportOnSmallDisk(t *testing.T) {
 	from.must(load("16m"))
 
 	err := load("12m") // the archive fits twice only with the reserve
-	if !relaytest.IsError[*store.FullError](err) || !regexp.MustCompile(`more than the [89]\.\d MB`).MatchString(err.Error()) {
+	if !cause.Has[*store.FullError](err) || !regexp.MustCompile(`more than the [89]\.\d MB`).MatchString(err.Error()) {
 		t.Errorf("got %v, want a *store.FullError with the room of about 9 MB", err)
 	}
 }

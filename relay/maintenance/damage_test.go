@@ -10,6 +10,7 @@ import (
 
 	"filippo.io/age"
 
+	"hearth/internal/base/cause"
 	"hearth/relay"
 	"hearth/relay/admin"
 	"hearth/relay/backup"
@@ -49,7 +50,7 @@ func (r blobRelay) wantDamaged(s blobstore.Stream, want string) {
 // forceRestore checks that a restore needs force, and then forces it.
 func (r blobRelay) forceRestore(file string) relay.Restored {
 	r.Helper()
-	if _, err := (relay.Restore{File: file}).Run(r.Context(), r.dir); !relaytest.IsError[*relay.IncompleteError](err) {
+	if _, err := (relay.Restore{File: file}).Run(r.Context(), r.dir); !cause.Has[*relay.IncompleteError](err) {
 		r.Errorf("without force: got %v, want an IncompleteError", err)
 	}
 	return relaytest.Restore(r.T, relay.Restore{File: file, Force: true}, r.dir)
@@ -117,7 +118,7 @@ func TestForceRefusesOtherDamage(t *testing.T) {
 	for _, file := range []string{entries, files, encrypted} {
 		dir := filepath.Join(t.TempDir(), "data")
 		_, err := relay.Restore{File: file, Identities: []byte(key.String()), Force: true}.Run(t.Context(), dir)
-		if _, statErr := os.Stat(dir); !relaytest.IsError[*archive.CorruptError](err) || statErr == nil {
+		if _, statErr := os.Stat(dir); !cause.Has[*archive.CorruptError](err) || statErr == nil {
 			t.Errorf("%s: got %v, want a CorruptError and no data folder", file, err)
 		}
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/testutil/needtest"
 	"hearth/relay"
 	"hearth/relay/admin"
@@ -161,7 +162,7 @@ func TestImportTorn(t *testing.T) {
 	to.Import(t, from.Export(t, "notes"))
 	from.Append(t, "notes", 0, []byte("three"))
 	torn := withoutBatchEnd(t, from.Export(t, "notes"), 2)
-	if _, err := to.Owner().Import(t.Context(), bytes.NewReader(torn)); !relaytest.IsError[*admin.ImportError](err) {
+	if _, err := to.Owner().Import(t.Context(), bytes.NewReader(torn)); !cause.Has[*admin.ImportError](err) {
 		t.Errorf("got %v, want an ImportError", err)
 	}
 	if got := to.Stream(t, "notes"); got.Head != 2 {

@@ -10,12 +10,12 @@ import (
 	"strings"
 	"testing"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/testutil/needtest"
 	"hearth/relay/admin"
 	"hearth/relay/backup"
 	"hearth/relay/maintenance"
 	"hearth/relay/protocol"
-	"hearth/relay/relaytest"
 	"hearth/relay/store"
 	"hearth/relay/store/blobstore"
 	"hearth/relay/store/sqlite"
@@ -28,7 +28,7 @@ func TestImportRefusesIncrementalBackup(t *testing.T) {
 	from.must(err)
 
 	to := newBlobRelay(t)
-	if err := to.load(file); !relaytest.IsError[*admin.ImportError](err) {
+	if err := to.load(file); !cause.Has[*admin.ImportError](err) {
 		t.Errorf("got %v, want an ImportError", err)
 	}
 	to.want(map[string][]string{})

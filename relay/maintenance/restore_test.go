@@ -15,6 +15,7 @@ import (
 	"filippo.io/age"
 	"github.com/google/go-cmp/cmp"
 
+	"hearth/internal/base/cause"
 	"hearth/relay"
 	"hearth/relay/admin"
 	"hearth/relay/backup"
@@ -49,7 +50,7 @@ func TestAfterRestore(t *testing.T) {
 	other.Append(t, "replaced", 1, []byte("one"))
 	cursors["replaced"] = other.Cursor(t, "replaced")
 
-	if _, err := (relay.Restore{File: old}).Run(t.Context(), dir); !relaytest.IsError[*relay.NewerError](err) {
+	if _, err := (relay.Restore{File: old}).Run(t.Context(), dir); !cause.Has[*relay.NewerError](err) {
 		t.Fatalf("restore over newer data: got %v, want a NewerError", err)
 	}
 	done := relaytest.Restore(t, relay.Restore{File: old, Force: true}, dir)
@@ -242,7 +243,7 @@ func TestRestoreRefused(t *testing.T) {
 	srv := relaytest.Start(t, dir)
 	srv.Append(t, "notes", 1, []byte("one"), []byte("two"))
 	file := srv.BackUp(t)
-	if _, err := (relay.Restore{File: file, Force: true}).Run(t.Context(), dir); !relaytest.IsError[*relay.InUseError](err) {
+	if _, err := (relay.Restore{File: file, Force: true}).Run(t.Context(), dir); !cause.Has[*relay.InUseError](err) {
 		t.Errorf("running relay: got %v, want an InUseError", err)
 	}
 	srv.Stop(t)
@@ -262,7 +263,7 @@ func TestRestoreRefused(t *testing.T) {
 		}
 		for _, into := range []string{dir, filepath.Join(t.TempDir(), "new")} {
 			_, err := (relay.Restore{File: corrupt, Force: true}).Run(t.Context(), into)
-			if !relaytest.IsError[*archive.CorruptError](err) {
+			if !cause.Has[*archive.CorruptError](err) {
 				t.Errorf("%s: got %v, want a CorruptError", name, err)
 			}
 			if into != dir && !errors.Is(statError(into), fs.ErrNotExist) {
@@ -291,7 +292,7 @@ func TestRestoreOverCorruptDatabase(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, "hearth.db"), broken, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := (relay.Restore{File: file}).Run(t.Context(), dir); !relaytest.IsError[*relay.NewerError](err) {
+	if _, err := (relay.Restore{File: file}).Run(t.Context(), dir); !cause.Has[*relay.NewerError](err) {
 		t.Errorf("got %v, want a NewerError", err)
 	}
 	done := relaytest.Restore(t, relay.Restore{File: file, Force: true}, dir)

@@ -2,7 +2,6 @@
 package relaytest
 
 import (
-	"errors"
 	"testing"
 	"time"
 
@@ -27,10 +26,4 @@ func Ref(name string) admin.StreamRef {
 func Eventually(t *testing.T, what string, done func() bool) {
 	t.Helper()
 	waittest.Eventually(t, 10*time.Millisecond, what, done)
-}
-
-// IsError reports whether err wraps an error of type E.
-func IsError[E error](err error) bool {
-	_, ok := errors.AsType[E](err)
-	return ok
 }

@@ -3,6 +3,7 @@
 package runas
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -100,10 +101,7 @@ func switchTo(to *account, folder string, reversible bool) error {
 // lookUp returns the account of uid. A user that the system does not list, such as a
 // container's, gets the folder's group unless that is root's.
 func lookUp(uid, folderGID int) *account {
-	a := &account{name: strconv.Itoa(uid), uid: uid, gid: folderGID}
-	if a.gid == 0 {
-		a.gid = noGroup
-	}
+	a := &account{name: strconv.Itoa(uid), uid: uid, gid: cmp.Or(folderGID, noGroup)}
 	u, err := user.LookupId(a.name)
 	if err != nil {
 		return a

@@ -8,9 +8,9 @@ import (
 	"os"
 	"strings"
 
-	"hearth/internal/base/cause"
-
 	"golang.org/x/term"
+
+	"hearth/internal/base/cause"
 )
 
 // Ask reads a line from the terminal and trims its spaces. The end of the input is an

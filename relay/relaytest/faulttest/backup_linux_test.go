@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/testutil/needtest"
 	"hearth/relay"
 	"hearth/relay/backup"
@@ -51,7 +52,7 @@ func TestFailingShare(t *testing.T) {
 		if err == nil || hits == 0 || tt.want != nil && !errors.Is(err, tt.want) {
 			t.Errorf("%s: got %v after %d faults", name, err, hits)
 		}
-		if tt.want == nil && !relaytest.IsError[*backup.UnreadableError](err) {
+		if tt.want == nil && !cause.Has[*backup.UnreadableError](err) {
 			t.Errorf("%s: got %v, want an UnreadableError", name, err)
 		}
 		b, err := c.Backups(t.Context())

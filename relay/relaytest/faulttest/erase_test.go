@@ -17,6 +17,7 @@ import (
 	"strings"
 	"testing"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/testutil/needtest"
 	"hearth/relay"
 	"hearth/relay/admin"
@@ -193,7 +194,7 @@ func TestEraseCorruptStream(t *testing.T) {
 	noError(t, err)
 	noError(t, os.WriteFile(path, bytes.ReplaceAll(data, []byte(erasedText), []byte(strings.ToUpper(erasedText))), 0o600))
 
-	if err := erase(t.Context(), dir, "notes"); !relaytest.IsError[*store.CorruptError](err) {
+	if err := erase(t.Context(), dir, "notes"); !cause.Has[*store.CorruptError](err) {
 		t.Errorf("got %v, want a CorruptError", err)
 	}
 	noError(t, erase(t.Context(), dir, "diary"))

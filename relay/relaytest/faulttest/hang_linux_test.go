@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/base/testhook"
 	"hearth/relay"
 	"hearth/relay/admin"
@@ -100,7 +101,7 @@ func TestShareThatHangs(t *testing.T) {
 
 			r.share.fail(faults...)
 			for range 3 {
-				if _, err := r.owner.BackUp(ctx, "", nil); !relaytest.IsError[*backup.HangError](err) {
+				if _, err := r.owner.BackUp(ctx, "", nil); !cause.Has[*backup.HangError](err) {
 					t.Fatalf("got %v, want a HangError", err)
 				}
 			}
@@ -129,7 +130,7 @@ func TestShareThatHangs(t *testing.T) {
 			if err := r.PlanBackups(r.plan, false); err != nil {
 				t.Errorf("cannot change the settings: %v", err)
 			}
-			if _, err := r.owner.TakeOver(ctx, admin.Takeover{}); !relaytest.IsError[*backup.HangError](err) {
+			if _, err := r.owner.TakeOver(ctx, admin.Takeover{}); !cause.Has[*backup.HangError](err) {
 				t.Errorf("a takeover got %v, want a HangError", err)
 			}
 

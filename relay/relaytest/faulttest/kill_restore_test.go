@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/testutil/needtest"
 	"hearth/relay"
 	"hearth/relay/admin"
@@ -223,7 +224,7 @@ func TestInterruptedRestore(t *testing.T) {
 				os.Rename(filepath.Join(source, "hearth.db"), filepath.Join(dir, ready, "hearth.db")), cut(dir)); err != nil {
 				t.Fatal(err)
 			}
-			if _, err := relay.OpenReadOnly(t.Context(), dir); !relaytest.IsError[*relay.UnfinishedError](err) {
+			if _, err := relay.OpenReadOnly(t.Context(), dir); !cause.Has[*relay.UnfinishedError](err) {
 				t.Errorf("OpenReadOnly: got %v, want an UnfinishedError", err)
 			}
 			relaytest.Start(t, dir).Stop(t)

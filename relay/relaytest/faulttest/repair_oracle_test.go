@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"hearth/internal/base/cause"
 	"hearth/relay"
 	"hearth/relay/admin"
 	"hearth/relay/backup"
@@ -115,7 +116,7 @@ func (s *pageSweep) try(t *testing.T, d pageDamage) string {
 	shown, err := repair(t.Context(), dir, false, backups...)
 	report := shown
 	switch {
-	case errors.Is(err, admin.ErrRestoreOnly), relaytest.IsError[*sqlitestore.NewerError](err):
+	case errors.Is(err, admin.ErrRestoreOnly), cause.Has[*sqlitestore.NewerError](err):
 		wantUnchanged(t, dir, database)
 		if !slices.ContainsFunc(d.pages, func(number int) bool { return s.pages[number].tree == "sqlite_schema" }) || d.stale {
 			t.Errorf("the schema is intact, but: %v", err)

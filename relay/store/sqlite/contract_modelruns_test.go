@@ -6,10 +6,10 @@ import (
 	"testing"
 	"time"
 
+	"pgregory.net/rapid"
+
 	"hearth/internal/testutil/needtest"
 	"hearth/relay/store"
-
-	"pgregory.net/rapid"
 )
 
 // modelRuns holds the expected runs of a stream in creation order.

@@ -4,10 +4,10 @@ import (
 	"errors"
 	"fmt"
 
+	"zombiezen.com/go/sqlite"
+
 	"hearth/internal/base/cause"
 	"hearth/relay/store"
-
-	"zombiezen.com/go/sqlite"
 )
 
 // NotOursError reports that a file is not a Hearth database.

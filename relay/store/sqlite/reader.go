@@ -8,9 +8,9 @@ import (
 	"strings"
 	"sync"
 
-	"hearth/relay/store"
-
 	"zombiezen.com/go/sqlite"
+
+	"hearth/relay/store"
 )
 
 // Reader implements the read methods of [store.Store].

@@ -10,6 +10,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/widget"
 
+	"hearth/internal/base/wake"
 	"hearth/internal/bucket"
 	"hearth/relay/admin"
 	"hearth/relay/backup/recovery"
@@ -177,10 +178,8 @@ func foreignPlaces(ctx context.Context, c admin.Owner, skipFolder bool) ([]strin
 			return places, nil
 		}
 
-		select {
-		case <-ctx.Done():
+		if !wake.Sleep(ctx, ownerPollInterval) {
 			return nil, ctx.Err()
-		case <-time.After(ownerPollInterval):
 		}
 	}
 }

@@ -5,6 +5,9 @@ import (
 	"context"
 	"errors"
 
+	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
+
 	"hearth/internal/base/input"
 	"hearth/internal/base/wording"
 	"hearth/internal/data/foldername"
@@ -13,9 +16,6 @@ import (
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
-
-	"fyne.io/fyne/v2/theme"
-	"fyne.io/fyne/v2/widget"
 )
 
 const newPassphraseNote = "Write the passphrase down: other computers need it to join."

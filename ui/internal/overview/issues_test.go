@@ -7,6 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
+
 	"hearth/internal/base/cause"
 	"hearth/relay/admin"
 	"hearth/relay/admin/jobs"
@@ -14,8 +16,6 @@ import (
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/settings"
 	"hearth/ui/internal/shell"
-
-	"github.com/google/go-cmp/cmp"
 )
 
 func TestIssues(t *testing.T) {

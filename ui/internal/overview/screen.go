@@ -9,6 +9,11 @@ import (
 	"sync/atomic"
 	"time"
 
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
+	"github.com/dustin/go-humanize"
+
 	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/relay/admin/computer"
@@ -19,11 +24,6 @@ import (
 	"hearth/ui/internal/streams"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
-
-	"fyne.io/fyne/v2"
-	"fyne.io/fyne/v2/theme"
-	"fyne.io/fyne/v2/widget"
-	"github.com/dustin/go-humanize"
 )
 
 // maxReportAge is the age from which a relay's report no longer describes the present.

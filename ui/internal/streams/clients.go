@@ -1,6 +1,7 @@
 package streams
 
 import (
+	"cmp"
 	"net/netip"
 	"slices"
 	"time"
@@ -147,10 +148,7 @@ func (l *clientList) clientName(d admin.Device) string {
 	if a, err := netip.ParseAddr(d.Client); err == nil && a.IsLoopback() {
 		name = l.env.RelayComputer()
 	}
-	if name == "" {
-		name = "unknown"
-	}
-	return name
+	return cmp.Or(name, "unknown")
 }
 
 func lastAction(d admin.Device) string {

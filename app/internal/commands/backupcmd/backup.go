@@ -235,9 +235,7 @@ func (c Backup) printResult(ctx context.Context, out io.Writer, o admin.Owner, f
 	if err != nil {
 		return err
 	}
-	if folder == "" {
-		folder = all.Folder
-	}
+	folder = cmp.Or(folder, all.Folder)
 	if c.JSON {
 		return printBackupJSON(out, all, created)
 	}

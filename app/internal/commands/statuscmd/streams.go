@@ -1,6 +1,7 @@
 package statuscmd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -96,10 +97,7 @@ type StreamJSON struct {
 
 // show prints one stream.
 func (c Streams) show(ctx context.Context, r admin.Reader, out io.Writer) error {
-	ref := admin.StreamRef{Space: c.Space, Name: c.Stream}
-	if ref.Space == "" {
-		ref.Space = access.DefaultSpace
-	}
+	ref := admin.StreamRef{Space: cmp.Or(c.Space, access.DefaultSpace), Name: c.Stream}
 	s, err := r.Stream(ctx, ref)
 	if errors.Is(err, admin.ErrNotFound) {
 		return terminal.StreamNotFound(ref)

@@ -306,12 +306,7 @@ func (r *ignoreRules) match(name string, isDir bool) bool { return r.check(name,
 
 // excludes reports whether the rules match any of the records that is not a deletion.
 func (r *ignoreRules) excludes(records ...record) bool {
-	for _, v := range records {
-		if v.Kind != kindNone && r.match(v.Path, v.Kind == kindDir) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(records, func(v record) bool { return v.Kind != kindNone && r.match(v.Path, v.Kind == kindDir) })
 }
 
 // syntaxErrors calls report for each invalid pattern.
