@@ -51,13 +51,6 @@ func awaitLinkAt(t *testing.T, c apptest.Computer, host string) {
 // A laptop leaves home during an upload, continues over a VPN, and returns during the same upload.
 func TestUploadAwayFromHome(t *testing.T) {
 	t.Parallel()
-	must := func(err error) {
-		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
-
 	const laptopAddr = "10.78.0.2"
 	lan := apptest.NewSwitch(t)
 	home := apptest.NewComputer(t, headlessBinary(t), lan.NewHost(apptest.HomeAddr))
@@ -70,12 +63,12 @@ func TestUploadAwayFromHome(t *testing.T) {
 
 	laptopDir, homeDir := t.TempDir(), t.TempDir()
 	video, err := os.Create(filepath.Join(laptopDir, "video.mp4"))
-	must(err)
+	check(t, err)
 	_, err = io.CopyN(video, rand.Reader, 60e6)
-	must(err)
-	must(video.Close())
+	check(t, err)
+	check(t, video.Close())
 	passphrase := filepath.Join(t.TempDir(), "passphrase")
-	must(os.WriteFile(passphrase, []byte("a passphrase for the test"), 0o600))
+	check(t, os.WriteFile(passphrase, []byte("a passphrase for the test"), 0o600))
 
 	// At 1 MB/s, the upload outlasts both moves.
 	for _, name := range []string{apptest.LANInterface, "away0"} {

@@ -43,11 +43,7 @@ func appendNoise(t *testing.T, c apptest.Computer, entries int) {
 
 // Backups anywhere on the relay's disk leave its reserve, and a failed backup leaves no file.
 func TestBackupLeavesReserve(t *testing.T) {
-	disk := t.TempDir()
-	mounttest.Tmpfs(t, disk, "8m")
-	home, _ := apptest.NewNamespaces(t)
-	c := apptest.NewComputer(t, headlessBinary(t), home)
-	c.Folder = filepath.Join(disk, "data")
+	c, disk := onSmallDisk(t, "8m")
 	appendNoise(t, c, 20)
 
 	c.Run(0, "verified", "backup", disk)
@@ -90,11 +86,7 @@ func TestKeptBackupsFillDisk(t *testing.T) {
 }
 
 func TestDefaultBackupFolderOnSmallDisk(t *testing.T) {
-	disk := t.TempDir()
-	mounttest.Tmpfs(t, disk, "16m")
-	home, _ := apptest.NewNamespaces(t)
-	c := apptest.NewComputer(t, headlessBinary(t), home)
-	c.Folder = filepath.Join(disk, "data")
+	c, _ := onSmallDisk(t, "16m")
 	appendNoise(t, c, 20)
 
 	c.Run(0, "verified", "backup")

@@ -23,17 +23,10 @@ func TestFolderStaysWithRelayOnDefaultPort(t *testing.T) {
 		prints("listening on")
 		return func() { stopGracefully(t, process) }
 	}
-	check := func(err error) {
-		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
-
 	user, service, account, friend := newComputer(guest), newComputer(guest), newComputer(guest), newComputer(home)
 	diary, passphrase := t.TempDir(), filepath.Join(t.TempDir(), "passphrase")
-	check(os.WriteFile(passphrase, []byte("correct horse battery staple"), 0o600))
-	check(os.WriteFile(filepath.Join(diary, "today"), []byte("dear diary"), 0o600))
+	check(t, os.WriteFile(passphrase, []byte("correct horse battery staple"), 0o600))
+	check(t, os.WriteFile(filepath.Join(diary, "today"), []byte("dear diary"), 0o600))
 	wantRefused := func(relay apptest.Computer) {
 		t.Helper()
 		user.Run(1, "different relay", "sync", "--all", "--once")
@@ -47,7 +40,7 @@ func TestFolderStaysWithRelayOnDefaultPort(t *testing.T) {
 
 	// Release 0.7 leaves no pin.
 	pins, _ := filepath.Glob(filepath.Join(user.Folder, "folders", "*", "upstream"))
-	check(os.Remove(pins[0]))
+	check(t, os.Remove(pins[0]))
 	user.Run(0, "", "sync", diary, "--once")
 
 	// A running sync sees another account's relay take the port.

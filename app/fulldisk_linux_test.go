@@ -32,23 +32,13 @@ then: {action: notify, params: {title: Revoked}}
 
 // Events fill a disk, and the printed commands lead out of it.
 func TestEventsFillDisk(t *testing.T) {
-	disk := t.TempDir()
-	mounttest.Tmpfs(t, disk, "52m")
-	network, _ := apptest.NewNamespaces(t)
-	c := apptest.NewComputer(t, headlessBinary(t), network)
-	c.Folder = filepath.Join(disk, "data")
-	check := func(err error) {
-		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
+	c, disk := onSmallDisk(t, "52m")
 	serve := func() (stop func()) {
 		relay, waitFor := c.Start("serve", "--listen", "127.0.0.1:0")
 		waitFor("listening on")
 		return func() {
-			check(relay.Process.Signal(os.Interrupt))
-			check(relay.Wait())
+			check(t, relay.Process.Signal(os.Interrupt))
+			check(t, relay.Wait())
 		}
 	}
 	publish := func(stream string, events, size int) string {
@@ -66,9 +56,9 @@ func TestEventsFillDisk(t *testing.T) {
 
 	const ballastSize = 24 << 20
 	ballast := filepath.Join(disk, "ballast")
-	check(os.WriteFile(ballast, make([]byte, ballastSize), 0o600))
+	check(t, os.WriteFile(ballast, make([]byte, ballastSize), 0o600))
 	rules := filepath.Join(t.TempDir(), "rules.yaml")
-	check(os.WriteFile(rules, []byte(fullDiskRules), 0o600))
+	check(t, os.WriteFile(rules, []byte(fullDiskRules), 0o600))
 
 	stop := serve()
 	c.Run(0, "", "rules", "apply", rules)
@@ -83,7 +73,7 @@ func TestEventsFillDisk(t *testing.T) {
 		t.Fatalf("only %d bytes are free", free)
 	}
 
-	check(os.WriteFile(filepath.Join(disk, "more"), make([]byte, 100<<10), 0o600))
+	check(t, os.WriteFile(filepath.Join(disk, "more"), make([]byte, 100<<10), 0o600))
 	c.Run(0, "Revoked", "keys", "revoke", "phone")
 	apptest.Eventually(t, "the alert", func() bool { return strings.Contains(string(c.Run(0, "", "alerts")), "Revoked") })
 	status := c.Run(0, "largest stream of events is “house”", "status")
@@ -105,53 +95,55 @@ func TestEventsFillDisk(t *testing.T) {
 	c.Run(0, "verified", export...)
 	refusal := c.Run(1, "nothing was erased", erase...)
 	missing, err := humanize.ParseBytes(string(regexp.MustCompile(`free about (.*) more`).FindSubmatch(refusal)[1]))
-	check(err)
-	check(os.Truncate(ballast, ballastSize-int64(missing)))
+	check(t, err)
+	check(t, os.Truncate(ballast, ballastSize-int64(missing)))
 	c.Run(0, "is erased", erase...)
 
 	stop = serve()
 	defer stop()
 	event := []string{"publish", "house", `{"type":"reading"}`}
-	elsewhere := apptest.NewComputer(t, headlessBinary(t), network)
+	elsewhere := apptest.NewComputer(t, headlessBinary(t), c.Namespace)
 	elsewhere.Run(0, "Released", commands(c.Run(1, "was erased", event...))[0]...)
 	c.Run(0, "", event...)
 }
 
 // Only --wait waits for space. The input is then stored once.
 func TestWritesWaitForSpace(t *testing.T) {
-	disk := t.TempDir()
-	mounttest.Tmpfs(t, disk, "64m")
-	network, _ := apptest.NewNamespaces(t)
-	c := apptest.NewComputer(t, headlessBinary(t), network)
-	c.Folder = filepath.Join(disk, "data")
-	check := func(err error) {
-		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
+	c, disk := onSmallDisk(t, "64m")
 	_, waitFor := c.Start("serve", "--listen", "127.0.0.1:0")
 	waitFor("listening on")
 
 	passphrase := filepath.Join(t.TempDir(), "passphrase")
-	check(os.WriteFile(passphrase, []byte("maple otter lantern brick"), 0o600))
+	check(t, os.WriteFile(passphrase, []byte("maple otter lantern brick"), 0o600))
 	ballast := filepath.Join(disk, "ballast")
 	for _, write := range [][]string{
 		{"publish", "events", `{"type":"patient"}`},
 		{"append", "plain", "patient"},
 		{"append", "encrypted", "patient", "--passphrase-file", passphrase},
 	} {
-		check(os.WriteFile(ballast, make([]byte, 60<<20), 0o600))
+		check(t, os.WriteFile(ballast, make([]byte, 60<<20), 0o600))
 		c.Run(1, "disk is full", write...)
 		writer, waitFor := c.Start(append(write, "--wait")...)
 		waitFor("disk is full; its owner must free up space; retrying")
 
-		check(os.Remove(ballast))
+		check(t, os.Remove(ballast))
 		waitFor("the relay has space again")
-		check(writer.Wait())
+		check(t, writer.Wait())
 		stored := c.Run(0, "", append([]string{"read", write[1]}, write[3:]...)...)
 		if strings.Count(string(stored), "patient") != 1 {
 			t.Errorf("%q has stored %q", write, stored)
 		}
 	}
+}
+
+// onSmallDisk returns a computer whose data folder is on a new disk of the given size.
+func onSmallDisk(t *testing.T, size string) (c apptest.Computer, disk string) {
+	t.Helper()
+	disk = t.TempDir()
+	mounttest.Tmpfs(t, disk, size)
+
+	network, _ := apptest.NewNamespaces(t)
+	c = apptest.NewComputer(t, headlessBinary(t), network)
+	c.Folder = filepath.Join(disk, "data")
+	return c, disk
 }

@@ -24,19 +24,12 @@ var householdMB = flag.Int64("household", 120, "megabytes of photos and video fo
 // offline, and a relay restored from an incremental backup serves a third computer.
 func TestPhotosAndVideo(t *testing.T) {
 	t.Parallel()
-	must := func(err error) {
-		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
-
 	lan := apptest.NewSwitch(t)
 	home := apptest.NewComputer(t, headlessBinary(t), lan.NewHost(apptest.HomeAddr))
 	laptop := apptest.NewComputer(t, headlessBinary(t), lan.NewHost("10.78.0.2"))
 	homeDir, laptopDir, backups := t.TempDir(), t.TempDir(), t.TempDir()
 	passphrase := filepath.Join(t.TempDir(), "passphrase")
-	must(os.WriteFile(passphrase, []byte("a passphrase for the test"), 0o600))
+	check(t, os.WriteFile(passphrase, []byte("a passphrase for the test"), 0o600))
 	sync := func(dir string) []string {
 		return []string{"sync", dir, "--once", "--stream", "photos", "--passphrase-file", passphrase}
 	}
@@ -44,10 +37,10 @@ func TestPhotosAndVideo(t *testing.T) {
 	random := rand.NewChaCha8([32]byte{})
 	write := func(name string, size int64) {
 		file, err := os.Create(filepath.Join(homeDir, name))
-		must(err)
+		check(t, err)
 		_, err = io.CopyN(file, random, size)
-		must(err)
-		must(file.Close())
+		check(t, err)
+		check(t, file.Close())
 	}
 	total := *householdMB * 1e6
 	for i := range total * 2 / 5 / 3e6 {
@@ -59,13 +52,13 @@ func TestPhotosAndVideo(t *testing.T) {
 	// killAt kills the processes once a sync has filled a directory to a size.
 	killAt := func(c apptest.Computer, dir, filled string, size int64, others ...*exec.Cmd) {
 		cmd := c.Command(sync(dir)...)
-		must(cmd.Start())
+		check(t, cmd.Start())
 		done := make(chan error)
 		go func() { done <- cmd.Wait() }()
 		for treeSize(filled) < size {
 			select {
 			case err := <-done:
-				must(err)
+				check(t, err)
 				done = nil
 			case <-time.After(5 * time.Millisecond):
 			}
@@ -101,7 +94,7 @@ func TestPhotosAndVideo(t *testing.T) {
 	wantTree(t, laptopDir, all)
 	stopGracefully(t, link)
 
-	must(os.Remove(filepath.Join(homeDir, "video.mp4")))
+	check(t, os.Remove(filepath.Join(homeDir, "video.mp4")))
 	home.Run(0, "", sync(homeDir)...)
 	t.Logf("%s", home.Run(0, "video.mp4", "cleanup", homeDir, "--purge", filepath.Join(homeDir, "video.mp4"), "--yes"))
 	purged := treeSize(blobs)
@@ -123,7 +116,7 @@ func TestPhotosAndVideo(t *testing.T) {
 	home.Run(0, "", "backup", "--incremental", backups)
 	stopGracefully(t, relay)
 	files, err := filepath.Glob(filepath.Join(backups, "*.backup"))
-	must(err)
+	check(t, err)
 
 	restored := apptest.NewComputer(t, headlessBinary(t), home.Namespace)
 	restored.Run(0, "", "restore", files[0])

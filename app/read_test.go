@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"context"
 	"maps"
 	"net"
 	"net/http"
@@ -24,32 +25,33 @@ import (
 	"hearth/relay/client"
 )
 
+// serveFolder runs a relay on a new data folder until the test ends.
+func serveFolder(t *testing.T) (folder, relayURL string) {
+	t.Helper()
+	folder = t.TempDir()
+	srv, err := server.Start(context.WithoutCancel(t.Context()), apptest.Settings(folder, config.File{Port: new(porttest.Reserve(t))}), server.Options{Logger: apptest.DiscardLogger()})
+	check(t, err)
+	t.Cleanup(func() { _ = srv.Close() })
+
+	runFile, err := attach.ReadRunFile(folder)
+	check(t, err)
+	return folder, runFile.URL
+}
+
 // The output is the same through the relay's scan and through the events API.
 func TestRead(t *testing.T) {
-	check := func(err error) {
-		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
-	folder := t.TempDir()
-	srv, err := server.Start(t.Context(), apptest.Settings(folder, config.File{Port: new(porttest.Reserve(t))}), server.Options{Logger: apptest.DiscardLogger()})
-	check(err)
-	defer srv.Close()
-	runFile, err := attach.ReadRunFile(folder)
-	check(err)
-
+	folder, relayURL := serveFolder(t)
 	notes, err := client.Open(t.Context(), client.Options{
-		Relay: client.Relay{URL: runFile.URL}, Stream: "notes", Passphrase: "first", Create: true,
+		Relay: client.Relay{URL: relayURL}, Stream: "notes", Passphrase: "first", Create: true,
 		KDF: client.KDF{MemoryKiB: 19 << 10, Passes: 2, Lanes: 1}, DisableCompression: true,
 		Initial: [][]byte{[]byte(strings.Repeat("x", 300_000) + "end"), []byte(`{"buy":"Müsli"}`), []byte("\x00\x1b")},
 	})
-	check(err)
-	check(notes.ChangePassphrase(t.Context(), "changed"))
-	check(notes.Close())
+	check(t, err)
+	check(t, notes.ChangePassphrase(t.Context(), "changed"))
+	check(t, notes.Close())
 	t.Chdir(t.TempDir())
-	check(os.WriteFile("right", []byte("\uFEFFchanged\r\n"), 0o600))
-	check(os.WriteFile("wrong", []byte("wrong"), 0o600))
+	check(t, os.WriteFile("right", []byte("\uFEFFchanged\r\n"), 0o600))
+	check(t, os.WriteFile("wrong", []byte("wrong"), 0o600))
 
 	runInFolder(folder, `publish house {"type":"entry","room":"attic","c":-1.5}`)
 	for range 2 {
@@ -110,37 +112,25 @@ func TestRead(t *testing.T) {
 
 // After a passphrase change, only the first command fetches the entries that follow the change.
 func TestChangedPassphraseIsSearchedOnce(t *testing.T) {
-	check := func(err error) {
-		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
-	folder := t.TempDir()
-	srv, err := server.Start(t.Context(), apptest.Settings(folder, config.File{Port: new(porttest.Reserve(t))}), server.Options{Logger: apptest.DiscardLogger()})
-	check(err)
-	defer srv.Close()
-	runFile, err := attach.ReadRunFile(folder)
-	check(err)
-
+	folder, relayURL := serveFolder(t)
 	diary, err := client.Open(t.Context(), client.Options{
-		Relay: client.Relay{URL: runFile.URL}, Stream: "diary", Passphrase: "first", Create: true,
+		Relay: client.Relay{URL: relayURL}, Stream: "diary", Passphrase: "first", Create: true,
 		KDF: client.KDF{MemoryKiB: 19 << 10, Passes: 2, Lanes: 1}, DisableCompression: true,
 	})
-	check(err)
+	check(t, err)
 	defer diary.Close()
 
 	// Large entries lie on both sides of each key entry.
 	t.Chdir(t.TempDir())
 	passphrases := []string{"second", "third"}
 	items := slices.Repeat([][]byte{make([]byte, 200)}, 1500)
-	check(diary.Push(items...))
-	check(diary.Flush(t.Context()))
+	check(t, diary.Push(items...))
+	check(t, diary.Flush(t.Context()))
 	for _, passphrase := range passphrases {
-		check(os.WriteFile(passphrase, []byte(passphrase), 0o600))
-		check(diary.ChangePassphrase(t.Context(), passphrase))
-		check(diary.Push(items...))
-		check(diary.Flush(t.Context()))
+		check(t, os.WriteFile(passphrase, []byte(passphrase), 0o600))
+		check(t, diary.ChangePassphrase(t.Context(), passphrase))
+		check(t, diary.Push(items...))
+		check(t, diary.Flush(t.Context()))
 	}
 
 	linked, received := withoutScan(t, folder)
@@ -198,31 +188,25 @@ func (c countingConn) Write(p []byte) (int, error) {
 // streams "notes" and "house". It returns the data folder.
 func startAltered(t *testing.T) string {
 	t.Helper()
-	check := func(err error) {
-		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
 	folder := t.TempDir()
 	settings := apptest.Settings(folder, config.File{Port: new(porttest.Reserve(t))})
 	options := server.Options{Logger: apptest.DiscardLogger()}
 
 	srv, err := server.Start(t.Context(), settings, options)
-	check(err)
+	check(t, err)
 	for _, text := range []string{"first", "pay_100", "last"} {
 		runInFolder(folder, "append notes "+text)
 		runInFolder(folder, `publish house {"type":"`+text+`"}`)
 	}
-	check(srv.Close())
+	check(t, srv.Close())
 
 	database := filepath.Join(folder, "hearth.db")
 	data, err := os.ReadFile(database)
-	check(err)
-	check(os.WriteFile(database, bytes.ReplaceAll(data, []byte("pay_100"), []byte("pay_900")), 0o600))
+	check(t, err)
+	check(t, os.WriteFile(database, bytes.ReplaceAll(data, []byte("pay_100"), []byte("pay_900")), 0o600))
 
 	srv, err = server.Start(t.Context(), settings, options)
-	check(err)
+	check(t, err)
 	t.Cleanup(func() { srv.Close() })
 	return folder
 }
@@ -338,4 +322,12 @@ func behindProxy(t *testing.T, folder string, wrap func(relay http.Handler) http
 		t.Fatal(err)
 	}
 	return other, received
+}
+
+// check ends the test if err is not nil.
+func check(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
 }

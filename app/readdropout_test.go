@@ -28,15 +28,9 @@ const largeEntry = 20_000
 // startReadRelay starts a relay with some streams. The file "passphrase" opens the diary.
 func startReadRelay(t *testing.T) (folder string) {
 	t.Helper()
-	check := func(err error) {
-		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
 	folder = t.TempDir()
 	srv, err := server.Start(t.Context(), apptest.Settings(folder, config.File{Port: new(porttest.Reserve(t))}), server.Options{Logger: apptest.DiscardLogger()})
-	check(err)
+	check(t, err)
 	t.Cleanup(func() { srv.Close() })
 	relay := client.Relay{URL: srv.State().URL}
 
@@ -45,23 +39,23 @@ func startReadRelay(t *testing.T) (folder string) {
 		entries = append(entries, fmt.Appendf(nil, "%0*d", largeEntry, i))
 	}
 	large, err := client.OpenPlain(relay, "large")
-	check(err)
+	check(t, err)
 	defer large.Close()
 	for _, entry := range entries {
-		check(large.Append(t.Context(), entry))
+		check(t, large.Append(t.Context(), entry))
 	}
 
 	diary, err := client.Open(t.Context(), client.Options{
 		Relay: relay, Stream: "diary", Passphrase: "first", Create: true, Initial: entries[:98],
 		KDF: client.KDF{MemoryKiB: 19 << 10, Passes: 2, Lanes: 1}, DisableCompression: true,
 	})
-	check(err)
+	check(t, err)
 	defer diary.Close()
-	check(diary.ChangePassphrase(t.Context(), "second"))
-	check(diary.Push(entries[98:]...))
-	check(diary.Flush(t.Context()))
+	check(t, diary.ChangePassphrase(t.Context(), "second"))
+	check(t, diary.Push(entries[98:]...))
+	check(t, diary.Flush(t.Context()))
 	t.Chdir(t.TempDir())
-	check(os.WriteFile("passphrase", []byte("first"), 0o600))
+	check(t, os.WriteFile("passphrase", []byte("first"), 0o600))
 
 	runInFolder(folder, "append photo "+strings.Repeat("x", 300_000))
 	runInFolder(folder, `publish house {"events":[`+strings.Repeat(`{"event":{"type":"a"}},`, 50)+`{"event":{"type":"b"}}]}`)

@@ -29,32 +29,24 @@ func TestDatabaseHasOneWriter(t *testing.T) {
 					err = errors.Join(err, os.Symlink(target, path))
 				}
 			}
-			if err != nil {
-				t.Fatal(err)
-			}
+			check(t, err)
 
 			synctest.Test(t, func(t *testing.T) {
 				first, err := LockDatabase(t.Context(), "a")
-				if err != nil {
-					t.Fatal(err)
-				}
+				check(t, err)
 				if _, err := LockDatabaseShared(t.Context(), "b"); !cause.Has[*DatabaseInUseError](err) {
 					t.Errorf("a reader: got %v", err)
 				}
 
 				// A restore moves the target aside for a moment.
-				if err := os.Remove(followLinks("a/hearth.db")); err != nil {
-					t.Fatal(err)
-				}
+				check(t, os.Remove(followLinks("a/hearth.db")))
 				if _, err := LockDatabase(t.Context(), "b"); !cause.Has[*DatabaseInUseError](err) {
 					t.Errorf("a second writer: got %v", err)
 				}
 
 				first.Close()
 				second, err := LockDatabase(t.Context(), "b")
-				if err != nil {
-					t.Fatal(err)
-				}
+				check(t, err)
 				second.Close()
 			})
 		})
@@ -63,14 +55,10 @@ func TestDatabaseHasOneWriter(t *testing.T) {
 
 func TestLockLeavesNothingAtMountPoint(t *testing.T) {
 	dir, disk := t.TempDir(), t.TempDir()
-	if err := os.Symlink(filepath.Join(disk, DatabaseFile), filepath.Join(dir, DatabaseFile)); err != nil {
-		t.Fatal(err)
-	}
+	check(t, os.Symlink(filepath.Join(disk, DatabaseFile), filepath.Join(dir, DatabaseFile)))
 
 	lock, err := LockDatabase(t.Context(), dir)
-	if err != nil {
-		t.Fatal(err)
-	}
+	check(t, err)
 	defer lock.Close()
 	if left, _ := os.ReadDir(disk); len(left) > 0 {
 		t.Errorf("the mount point has %v", left)

@@ -11,16 +11,10 @@ import (
 )
 
 func TestFolderID(t *testing.T) {
-	check := func(err error) {
-		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
 	id := func(dir string) string {
 		t.Helper()
 		id, err := FolderID(dir)
-		check(err)
+		check(t, err)
 		return id
 	}
 
@@ -32,12 +26,12 @@ func TestFolderID(t *testing.T) {
 	}
 
 	moved := filepath.Join(t.TempDir(), "moved")
-	check(os.Rename(dir, moved))
+	check(t, os.Rename(dir, moved))
 	if id(moved) == first {
 		t.Error("a moved folder has the same ID")
 	}
 
-	check(os.CopyFS(dir, os.DirFS(moved)))
+	check(t, os.CopyFS(dir, os.DirFS(moved)))
 	waitForNewChangeTime(t, filepath.Join(dir, folderIDFile), filepath.Join(moved, folderIDFile))
 	if id(dir) == first && runtime.GOOS != "windows" { // its creation times are too coarse for this test
 		t.Error("a copy at the same path has the same ID")
@@ -50,9 +44,7 @@ func waitForNewChangeTime(t *testing.T, copied, original string) {
 	for runtime.GOOS != "windows" {
 		a, errA := statFile(copied)
 		b, errB := statFile(original)
-		if err := errors.Join(errA, errB, os.Chmod(copied, 0o600)); err != nil {
-			t.Fatal(err)
-		}
+		check(t, errors.Join(errA, errB, os.Chmod(copied, 0o600)))
 		if a.Changed > b.Changed {
 			return
 		}
@@ -78,9 +70,7 @@ func TestFolderIDAfterNewMount(t *testing.T) {
 			dir := t.TempDir()
 			id := func(s fileStat) string {
 				id, err := folderID(dir, func(string) (fileStat, error) { return s, nil })
-				if err != nil {
-					t.Fatal(err)
-				}
+				check(t, err)
 				return id
 			}
 
@@ -99,14 +89,10 @@ func TestFolderIDAfterNewMount(t *testing.T) {
 // The markers of earlier releases hold this hash.
 func TestFolderIDKeepsItsValue(t *testing.T) {
 	dir, err := filepath.EvalSymlinks(t.TempDir())
-	if err != nil {
-		t.Fatal(err)
-	}
+	check(t, err)
 	path := filepath.Join(dir, folderIDFile)
 	err = errors.Join(os.WriteFile(path, []byte("RANDOM\n"), 0o600), os.WriteFile(filepath.Join(dir, folderStatFile), []byte("{cut"), 0o600))
-	if err != nil {
-		t.Fatal(err)
-	}
+	check(t, err)
 
 	sum := sha256.Sum256([]byte("RANDOM\n7 " + path))
 	for _, number := range []uint64{7, 8} {

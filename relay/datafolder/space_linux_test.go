@@ -12,9 +12,7 @@ import (
 func TestDiskFull(t *testing.T) {
 	dir := t.TempDir()
 	mounttest.Tmpfs(t, dir, "64k")
-	if err := os.WriteFile(filepath.Join(dir, DatabaseFile), make([]byte, 64<<10), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	check(t, os.WriteFile(filepath.Join(dir, DatabaseFile), make([]byte, 64<<10), 0o600))
 
 	if free, total := DatabaseDisk(dir); free != 0 || total == 0 {
 		t.Errorf("a full disk has %d of %d bytes free, want 0 of its size", free, total)

@@ -13,9 +13,7 @@ import (
 
 func TestSampleCommand(t *testing.T) {
 	program, err := os.Executable()
-	if err != nil {
-		t.Fatal(err)
-	}
+	check(t, err)
 	bin := t.TempDir()
 	t.Setenv("PATH", bin)
 	t.Setenv("HEARTH_DATA", "")
@@ -25,9 +23,7 @@ func TestSampleCommand(t *testing.T) {
 		t.Errorf("got %s, want %s", got, want)
 	}
 
-	if err := os.Symlink(program, filepath.Join(bin, "hearth")); err != nil {
-		t.Fatal(err)
-	}
+	check(t, os.Symlink(program, filepath.Join(bin, "hearth")))
 	if got := sampleCommand(config.DefaultFolder()); got != `hearth append demo "buy milk"` {
 		t.Errorf("once installed, got %s", got)
 	}

@@ -42,9 +42,7 @@ func TestRemoteOwnerMatchesLocal(t *testing.T) {
 	} {
 		minute := time.Now().Minute()
 		want, err := call(srv)
-		if err != nil {
-			t.Fatal(err)
-		}
+		check(t, err)
 		got, err := call(a)
 		if err != nil {
 			t.Errorf("%s: %v", name, err)
@@ -113,9 +111,7 @@ func TestRemoteOwnerReconnects(t *testing.T) {
 	folder := t.TempDir()
 	begin := func() *server.Server {
 		srv, err := server.Start(t.Context(), apptest.Settings(folder, config.File{Port: new(0)}), server.Options{Logger: apptest.DiscardLogger()})
-		if err != nil {
-			t.Fatal(err)
-		}
+		check(t, err)
 		return srv
 	}
 	srv := begin()
@@ -156,9 +152,7 @@ func TestRemoteOwnerReconnects(t *testing.T) {
 // A crashed service leaves a run file, which does not count.
 func TestRemoteOwnerAfterCrash(t *testing.T) {
 	folder := t.TempDir()
-	if err := (attach.RunFile{URL: fmt.Sprintf("http://127.0.0.1:%d", porttest.Reserve(t)), Token: "x"}).Write(folder); err != nil {
-		t.Fatal(err)
-	}
+	check(t, (attach.RunFile{URL: fmt.Sprintf("http://127.0.0.1:%d", porttest.Reserve(t)), Token: "x"}).Write(folder))
 	a := newRemoteOwner(folder, &autostart.Manager{Entry: &apptest.LoginEntry{}, Command: []string{"hearth"}})
 	defer a.Close()
 	_, err := a.Overview(t.Context())
@@ -173,19 +167,13 @@ func TestRemoteOwnerAfterCrash(t *testing.T) {
 // startLoggingServer starts a server with a log buffer.
 func startLoggingServer(t *testing.T, folder string, saved config.File) (*server.Server, *slog.Logger) {
 	t.Helper()
-	if err := saved.Write(folder); err != nil {
-		t.Fatal(err)
-	}
+	check(t, saved.Write(folder))
 	s, err := config.Load(config.ForFolder(folder))
-	if err != nil {
-		t.Fatal(err)
-	}
+	check(t, err)
 	logs := server.NewLogBuffer(slog.LevelInfo)
 	log := logs.Logger(t.Output())
 	srv, err := server.Start(t.Context(), s, server.Options{Logger: log, Logs: logs})
-	if err != nil {
-		t.Fatal(err)
-	}
+	check(t, err)
 	t.Cleanup(func() {
 		if err := srv.Close(); err != nil {
 			t.Error(err)

@@ -23,16 +23,12 @@ import (
 // startSwitcher starts the backend of a data folder. Its relay is shared, on loopback only.
 func startSwitcher(t *testing.T, folder string) *switcher {
 	t.Helper()
-	if err := os.WriteFile(filepath.Join(folder, "settings.json"), []byte(`{"share": true, "theme": "dark"}`), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	check(t, os.WriteFile(filepath.Join(folder, "settings.json"), []byte(`{"share": true, "theme": "dark"}`), 0o600))
 	overrides := config.ForFolder(folder)
 	overrides.Listen.Value = &config.ListenAddr{Addr: config.Loopback}
 	login := &autostart.Manager{Entry: new(apptest.LoginEntry), Command: []string{"hearth", "--minimized"}}
 	sw := newSwitcher(overrides, server.Options{Logger: apptest.DiscardLogger(), Logs: server.NewLogBuffer(slog.LevelInfo), Window: true, Login: login})
-	if err := sw.start(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	check(t, sw.start(t.Context()))
 	t.Cleanup(func() {
 		if err := sw.Close(); err != nil {
 			t.Error(err)
@@ -46,9 +42,7 @@ func connectTo(t *testing.T, guest, home *switcher) error {
 	t.Helper()
 	srv := home.LocalRelay().(*server.Server)
 	p, err := srv.StartPairing(t.Context(), admin.PairingRequest{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	check(t, err)
 	return guest.Connect(t.Context(), p.Code, srv.State().URL)
 }
 
@@ -63,9 +57,7 @@ func wantLinked(t *testing.T, sw *switcher) {
 func relayID(t *testing.T, sw *switcher) string {
 	t.Helper()
 	o, err := sw.LocalRelay().Overview(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
+	check(t, err)
 	return o.ID
 }
 
@@ -74,27 +66,19 @@ func TestSwitchToLinkAndBack(t *testing.T) {
 	home, guest := startSwitcher(t, t.TempDir()), startSwitcher(t, folder)
 	id := relayID(t, guest)
 	for range 2 { // the second code replaces the link
-		if err := connectTo(t, guest, home); err != nil {
-			t.Fatal(err)
-		}
+		check(t, connectTo(t, guest, home))
 		wantLinked(t, guest)
 	}
-	if err := guest.Close(); err != nil {
-		t.Fatal(err)
-	}
+	check(t, guest.Close())
 
 	guest = startSwitcher(t, folder)
 	wantLinked(t, guest)
-	if err := guest.SetLogin(true); err != nil {
-		t.Fatal(err)
-	}
+	check(t, guest.SetLogin(true))
 	if d, err := guest.Desktop(); err != nil || !d.Login.Value || d.Theme.Value != admin.ThemeDark {
 		t.Errorf("Desktop() = %+v, %v; want start at login and the dark theme", d, err)
 	}
 
-	if err := guest.Disconnect(t.Context()); err != nil {
-		t.Fatal(err)
-	}
+	check(t, guest.Disconnect(t.Context()))
 	if got := relayID(t, guest); got != id || guest.State().Status != computer.LinkOff {
 		t.Errorf("relay %s, state %+v; want relay %s and no link", got, guest.State(), id)
 	}
@@ -124,12 +108,8 @@ func TestFailedConnectKeepsRelay(t *testing.T) {
 func TestFailedDisconnectKeepsLink(t *testing.T) {
 	folder := t.TempDir()
 	home, guest := startSwitcher(t, t.TempDir()), startSwitcher(t, folder)
-	if err := connectTo(t, guest, home); err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(filepath.Join(folder, "hearth.db"), []byte("corrupt"), 0o600); err != nil {
-		t.Fatal(err)
-	}
+	check(t, connectTo(t, guest, home))
+	check(t, os.WriteFile(filepath.Join(folder, "hearth.db"), []byte("corrupt"), 0o600))
 	if err := guest.Disconnect(t.Context()); err == nil {
 		t.Error("Disconnect succeeded with a corrupt database")
 	}
@@ -141,15 +121,9 @@ func TestAdministrator(t *testing.T) {
 	ctx, homeFolder := t.Context(), t.TempDir()
 	home, guest := startSwitcher(t, homeFolder), startSwitcher(t, t.TempDir())
 	srv := home.LocalRelay().(*server.Server)
-	check := func(err error) {
-		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
 	p, err := srv.StartPairing(ctx, admin.PairingRequest{Admin: true})
-	check(err)
-	check(guest.Connect(ctx, p.Code, srv.State().URL))
+	check(t, err)
+	check(t, guest.Connect(ctx, p.Code, srv.State().URL))
 	apptest.Eventually(t, "the guest is an administrator", func() bool { return guest.Remote() != nil })
 	o, err := guest.Remote().Overview(ctx)
 	if err != nil || o.ID != relayID(t, home) {
@@ -161,21 +135,21 @@ func TestAdministrator(t *testing.T) {
 		t.Errorf("RestoreCommand = %q, %v; want %q", command, err, want)
 	}
 
-	check(guest.ChangeDesktop(admin.DesktopChange{Theme: new(admin.ThemeLight), LogLevel: new(slog.LevelDebug)}))
+	check(t, guest.ChangeDesktop(admin.DesktopChange{Theme: new(admin.ThemeLight), LogLevel: new(slog.LevelDebug)}))
 	if !guest.options.Logs.Logger(io.Discard).Enabled(ctx, slog.LevelDebug) {
 		t.Error("the new log level does not apply")
 	}
 	own, err := guest.Desktop()
-	check(err)
+	check(t, err)
 	relays, err := srv.Settings(ctx)
-	check(err)
+	check(t, err)
 	if own.Theme.Value != admin.ThemeLight || relays.Theme.Value != admin.ThemeDark {
 		t.Errorf("themes: guest %s, relay %s; want light and dark", own.Theme.Value, relays.Theme.Value)
 	}
 
-	check(srv.SetAdmin(ctx, guest.DeviceStatus().KeyID, false))
+	check(t, srv.SetAdmin(ctx, guest.DeviceStatus().KeyID, false))
 	apptest.Eventually(t, "the guest is demoted", func() bool { return guest.Remote() == nil })
-	check(guest.Disconnect(ctx))
+	check(t, guest.Disconnect(ctx))
 	keys, err := srv.Keys(ctx)
 	if err != nil || len(keys) != 1 || keys[0].Revoked.IsZero() {
 		t.Errorf("Keys = %+v, %v; want one revoked key", keys, err)

@@ -18,12 +18,6 @@ func TestRepairDatabase(t *testing.T) {
 	network, _ := apptest.NewNamespaces(t)
 	d := startDesktop(t, network, "Shelf")
 	database := filepath.Join(d.Folder, "hearth.db")
-	check := func(err error) {
-		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
 	startRepair := func() {
 		d.waitForText("Connect the backup disk")
 		d.press("space")
@@ -31,7 +25,7 @@ func TestRepairDatabase(t *testing.T) {
 	}
 
 	passphrase := filepath.Join(d.home, "passphrase")
-	check(os.WriteFile(passphrase, []byte("correct horse"), 0o600))
+	check(t, os.WriteFile(passphrase, []byte("correct horse"), 0o600))
 	newLaptop := func() (dir string, sync func()) {
 		dir = t.TempDir()
 		c := apptest.NewComputer(t, guiBinary(t), network)
@@ -49,9 +43,9 @@ func TestRepairDatabase(t *testing.T) {
 	d.Run(0, "", "publish", "diary", `{"type":"newer"}`)
 	d.stop()
 
-	check(rottest.FlipSegment(database, "diary", 1))
-	check(rottest.FlipSegment(database, "docs", 1))
-	check(rottest.ZeroRoot(database, "sqlite_autoindex_space_1"))
+	check(t, rottest.FlipSegment(database, "diary", 1))
+	check(t, rottest.FlipSegment(database, "docs", 1))
+	check(t, rottest.ZeroRoot(database, "sqlite_autoindex_space_1"))
 	d.open()
 	d.waitForText("Hearth cannot start")
 	d.press("space")
@@ -61,12 +55,12 @@ func TestRepairDatabase(t *testing.T) {
 	d.waitForText("Apps on this computer use")
 	d.Run(0, "2 entries", "verify", "diary")
 	syncSecond()
-	check(os.WriteFile(filepath.Join(first, "letter"), []byte("in no backup"), 0o600))
+	check(t, os.WriteFile(filepath.Join(first, "letter"), []byte("in no backup"), 0o600))
 	syncFirst()
 	d.stop()
 
-	check(rottest.FlipSegment(database, "diary", 2))
-	check(rottest.FlipSegment(database, "docs", math.MaxInt32))
+	check(t, rottest.FlipSegment(database, "diary", 2))
+	check(t, rottest.FlipSegment(database, "docs", math.MaxInt32))
 	d.open()
 	d.Run(1, "CORRUPT", "verify")
 	d.waitForText("is corrupt")
@@ -80,7 +74,7 @@ func TestRepairDatabase(t *testing.T) {
 	syncFirst()
 	syncSecond()
 	_, err := os.Stat(filepath.Join(second, "letter"))
-	check(err)
+	check(t, err)
 	d.stop()
 }
 
@@ -130,4 +124,12 @@ func (d *desktop) giveRecoveryFile(text string) {
 func (d *desktop) clickRepair() {
 	d.t.Helper()
 	d.clickAt(slices.MaxFunc(d.screen.findText(d.t, "Repair"), func(a, b image.Point) int { return a.X - b.X }))
+}
+
+// check ends the test if err is not nil.
+func check(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
 }

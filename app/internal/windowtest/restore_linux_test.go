@@ -16,15 +16,9 @@ func TestBackUpAndRestore(t *testing.T) {
 	t.Parallel()
 	network, _ := apptest.NewNamespaces(t)
 	d := startDesktop(t, network, "Shelf")
-	check := func(err error) {
-		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
 	identity := func() string {
 		data, err := os.ReadFile(filepath.Join(d.Folder, "identity.pem"))
-		check(err)
+		check(t, err)
 		return string(data)
 	}
 	enterPath := func(dialog, path string) {
@@ -61,7 +55,7 @@ func TestBackUpAndRestore(t *testing.T) {
 	d.waitForText("Backed up and verified")
 	d.stop()
 
-	check(os.Remove(filepath.Join(d.Folder, "hearth.db")))
+	check(t, os.Remove(filepath.Join(d.Folder, "hearth.db")))
 	d.open()
 	d.waitForText("The database is missing")
 	d.press("space")
@@ -72,8 +66,8 @@ func TestBackUpAndRestore(t *testing.T) {
 	if len(files) != 1 {
 		t.Fatalf("encrypted backups = %q, want one", files)
 	}
-	check(os.Rename(files[0], filepath.Join(d.home, "copy.age")))
-	check(os.RemoveAll(d.Folder))
+	check(t, os.Rename(files[0], filepath.Join(d.home, "copy.age")))
+	check(t, os.RemoveAll(d.Folder))
 	d.open()
 	d.click("Restore without a recovery file")
 	d.click("Backup file")

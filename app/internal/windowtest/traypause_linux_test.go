@@ -13,12 +13,6 @@ import (
 // The tray pauses all folders, and after a restart resumes only those that it has paused. Its
 // tooltip shows the state.
 func TestTrayPausesFolders(t *testing.T) {
-	check := func(err error) {
-		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
 	p := newGUISession(t, `{"name": "Shelf", "port": 0, "tray": true}`)
 	panel := newTrayHost(t, p.bus)
 	var item *trayItem
@@ -54,13 +48,13 @@ func TestTrayPausesFolders(t *testing.T) {
 	notes := t.TempDir()
 	photos := t.TempDir()
 	passphrase := filepath.Join(t.TempDir(), "passphrase")
-	check(os.WriteFile(passphrase, []byte("correct horse"), 0o600))
+	check(t, os.WriteFile(passphrase, []byte("correct horse"), 0o600))
 	hearth("sync", notes, "--once", "--yes", "--stream", "notes", "--passphrase-file", passphrase)
 	hearth("sync", photos, "--once", "--yes", "--stream", "photos", "--passphrase-file", passphrase)
 	quit()
 	list, err := json.Marshal([]map[string]any{{"dir": notes, "stream": "notes"}, {"dir": photos, "stream": "photos", "paused": true}})
-	check(err)
-	check(os.WriteFile(filepath.Join(p.data, "folders.json"), list, 0o600))
+	check(t, err)
+	check(t, os.WriteFile(filepath.Join(p.data, "folders.json"), list, 0o600))
 
 	start()
 	item.waitForTooltip("Hearth\nShelf: this computer only\nFolders: some paused")

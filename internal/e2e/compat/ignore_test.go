@@ -27,9 +27,10 @@ func (p *program) wantOnlyTodo(t *testing.T, dir string) {
 	wantTree(t, other, map[string]string{"todo.md": "after the upgrade"})
 }
 
-// The rules of the release's last sync still apply if their file has vanished since.
-func TestReleasedKeptRules(t *testing.T) {
-	t.Parallel()
+// wantKeptRules lets the release sync a folder with each ignore file, and removes that file. It
+// calls then, which must stop the release's relay, and checks that the rules still apply.
+func wantKeptRules(t *testing.T, then func(t *testing.T, released *program, file string, stop func())) {
+	t.Helper()
 	for _, name := range []string{sharedRules, localRules} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -40,8 +41,8 @@ func TestReleasedKeptRules(t *testing.T) {
 			stop := released.serve(t)
 			writeTree(t, dir, map[string]string{name: "*.private\n", "diary.private": "excluded"})
 			released.join(t, dir)
-			stop()
 			check(t, os.Remove(filepath.Join(dir, name)))
+			then(t, released, filepath.Join(dir, name), stop)
 
 			current.serve(t)
 			current.wantOnlyTodo(t, dir)
@@ -49,28 +50,21 @@ func TestReleasedKeptRules(t *testing.T) {
 	}
 }
 
+// The rules of the release's last sync still apply if their file has vanished since.
+func TestReleasedKeptRules(t *testing.T) {
+	t.Parallel()
+	wantKeptRules(t, func(_ *testing.T, _ *program, _ string, stop func()) { stop() })
+}
+
 // If the release has found an ignore file missing, a new file with other rules does not lift the kept rules.
 func TestReleasedVanishedRules(t *testing.T) {
 	t.Parallel()
-	for _, name := range []string{sharedRules, localRules} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			released, current := programsAfterEleventhRelease(t)
-			current.data = released.data
-			dir := t.TempDir()
-
-			stop := released.serve(t)
-			writeTree(t, dir, map[string]string{name: "*.private\n", "diary.private": "excluded"})
-			released.join(t, dir)
-			check(t, os.Remove(filepath.Join(dir, name)))
-			released.run(t, "sync", dir, "--once")
-			stop()
-			writeFile(t, dir, name, "*.iso\n")
-
-			current.serve(t)
-			current.wantOnlyTodo(t, dir)
-		})
-	}
+	wantKeptRules(t, func(t *testing.T, released *program, file string, stop func()) {
+		dir, name := filepath.Dir(file), filepath.Base(file)
+		released.run(t, "sync", dir, "--once")
+		stop()
+		writeFile(t, dir, name, "*.iso\n")
+	})
 }
 
 // The release holds a file back after another computer has lifted its rule. That lasts if the folder

@@ -11,16 +11,6 @@ import (
 	"hearth/relay/store/sqlite"
 )
 
-// applyUpdate calls UpdateAutomation and fails the test on error.
-func (s *testStore) applyUpdate(t testing.TB, r store.AutomationUpdate) store.AutomationResult {
-	t.Helper()
-	done, err := s.UpdateAutomation(t.Context(), r)
-	if err != nil {
-		t.Fatalf("UpdateAutomation(%s): %v", r.Name, err)
-	}
-	return done
-}
-
 // wantRefusedUpdate checks that UpdateAutomation returns want and changes nothing.
 func wantRefusedUpdate[E error](t testing.TB, s *testStore, r store.AutomationUpdate, want E) {
 	t.Helper()
@@ -106,10 +96,10 @@ func install(ref store.Ref, rule string) store.AutomationUpdate {
 func startWithRules(t testing.TB, open opener, rules ...string) (*testStore, store.Ref) {
 	t.Helper()
 	s, ref := start(t, open), named("orders")
-	s.publish(t, publishTo(ref, newEvent("a", "first"), newEvent("b"), newEvent("c")))
+	publish(t, s, publishTo(ref, newEvent("a", "first"), newEvent("b"), newEvent("c")))
 	for _, rule := range rules {
-		s.applyUpdate(t, install(ref, rule))
-		s.applyUpdate(t, store.AutomationUpdate{Ref: ref, Rules: []store.RuleProgress{{Rule: rule, Now: firstProgress}}})
+		applyUpdate(t, s, install(ref, rule))
+		applyUpdate(t, s, store.AutomationUpdate{Ref: ref, Rules: []store.RuleProgress{{Rule: rule, Now: firstProgress}}})
 	}
 	return s, ref
 }
@@ -143,7 +133,7 @@ func testUpdateAutomation(t *testing.T, open opener) {
 	in.Chain = "first"
 	moved := store.Progress{InStep: true, Generation: 3, Definition: "e", SilentThrough: 2}
 	run := newRuleRun("alarm", "fir_1", 2)
-	done := s.applyUpdate(t, store.AutomationUpdate{
+	done := applyUpdate(t, s, store.AutomationUpdate{
 		Ref:    ref,
 		Stream: &store.StreamProgress{Was: 0, Now: 3},
 		Rules: []store.RuleProgress{{Rule: "alarm", Was: firstProgress, Now: moved, States: []store.ScopeState{
@@ -195,7 +185,7 @@ func testUpdateAutomation(t *testing.T, open opener) {
 // cause.
 func testUpdateAutomationStale(t *testing.T, open opener) {
 	s, ref := startWithRules(t, open, "alarm")
-	s.applyUpdate(t, store.AutomationUpdate{
+	applyUpdate(t, s, store.AutomationUpdate{
 		Ref: ref, Stream: &store.StreamProgress{Now: 2}, NewRuns: []store.RuleRun{newRuleRun("alarm", "fir_1", 2), newRuleRun("alarm", "fir_2", 3)},
 		DeadLetters: []store.DeadLetter{{Rule: "alarm", Seq: 1, Error: "e"}},
 		Schedule:    &store.ScheduleChange{Name: "daily", Spec: []byte("{}"), Tick: baseTime},
@@ -273,7 +263,7 @@ func testUpdateAutomationStale(t *testing.T, open opener) {
 		t.Run(c.name, func(t *testing.T) { c.want(t, r) })
 	}
 	// A run's dead letter cannot be deleted directly.
-	s.applyUpdate(t, store.AutomationUpdate{Ref: ref, Runs: []store.RunChange{{ID: "fir_1", Status: store.DeadLettered, Error: "e", Was: 1}}})
+	applyUpdate(t, s, store.AutomationUpdate{Ref: ref, Runs: []store.RunChange{{ID: "fir_1", Status: store.DeadLettered, Error: "e", Was: 1}}})
 	deadLetters, err := s.DeadLetters(t.Context(), ref, store.DeadLetterFilter{}, 1)
 	if err != nil || deadLetters[0].RunID != "fir_1" {
 		t.Fatalf("got %+v, %v, want the dead letter of fir_1", deadLetters, err)
@@ -294,10 +284,10 @@ func testUpdateAutomationCommand(t *testing.T, open opener) {
 		t.Errorf("Recall of the refused command found a result or failed: %v", err)
 	}
 	r.Rule.Version = 1
-	first := s.applyUpdate(t, r)
+	first := applyUpdate(t, s, r)
 	equal(t, "first result", uint64(4), first.First)
 	for range 2 {
-		equal(t, "repeated result", store.AutomationResult{Earlier: []byte(`{"outcome":{"seq":4}}`)}, s.applyUpdate(t, r))
+		equal(t, "repeated result", store.AutomationResult{Earlier: []byte(`{"outcome":{"seq":4}}`)}, applyUpdate(t, s, r))
 		equal(t, "events", 4, len(s.envelopes(t, ref)))
 		s.reopen(t)
 	}

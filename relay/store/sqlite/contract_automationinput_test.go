@@ -14,17 +14,17 @@ func testUpdateAutomationWithoutStream(t *testing.T, open opener) {
 	equal(t, "state of a missing stream", automationState{}, s.automations(t, ref))
 	wantRefusedUpdate(t, s, store.AutomationUpdate{Ref: ref, Stream: &store.StreamProgress{Now: 1}}, &store.NotFoundError{Ref: ref})
 	wantRefusedUpdate(t, s, store.AutomationUpdate{Ref: ref, NewRuns: []store.RuleRun{newRuleRun("alarm", "fir_1", 1)}}, &store.NotFoundError{Ref: ref})
-	s.applyUpdate(t, install(ref, "alarm"))
+	applyUpdate(t, s, install(ref, "alarm"))
 	s.wantNoStream(t, ref)
 	r := install(ref, "other")
 	r.Events = []store.ReservedEvent{automationEvent(ref, "installed")}
-	if done := s.applyUpdate(t, r); done.First != 1 || done.Stream != s.stream(t, ref).Identity {
+	if done := applyUpdate(t, s, r); done.First != 1 || done.Stream != s.stream(t, ref).Identity {
 		t.Errorf("got %+v, want position 1 of the new stream", done)
 	}
 	s.write(t, other, batch(0, "opaque"))
 	_, err := s.UpdateAutomation(t.Context(), store.AutomationUpdate{Ref: other, Events: []store.ReservedEvent{automationEvent(other, "a")}})
 	wantEqualError(t, err, &store.WrongKindError{Ref: other, Kind: store.Entries})
-	nothing := s.applyUpdate(t, store.AutomationUpdate{Ref: ref})
+	nothing := applyUpdate(t, s, store.AutomationUpdate{Ref: ref})
 	equal(t, "empty update", store.AutomationResult{At: nothing.At, Stream: s.stream(t, ref).Identity}, nothing)
 }
 

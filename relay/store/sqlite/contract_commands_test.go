@@ -19,12 +19,12 @@ func testCommands(t *testing.T, open opener) {
 		return p
 	}
 	c := store.Command{Space: "default", Actor: "user:local", Stream: "orders", ID: "cmd_7"}
-	done := s.publish(t, request(c, newEvent("a", "1")))
+	done := publish(t, s, request(c, newEvent("a", "1")))
 	equal(t, "first result", []store.Published{{Seq: 1, ID: "1"}}, done.Events)
 	want := `{"outcome":{"type":"published","seq":1,"id":"1","duplicate":false}}`
 	wantSaved := func(c store.Command, want string) {
 		t.Helper()
-		done := s.publish(t, request(c, newEvent("b")))
+		done := publish(t, s, request(c, newEvent("b")))
 		equal(t, "repeated Publish", store.Publication{Earlier: []byte(want)}, done)
 		first, err := s.SaveResult(t.Context(), c, []byte(`{"rejection":{}}`))
 		if err != nil {
@@ -50,7 +50,7 @@ func testCommands(t *testing.T, open opener) {
 		if _, found, err := s.SavedResult(t.Context(), other); found || err != nil {
 			t.Errorf("Recall(%+v) found a result or failed: %v", other, err)
 		}
-		if done := s.publish(t, request(other, newEvent("c"))); done.First == 0 {
+		if done := publish(t, s, request(other, newEvent("c"))); done.First == 0 {
 			t.Errorf("%+v: got %+v, want a new event", other, done)
 		}
 	}
@@ -77,7 +77,7 @@ func testCommands(t *testing.T, open opener) {
 	_, err = s.Publish(t.Context(), p)
 	wantEqualError(t, err, &store.UnknownChainError{Ref: ref, ID: "first"})
 	p.Chain = ""
-	if done := s.publish(t, p); done.Earlier != nil || done.First != 4 {
+	if done := publish(t, s, p); done.Earlier != nil || done.First != 4 {
 		t.Errorf("retry after a refusal: got %+v, want position 4", done)
 	}
 	p.Events = append(p.Events, newEvent("e"))

@@ -11,7 +11,7 @@ import (
 // reused.
 func testDeadLetters(t *testing.T, open opener) {
 	s, ref := startWithRules(t, open, "a", "b")
-	s.applyUpdate(t, store.AutomationUpdate{
+	applyUpdate(t, s, store.AutomationUpdate{
 		Ref: ref, NewRuns: []store.RuleRun{newRuleRun("a", "fir_1", 2)},
 		DeadLetters: []store.DeadLetter{{Rule: "a", Seq: 1, Error: "first"}, {Rule: "b", Seq: 2, Error: "second"}},
 	})
@@ -45,7 +45,7 @@ func testDeadLetters(t *testing.T, open opener) {
 	s.updateRun(t, ref, "fir_1", func(r *store.RuleRun) { r.Blocks = true })
 	check("a2fir_1nor", "b2second", "a1first")
 	s.setStatus(t, ref, "fir_1", store.Pending)
-	s.applyUpdate(t, store.AutomationUpdate{Ref: ref, Settled: []uint64{all[1].Number}})
+	applyUpdate(t, s, store.AutomationUpdate{Ref: ref, Settled: []uint64{all[1].Number}})
 	check("a1first")
 	s.reopen(t)
 	check("a1first")

@@ -25,16 +25,6 @@ func publishTo(ref store.Ref, events ...store.Event) store.Publish {
 	}
 }
 
-// publish calls Publish and fails the test on error.
-func (s *testStore) publish(t testing.TB, p store.Publish) store.Publication {
-	t.Helper()
-	done, err := s.Publish(t.Context(), p)
-	if err != nil {
-		t.Fatalf("publishing to %s: %v", p.Name, err)
-	}
-	return done
-}
-
 // envelopes reads a whole event stream and checks its invariants.
 func (s *testStore) envelopes(t testing.TB, ref store.Ref) []store.Envelope {
 	t.Helper()
@@ -74,8 +64,8 @@ func eventTexts(t testing.TB, list []store.Envelope) (all []string) {
 func testEvents(t *testing.T, open opener) {
 	s := start(t, open)
 	ref := named("orders")
-	one := s.publish(t, publishTo(ref, newEvent("a")))
-	three := s.publish(t, publishTo(ref, newEvent("b"), newEvent("c", "order-7"), newEvent("d")))
+	one := publish(t, s, publishTo(ref, newEvent("a")))
+	three := publish(t, s, publishTo(ref, newEvent("b"), newEvent("c", "order-7"), newEvent("d")))
 	check := func() {
 		t.Helper()
 		list := s.envelopes(t, ref)
@@ -113,7 +103,7 @@ func testEvents(t *testing.T, open opener) {
 	}, s.publishedHeads())
 	s.reopen(t)
 	check()
-	if again := s.publish(t, publishTo(ref, newEvent("e"))); again.First != 5 || again.Events[0].ID == one.Events[0].ID {
+	if again := publish(t, s, publishTo(ref, newEvent("e"))); again.First != 5 || again.Events[0].ID == one.Events[0].ID {
 		t.Errorf("got %+v, want a new ID at position 5", again)
 	}
 	s.envelopes(t, ref)
@@ -125,7 +115,7 @@ func testEventIDs(t *testing.T, open opener) {
 	s := start(t, open)
 	ref := named("orders")
 	long := strings.Repeat("\x01", store.MaxID)
-	first := s.publish(t, publishTo(ref,
+	first := publish(t, s, publishTo(ref,
 		newEvent("a", "1"), newEvent("b", "2"), newEvent("c", "1"), newEvent("d"), newEvent("e", long), newEvent("f", "2")))
 	equal(t, "result", []store.Published{
 		{Seq: 1, ID: "1"},
@@ -137,13 +127,13 @@ func testEventIDs(t *testing.T, open opener) {
 	}, first.Events)
 	generated := first.Events[3].ID
 	for range 2 {
-		again := s.publish(t, publishTo(ref, newEvent("x", generated), newEvent("y", "2"), newEvent("z", long)))
+		again := publish(t, s, publishTo(ref, newEvent("x", generated), newEvent("y", "2"), newEvent("z", long)))
 		equal(t, "only duplicates", store.Publication{Stream: first.Stream, Events: []store.Published{
 			{Seq: 3, ID: generated, Duplicate: true}, {Seq: 2, ID: "2", Duplicate: true}, {Seq: 4, ID: long, Duplicate: true},
 		}}, again)
 		s.reopen(t)
 	}
-	mixed := s.publish(t, publishTo(ref, newEvent("x", "1"), newEvent("g", "3"), newEvent("y", "3"), newEvent("z", "2")))
+	mixed := publish(t, s, publishTo(ref, newEvent("x", "1"), newEvent("g", "3"), newEvent("y", "3"), newEvent("z", "2")))
 	equal(t, "some duplicates", store.Publication{Stream: first.Stream, First: 5, Last: 5, Events: []store.Published{
 		{Seq: 1, ID: "1", Duplicate: true}, {Seq: 5, ID: "3"}, {Seq: 5, ID: "3", Duplicate: true}, {Seq: 2, ID: "2", Duplicate: true},
 	}}, mixed)
@@ -152,7 +142,7 @@ func testEventIDs(t *testing.T, open opener) {
 	if last := entries[len(entries)-1]; !last.EndsBatch {
 		t.Error("a batch with trailing duplicates has no end marker")
 	}
-	other := s.publish(t, publishTo(named("other"), newEvent("a", "1")))
+	other := publish(t, s, publishTo(named("other"), newEvent("a", "1")))
 	equal(t, "in another stream", []store.Published{{Seq: 1, ID: "1"}}, other.Events)
 }
 
@@ -161,14 +151,14 @@ func testEventIDs(t *testing.T, open opener) {
 func testGeneratedIDFormat(t *testing.T, open opener) {
 	s := start(t, open)
 	ref := named("orders")
-	generated := s.publish(t, publishTo(ref, newEvent("a"))).Events[0].ID
+	generated := publish(t, s, publishTo(ref, newEvent("a"))).Events[0].ID
 	ahead := func(n int) string { return strings.TrimSuffix(generated, "1") + fmt.Sprint(n) }
 	// The IDs encode a later position, their own position and an earlier position.
-	s.publish(t, publishTo(ref, newEvent("b", ahead(5)), newEvent("c", ahead(3)), newEvent("d", ahead(2))))
-	s.publish(t, publishTo(ref, newEvent("e"), newEvent("f"), newEvent("g")))
+	publish(t, s, publishTo(ref, newEvent("b", ahead(5)), newEvent("c", ahead(3)), newEvent("d", ahead(2))))
+	publish(t, s, publishTo(ref, newEvent("e"), newEvent("f"), newEvent("g")))
 	for round := range 2 {
 		for seq, id := range map[uint64]string{1: generated, 2: ahead(5), 3: ahead(3), 4: ahead(2)} {
-			again := s.publish(t, publishTo(ref, newEvent("x", id)))
+			again := publish(t, s, publishTo(ref, newEvent("x", id)))
 			equal(t, "result", []store.Published{{Seq: seq, ID: id, Duplicate: true}}, again.Events)
 			found, err := s.Find(t.Context(), ref, id)
 			if err != nil || found.Seq != seq {
@@ -231,12 +221,12 @@ func testCorrelationChains(t *testing.T, open opener) {
 	wantEqualError(t, err, &store.UnknownChainError{Ref: ref, ID: "a"})
 	s.wantNoStream(t, ref)
 
-	s.publish(t, publishTo(ref, newEvent("1", "a")))
-	generated := s.publish(t, publishTo(ref, newEvent("2"))).Events[0].ID
-	s.publish(t, in("a", newEvent("3", "b"), newEvent("4")))
-	s.publish(t, in(generated, newEvent("5")))
+	publish(t, s, publishTo(ref, newEvent("1", "a")))
+	generated := publish(t, s, publishTo(ref, newEvent("2"))).Events[0].ID
+	publish(t, s, in("a", newEvent("3", "b"), newEvent("4")))
+	publish(t, s, in(generated, newEvent("5")))
 	s.reopen(t)
-	s.publish(t, in(generated, newEvent("6")))
+	publish(t, s, in(generated, newEvent("6")))
 	_, err = s.Publish(t.Context(), in("b", newEvent("7")))
 	wantEqualError(t, err, &store.NotFirstError{Ref: ref, ID: "b", Chain: "a"})
 	_, err = s.Publish(t.Context(), in("none", newEvent("7")))
@@ -257,7 +247,7 @@ func testKind(t *testing.T, open opener) {
 	s := start(t, open)
 	notes, orders := named("notes"), named("orders")
 	s.write(t, notes, batch(0, "a"))
-	s.publish(t, publishTo(orders, newEvent("a")))
+	publish(t, s, publishTo(orders, newEvent("a")))
 	for range 2 {
 		_, err := s.tryWrite(t, orders, batch(0, "b"))
 		wantEqualError(t, err, &store.WrongKindError{Ref: orders, Kind: store.Events})
@@ -280,7 +270,7 @@ func testLargePublication(t *testing.T, open opener) {
 	needtest.Long(t, "slow")
 	s := start(t, open)
 	ref := named("orders")
-	s.publish(t, publishTo(ref, newEvent("before", "7"), newEvent("before", "9000")))
+	publish(t, s, publishTo(ref, newEvent("before", "7"), newEvent("before", "9000")))
 	events := make([]store.Event, 10_000)
 	for i := range events {
 		if events[i] = newEvent(strings.Repeat("x", 200), fmt.Sprint(i)); i%10 == 1 {
@@ -290,7 +280,7 @@ func testLargePublication(t *testing.T, open opener) {
 	events[5000].ID = events[1000].ID
 	events[9999].ID = events[1000].ID
 	before := len(s.publishedHeads())
-	done := s.publish(t, publishTo(ref, events...))
+	done := publish(t, s, publishTo(ref, events...))
 	equal(t, "positions", []uint64{3, 9_998}, []uint64{done.First, done.Last})
 	equal(t, "duplicates of stored events", []store.Published{{Seq: 1, ID: "7", Duplicate: true}, {Seq: 2, ID: "9000", Duplicate: true}},
 		[]store.Published{done.Events[7], done.Events[9000]})
@@ -299,7 +289,7 @@ func testLargePublication(t *testing.T, open opener) {
 	}
 	equal(t, "published heads", 1, len(s.publishedHeads())-before)
 	for range 2 {
-		again := s.publish(t, publishTo(ref, events...))
+		again := publish(t, s, publishTo(ref, events...))
 		for i, e := range again.Events {
 			if was := done.Events[i]; events[i].ID != "" && (e.Seq != was.Seq || !e.Duplicate) {
 				t.Fatalf("event %d: got %+v, want a duplicate of %+v", i, e, was)

@@ -53,9 +53,9 @@ func testRunModel(t *testing.T, open opener) {
 	rapid.Check(t, func(rt *rapid.T) {
 		histories++
 		ref := store.Ref{Space: fmt.Sprint("space-", histories), Name: "orders"}
-		s.publish(t, publishTo(ref, newEvent("a"), newEvent("b"), newEvent("c")))
+		publish(t, s, publishTo(ref, newEvent("a"), newEvent("b"), newEvent("c")))
 		for _, rule := range []string{"a", "b"} {
-			s.applyUpdate(t, install(ref, rule))
+			applyUpdate(t, s, install(ref, rule))
 		}
 		var m modelRuns
 		at := func() time.Time {

@@ -187,12 +187,12 @@ func testRestoreEvents(t *testing.T, open opener) {
 	needtest.Long(t, "slow")
 	from, to := start(t, open), start(t, open)
 	ref := named("orders")
-	first := from.publish(t, publishTo(ref, newEvent("a"), newEvent("b", "order-7"), newEvent("c", "evt_000000000000_9")))
+	first := publish(t, from, publishTo(ref, newEvent("a"), newEvent("b", "order-7"), newEvent("c", "evt_000000000000_9")))
 	early := from.stream(t, ref)
 	ids := make([]string, 50) // spans several segments and transactions
 	for i := range ids {
 		ids[i] = fmt.Sprint("large-", i)
-		from.publish(t, publishTo(ref, newEvent(strings.Repeat("x", 50_000), ids[i])))
+		publish(t, from, publishTo(ref, newEvent(strings.Repeat("x", 50_000), ids[i])))
 	}
 	late := from.stream(t, ref)
 	if err := to.Restore(t.Context(), store.Restore{Stream: early, Segments: from.verifiedSegments(t, early, 0, nil)}); err != nil {
@@ -200,7 +200,7 @@ func testRestoreEvents(t *testing.T, open opener) {
 	}
 	wantDuplicate := func(id string, seq uint64) {
 		t.Helper()
-		done := to.publish(t, publishTo(ref, newEvent("x", id)))
+		done := publish(t, to, publishTo(ref, newEvent("x", id)))
 		equal(t, "duplicate", []store.Published{{Seq: seq, ID: id, Duplicate: true}}, done.Events)
 	}
 	for _, e := range first.Events {
@@ -220,7 +220,7 @@ func testRestoreEvents(t *testing.T, open opener) {
 	}
 	p := publishTo(ref, newEvent("d"))
 	p.Chain = "order-7"
-	if done := to.publish(t, p); done.First != late.Head+1 {
+	if done := publish(t, to, p); done.First != late.Head+1 {
 		t.Errorf("got %+v, want the position after the restored head", done)
 	}
 	to.envelopes(t, ref)

@@ -21,7 +21,7 @@ func testRuleVersions(t *testing.T, open opener) {
 			Space: ref.Space, Name: name, Version: version, Archived: archived, Spec: fmt.Appendf(nil, `{"v":%d}`, version),
 			Provenance: []byte(`{}`), Actor: []byte(`{"kind":"user"}`), Reason: "why",
 		}
-		s.applyUpdate(t, store.AutomationUpdate{Ref: ref, Rule: &r})
+		applyUpdate(t, s, store.AutomationUpdate{Ref: ref, Rule: &r})
 		return r
 	}
 	_, before, err := s.Rules(t.Context(), ref.Space)
@@ -66,7 +66,7 @@ func testRuleVersions(t *testing.T, open opener) {
 		_, err = s.RuleHistory(t.Context(), ref.Space, "c", 0, 1)
 		wantEqualError(t, err, &store.UnknownRuleError{Space: ref.Space, Name: "c"})
 		// The rule in the other space has not changed this revision.
-		s.applyUpdate(t, store.AutomationUpdate{Ref: ref, Revision: revision})
+		applyUpdate(t, s, store.AutomationUpdate{Ref: ref, Revision: revision})
 	}
 	check()
 	s.reopen(t)
@@ -101,7 +101,7 @@ func testRacingVersions(t *testing.T, open opener) {
 func testSyncedRule(t *testing.T, open opener) {
 	s, ref := startWithRules(t, open, "a", "b")
 	synced := store.Progress{InStep: true, Definition: "d"}
-	s.applyUpdate(t, store.AutomationUpdate{Ref: ref, Stream: &store.StreamProgress{Now: 2}, Rules: []store.RuleProgress{{Rule: "a", Was: firstProgress, Now: synced}}})
+	applyUpdate(t, s, store.AutomationUpdate{Ref: ref, Stream: &store.StreamProgress{Now: 2}, Rules: []store.RuleProgress{{Rule: "a", Was: firstProgress, Now: synced}}})
 	check := func(want ...store.Progress) {
 		t.Helper()
 		evaluation, err := s.Standing(t.Context(), ref)
@@ -119,20 +119,20 @@ func testSyncedRule(t *testing.T, open opener) {
 		t.Fatal(err)
 	}
 	equal(t, "evaluated streams", []store.Ref{ref}, watched)
-	s.applyUpdate(t, store.AutomationUpdate{Ref: ref, Stream: &store.StreamProgress{Was: 2, Now: 3}})
+	applyUpdate(t, s, store.AutomationUpdate{Ref: ref, Stream: &store.StreamProgress{Was: 2, Now: 3}})
 	check(at(synced, 3), firstProgress)
 	// The cursor of a synced rule is ignored on write.
 	states := []store.ScopeState{{Scope: "[]", State: []byte("{}")}}
-	s.applyUpdate(t, store.AutomationUpdate{Ref: ref, Rules: []store.RuleProgress{{Rule: "a", Was: at(synced, 2), Now: at(synced, 7), States: states}}})
+	applyUpdate(t, s, store.AutomationUpdate{Ref: ref, Rules: []store.RuleProgress{{Rule: "a", Was: at(synced, 2), Now: at(synced, 7), States: states}}})
 	check(at(synced, 3), firstProgress)
 	lagging := store.Progress{Cursor: 3, Definition: "d"}
-	s.applyUpdate(t, store.AutomationUpdate{Ref: ref, Rules: []store.RuleProgress{{Rule: "a", Was: synced, Now: lagging}}})
+	applyUpdate(t, s, store.AutomationUpdate{Ref: ref, Rules: []store.RuleProgress{{Rule: "a", Was: synced, Now: lagging}}})
 	check(lagging, firstProgress)
 	s.reopen(t)
 	check(lagging, firstProgress)
 	// A replay moves the cursor back in a new generation.
 	back := store.Progress{Cursor: 0, Generation: 1, Definition: "d", SilentThrough: 3}
-	s.applyUpdate(t, store.AutomationUpdate{Ref: ref, Rules: []store.RuleProgress{{Rule: "a", Was: lagging, Now: back, DropStates: true}}})
+	applyUpdate(t, s, store.AutomationUpdate{Ref: ref, Rules: []store.RuleProgress{{Rule: "a", Was: lagging, Now: back, DropStates: true}}})
 	check(back, firstProgress)
 	state, err := s.ScopeState(t.Context(), ref, "a", "[]")
 	if err != nil {
@@ -147,7 +147,7 @@ func testStates(t *testing.T, open opener) {
 	at := func(n int) time.Time { return baseTime.Add(time.Duration(n) * time.Microsecond) }
 	put := func(rule string, drop bool, states ...store.ScopeState) {
 		t.Helper()
-		s.applyUpdate(t, store.AutomationUpdate{Ref: ref, Rules: []store.RuleProgress{{Rule: rule, Was: firstProgress, Now: firstProgress, DropStates: drop, States: states}}})
+		applyUpdate(t, s, store.AutomationUpdate{Ref: ref, Rules: []store.RuleProgress{{Rule: rule, Was: firstProgress, Now: firstProgress, DropStates: drop, States: states}}})
 	}
 	state := func(scope, text string, deadline time.Time) store.ScopeState {
 		return store.ScopeState{Scope: scope, State: []byte(text), Deadline: deadline}
@@ -212,7 +212,7 @@ func testSchedules(t *testing.T, open opener) {
 	later := named("later")
 	change := func(ref store.Ref, c store.ScheduleChange, reserved ...store.ReservedEvent) store.AutomationResult {
 		t.Helper()
-		return s.applyUpdate(t, store.AutomationUpdate{Ref: ref, Schedule: &c, Events: reserved})
+		return applyUpdate(t, s, store.AutomationUpdate{Ref: ref, Schedule: &c, Events: reserved})
 	}
 	check := func(want ...store.Schedule) {
 		t.Helper()
@@ -281,7 +281,7 @@ func testPruneRuns(t *testing.T, open opener) {
 	for i, status := range statuses {
 		r := newRuleRun("a", fmt.Sprint(i), 2)
 		r.Ordered = false
-		s.applyUpdate(t, store.AutomationUpdate{Ref: ref, NewRuns: []store.RuleRun{r}})
+		applyUpdate(t, s, store.AutomationUpdate{Ref: ref, NewRuns: []store.RuleRun{r}})
 		s.updateRun(t, ref, r.ID, func(r *store.RuleRun) {
 			r.Status, r.Checkpoints, r.Checkpoint, r.Attempts = status, 1, []byte("{}"), []store.Attempt{{Number: 1, Started: baseTime}}
 		})
@@ -310,7 +310,7 @@ func testPruneRuns(t *testing.T, open opener) {
 	prune(store.Retention{Since: s.run(t, ref, "4").UpdatedAt}, 1)
 	check("7", "6", "5", "4", "2", "0")
 	last := s.run(t, ref, "7")
-	s.applyUpdate(t, store.AutomationUpdate{Ref: ref, NewRuns: []store.RuleRun{newRuleRun("b", "another", 3)}})
+	applyUpdate(t, s, store.AutomationUpdate{Ref: ref, NewRuns: []store.RuleRun{newRuleRun("b", "another", 3)}})
 	s.setStatus(t, ref, "another", store.Succeeded)
 	another := s.run(t, ref, "another")
 	prune(store.Retention{Since: farFuture, Most: 1}, 2)
@@ -321,7 +321,7 @@ func testPruneRuns(t *testing.T, open opener) {
 	if err != nil || !evaluation.Rules[0].LastRun.Equal(last.CreatedAt) || !evaluation.Rules[1].LastRun.Equal(another.CreatedAt) {
 		t.Errorf("want last firings %v and %v, got %+v, %v", last.CreatedAt, another.CreatedAt, evaluation.Rules, err)
 	}
-	s.applyUpdate(t, store.AutomationUpdate{Ref: ref, NewRuns: []store.RuleRun{newRuleRun("a", "new", 2)}})
+	applyUpdate(t, s, store.AutomationUpdate{Ref: ref, NewRuns: []store.RuleRun{newRuleRun("a", "new", 2)}})
 	prune(store.Retention{Since: farFuture}, 1)
 	check("new", "another", "5", "2", "0")
 }

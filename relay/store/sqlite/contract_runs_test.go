@@ -28,7 +28,7 @@ func (s *testStore) updateRun(t testing.TB, ref store.Ref, id string, change fun
 	run := s.run(t, ref, id)
 	was := run.Epoch
 	change(&run)
-	s.applyUpdate(t, store.AutomationUpdate{Ref: ref, Runs: []store.RunChange{{RuleRun: run, Was: was}}})
+	applyUpdate(t, s, store.AutomationUpdate{Ref: ref, Runs: []store.RunChange{{RuleRun: run, Was: was}}})
 }
 
 func (s *testStore) setStatus(t testing.TB, ref store.Ref, id string, status store.RunStatus) {
@@ -60,7 +60,7 @@ func ids(runs []store.RuleRun) (list []string) {
 // is replaced, and each change increments the epoch.
 func testRunLifecycle(t *testing.T, open opener) {
 	s, ref := startWithRules(t, open, "alarm")
-	s.applyUpdate(t, store.AutomationUpdate{Ref: ref, NewRuns: []store.RuleRun{newRuleRun("alarm", "fir_1", 2)}})
+	applyUpdate(t, s, store.AutomationUpdate{Ref: ref, NewRuns: []store.RuleRun{newRuleRun("alarm", "fir_1", 2)}})
 	want := s.run(t, ref, "fir_1")
 	check := func() {
 		t.Helper()
@@ -89,7 +89,7 @@ func testRunLifecycle(t *testing.T, open opener) {
 		r.Step, r.Checkpoints, r.Checkpoint, r.CheckpointSize = "one", 1, []byte(`{"at":1}`), 8
 	})
 	// Renewing a lease keeps the epoch.
-	s.applyUpdate(t, store.AutomationUpdate{Ref: ref, Runs: []store.RunChange{{ID: "fir_1", Status: store.Running, Lease: farFuture, Was: 3, Renew: true}}})
+	applyUpdate(t, s, store.AutomationUpdate{Ref: ref, Runs: []store.RunChange{{ID: "fir_1", Status: store.Running, Lease: farFuture, Was: 3, Renew: true}}})
 	want.Lease = farFuture
 	check()
 	change(func(r *store.RuleRun) {
@@ -102,7 +102,7 @@ func testRunLifecycle(t *testing.T, open opener) {
 		r.Attempts = append(r.Attempts, store.Attempt{Number: 2, Started: baseTime})
 	})
 	// An unchanged checkpoint may be omitted, and changes to ended attempts are ignored.
-	s.applyUpdate(t, store.AutomationUpdate{Ref: ref, Runs: []store.RunChange{{
+	applyUpdate(t, s, store.AutomationUpdate{Ref: ref, Runs: []store.RunChange{{
 		Was: want.Epoch,
 		ID:  "fir_1", Status: store.Succeeded, Tried: 2, Checkpoints: 1, Ordered: true, Step: "two", Output: []byte(`{"ok":true}`), Lease: baseTime,
 		Attempts: []store.Attempt{{Number: 1, Started: farFuture, Error: "other"}, {Number: 2, Started: baseTime, Ended: farFuture}},
@@ -145,7 +145,7 @@ func testRunOrder(t *testing.T, open opener) {
 	also := free
 	also.ID = "free 2"
 	also.NextAttemptAt = baseTime
-	s.applyUpdate(t, store.AutomationUpdate{Ref: ref, NewRuns: []store.RuleRun{
+	applyUpdate(t, s, store.AutomationUpdate{Ref: ref, NewRuns: []store.RuleRun{
 		in("a", "x 3", "x", 3), in("a", "x 2", "x", 2), in("a", "x 3 again", "x", 3), in("a", "y 3", "y", 3), in("b", "b 3", "x", 3), free, also,
 	}})
 	check := func(want ...string) {
@@ -196,7 +196,7 @@ func testRunOrder(t *testing.T, open opener) {
 	s.setStatus(t, ref, "x 3 again", store.Succeeded)
 	check("x 2", "y 3", "b 3", "free 2")
 	// A held run that blocks neither starts nor lets later runs start.
-	s.applyUpdate(t, store.AutomationUpdate{Ref: ref, NewRuns: []store.RuleRun{in("a", "x 4", "x", 3)}})
+	applyUpdate(t, s, store.AutomationUpdate{Ref: ref, NewRuns: []store.RuleRun{in("a", "x 4", "x", 3)}})
 	s.updateRun(t, ref, "x 2", func(r *store.RuleRun) { r.Held = true })
 	s.reopen(t)
 	check("y 3", "b 3", "free 2")
@@ -214,7 +214,7 @@ func testRacingRuns(t *testing.T, open opener) {
 	s, ref := startWithRules(t, open, "a")
 	for round := range 10 {
 		id := fmt.Sprint(round)
-		s.applyUpdate(t, store.AutomationUpdate{Ref: ref, NewRuns: []store.RuleRun{newRuleRun("a", id, 2)}})
+		applyUpdate(t, s, store.AutomationUpdate{Ref: ref, NewRuns: []store.RuleRun{newRuleRun("a", id, 2)}})
 		var mu sync.Mutex
 		starts := 0
 		concurrently(func(int) {
@@ -240,8 +240,8 @@ func testRacingRuns(t *testing.T, open opener) {
 func testRuleRuns(t *testing.T, open opener) {
 	s, ref := startWithRules(t, open, "a", "b")
 	other := named("other")
-	s.publish(t, publishTo(other, newEvent("a")))
-	s.applyUpdate(t, store.AutomationUpdate{Ref: other, NewRuns: []store.RuleRun{newRuleRun("a", "theirs", 1)}})
+	publish(t, s, publishTo(other, newEvent("a")))
+	applyUpdate(t, s, store.AutomationUpdate{Ref: other, NewRuns: []store.RuleRun{newRuleRun("a", "theirs", 1)}})
 	var runs []store.RuleRun
 	for i := range 40 {
 		r := newRuleRun([]string{"a", "b"}[i%2], fmt.Sprint(i), 2)
@@ -249,7 +249,7 @@ func testRuleRuns(t *testing.T, open opener) {
 		r.Ordered, r.Held = false, i%5 == 0
 		runs = append(runs, r)
 	}
-	s.applyUpdate(t, store.AutomationUpdate{Ref: ref, NewRuns: runs})
+	applyUpdate(t, s, store.AutomationUpdate{Ref: ref, NewRuns: runs})
 	for i := range runs {
 		switch runs[i].Status = store.RunStatus(i % 7); runs[i].Status {
 		case store.Pending:
@@ -319,7 +319,7 @@ func testRuleRunsBytes(t *testing.T, open opener) {
 		if i%20 == 0 {
 			r.ScopeKey, r.Output = "[]", nil
 		}
-		s.applyUpdate(t, store.AutomationUpdate{Ref: ref, NewRuns: []store.RuleRun{r}})
+		applyUpdate(t, s, store.AutomationUpdate{Ref: ref, NewRuns: []store.RuleRun{r}})
 	}
 	for _, f := range []store.RunFilter{{}, {Status: []store.RunStatus{store.Pending, store.Running}}, {ScopeKeys: []string{"[]", `["auth"]`}}} {
 		first, err := s.RuleRuns(t.Context(), ref, f, noLimit)
@@ -344,7 +344,7 @@ func testLeases(t *testing.T, open opener) {
 	for i := range 5 {
 		r := newRuleRun("a", fmt.Sprint(i), 2)
 		r.Ordered = false
-		s.applyUpdate(t, store.AutomationUpdate{Ref: ref, NewRuns: []store.RuleRun{r}})
+		applyUpdate(t, s, store.AutomationUpdate{Ref: ref, NewRuns: []store.RuleRun{r}})
 		if i < 4 {
 			s.updateRun(t, ref, r.ID, func(r *store.RuleRun) {
 				r.Status, r.Lease, r.Held = store.Running, baseTime.Add(time.Duration(-i)*time.Second), i == 2
@@ -377,13 +377,13 @@ func testLeases(t *testing.T, open opener) {
 func testUnfinishedRuns(t *testing.T, open opener) {
 	s, ref := startWithRules(t, open, "a", "b")
 	other := named("other")
-	s.publish(t, publishTo(other, newEvent("a")))
-	s.applyUpdate(t, store.AutomationUpdate{Ref: other, NewRuns: []store.RuleRun{newRuleRun("a", "theirs", 1)}})
+	publish(t, s, publishTo(other, newEvent("a")))
+	applyUpdate(t, s, store.AutomationUpdate{Ref: other, NewRuns: []store.RuleRun{newRuleRun("a", "theirs", 1)}})
 	for status := store.Pending; status <= store.Cancelled; status++ {
 		for _, rule := range []string{"a", "b"} {
 			r := newRuleRun(rule, fmt.Sprint(rule, status), 2)
 			r.Ordered, r.Held = false, status == store.Pending
-			s.applyUpdate(t, store.AutomationUpdate{Ref: ref, NewRuns: []store.RuleRun{r}})
+			applyUpdate(t, s, store.AutomationUpdate{Ref: ref, NewRuns: []store.RuleRun{r}})
 			if status != store.Pending {
 				s.setStatus(t, ref, r.ID, status)
 			}

@@ -35,9 +35,7 @@ type lossyRelay struct {
 func newLossyRelay(t *testing.T, lost ...int64) *lossyRelay {
 	dir := t.TempDir()
 	r, err := relay.Open(t.Context(), dir, relay.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	check(t, err)
 	t.Cleanup(func() { r.Shutdown(context.Background()) })
 
 	var writes atomic.Int64
@@ -50,9 +48,7 @@ func newLossyRelay(t *testing.T, lost ...int64) *lossyRelay {
 	}))
 	t.Cleanup(server.Close)
 
-	if err := (attach.RunFile{URL: server.URL, Token: r.OwnerToken()}).Write(dir); err != nil {
-		t.Fatal(err)
-	}
+	check(t, (attach.RunFile{URL: server.URL, Token: r.OwnerToken()}).Write(dir))
 	return &lossyRelay{Relay: r, t: t, dir: dir, url: server.URL}
 }
 
@@ -97,28 +93,18 @@ func TestPlainBatchIsNotRepeated(t *testing.T) {
 
 func TestEncryptedItemsReachAnAppOnce(t *testing.T) {
 	r := newLossyRelay(t, 1, 3) // the first attempt of both batches
-	if err := r.append(r.open(appendPassphrase), "hearth-sync is a note", "two"); err != nil {
-		t.Fatal(err)
-	}
+	check(t, r.append(r.open(appendPassphrase), "hearth-sync is a note", "two"))
 	r.wantHead(3)
 
 	app, err := client.Open(t.Context(), client.Options{Relay: client.Relay{URL: r.url}, Stream: "notes", Passphrase: appendPassphrase})
-	if err != nil {
-		t.Fatal(err)
-	}
+	check(t, err)
 	defer app.Close()
-	if err := app.ChangePassphrase(t.Context(), "changed"); err != nil {
-		t.Fatal(err)
-	}
-	if err := r.append(r.open("changed"), "three"); err != nil {
-		t.Fatal(err)
-	}
+	check(t, app.ChangePassphrase(t.Context(), "changed"))
+	check(t, r.append(r.open("changed"), "three"))
 
 	var items []string
 	for entry, err := range app.Pull(t.Context()) {
-		if err != nil {
-			t.Fatal(err)
-		}
+		check(t, err)
 		items = append(items, string(entry.Data))
 	}
 	if !slices.Equal(items, []string{"hearth-sync is a note", "two", "three"}) {
@@ -138,9 +124,7 @@ func TestStreamIsCreatedMeanwhile(t *testing.T) {
 	} {
 		r := newLossyRelay(t)
 		second := r.open(test.second)
-		if err := r.append(r.open(test.first), "first"); err != nil {
-			t.Fatal(err)
-		}
+		check(t, r.append(r.open(test.first), "first"))
 
 		if err := r.append(second, "second"); (err == nil) != (test.first == test.second) {
 			t.Errorf("%+v: got %v", test, err)
@@ -153,9 +137,7 @@ func TestStreamWithoutItemsNeedsAnEpoch(t *testing.T) {
 	r := newLossyRelay(t)
 	a := r.open(appendPassphrase)
 	folder, err := client.Open(t.Context(), client.Options{Relay: client.Relay{URL: r.url}, Stream: "notes", Passphrase: appendPassphrase, Create: true})
-	if err != nil {
-		t.Fatal(err)
-	}
+	check(t, err)
 	defer folder.Close()
 
 	if err := r.append(a, "one"); err == nil || !strings.Contains(cause.Hint(err), "--epoch 0") {
@@ -164,12 +146,8 @@ func TestStreamWithoutItemsNeedsAnEpoch(t *testing.T) {
 	r.wantHead(1)
 
 	a.epochFlag = new(uint32(0))
-	if err := a.open(t.Context()); err != nil {
-		t.Fatal(err)
-	}
-	if err := r.append(a, "one"); err != nil {
-		t.Fatal(err)
-	}
+	check(t, a.open(t.Context()))
+	check(t, r.append(a, "one"))
 	r.wantHead(2)
 }
 
@@ -257,9 +235,7 @@ func TestWaitForSpaceOutlastsOutage(t *testing.T) {
 		a.stream.relay.Stderr = &notices
 		a.stream.relay.WaitForSpace = isStorageFull
 
-		if err := r.append(a, "one", "two"); err != nil {
-			t.Fatal(err)
-		}
+		check(t, r.append(a, "one", "two"))
 		r.wantHead(head)
 		if got := notices.String(); strings.Count(got, "storage_full") != 1 || strings.Count(got, "unavailable") != 1 {
 			t.Errorf("got %q, want each reason once", got)

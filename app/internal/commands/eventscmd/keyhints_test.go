@@ -14,19 +14,12 @@ import (
 )
 
 func TestBadKeyHintsAreHarmless(t *testing.T) {
-	check := func(err error) {
-		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
-
 	r := newLossyRelay(t)
-	check(r.append(r.open(appendPassphrase), "one"))
+	check(t, r.append(r.open(appendPassphrase), "one"))
 	app, err := client.Open(t.Context(), client.Options{Relay: client.Relay{URL: r.url}, Stream: "notes", Passphrase: appendPassphrase})
-	check(err)
+	check(t, err)
 	defer app.Close()
-	check(app.ChangePassphrase(t.Context(), "changed"))
+	check(t, app.ChangePassphrase(t.Context(), "changed"))
 
 	var warnings strings.Builder
 	stream := entryStream{relay: attach.Flags{}.NewClient(r.dir), name: "notes"}
@@ -35,7 +28,7 @@ func TestBadKeyHintsAreHarmless(t *testing.T) {
 	unlock := func() {
 		t.Helper()
 		_, err := stream.unlock(t.Context(), "changed")
-		check(err)
+		check(t, err)
 	}
 
 	unlock()
@@ -54,7 +47,7 @@ func TestBadKeyHintsAreHarmless(t *testing.T) {
 		texts = append(texts, fmt.Sprintf(`[{"stream":%q,"position":%d}]`, identity, position))
 	}
 	for _, text := range texts {
-		check(os.WriteFile(path, []byte(text), 0o600))
+		check(t, os.WriteFile(path, []byte(text), 0o600))
 		unlock()
 		if got := loadKeyHints(r.dir); slices.Index(got, want) != 0 {
 			t.Errorf("after %q: got the hints %v, want %v first", text, got, want)
@@ -62,7 +55,7 @@ func TestBadKeyHintsAreHarmless(t *testing.T) {
 	}
 
 	others := slices.Repeat([]keyHint{{Stream: "other", Position: 3}}, maxKeyHints)
-	check(appstate.WriteJSON(r.dir, keyHintsFile, others))
+	check(t, appstate.WriteJSON(r.dir, keyHintsFile, others))
 	unlock()
 	if got := loadKeyHints(r.dir); len(got) != maxKeyHints || got[0] != want {
 		t.Errorf("got %d hints, want %d with %v first", len(got), maxKeyHints, want)
@@ -71,8 +64,8 @@ func TestBadKeyHintsAreHarmless(t *testing.T) {
 		t.Errorf("got the warnings %q", &warnings)
 	}
 
-	check(os.Remove(path))
-	check(os.Mkdir(path, 0o700)) // even root cannot replace it
+	check(t, os.Remove(path))
+	check(t, os.Mkdir(path, 0o700)) // even root cannot replace it
 	unlock()
 	if !strings.Contains(warnings.String(), keyHintsFile) {
 		t.Errorf("got the warnings %q, want the name of the file", &warnings)

@@ -121,9 +121,7 @@ func TestCollectBatch(t *testing.T) {
 	var ids idSource
 	for _, line := range lines {
 		v, err := ids.parseValue([]byte(line))
-		if err != nil {
-			t.Fatal(err)
-		}
+		check(t, err)
 		in.values <- v
 	}
 	close(in.values)
