@@ -83,25 +83,14 @@ func folderSize(f computer.BackupFolder) string {
 
 func newPreviewTable(columns *widgets.Columns, rows []widgets.RowState) fyne.CanvasObject {
 	const maxRows = 4.5 // half a row shows that the list scrolls
-	_, table := newRowTable(columns, &previewRows{rows: rows, selected: -1}, maxRows)
+	_, table := newRowTable(columns, &tableRows{rows: rows, selected: -1}, maxRows)
 	return table
 }
 
 // newRowTable returns a list, and a card that shows up to maxRows of it below a header.
-func newRowTable(columns *widgets.Columns, rows *previewRows, maxRows float32) (*widgets.RowList, fyne.CanvasObject) {
+func newRowTable(columns *widgets.Columns, rows *tableRows, maxRows float32) (*widgets.RowList, fyne.CanvasObject) {
 	const rowHeight = 31
 	list := widgets.NewRowList(columns, rowHeight, rows)
 	height := (rowHeight + 1) * (1 + min(float32(rows.Count()), maxRows))
 	return list, widgets.NewContainer(widgets.FixedHeight(height), widgets.Card(list.WithHeader(widgets.NewHeader(columns))))
 }
-
-// previewRows implements widgets.RowModel.
-type previewRows struct {
-	rows     []widgets.RowState
-	selected int
-}
-
-func (r *previewRows) Count() int                 { return len(r.rows) }
-func (r *previewRows) SelectedRow() int           { return r.selected }
-func (r *previewRows) SelectRow(i int)            { r.selected = i }
-func (r *previewRows) Row(i int) widgets.RowState { return r.rows[i] }

@@ -60,7 +60,7 @@ var dateColumns = &widgets.Columns{List: []widgets.Column{
 func (d *RestoreDialog) askDate() {
 	const maxRows = 9.5 // fit a window of 800×600
 	choices := d.choices
-	rows := new(previewRows)
+	rows := new(tableRows)
 	for _, c := range choices {
 		entries := format.Number(c.Entries)
 		if c.Flaw != "" && c.Entries == 0 {
