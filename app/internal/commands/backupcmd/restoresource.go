@@ -8,7 +8,6 @@ import (
 	"io"
 	"os"
 	"runtime"
-	"slices"
 	"strings"
 	"time"
 
@@ -38,10 +37,14 @@ func locateBackup(ctx context.Context, folder string, request computer.RestoreRe
 		return source, err
 	}
 
-	for _, note := range source.Notes() {
-		if source.LacksKey && slices.Contains(source.Unreachable, note) {
-			note += "; " + setKey
+	shown := source
+	if source.LacksKey {
+		shown.Unreachable = nil
+		for _, note := range source.Unreachable {
+			shown.Unreachable = append(shown.Unreachable, note+"; "+setKey)
 		}
+	}
+	for _, note := range shown.Notes() {
 		terminal.PrintWarning(os.Stderr, "there may be a newer backup: "+note)
 	}
 	return source, nil
