@@ -2,11 +2,7 @@
 
 package main
 
-import (
-	"errors"
-
-	"hearth/internal/base/cause"
-)
+import "hearth/internal/base/cause"
 
 const (
 	windowSummary = `This build has no window. Use "hearth serve".`
@@ -15,8 +11,5 @@ const (
 
 // Run fails, because headless builds have no window.
 func (windowCommand) Run() error {
-	return cause.WithHint(
-		errors.New("this build of Hearth has no window"),
-		`use "hearth serve" to run the relay`,
-	)
+	return cause.New("this build of Hearth has no window", `use "hearth serve" to run the relay`)
 }

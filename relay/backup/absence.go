@@ -7,6 +7,7 @@ import (
 	"syscall"
 	"time"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/base/clock"
 	"hearth/internal/bucket"
 )
@@ -32,10 +33,7 @@ func (p Plan) isAbsent(err error) bool {
 		return false
 	}
 
-	_, unmounted := errors.AsType[unmountedError](err)
-	_, noVolume := errors.AsType[noVolumeError](err)
-	_, hangs := errors.AsType[*HangError](err)
-	if unmounted || noVolume || hangs {
+	if cause.Has[unmountedError](err) || cause.Has[noVolumeError](err) || cause.Has[*HangError](err) {
 		return true
 	}
 

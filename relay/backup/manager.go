@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/base/clock"
 	"hearth/internal/base/wake"
 	"hearth/internal/bucket"
@@ -245,7 +246,7 @@ func (mgr *Manager) refresh(ctx context.Context) {
 	mgr.cacheOnce.Do(func() { mgr.loadListing(ctx, p) })
 
 	found, err := mgr.list(ctx, p)
-	if _, unmarked := errors.AsType[*MissingError](err); unmarked && p.Own { // the first backup creates it
+	if cause.Has[*MissingError](err) && p.Own { // the first backup creates it
 		err = nil
 	}
 
@@ -269,7 +270,5 @@ func (mgr *Manager) refresh(ctx context.Context) {
 
 // unavailable reports whether err means that a folder is missing or hangs.
 func unavailable(err error) bool {
-	_, missing := errors.AsType[*MissingError](err)
-	_, hangs := errors.AsType[*HangError](err)
-	return missing || hangs
+	return cause.Has[*MissingError](err) || cause.Has[*HangError](err)
 }

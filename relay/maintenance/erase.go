@@ -113,7 +113,7 @@ func (r *RestoreJob) stageErasure(ctx context.Context, db *sqlite.Store, blobs *
 	}
 
 	s, err := db.Stream(ctx, ref)
-	if _, missing := errors.AsType[*store.NotFoundError](err); err != nil && !missing {
+	if err != nil && !cause.Has[*store.NotFoundError](err) {
 		return nil, err
 	}
 	blobDirs, err := blobs.BlobDirs(ctx, ref, s)

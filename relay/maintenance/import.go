@@ -168,7 +168,7 @@ func (j *importJob) compare(ctx context.Context, archived store.Stream) (importe
 	}
 
 	local, err := j.store.Stream(ctx, archived.Ref)
-	if _, missing := errors.AsType[*store.NotFoundError](err); missing {
+	if cause.Has[*store.NotFoundError](err) {
 		return s, nil
 	}
 	if err != nil {

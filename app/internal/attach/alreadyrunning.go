@@ -1,7 +1,6 @@
 package attach
 
 import (
-	"errors"
 	"fmt"
 
 	"hearth/internal/base/cause"
@@ -11,7 +10,7 @@ import (
 // AlreadyRunning replaces a [*relay.InUseError] with an error that gives the running
 // relay's address, if the run file has it. Other errors are returned unchanged.
 func AlreadyRunning(folder string, err error) error {
-	if _, ok := errors.AsType[*relay.InUseError](err); !ok {
+	if !cause.Has[*relay.InUseError](err) {
 		return err
 	}
 	run, readErr := ReadRunFile(folder)

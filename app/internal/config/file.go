@@ -115,7 +115,7 @@ const resetHint = "move it away to start with the defaults, which have no schedu
 // readError adds a hint to an error from reading the settings file.
 func readError(err error) error {
 	err = fmt.Errorf("cannot read settings: %w", err)
-	if _, ok := errors.AsType[*fs.PathError](err); !ok {
+	if !cause.Has[*fs.PathError](err) {
 		return err // the error for a dangling link has its own advice
 	}
 	hint := resetHint

@@ -2,7 +2,6 @@ package config
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"net"
 	"os"
@@ -42,8 +41,8 @@ func checkTLSFiles(cert, key string) error {
 	if (cert == "") == (key == "") {
 		return nil
 	}
-	return cause.WithHint(
-		errors.New("a TLS certificate and its key must be given together"),
+	return cause.New(
+		"a TLS certificate and its key must be given together",
 		"use both --tls-cert and --tls-key, or both tls_cert and tls_key in "+FileName,
 	)
 }

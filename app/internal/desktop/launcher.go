@@ -108,7 +108,7 @@ func (l Launcher) open(ctx context.Context, command *kong.Context) (_ *session, 
 		if err = sw.start(ctx); err == nil {
 			return sess, nil
 		}
-		if _, inUse := errors.AsType[*relay.InUseError](err); inUse {
+		if cause.Has[*relay.InUseError](err) {
 			run = waitForService(ctx, folder)
 			err = attach.AlreadyRunning(folder, err)
 		}

@@ -28,10 +28,7 @@ func (sw *switcher) Connect(ctx context.Context, code, addr string) error {
 	var own locate.OwnRelay
 	switch c := sw.LocalRelay().(type) {
 	case *remoteOwner:
-		return cause.WithHint(
-			errors.New("this computer's relay runs as a service"),
-			"stop and disable the service, then start Hearth again",
-		)
+		return cause.New("this computer's relay runs as a service", "stop and disable the service, then start Hearth again")
 	case *server.Server:
 		own = c.OwnRelay()
 	}

@@ -19,8 +19,8 @@ import (
 const fileName = datafolder.LinkFile
 
 // ErrNotLinked reports that a data folder has no credentials.
-var ErrNotLinked = cause.WithHint(
-	errors.New("this computer is not linked to a relay"),
+var ErrNotLinked = cause.New(
+	"this computer is not linked to a relay",
 	`get a code with "hearth pair" or Add device on the relay's computer, then run "hearth link CODE"`,
 )
 

@@ -189,7 +189,7 @@ func (l *Link) forward(w http.ResponseWriter, r *http.Request, s *status, author
 			if guard.IsForeign(r) {
 				message = unreachableForPage
 			}
-			if _, unsent := errors.AsType[dialError](err); !unsent && !isRead(r) {
+			if !cause.Has[dialError](err) && !isRead(r) {
 				message += "; the request may have been applied"
 			}
 			refuse(w, r, protocol.Busy, message)

@@ -52,8 +52,7 @@ func localNetworkDenied(goos string, err error) bool {
 
 // needsUser reports whether a connection error on the operating system goos is more than an outage.
 func needsUser(goos string, err error) bool {
-	_, hasCopy := errors.AsType[*locate.CopyError](err)
-	return hasCopy || errors.Is(err, certs.ErrWrongRelay) || localNetworkDenied(goos, err)
+	return cause.Has[*locate.CopyError](err) || errors.Is(err, certs.ErrWrongRelay) || localNetworkDenied(goos, err)
 }
 
 // unreachable returns the message for a connection error on the operating system goos.

@@ -89,7 +89,7 @@ func Locate(ctx context.Context, folder string, r computer.RestoreRequest) (Sour
 	}
 
 	s.identities = identities
-	if _, offered := errors.AsType[*computer.ChoiceError](err); !offered {
+	if !cause.Has[*computer.ChoiceError](err) {
 		err = offerDatabases(err, s)
 	}
 	return s, err

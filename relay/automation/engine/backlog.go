@@ -50,8 +50,7 @@ func (a *Inspector) Backlog(ctx context.Context, c automation.Caller, rule strin
 			continue
 		}
 		err := count.addStream(ctx, store.Ref{Space: c.Space, Name: stream})
-		_, damaged := errors.AsType[*store.CorruptError](err)
-		if damaged || errors.Is(err, errBudgetExceeded) {
+		if cause.Has[*store.CorruptError](err) || errors.Is(err, errBudgetExceeded) {
 			count.total.Partial = true
 		} else if err != nil {
 			return automation.Backlog{}, err
@@ -70,7 +69,7 @@ type backlogCount struct {
 
 func (b *backlogCount) addStream(ctx context.Context, ref store.Ref) error {
 	stream, err := b.inspector.store.Stream(ctx, ref)
-	if _, missing := errors.AsType[*store.NotFoundError](err); missing {
+	if cause.Has[*store.NotFoundError](err) {
 		return nil
 	}
 	if err != nil || stream.Kind != store.Events {

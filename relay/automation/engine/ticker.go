@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/base/wake"
 	"hearth/relay/automation/rules"
 	"hearth/relay/store"
@@ -152,9 +153,7 @@ func (t *ticker) tryTick(ctx context.Context, m *streamTicker, now time.Time) er
 	}
 	m.err = err
 	m.retryAt = time.Now().Add(m.backoff.Next())
-	_, stale := errors.AsType[*store.StaleError](err)
-	_, unknown := errors.AsType[*store.UnknownScheduleError](err)
-	if m.stale = stale || unknown; m.stale {
+	if m.stale = cause.Has[*store.StaleError](err) || cause.Has[*store.UnknownScheduleError](err); m.stale {
 		return nil // the schedules are reloaded before the retry
 	}
 	_, m.disabled = errors.AsType[*store.WrongKindError](err)

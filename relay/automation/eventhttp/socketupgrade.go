@@ -3,7 +3,6 @@ package eventhttp
 import (
 	"bufio"
 	"bytes"
-	"errors"
 	"fmt"
 	"net"
 	"net/http"
@@ -11,6 +10,7 @@ import (
 
 	"github.com/coder/websocket"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/connect/netkit"
 	"hearth/relay/access"
 	"hearth/relay/automation"
@@ -27,9 +27,7 @@ func (x *request) live() error { return x.upgrade(nil) }
 // key only in the first frame. Requests that the guard refused are never upgraded, nor
 // are those that would then send their key unencrypted.
 func (x *request) upgradeUnauthenticated(refusal error) bool {
-	_, byGuard := errors.AsType[*guard.RefusedError](refusal)
-	_, insecure := errors.AsType[*access.HTTPSRequiredError](refusal)
-	if byGuard || insecure || !isUpgrade(x.r) {
+	if cause.Has[*guard.RefusedError](refusal) || cause.Has[*access.HTTPSRequiredError](refusal) || !isUpgrade(x.r) {
 		return false
 	}
 	if err := x.upgrade(refusal); err != nil {

@@ -45,7 +45,7 @@ func readBody(w http.ResponseWriter, r *http.Request, budget guard.Room) (body *
 	default:
 		body, err = guard.ReadBody(w, r, budget, maxBody)
 	}
-	if _, ok := errors.AsType[*guard.TooLargeError](err); ok {
+	if cause.Has[*guard.TooLargeError](err) {
 		return nil, errTooLarge
 	}
 	return body, err
@@ -61,7 +61,7 @@ func readGzip(w http.ResponseWriter, r *http.Request, budget guard.Room) (body *
 		}
 	}
 	body, err = guard.ReadBody(w, plain, budget, maxBody)
-	if _, ok := errors.AsType[*http.MaxBytesError](err); ok {
+	if cause.Has[*http.MaxBytesError](err) {
 		return nil, errTooLarge
 	}
 	if e, ok := errors.AsType[*guard.BodyError](err); ok {

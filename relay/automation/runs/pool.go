@@ -211,10 +211,10 @@ func (p *Pool) dispatchAll(ctx context.Context) error {
 // archived.
 func (p *Pool) rule(ctx context.Context, key ruleStream) (rule *rules.Rule, archived bool, err error) {
 	rule, archived, err = p.rules.Rule(ctx, key.Space, key.rule)
-	if _, gone := errors.AsType[*store.UnknownRuleError](err); gone {
+	if cause.Has[*store.UnknownRuleError](err) {
 		return nil, true, nil
 	}
-	if _, invalid := errors.AsType[*rules.InvalidError](err); invalid {
+	if cause.Has[*rules.InvalidError](err) {
 		return nil, archived, nil
 	}
 	return rule, archived, err

@@ -166,7 +166,7 @@ func (v *Rule) confirmWarnings(space, text string, next func()) {
 func (v *Rule) allowAddresses(rule string, onError func(error), next func()) {
 	v.env.RunAsync(func(ctx context.Context) (func(), error) {
 		blocked, err := v.env.Owner.BlockedAddresses(ctx, rule)
-		if _, invalid := errors.AsType[*admin.TextError](err); invalid {
+		if cause.Has[*admin.TextError](err) {
 			return nil, err
 		}
 		if len(blocked) == 0 {

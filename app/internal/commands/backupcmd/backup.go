@@ -212,7 +212,7 @@ func (c Backup) requestReread(ctx context.Context, o admin.Reader) error {
 func checkComplete(b admin.Backup) error {
 	switch {
 	case len(b.Lacking) > 0:
-		return cause.WithHint(errors.New("the backup is incomplete: it omits corrupt streams"), repairHint)
+		return cause.New("the backup is incomplete: it omits corrupt streams", repairHint)
 	case b.LostBlobs > 0:
 		return cause.WithHint(errors.New("the backup is incomplete: it lacks missing or corrupt blobs"),
 			`run "hearth verify --repair", and back up again. `+admin.CleanupAdvice)

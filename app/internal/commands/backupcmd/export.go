@@ -128,7 +128,7 @@ func (c Export) outputPath() (string, error) {
 	case file == terminal.Stdio:
 		return file, nil
 	case file == "" && strings.Contains(c.Streams, ","):
-		return "", cause.WithHint(errors.New("exporting several streams requires a file name"), "hearth export "+c.Streams+" FILE")
+		return "", cause.New("exporting several streams requires a file name", "hearth export "+c.Streams+" FILE")
 	case file == "":
 		file = filepath.Base(c.Streams) + ArchiveSuffix
 		if !filepath.IsLocal(file) { // Windows reserves names such as nul and con

@@ -215,16 +215,16 @@ func (c Verify) checkRunning(ctx context.Context, folder string) (bool, error) {
 	const hint = "stop the relay, and run this command on its computer"
 	switch {
 	case c.AcceptLoss || c.RestoreIdentity:
-		return true, cause.WithHint(errors.New("--accept-loss and --restore-identity need a stopped relay"), hint+", or choose Repair in its window")
+		return true, cause.New("--accept-loss and --restore-identity need a stopped relay", hint+", or choose Repair in its window")
 	case c.RecoveryFile != "":
-		return true, cause.WithHint(errors.New("a running relay never gets the recovery file"), hint)
+		return true, cause.New("a running relay never gets the recovery file", hint)
 	}
 	return true, nil
 }
 
 func explainRepairError(err error) error {
 	if errors.Is(err, admin.ErrNotFound) {
-		return cause.WithHint(errors.New("the relay cannot repair blobs"), "upgrade it")
+		return cause.New("the relay cannot repair blobs", "upgrade it")
 	}
 	return fmt.Errorf("cannot finish the repair: %w", err)
 }

@@ -170,7 +170,7 @@ func awaitPairing(ctx context.Context, out io.Writer, sharing admin.Sharing, id 
 		case err != nil:
 			return err
 		case p.State == admin.PairingExpired:
-			return cause.WithHint(errors.New("the pairing code has expired"), `run "hearth pair" again`)
+			return cause.New("the pairing code has expired", `run "hearth pair" again`)
 		case p.State == admin.PairingDone && p.Admin:
 			_, err := fmt.Fprintf(out, "Paired %q as an administrator.\n", p.Device)
 			return err

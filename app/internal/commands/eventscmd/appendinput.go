@@ -23,8 +23,8 @@ const (
 	lineBufferBytes = 256 << 10
 )
 
-var errBinary = cause.WithHint(
-	errors.New("the input starts as a binary file, not as lines of text"),
+var errBinary = cause.New(
+	"the input starts as a binary file, not as lines of text",
 	"add --whole to store it as one entry, or convert it to lines of UTF-8",
 )
 

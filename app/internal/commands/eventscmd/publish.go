@@ -78,10 +78,7 @@ func (c Publish) Run(ctx context.Context, out io.Writer) error {
 	p := &publisher{stream: c.Stream, out: newPositionOutput(out), json: c.JSON}
 	if c.Event == terminal.Stdio {
 		if c.ID != "" {
-			return cause.WithHint(
-				errors.New("--id cannot be used with standard input"),
-				`set an ID on each event instead: {"event": …, "id": …}`,
-			)
+			return cause.New("--id cannot be used with standard input", `set an ID on each event instead: {"event": …, "id": …}`)
 		}
 
 		err := c.run(ctx, p, nil)
@@ -225,7 +222,7 @@ func collectBatch(in *inputQueue, batch []inputValue) (_ []inputValue, next *inp
 // first invalid value and publishes the values before it.
 func (p *publisher) publish(ctx context.Context, values []inputValue) error {
 	data, err := p.send(ctx, values)
-	if _, rejected := errors.AsType[*automation.Rejection](err); rejected && len(values) > 1 {
+	if cause.Has[*automation.Rejection](err) && len(values) > 1 {
 		half := len(values) / 2
 		if err := p.publish(ctx, values[:half]); err != nil {
 			return err
@@ -300,7 +297,7 @@ func inputError(v inputValue, err error) error {
 	if v.line == 0 {
 		return attach.UserError(err)
 	}
-	if _, rejection := errors.AsType[*automation.Rejection](err); !rejection && v.err == nil {
+	if !cause.Has[*automation.Rejection](err) && v.err == nil {
 		return err
 	}
 	return fmt.Errorf("line %d: %w", v.line, attach.UserError(err))

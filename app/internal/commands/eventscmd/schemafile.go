@@ -2,7 +2,6 @@ package eventscmd
 
 import (
 	"bytes"
-	"errors"
 	"fmt"
 
 	"hearth/app/internal/terminal"
@@ -25,7 +24,7 @@ func readSchema(file string) ([]byte, error) {
 	case len(data) > maxSchemaFile || len(schema) > automation.MaxSchema:
 		err = fmt.Errorf("the schema is larger than %d bytes", automation.MaxSchema)
 	case err == nil && len(bytes.TrimSpace(schema)) == 0:
-		return nil, cause.WithHint(errors.New("the schema is empty"), `use {} to accept any event`)
+		return nil, cause.New("the schema is empty", `use {} to accept any event`)
 	case err == nil:
 		err = input.CheckJSON(schema)
 	}

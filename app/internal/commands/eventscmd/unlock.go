@@ -30,7 +30,7 @@ func unlockByPrompt(ctx context.Context, r *browse.Reader) (*browse.Reader, erro
 
 	passphrase, err := terminal.AskSecret(ctx, "Passphrase: ")
 	if errors.Is(err, terminal.ErrNoTerminal) {
-		return nil, cause.WithHint(errors.New("the stream is encrypted"), "give its passphrase with --passphrase-file")
+		return nil, cause.New("the stream is encrypted", "give its passphrase with --passphrase-file")
 	}
 	if err != nil {
 		return nil, err

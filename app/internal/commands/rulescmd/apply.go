@@ -81,7 +81,7 @@ type planStep struct {
 // Run applies the definitions in the files.
 func (c applyFlags) Run(ctx context.Context, out io.Writer) error {
 	all, err := c.loadDefinitions(c.Files, c.Stream)
-	if _, invalid := errors.AsType[terminal.ErrorList](err); invalid {
+	if cause.Has[terminal.ErrorList](err) {
 		return cause.WithHint(err, "nothing was changed")
 	}
 	if err != nil {

@@ -111,10 +111,7 @@ func (c rulesAcknowledgeCommand) Run(ctx context.Context, out io.Writer) error {
 	case c.All && len(c.Numbers) > 0:
 		return errors.New("specify dead letter numbers or --all, not both")
 	case len(c.Numbers) == 0 && !c.All && c.Rule == "":
-		return cause.WithHint(
-			errors.New("no dead letters specified"),
-			`pass numbers from "hearth rules dead-letters", or use --all or --rule`,
-		)
+		return cause.New("no dead letters specified", `pass numbers from "hearth rules dead-letters", or use --all or --rule`)
 	}
 	return c.withClient(ctx, func(relay *client) error {
 		t := bulkResult{singular: "dead letter", plural: "dead letters"}

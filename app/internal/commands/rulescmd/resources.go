@@ -80,7 +80,7 @@ func (c secretsDeleteCommand) Run(ctx context.Context, out io.Writer) error {
 		return err
 	}
 	if !slices.Contains(r.Secrets, c.Name) {
-		return cause.WithHint(errors.New("no secret has this name"), `"hearth secrets" shows the names`)
+		return cause.New("no secret has this name", `"hearth secrets" shows the names`)
 	}
 
 	if err := changeResources(ctx, c.FolderFlag, admin.ResourceChange{DeleteSecret: c.Name}); err != nil {
@@ -148,7 +148,7 @@ func (c allowlistDeleteCommand) Run(ctx context.Context, out io.Writer) error {
 		return err
 	}
 	if !slices.Contains(r.Addresses, c.Address) {
-		return cause.WithHint(errors.New("the allowlist has no such entry"), `"hearth allowlist" shows the entries`)
+		return cause.New("the allowlist has no such entry", `"hearth allowlist" shows the entries`)
 	}
 
 	if err := changeResources(ctx, c.FolderFlag, admin.ResourceChange{Disallow: c.Address}); err != nil {

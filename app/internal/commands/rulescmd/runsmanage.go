@@ -29,10 +29,7 @@ func (c runSelection) check() error {
 	case c.All && len(c.IDs) > 0:
 		return errors.New("specify run IDs or --all, not both")
 	case len(c.IDs) == 0 && !c.All && len(c.Status) == 0 && !c.Held:
-		return cause.WithHint(
-			errors.New("no runs specified"),
-			`pass IDs from "hearth runs list", or use --all, --status or --held`,
-		)
+		return cause.New("no runs specified", `pass IDs from "hearth runs list", or use --all, --status or --held`)
 	}
 	return nil
 }

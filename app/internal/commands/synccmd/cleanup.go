@@ -206,7 +206,7 @@ func requireYes(ctx context.Context, yes bool) error {
 	}
 	err := askYes(ctx, "Continue?")
 	if errors.Is(err, terminal.ErrNoTerminal) {
-		return cause.WithHint(errors.New("cannot ask for confirmation without a terminal"), "use --yes")
+		return cause.New("cannot ask for confirmation without a terminal", "use --yes")
 	}
 	return err
 }

@@ -70,7 +70,7 @@ func (s *session) follow(ctx context.Context, folder *foldersync.Folder, stream 
 
 	rejoin := "run " + s.command("sync --forget", "") + ", then " + s.command("sync", " --recovery-file RECOVERY_FILE") + "; this deletes no files"
 	if s.recoveryFile != nil {
-		return cause.WithHint(errors.New("a folder follows a move only with the new passphrase"), "leave out --recovery-file, or "+rejoin)
+		return cause.New("a folder follows a move only with the new passphrase", "leave out --recovery-file, or "+rejoin)
 	}
 
 	passphrase, err := s.newPassphrase(ctx)

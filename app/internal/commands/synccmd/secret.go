@@ -91,13 +91,13 @@ func (s *session) newPassphrase(ctx context.Context) (string, error) {
 // askPassphrase reads a line from the terminal without echo.
 func (s *session) askPassphrase(ctx context.Context, prompt string) (string, error) {
 	if s.unattended {
-		return "", cause.WithHint(errors.New("the folder needs a passphrase"), s.enterPassphrase())
+		return "", cause.New("the folder needs a passphrase", s.enterPassphrase())
 	}
 
 	line, err := terminal.AskSecret(ctx, prompt)
 	switch {
 	case errors.Is(err, terminal.ErrNoTerminal):
-		return "", cause.WithHint(errors.New("cannot ask for the passphrase without a terminal"), "use --passphrase-file")
+		return "", cause.New("cannot ask for the passphrase without a terminal", "use --passphrase-file")
 	case err == nil && strings.TrimSpace(line) == "":
 		return "", errors.New("the passphrase is empty")
 	}

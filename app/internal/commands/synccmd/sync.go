@@ -293,7 +293,7 @@ func (c *Sync) prepare(data string) (s *session, known bool, err error) {
 // open opens the folder. A first sync that fails or is declined leaves no state.
 func (c *Sync) open(ctx context.Context, s *session, known bool, out io.Writer) (*foldersync.Folder, error) {
 	if !known && s.unattended {
-		return nil, cause.WithHint(errors.New("the folder has to join its stream again, because its marker or sync state is missing, damaged or replaced"), s.enterPassphrase())
+		return nil, cause.New("the folder has to join its stream again, because its marker or sync state is missing, damaged or replaced", s.enterPassphrase())
 	}
 	if !known || c.Relay == localRelay {
 		if err := localrelay.UnpinRelay(s.state); err != nil {

@@ -205,7 +205,7 @@ func JoinEnded(ctx context.Context, o Options) (key []byte, err error) {
 	// A join without Confirm cannot be taken back, so the first one only looks for the move.
 	o.Confirm = func(Preview) error { return fmt.Errorf("the stream %q has not ended; sync it instead", o.Stream) }
 	_, err = Open(ctx, o)
-	if _, moved := errors.AsType[*MovedError](err); !moved {
+	if !cause.Has[*MovedError](err) {
 		_ = Forget(o.Data, o.Dir) // leftovers are harmless
 		return nil, err
 	}
@@ -217,7 +217,7 @@ func JoinEnded(ctx context.Context, o Options) (key []byte, err error) {
 	}
 
 	err = newReplica(f.db, f.client).pull(ctx)
-	if _, moved := errors.AsType[*MovedError](err); moved {
+	if cause.Has[*MovedError](err) {
 		err = nil
 	}
 
