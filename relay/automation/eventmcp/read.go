@@ -2,6 +2,7 @@ package eventmcp
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -88,8 +89,13 @@ func pageSize(name string, requested int) (int, error) {
 	return requested, nil
 }
 
-// fitToLimit halves the page size until the encoded result fits in maxResult.
-func fitToLimit(limit int, list func(limit int) (out any, count int, err error)) (any, error) {
+// fitToLimit halves the [pageSize] that the named argument requests until the encoded result fits in maxResult.
+func fitToLimit(name string, requested int, list func(limit int) (out any, count int, err error)) (any, error) {
+	limit, err := pageSize(name, requested)
+	if err != nil {
+		return nil, err
+	}
+
 	for {
 		out, count, err := list(limit)
 		if err != nil {
@@ -129,23 +135,18 @@ func specName(spec json.RawMessage) string {
 }
 
 func readEvents(a *toolRequest, in ReadEvents) (any, error) {
-	limit, err := pageSize("limit", in.Limit)
-	if err != nil {
-		return nil, err
-	}
+	name := "limit"
 	if in.Last != 0 {
 		if in.Limit != 0 {
 			return nil, invalid("last", "cannot be combined with limit")
 		}
-		if limit, err = pageSize("last", in.Last); err != nil {
-			return nil, err
-		}
+		name = "last"
 	}
 	if len(in.Types) == 0 {
 		in.Types = nil // some models fill in every argument, and an empty list would match nothing
 	}
 
-	return fitToLimit(limit, func(limit int) (any, int, error) {
+	return fitToLimit(name, cmp.Or(in.Last, in.Limit), func(limit int) (any, int, error) {
 		q := automation.Query{After: in.AfterSeq, Before: in.BeforeSeq, Types: in.Types, Limit: &limit}
 		if in.Last != 0 {
 			q.Limit, q.Last = nil, &limit
@@ -169,10 +170,6 @@ func readEvents(a *toolRequest, in ReadEvents) (any, error) {
 }
 
 func listRules(a *toolRequest, in ListRules) (any, error) {
-	limit, err := pageSize("limit", in.Limit)
-	if err != nil {
-		return nil, err
-	}
 	if in.Rule != "" {
 		rule, err := a.options.Service.Rule(a.ctx, a.caller, in.Rule)
 		return Rules{Rules: []automation.RuleVersion{rule}}, err
@@ -181,7 +178,7 @@ func listRules(a *toolRequest, in ListRules) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return fitToLimit(limit, func(limit int) (any, int, error) {
+	return fitToLimit("limit", in.Limit, func(limit int) (any, int, error) {
 		page, next := paginate(all, func(r automation.RuleVersion) string { return specName(r.Rule) }, in.After, limit)
 		return Rules{page, next}, len(page), nil
 	})
@@ -209,11 +206,7 @@ func ruleStatus(a *toolRequest, in StatusOfRules) (any, error) {
 }
 
 func listRuns(a *toolRequest, in ListRuns) (any, error) {
-	limit, err := pageSize("limit", in.Limit)
-	if err != nil {
-		return nil, err
-	}
-	return fitToLimit(limit, func(limit int) (any, int, error) {
+	return fitToLimit("limit", in.Limit, func(limit int) (any, int, error) {
 		q := automation.RunQuery{Rule: in.Rule, Scope: in.Scope, Status: in.Status, Held: in.Held, Before: in.Before, Limit: limit}
 		page, err := a.options.Service.Runs(a.ctx, a.caller, in.StreamID, q)
 		return Runs{page.Runs, page.Next}, len(page.Runs), err
@@ -225,26 +218,18 @@ func getRun(a *toolRequest, in GetRun) (any, error) {
 }
 
 func listDeadLetters(a *toolRequest, in ListDeadLetters) (any, error) {
-	limit, err := pageSize("limit", in.Limit)
-	if err != nil {
-		return nil, err
-	}
-	return fitToLimit(limit, func(limit int) (any, int, error) {
+	return fitToLimit("limit", in.Limit, func(limit int) (any, int, error) {
 		page, err := a.options.Service.DeadLetters(a.ctx, a.caller, in.StreamID, automation.DeadLetterQuery{Rule: in.Rule, Before: in.Before, Limit: limit})
 		return DeadLetters{page.DeadLetters, page.Next}, len(page.DeadLetters), err
 	})
 }
 
 func listSchedules(a *toolRequest, in Names) (any, error) {
-	limit, err := pageSize("limit", in.Limit)
-	if err != nil {
-		return nil, err
-	}
 	all, err := a.options.Service.Schedules(a.ctx, a.caller, a.options.Now())
 	if err != nil {
 		return nil, err
 	}
-	return fitToLimit(limit, func(limit int) (any, int, error) {
+	return fitToLimit("limit", in.Limit, func(limit int) (any, int, error) {
 		page, next := paginate(all, func(s automation.ScheduleStatus) string { return specName(s.Schedule) }, in.After, limit)
 		return Schedules{page, next}, len(page), nil
 	})
