@@ -27,6 +27,3 @@ func openDatabase(ctx context.Context, dir string, missing bool, o sqlite.Option
 	}
 	return db, nil
 }
-
-// AcceptDatabaseLoss ends the warning that the relay in dir has started without its database.
-func AcceptDatabaseLoss(dir string) error { return datafolder.ForgetLoss(dir) }

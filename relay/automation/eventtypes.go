@@ -82,7 +82,7 @@ func requireOwner(c Caller) error {
 // checkType rejects reserved and invalid event types.
 func checkType(name string) error {
 	switch {
-	case IsReservedType(name):
+	case store.IsReservedType(name):
 		return &Rejection{
 			Type:    Forbidden,
 			Message: fmt.Sprintf("event type %q is reserved for the relay and cannot have a schema", name),

@@ -6,15 +6,11 @@ import (
 	"unicode/utf8"
 
 	"hearth/relay/protocol"
-	"hearth/relay/store"
 )
 
 // MaxTypeName is the maximum length of an event type in bytes, twice that of a stream
 // name.
 const MaxTypeName = 128
-
-// IsReservedType reports whether only the relay may publish events of this type.
-func IsReservedType(name string) bool { return store.IsReservedType(name) }
 
 // ValidStream reports whether name is a valid stream name or [RelayStream].
 func ValidStream(name string) bool { return checkStream(name) == nil }

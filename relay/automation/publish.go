@@ -76,7 +76,7 @@ func (s *Service) publish(ctx context.Context, c Caller, stream string, p Public
 func (s *Service) check(ctx context.Context, space string, p Publication) error {
 	for _, e := range p.Events {
 		switch {
-		case IsReservedType(e.Event.Type):
+		case store.IsReservedType(e.Event.Type):
 			return &Rejection{
 				Type:    Forbidden,
 				Message: fmt.Sprintf("event type %q is reserved for the relay", e.Event.Type),

@@ -44,9 +44,6 @@ func compileSchema(text []byte) (*eventschema.Schema, error) {
 	return s, nil
 }
 
-// SchemaWarnings returns the probable mistakes in a valid event schema.
-func SchemaWarnings(schema []byte) []string { return eventschema.Warnings(schema) }
-
 // schemaRejection converts a schema compilation error.
 func schemaRejection(err error) *Rejection {
 	if e, ok := errors.AsType[*jsonschema.SchemaValidationError](err); ok {

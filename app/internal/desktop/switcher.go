@@ -14,6 +14,7 @@ import (
 	"hearth/app/internal/server"
 	"hearth/relay"
 	"hearth/relay/admin"
+	"hearth/relay/datafolder"
 )
 
 // switcher runs the window's backend, and switches between a local relay and a link. It
@@ -67,7 +68,7 @@ func (sw *switcher) startRelay(ctx context.Context) error {
 		return err
 	}
 	if sw.startEmpty {
-		_ = relay.AcceptDatabaseLoss(s.Folder.Value) // or its warning stays
+		_ = datafolder.ForgetLoss(s.Folder.Value) // or its warning stays
 	}
 	sw.use(backend{owner: srv, close: srv.Close}, srv.Failed())
 	return nil

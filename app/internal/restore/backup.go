@@ -74,7 +74,7 @@ func (b *Backup) Close() (err error) {
 // Describe is like [Backup.List] without the folders.
 func (b *Backup) Describe() computer.BackupContents {
 	return computer.BackupContents{
-		Source: b.view.Source, Unreachable: b.source.Unreachable, NewerDamaged: b.source.Damaged, Moved: b.source.Moved, Guests: b.source.Guests,
+		Source: b.view.Source, NewerDamaged: b.source.Damaged, Moved: b.source.Moved, Guests: b.source.Guests,
 		Made: b.view.Made, Encrypted: b.view.Encrypted, Streams: b.view.Streams, Entries: b.view.Entries,
 		Omitted: b.view.Lacking, DamagedFile: b.view.DamagedFile,
 	}

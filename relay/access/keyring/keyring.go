@@ -264,22 +264,30 @@ var errNotFound = fmt.Errorf("key %w", admin.ErrNotFound)
 
 // RenameKey implements [admin.Devices].
 func (k *Keyring) RenameKey(ctx context.Context, id, name string) error {
+	return k.edit(ctx, id, Renamed, func(e *entry, key *store.AccessKey) error {
+		key.Name = strings.TrimSpace(name)
+		return cmp.Or(checkName(key.Name), k.checkUnused(key.Name, e))
+	})
+}
+
+// edit lets f change a copy of an entry's key. The change applies only once it is stored.
+func (k *Keyring) edit(ctx context.Context, id string, change Change, f func(*entry, *store.AccessKey) error) error {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	e := k.find(id)
 	if e == nil {
 		return errNotFound
 	}
+
 	key := e.key
-	key.Name = strings.TrimSpace(name)
-	if err := cmp.Or(checkName(key.Name), k.checkUnused(key.Name, e)); err != nil {
+	if err := f(e, &key); err != nil {
 		return err
 	}
 	if err := k.store.PutAccessKeys(ctx, key); err != nil {
 		return err
 	}
 	e.key = key
-	k.changed(Renamed, Describe(key))
+	k.changed(change, Describe(key))
 	return nil
 }
 

@@ -108,19 +108,8 @@ func RestartCount(s store.KeySync) store.KeySync {
 }
 
 func (k *Keyring) editSync(ctx context.Context, id string, edit func(*store.KeySync)) error {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	e := k.find(id)
-	if e == nil {
-		return errNotFound
-	}
-
-	key := e.key
-	edit(&key.Sync)
-	if err := k.store.PutAccessKeys(ctx, key); err != nil {
-		return err
-	}
-	e.key = key
-	k.changed(AlertChanged, Describe(key))
-	return nil
+	return k.edit(ctx, id, AlertChanged, func(_ *entry, key *store.AccessKey) error {
+		edit(&key.Sync)
+		return nil
+	})
 }

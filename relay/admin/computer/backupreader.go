@@ -55,10 +55,9 @@ const ExtractionAdvice = "The relay's next backup replaces the damaged content t
 
 // BackupContents describes a backup.
 type BackupContents struct {
-	Source      string   // path or URL of the backup
-	Unreachable []string // sentences about the other places in the recovery file that were not readable
-	Made        time.Time
-	Encrypted   bool
+	Source    string // path or URL of the backup
+	Made      time.Time
+	Encrypted bool
 
 	Streams int
 	Entries uint64

@@ -8,6 +8,7 @@ import (
 	"hearth/relay/automation"
 	"hearth/relay/automation/rules"
 	"hearth/relay/protocol"
+	"hearth/relay/store"
 )
 
 // publishAction publishes an event.
@@ -61,7 +62,7 @@ func (n node) checkEventType(name any) {
 		n.expected("text")
 		return
 	}
-	if automation.IsReservedType(text) {
+	if store.IsReservedType(text) {
 		n.fail("forbidden", "event type %q is reserved for the relay", text)
 	}
 	body, err := automation.PlainJSON(rules.Object{"type": text})

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"hearth/relay/automation"
+	"hearth/relay/automation/eventschema"
 	"hearth/relay/httpkit"
 )
 
@@ -42,7 +43,7 @@ func (x *request) getType() error {
 		return err
 	}
 	if x.r.Method == http.MethodPut {
-		t.Warnings = automation.SchemaWarnings(t.Schema)
+		t.Warnings = eventschema.Warnings(t.Schema)
 	}
 	return x.respondLarge(t)
 }

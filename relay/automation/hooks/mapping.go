@@ -191,7 +191,7 @@ func eventType(name string) string {
 	if len(name) > automation.MaxTypeName {
 		name = strings.TrimSpace(escape.Truncate(name, automation.MaxTypeName))
 	}
-	if automation.IsReservedType(name) {
+	if store.IsReservedType(name) {
 		return "hook." + name
 	}
 	return name

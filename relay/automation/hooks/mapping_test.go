@@ -211,7 +211,7 @@ func FuzzMapRequest(f *testing.F) {
 			t.Fatal(err)
 		}
 		for _, e := range events {
-			if !jsontext.Value(e.Event.JSON).IsValid() || automation.IsReservedType(e.Event.Type) || e.ID != "" && !store.ValidID(e.ID) {
+			if !jsontext.Value(e.Event.JSON).IsValid() || store.IsReservedType(e.Event.Type) || e.ID != "" && !store.ValidID(e.ID) {
 				t.Fatalf("invalid event %s with ID %q", e.Event.JSON, e.ID)
 			}
 			if headers == asJSON && sent.IsValid() && sent.Compact() == nil && !bytes.Contains(e.Event.JSON, append([]byte(`"data":`), sent...)) {

@@ -13,6 +13,7 @@ import (
 	"hearth/relay/admin"
 	"hearth/relay/automation"
 	"hearth/relay/protocol"
+	"hearth/relay/store"
 )
 
 // maxSelector limits a configured field or header name, in bytes.
@@ -34,7 +35,7 @@ func checkSpec(s admin.HookSpec) error {
 		return fmt.Errorf("invalid stream: %w", err)
 	}
 	switch {
-	case automation.IsReservedType(s.Type):
+	case store.IsReservedType(s.Type):
 		return fmt.Errorf("event type %q is reserved for the relay: choose another type", s.Type)
 	case s.Type != eventType(s.Type):
 		return fmt.Errorf("invalid event type: use at most %d bytes without control characters", automation.MaxTypeName)
