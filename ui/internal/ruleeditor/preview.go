@@ -93,7 +93,7 @@ func firingSummary(t admin.Trial, now time.Time) string {
 	if t.Events == 0 {
 		return "The stream has no events to test this rule on."
 	}
-	span := "in the last " + strings.TrimPrefix(roundedDuration(now.Sub(t.Since)), "1 ")
+	span := "in the last " + roundedDuration(now.Sub(t.Since))
 	text := "Would not have fired " + span + "."
 	if t.Fired > 0 {
 		text = fmt.Sprintf("Would have fired %s %s, last %s.", format.Plural(t.Fired, "time", "times"), span, pastTime(t.Latest, now))
@@ -123,16 +123,22 @@ func formatTicks(ticks []time.Time) string {
 	return "(local time): " + strings.Join(parts, ", ") + "."
 }
 
-// roundedDuration formats d in whole minutes, hours or days.
+// roundedDuration formats d in whole minutes, hours or days, as in "hour" or "3 days".
 func roundedDuration(d time.Duration) string {
+	inUnits := func(unit time.Duration, one, many string) string {
+		if n := int(d.Round(unit) / unit); n > 1 {
+			return format.Plural(n, one, many)
+		}
+		return one
+	}
+
 	switch {
 	case d < time.Hour:
-		return format.Plural(max(1, int(d.Round(time.Minute)/time.Minute)), "minute", "minutes")
+		return inUnits(time.Minute, "minute", "minutes")
 	case d < 2*format.Day:
-		return format.Plural(int(d.Round(time.Hour)/time.Hour), "hour", "hours")
-	default:
-		return format.Plural(int(d.Round(format.Day)/format.Day), "day", "days")
+		return inUnits(time.Hour, "hour", "hours")
 	}
+	return inUnits(format.Day, "day", "days")
 }
 
 // pastTime formats t as in "on Tuesday 18:02".
