@@ -2,13 +2,9 @@
 package format
 
 import (
-	"errors"
-	"fmt"
-
 	"hearth/internal/base/cause"
 	"hearth/internal/base/wording"
 	"hearth/relay/admin/refusal"
-	"hearth/relay/store"
 )
 
 // MaxTitleLen is the number of characters of a name that fit in a title.
@@ -86,10 +82,7 @@ func Error(err error) string {
 	if err == nil {
 		return ""
 	}
-	if e, ok := errors.AsType[*store.QuotaError](err); ok { // its message is for a device
-		return fmt.Sprintf("The write would exceed the quota of the space %q (%d bytes): raise it.", e.Space, e.Limit)
-	}
-	if cause.Of(err) == cause.Quota { // from another process
+	if cause.Of(err) == cause.Quota { // its message is for a device
 		return wording.Sentence(refusal.Reason(cause.Quota, err.Error()))
 	}
 	return wording.ErrorSentence(withOwnRemedy(err))

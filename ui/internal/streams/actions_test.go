@@ -124,7 +124,7 @@ func (fullOwner) Import(context.Context, io.Reader) ([]admin.Imported, error) {
 }
 
 func TestRefusedActionSpeaksToTheOwner(t *testing.T) {
-	const want = "(9 bytes): raise it."
+	const want = "the space: raise the quota."
 	s := newFixture(t)
 	s.Write("notes", "one")
 	s.Reload()
