@@ -2,6 +2,7 @@ package automation
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/base64"
 	"encoding/hex"
 	"fmt"
@@ -46,9 +47,7 @@ func (o *opaqueRenderer) render(r store.Record) renderedEntry {
 	id := fmt.Appendf(make([]byte, 0, 64), `"%s.%d"`, o.identity, r.Seq)
 	ts := store.AppendTime(make([]byte, 0, 32), r.WrittenAt)
 	writer := r.Writer
-	if writer == "" {
-		writer = keylessWriter
-	}
+	writer = cmp.Or(writer, keylessWriter)
 	origin := append(append(make([]byte, 0, 256), `"stream_id":`...), o.streamID...)
 	origin = store.AppendID(append(origin, `,"actor":{"kind":"source","name":`...), writer)
 	origin = append(origin, `},"causation":null`...)

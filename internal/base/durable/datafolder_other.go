@@ -2,4 +2,5 @@
 
 package durable
 
-func makeDataFolder(path string) error { return MakeFolder(path) }
+// MakeDataFolder is [MakeFolder] for a folder that holds a database or keys.
+func MakeDataFolder(path string) error { return MakeFolder(path) }

@@ -12,7 +12,10 @@ import (
 
 var errShare = fmt.Errorf("%w: SQLite cannot keep a write-ahead log on a network share; use a local disk", errors.ErrUnsupported)
 
-func makeDataFolder(path string) error {
+// MakeDataFolder is [MakeFolder] for a folder that holds a database or keys. Windows
+// ignores file modes, so a new or empty folder gets an access list for the current user and the
+// system. The path of a network share yields [errors.ErrUnsupported].
+func MakeDataFolder(path string) error {
 	path, err := filepath.Abs(path)
 	if err != nil {
 		return err

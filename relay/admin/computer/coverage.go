@@ -58,6 +58,4 @@ type WrappedFolder struct {
 	// MovedTo, if set, is the stream to which the folder has moved, and which the file does not
 	// open. The folder then cannot be joined, but its files up to the move can be read.
 	MovedTo string
-
-	Dir string // where this computer already syncs it, or ""
 }

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -84,9 +85,7 @@ type Engine struct {
 
 // New returns an engine. Call [Engine.Run] to start it.
 func New(o Options) *Engine {
-	if o.MaxDepth == 0 {
-		o.MaxDepth = automation.MaxDepth
-	}
+	o.MaxDepth = cmp.Or(o.MaxDepth, automation.MaxDepth)
 	if o.Fired == nil {
 		o.Fired = func() {}
 	}

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -50,9 +51,7 @@ type Inspector struct {
 // NewInspector returns an inspector that evaluates rules like an engine with the same
 // options. Hub and Logger are not used.
 func NewInspector(o Options) *Inspector {
-	if o.MaxDepth == 0 {
-		o.MaxDepth = automation.MaxDepth
-	}
+	o.MaxDepth = cmp.Or(o.MaxDepth, automation.MaxDepth)
 	return &Inspector{
 		store: o.Store, now: o.Now, maxDepth: o.MaxDepth, fillAlert: o.PreviewAlert,
 		ownerSlot: make(chan struct{}, 1), sharedSlot: make(chan struct{}, 1),

@@ -1,6 +1,9 @@
 package rules
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+)
 
 // OwedEnd marks a scope that was active when a replay began. If the scope is inactive after the
 // replay, the rule fires its end. If it is active, the rule does not repeat its start.
@@ -77,9 +80,7 @@ func (r *Rule) Retest(s *State, last *Envelope) {
 		return
 	}
 
-	if s.Since == 0 {
-		s.Since = last.TS
-	}
+	s.Since = cmp.Or(s.Since, last.TS)
 	deadline := s.Since + p.wait(s.Active)
 	if s.Graces == 0 || deadline > s.Deadline {
 		s.Deadline = deadline

@@ -153,9 +153,7 @@ func (l *clientList) clientName(d admin.Device) string {
 
 func lastAction(d admin.Device) string {
 	stream := format.StreamName(admin.StreamRef{Name: d.Stream})
-	if stream == "" {
-		stream = "a stream"
-	}
+	stream = cmp.Or(stream, "a stream")
 	switch d.Action {
 	case admin.ActionWrite:
 		return "wrote to " + stream

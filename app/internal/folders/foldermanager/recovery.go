@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 
 	"filippo.io/age"
 
@@ -56,12 +55,7 @@ func (m *Manager) WrappedFolders(ctx context.Context, recoveryFile string) (list
 	}
 
 	wrapped, err := foldersync.WrappedFolders(ctx, relay, identities)
-	here := m.List()
 	for _, s := range wrapped {
-		syncs := func(f computer.Folder) bool { return f.Stream == s.Stream && f.State != computer.FolderOtherRelay }
-		if i := slices.IndexFunc(here, syncs); i >= 0 {
-			s.Dir = here[i].Dir
-		}
 		list = append(list, s.WrappedFolder)
 	}
 	return list, err
