@@ -61,7 +61,7 @@ func (svc *Service) activeRule(ctx context.Context, ref admin.RuleRef) (store.Ru
 		return store.Rule{}, mapRejection(err)
 	}
 	if len(list) == 0 || list[0].Archived {
-		return store.Rule{}, mapRejection(&store.UnknownRuleError{Space: ref.Space, Name: ref.Name})
+		return store.Rule{}, mapRejection(&store.UnknownRuleError{Name: ref.Name})
 	}
 	return list[0], nil
 }

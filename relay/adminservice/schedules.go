@@ -124,5 +124,5 @@ func (svc *Service) findSchedule(ctx context.Context, space, name string) (admin
 			return toSchedule(s, time.Now())
 		}
 	}
-	return admin.Schedule{}, mapRejection(&store.UnknownScheduleError{Space: space, Name: name})
+	return admin.Schedule{}, mapRejection(&store.UnknownScheduleError{Name: name})
 }

@@ -44,7 +44,7 @@ func (s *Service) Type(ctx context.Context, c Caller, name string) (EventType, e
 			return t, nil
 		}
 	}
-	return EventType{}, &store.UnknownTypeError{Space: c.Space, Name: name}
+	return EventType{}, &store.UnknownTypeError{Name: name}
 }
 
 // PutType sets an event type's schema. It applies only to events published afterwards.

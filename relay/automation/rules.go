@@ -59,7 +59,7 @@ func (s *Service) Rule(ctx context.Context, c Caller, rule string) (RuleVersion,
 		return RuleVersion{}, err
 	}
 	if len(list) == 0 {
-		return RuleVersion{}, &store.UnknownRuleError{Space: c.Space, Name: rule}
+		return RuleVersion{}, &store.UnknownRuleError{Name: rule}
 	}
 	return c.showRule(list[0])
 }

@@ -18,18 +18,12 @@ func (e *StaleError) Error() string {
 }
 
 // UnknownRuleError reports that a rule does not exist.
-type UnknownRuleError struct {
-	Space string
-	Name  string
-}
+type UnknownRuleError struct{ Name string }
 
 func (e *UnknownRuleError) Error() string { return fmt.Sprintf("rule %.100q not found", e.Name) }
 
 // UnknownScheduleError reports that a schedule does not exist.
-type UnknownScheduleError struct {
-	Space string
-	Name  string
-}
+type UnknownScheduleError struct{ Name string }
 
 func (e *UnknownScheduleError) Error() string {
 	return fmt.Sprintf("schedule %.100q not found", e.Name)
@@ -56,19 +50,15 @@ func (e *UnknownDeadLetterError) Error() string {
 }
 
 // TooManyRulesError reports that a space has reached MaxRules.
-type TooManyRulesError struct {
-	Space string
-}
+type TooManyRulesError struct{}
 
-func (e *TooManyRulesError) Error() string {
+func (*TooManyRulesError) Error() string {
 	return fmt.Sprintf("limit of %d rules reached: archive an unused rule", MaxRules)
 }
 
 // TooManySchedulesError reports that a space has reached MaxSchedules.
-type TooManySchedulesError struct {
-	Space string
-}
+type TooManySchedulesError struct{}
 
-func (e *TooManySchedulesError) Error() string {
+func (*TooManySchedulesError) Error() string {
 	return fmt.Sprintf("limit of %d schedules reached: delete an unused schedule", MaxSchedules)
 }

@@ -136,20 +136,15 @@ func (e *NotFirstError) Error() string {
 }
 
 // UnknownTypeError reports that an event type has no schema.
-type UnknownTypeError struct {
-	Space string
-	Name  string
-}
+type UnknownTypeError struct{ Name string }
 
 func (e *UnknownTypeError) Error() string {
 	return fmt.Sprintf("no schema for type %.80q", e.Name)
 }
 
 // TooManyTypesError reports that a space has reached MaxTypes.
-type TooManyTypesError struct {
-	Space string
-}
+type TooManyTypesError struct{}
 
-func (e *TooManyTypesError) Error() string {
+func (*TooManyTypesError) Error() string {
 	return fmt.Sprintf("limit of %d types reached: delete an unused schema", MaxTypes)
 }

@@ -149,7 +149,7 @@ func (e *Engine) replayTarget(ctx context.Context, r Replay) (*ruleset, *version
 	rule := set.rules[r.Rule]
 	switch {
 	case rule == nil || rule.Archived:
-		return nil, nil, &store.UnknownRuleError{Space: r.Space, Name: r.Rule}
+		return nil, nil, &store.UnknownRuleError{Name: r.Rule}
 	case rule.err != nil:
 		return nil, nil, rule.err
 	case !slices.Contains(rule.spec.Streams, r.Name):

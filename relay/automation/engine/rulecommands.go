@@ -174,7 +174,7 @@ func (o *request) nextVersion(p *proposal, newest store.Rule) (*store.Rule, stor
 func (o *request) checkVersion(name string, newest store.Rule, version uint64) error {
 	switch {
 	case newest.Version == 0:
-		return &store.UnknownRuleError{Space: o.Space, Name: name}
+		return &store.UnknownRuleError{Name: name}
 	case version != 0 && version != newest.Version:
 		return invalidState("rule %.100q has changed: it is at version %d, not %d", name, newest.Version, version)
 	}

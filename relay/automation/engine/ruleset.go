@@ -101,7 +101,7 @@ func (e *Engine) Rule(ctx context.Context, space, name string) (spec *rules.Rule
 	}
 	v := set.rules[name]
 	if v == nil {
-		return nil, false, &store.UnknownRuleError{Space: space, Name: name}
+		return nil, false, &store.UnknownRuleError{Name: name}
 	}
 	return &v.spec, v.Archived, v.err
 }

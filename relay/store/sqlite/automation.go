@@ -162,7 +162,7 @@ func (r *automationOp) ruleKey(t *transaction, name string) (int64, error) {
 		return 0, err
 	}
 	if !found {
-		return 0, &store.UnknownRuleError{Space: r.Space, Name: name}
+		return 0, &store.UnknownRuleError{Name: name}
 	}
 	r.rules[name] = key
 	return key, nil

@@ -213,17 +213,17 @@ func testUpdateAutomationStale(t *testing.T, open opener) {
 		{"progress exists", func(r *store.AutomationUpdate) { r.Rules = []store.RuleProgress{{Rule: "alarm", Now: firstProgress}} }, stale("rule", "alarm")},
 		{
 			"progress of unknown rule", func(r *store.AutomationUpdate) { r.Rules = []store.RuleProgress{{Rule: "none", Now: firstProgress}} },
-			refusedWith(s, &store.UnknownRuleError{Space: ref.Space, Name: "none"}),
+			refusedWith(s, &store.UnknownRuleError{Name: "none"}),
 		},
 		{"version exists", func(r *store.AutomationUpdate) { r.Rule = &store.Rule{Name: "alarm", Version: 1, Spec: []byte("{}")} }, stale("rule", "alarm")},
 		{"version skipped", func(r *store.AutomationUpdate) { r.Rule = &store.Rule{Name: "alarm", Version: 3, Spec: []byte("{}")} }, stale("rule", "alarm")},
 		{"archive unknown rule", func(r *store.AutomationUpdate) {
 			r.Rule = &store.Rule{Name: "none", Version: 1, Spec: []byte("{}"), Archived: true}
-		}, refusedWith(s, &store.UnknownRuleError{Space: ref.Space, Name: "none"})},
+		}, refusedWith(s, &store.UnknownRuleError{Name: "none"})},
 		{"run exists", func(r *store.AutomationUpdate) { r.NewRuns = []store.RuleRun{newRuleRun("alarm", "fir_1", 3)} }, stale("run", "fir_1")},
 		{
 			"run of unknown rule", func(r *store.AutomationUpdate) { r.NewRuns = []store.RuleRun{newRuleRun("none", "fir_3", 3)} },
-			refusedWith(s, &store.UnknownRuleError{Space: ref.Space, Name: "none"}),
+			refusedWith(s, &store.UnknownRuleError{Name: "none"}),
 		},
 		{"stale run epoch", func(r *store.AutomationUpdate) {
 			r.Runs = []store.RunChange{{ID: "fir_1", Status: store.Cancelled, Was: 2}}
@@ -239,12 +239,12 @@ func testUpdateAutomationStale(t *testing.T, open opener) {
 		{"unknown dead letter", func(r *store.AutomationUpdate) { r.Settled = []uint64{99} }, refusedWith(s, &store.UnknownDeadLetterError{Ref: ref, Number: 99})},
 		{
 			"dead letter of unknown rule", func(r *store.AutomationUpdate) { r.DeadLetters = []store.DeadLetter{{Rule: "none", Seq: 1}} },
-			refusedWith(s, &store.UnknownRuleError{Space: ref.Space, Name: "none"}),
+			refusedWith(s, &store.UnknownRuleError{Name: "none"}),
 		},
 		{"stale tick", func(r *store.AutomationUpdate) { r.Schedule = &store.ScheduleChange{Name: "daily", Tick: farFuture} }, stale("schedule", "daily")},
 		{
 			"unknown schedule", func(r *store.AutomationUpdate) { r.Schedule = &store.ScheduleChange{Name: "none", Drop: true} },
-			refusedWith(s, &store.UnknownScheduleError{Space: ref.Space, Name: "none"}),
+			refusedWith(s, &store.UnknownScheduleError{Name: "none"}),
 		},
 	} {
 		// Include valid changes, none of which may be applied.

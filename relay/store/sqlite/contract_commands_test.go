@@ -163,9 +163,9 @@ func testTypes(t *testing.T, open opener) {
 	put("default", "b", "false")
 	put("other", "a", `{"type":"object"}`)
 	err := s.DropType(t.Context(), "default", "c")
-	wantEqualError(t, err, &store.UnknownTypeError{Space: "default", Name: "c"})
+	wantEqualError(t, err, &store.UnknownTypeError{Name: "c"})
 	err = s.DropType(t.Context(), "none", "a")
-	wantEqualError(t, err, &store.UnknownTypeError{Space: "none", Name: "a"})
+	wantEqualError(t, err, &store.UnknownTypeError{Name: "a"})
 	for range 2 {
 		equal(t, "types", []string{"atrue", "bfalse"}, names("default"))
 		equal(t, "types of another space", []string{`a{"type":"object"}`}, names("other"))
@@ -182,7 +182,7 @@ func testTypes(t *testing.T, open opener) {
 	}
 	wg.Wait()
 	err = s.PutType(t.Context(), store.Type{Space: "default", Name: "one more", Schema: []byte("true")})
-	wantEqualError(t, err, &store.TooManyTypesError{Space: "default"})
+	wantEqualError(t, err, &store.TooManyTypesError{})
 	put("default", "a", "false")
 	put("third", "a", "true")
 	equal(t, "types at the limit", store.MaxTypes, len(names("default")))

@@ -64,7 +64,7 @@ func testRuleVersions(t *testing.T, open opener) {
 		}
 		wantRules([]store.Rule{b[0]}, list)
 		_, err = s.RuleHistory(t.Context(), ref.Space, "c", 0, 1)
-		wantEqualError(t, err, &store.UnknownRuleError{Space: ref.Space, Name: "c"})
+		wantEqualError(t, err, &store.UnknownRuleError{Name: "c"})
 		// The rule in the other space has not changed this revision.
 		applyUpdate(t, s, store.AutomationUpdate{Ref: ref, Revision: revision})
 	}
@@ -267,7 +267,7 @@ func testSchedules(t *testing.T, open opener) {
 	}
 	wg.Wait()
 	one := store.ScheduleChange{Name: "one more", Spec: []byte("{}")}
-	wantRefusedUpdate(t, s, store.AutomationUpdate{Ref: ref, Schedule: &one}, &store.TooManySchedulesError{Space: ref.Space})
+	wantRefusedUpdate(t, s, store.AutomationUpdate{Ref: ref, Schedule: &one}, &store.TooManySchedulesError{})
 	change(store.Ref{Space: "other", Name: "orders"}, one)
 }
 

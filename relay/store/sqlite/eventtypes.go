@@ -16,7 +16,7 @@ func (s *Store) PutType(ctx context.Context, typ store.Type) error {
 			return err
 		}
 		if others >= store.MaxTypes {
-			return &store.TooManyTypesError{Space: typ.Space}
+			return &store.TooManyTypesError{}
 		}
 
 		typ.ChangedAt = t.now
@@ -31,7 +31,7 @@ func (s *Store) DropType(ctx context.Context, space, name string) error {
 			return err
 		}
 		if t.w.conn.Changes() == 0 {
-			return &store.UnknownTypeError{Space: space, Name: name}
+			return &store.UnknownTypeError{Name: name}
 		}
 		return nil
 	})

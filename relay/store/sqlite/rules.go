@@ -68,7 +68,7 @@ func (r *Reader) RuleHistory(ctx context.Context, space, rule string, before uin
 			return err
 		}
 		if !found {
-			return &store.UnknownRuleError{Space: space, Name: rule}
+			return &store.UnknownRuleError{Name: rule}
 		}
 		return bind(conn.Prep(`SELECT ` + ruleColumns + ` FROM space p JOIN rule r ON r.space = p.key JOIN version v ON v.rule = r.key
 			WHERE p.name = ? AND r.name = ? AND v.version < ? ORDER BY v.version DESC LIMIT ?+0`)).

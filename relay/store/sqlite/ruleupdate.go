@@ -25,7 +25,7 @@ func (r *automationOp) checkRule(t *transaction) error {
 	}
 	switch {
 	case !found && r.Rule.Archived:
-		return &store.UnknownRuleError{Space: r.Space, Name: r.Rule.Name}
+		return &store.UnknownRuleError{Name: r.Rule.Name}
 	case r.Rule.Version != newest+1:
 		return r.stale("rule", r.Rule.Name)
 	}
@@ -45,7 +45,7 @@ func (t *transaction) checkRuleLimit(space string, n int) error {
 	}
 	_, err = bind(t.prep(countRules)).text(space).one(func(c *columns) { inUse = int(c.int()) })
 	if err == nil && inUse+n > store.MaxRules {
-		err = &store.TooManyRulesError{Space: space}
+		err = &store.TooManyRulesError{}
 	}
 	return err
 }

@@ -43,7 +43,7 @@ func (r *automationOp) checkSchedule(t *transaction) error {
 		return err
 	}
 	if key == 0 && len(c.Spec) == 0 {
-		return &store.UnknownScheduleError{Space: r.Space, Name: c.Name}
+		return &store.UnknownScheduleError{Name: c.Name}
 	}
 	if key == 0 && !r.batched {
 		if err := t.checkScheduleLimit(r.Space, 1); err != nil {
@@ -67,7 +67,7 @@ func (t *transaction) checkScheduleLimit(space string, n int) error {
 	_, err := bind(t.prep("SELECT count(*) FROM space p JOIN schedule s ON s.space = p.key WHERE p.name = ?")).text(space).
 		one(func(c *columns) { n += int(c.int()) })
 	if err == nil && n > store.MaxSchedules {
-		return &store.TooManySchedulesError{Space: space}
+		return &store.TooManySchedulesError{}
 	}
 	return err
 }
