@@ -159,12 +159,13 @@ func bestProtection(states []backup.State, awake time.Duration, covered ...cover
 		}
 	}
 
-	for i, p := range all {
+	for i, s := range states {
+		p := all[i]
 		covers := p.State == best.State
 		if best.AbsentDisk != nil { // it explains the folder, and hides nothing about the bucket
 			covers = i == 0 || all[0].State != best.State
 		}
-		if covers || p.reason == "" || !isGap(p.Protection, states[i], awake) {
+		if covers || p.reason == "" || !isGap(p.Protection, s, awake) {
 			continue
 		}
 
@@ -172,10 +173,10 @@ func bestProtection(states []backup.State, awake time.Duration, covered ...cover
 		best.GapAdvice = "Back up there now."
 		switch p.State {
 		case admin.ProtectionFirstBackup:
-			best.Gap = "There is no backup in " + states[i].Folder + "." // a URL keeps its case
+			best.Gap = "There is no backup in " + s.Folder + "." // a URL keeps its case
 		case admin.ProtectionUnavailable:
 			best.GapAdvice = p.Advice
-			if states[i].Bucket.URL != "" {
+			if s.Bucket.URL != "" {
 				best.GapAdvice += " Check the connection, the bucket and its key."
 			}
 		}

@@ -23,7 +23,7 @@ func (r *Rule) OutputPaths() []string {
 // readFields returns the fields that the condition and the scope read, and those of the action's
 // expressions that mention an output.
 func (r *Rule) readFields() []string {
-	fields := append(inputsOf(r.When.filters()...).fields, r.Scope.Fields...)
+	fields := slices.Concat(inputsOf(r.When.filters()...).fields, r.Scope.Fields)
 	if r.When.Dedupe != nil {
 		fields = append(fields, r.When.Dedupe.Key...)
 	}

@@ -56,11 +56,6 @@ func (o smallOp) step(t *transaction) (bool, error) { return true, o.apply(t) }
 
 func (smallOp) committed() bool { return false } // never partly written
 
-// apply writes a [smallOp], in order with the other operations on ref.
-func (w *writer) apply(ctx context.Context, ref store.Ref, f func(*transaction) error) error {
-	return w.do(ctx, smallOp{ref, f})
-}
-
 // request is a queued operation.
 type request struct {
 	op   operation
@@ -108,6 +103,11 @@ type writer struct {
 	queue   chan *request
 	closing chan struct{} // closed to stop accepting requests
 	done    chan struct{} // closed when the goroutine exits
+}
+
+// apply writes a [smallOp], in order with the other operations on ref.
+func (w *writer) apply(ctx context.Context, ref store.Ref, f func(*transaction) error) error {
+	return w.do(ctx, smallOp{ref, f})
 }
 
 // do queues op and waits until it is durable or has failed. The writer does not use op
