@@ -2,7 +2,9 @@ package main
 
 import (
 	"context"
+	"fmt"
 	"os"
+	"reflect"
 	"slices"
 
 	"github.com/alecthomas/kong"
@@ -40,15 +42,32 @@ func runAsOwner(ctx context.Context, command *kong.Context) error {
 
 	err := command.Run()
 
-	// The relay cannot know the caller's --data, and the protocols have no field for the cause.
-	erased := err != nil && cause.OfMessage(err.Error()) == cause.Erased
+	erased := err != nil && cause.OfMessage(err.Error()) == cause.Erased // the protocols have no field for the cause
 	if erased && data != "" && config.HasDatabase(data) && config.DataFlag(data) != "" {
-		err = cause.WithHint(err, "for this relay, add"+config.DataFlag(data)+` to "hearth erase"`)
+		err = explainErased(err, command, config.DataFlag(data))
 	}
 	if hint := runas.Hint(err); hint != "" {
 		return cause.WithHint(err, hint)
 	}
 	return err
+}
+
+// explainErased corrects the relay's remedy for an erased stream, which lacks the caller's --data.
+func explainErased(err error, command *kong.Context, dataFlag string) error {
+	var stream, space string
+	for _, p := range command.Path {
+		if p.Positional != nil && p.Positional.Name == "stream" {
+			stream = p.Positional.Target.String()
+		} else if p.Flag != nil && p.Flag.Name == "space" {
+			space = reflect.Indirect(p.Flag.Target).String()
+		}
+	}
+	if stream == "" {
+		return cause.WithHint(err, "for this relay, add"+dataFlag+` to "hearth erase"`)
+	}
+
+	err = cause.Reword(err, fmt.Sprintf("the stream %q %s", stream, cause.ErasedName))
+	return cause.ReplaceHint(err, `release it with "`+cause.ReleaseCommand(space, stream)+dataFlag+`"`)
 }
 
 // usesCallerFiles reports whether the command has a value tagged type:"path" to open with
