@@ -75,7 +75,7 @@ func TestTenMistakes(t *testing.T) {
 			return json.Unmarshal(laptop.Run(0, "", "refusals", "--json"), &list) == nil && len(list) == i+1 && list[0].Times == 2
 		})
 		for _, want := range []string{device.Name, device.Address, m.request + " · 2 times since ", m.cure} {
-			if !strings.Contains(list[0].String(), want) || list[0].Routine {
+			if !strings.Contains(list[0].String()+list[0].Cause, want) || list[0].Routine {
 				t.Errorf("%s: got %s, want %q", m.curl, list[0], want)
 			}
 		}

@@ -270,7 +270,7 @@ func (c *Client) Retry(ctx context.Context, do func() error) error {
 			return ctx.Err()
 		case awaited != recovery && delay > MinBackoff: // do not report a single failure
 			awaited = recovery
-			fmt.Fprintf(c.Stderr, "hearth: %s; retrying\n", terminal.Printable(cause.Text(err)))
+			fmt.Fprintf(c.Stderr, "hearth: %s; retrying\n", terminal.Printable(err.Error())) // the retry is the remedy
 		}
 		if !wake.Sleep(ctx, delay) {
 			return ctx.Err()
