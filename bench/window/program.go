@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"hearth/bench/internal/measure"
+	"hearth/internal/base/wake"
 )
 
 // program is a running Hearth process.
@@ -36,10 +37,8 @@ func (p *program) cpuShare(ctx context.Context, duration time.Duration) (float64
 		return 0, err
 	}
 	start := time.Now()
-	select {
-	case <-ctx.Done():
+	if !wake.Sleep(ctx, duration) {
 		return 0, ctx.Err()
-	case <-time.After(duration):
 	}
 	after, err := measure.CPUTime(p.process.PID())
 	return (after - before).Seconds() / time.Since(start).Seconds(), err

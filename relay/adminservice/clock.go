@@ -12,6 +12,7 @@ import (
 	"github.com/dustin/go-humanize"
 
 	"hearth/internal/base/clock"
+	"hearth/internal/base/wake"
 	"hearth/relay/access"
 	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
@@ -56,14 +57,10 @@ func (m *ClockMonitor) Now() time.Time { return m.steady.Now() }
 
 // Run checks the streams until ctx is done, so that the log reports them too.
 func (m *ClockMonitor) Run(ctx context.Context) {
-	for {
-		m.Now() // observes jumps
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(clockCheckInterval):
-			m.Problems(ctx)
-		}
+	m.Now() // observes jumps
+	for wake.Sleep(ctx, clockCheckInterval) {
+		m.Problems(ctx)
+		m.Now()
 	}
 }
 

@@ -142,9 +142,7 @@ func (p Plan) hasNewKey(k Kept) bool {
 func (mgr *Manager) sleep(ctx context.Context, wait time.Duration) bool {
 	var timeout <-chan time.Time
 	if wait >= 0 {
-		timer := time.NewTimer(wait)
-		defer timer.Stop()
-		timeout = timer.C
+		timeout = time.After(wait)
 	}
 	select {
 	case <-ctx.Done():

@@ -358,12 +358,11 @@ func (k *Keyring) isIdle() bool {
 // Run saves usage and unsaved revocations periodically, and once more when ctx ends. The caller
 // then saves the addresses.
 func (k *Keyring) Run(ctx context.Context, logger *slog.Logger) {
-	ticker := time.NewTicker(saveInterval)
-	defer ticker.Stop()
+	busy := time.Tick(saveInterval)
 	idle := time.Tick(datafolder.IdleSaveInterval)
 	for running := true; running; {
 		select {
-		case <-ticker.C:
+		case <-busy:
 			if k.isIdle() {
 				continue
 			}

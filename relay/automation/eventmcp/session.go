@@ -8,6 +8,7 @@ import (
 
 	"github.com/modelcontextprotocol/go-sdk/mcp"
 
+	"hearth/internal/base/wake"
 	"hearth/relay/access"
 	"hearth/relay/automation"
 )
@@ -144,17 +145,10 @@ func (h *Handler) unbind(s *session) {
 // keepAlive pings the client until ctx ends. Replies keep the session from expiring.
 func (h *Handler) keepAlive(ctx context.Context, s *session) {
 	h.tasks.Go(func() {
-		ticker := time.NewTicker(pingInterval)
-		defer ticker.Stop()
-		for {
-			select {
-			case <-ctx.Done():
-				return
-			case <-ticker.C:
-				pingCtx, cancel := context.WithTimeout(ctx, pingTimeout)
-				_ = s.Ping(pingCtx, nil) // without a reply, the session expires
-				cancel()
-			}
+		for wake.Sleep(ctx, pingInterval) {
+			pingCtx, cancel := context.WithTimeout(ctx, pingTimeout)
+			_ = s.Ping(pingCtx, nil) // without a reply, the session expires
+			cancel()
 		}
 	})
 }

@@ -184,11 +184,9 @@ func (a *attempt) runAction(ctx context.Context) result {
 	select {
 	case r = <-done:
 	case <-ctx.Done():
-		timer := time.NewTimer(gracePeriod)
-		defer timer.Stop()
 		select {
 		case r = <-done:
-		case <-timer.C:
+		case <-time.After(gracePeriod):
 			a.logger().Warn("action ignores cancellation")
 			r.err = ctx.Err()
 		}

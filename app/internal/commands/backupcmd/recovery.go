@@ -56,10 +56,8 @@ func (c recoveryShowCommand) Run(ctx context.Context, out io.Writer) error {
 		return err
 	}
 
-	nameDefaultRelay(data)
-
-	var r recoveryReport
-	if r.Coverage, err = localrelay.Coverage(ctx, data); err != nil {
+	r, err := newRecoveryReport(ctx, data)
+	if err != nil {
 		return err
 	}
 
@@ -73,11 +71,14 @@ func (c recoveryShowCommand) Run(ctx context.Context, out io.Writer) error {
 	return r.print(out, c.JSON)
 }
 
-// nameDefaultRelay says if the coverage of a data folder comes from the default data folder's relay.
-func nameDefaultRelay(data string) {
+// newRecoveryReport reads the coverage of a data folder, and says if it comes from the default data folder's relay.
+func newRecoveryReport(ctx context.Context, data string) (r recoveryReport, err error) {
 	if localrelay.RelayFolder(data) != data {
 		fmt.Fprintln(os.Stderr, terminal.Printable(localrelay.DescribeRelay(client.Relay{}, data)))
 	}
+
+	r.Coverage, err = localrelay.Coverage(ctx, data)
+	return r, err
 }
 
 // recoveryFlags are the flags of the commands that choose a key.
@@ -211,10 +212,8 @@ func (c recoveryAddCommand) Run(ctx context.Context, out io.Writer) error {
 		return err
 	}
 
-	nameDefaultRelay(data)
-
-	var before recoveryReport
-	if before.Coverage, err = localrelay.Coverage(ctx, data); err != nil {
+	before, err := newRecoveryReport(ctx, data)
+	if err != nil {
 		return err
 	}
 	relayErr := before.askRelay(ctx, c.FolderFlag)
