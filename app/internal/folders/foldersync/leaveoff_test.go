@@ -10,6 +10,7 @@ import (
 
 	gocmp "github.com/google/go-cmp/cmp"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/testutil/needtest"
 )
 
@@ -42,7 +43,7 @@ func (c *machine) wantContent(want files) {
 
 func wantMessage(t *testing.T, err error, part string) {
 	t.Helper()
-	if err == nil || !strings.Contains(err.Error(), part) {
+	if err == nil || !strings.Contains(cause.Text(err), part) {
 		t.Fatalf("got %v, want an error with %q", err, part)
 	}
 }
