@@ -84,8 +84,12 @@ func TestJSONOutput(t *testing.T) {
 	imported.run(t, "import", filepath.Join(dir, "notes.hearth"))
 	compareJSON(t, "streams notes", released.run(t, "streams", "notes", "--json"), imported.run(t, "streams", "notes", "--json"))
 
+	// Since 0.13, a copy is on hold while its original runs, so its advice has changed.
+	status := strings.ReplaceAll(released.run(t, "status", "--json"), ", and a running relay repeats the original's automations", " and automations")
+	compareJSON(t, "status", status, current.run(t, "status", "--json"))
+
 	compareCommands(t, released, current,
-		"status", "rules test testdata/rules.yaml", "rules explain door 4", "rules dead-letters",
+		"rules test testdata/rules.yaml", "rules explain door 4", "rules dead-letters",
 		"rules apply testdata/rules.yaml", `publish house {"type":"light.on"} --id light-1`,
 		"rules", "runs", "schedules", "types")
 }
