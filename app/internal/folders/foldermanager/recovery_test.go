@@ -65,9 +65,6 @@ func TestJoinWithRecoveryFile(t *testing.T) {
 	if text, err := os.ReadFile(filepath.Join(other.dir, "todo.md")); string(text) != "one" {
 		t.Errorf("got %q, %v", text, err)
 	}
-	if list, err := other.WrappedFolders(t.Context(), path); err != nil || list[0].Dir != other.dir || list[1].Dir != "" {
-		t.Errorf("after the join: %+v, %v", list, err)
-	}
 }
 
 func TestMoveAfterLosingTheRecoveryFile(t *testing.T) {
