@@ -5,8 +5,7 @@ import (
 	"slices"
 
 	"hearth/relay/admin/problem"
-	"hearth/relay/automation/rules"
-	"hearth/relay/store"
+	"hearth/relay/maintenance"
 )
 
 // holdProblems reports an active hold, also before it has held a run, unless it affects no rule.
@@ -26,8 +25,5 @@ func (sv StoreView) holdAwaitsTakeover(ctx context.Context) bool {
 // callsDevices reports whether an installed rule calls a device. If in doubt, it reports true.
 func (sv StoreView) callsDevices(ctx context.Context) bool {
 	list, _, err := sv.store.Rules(ctx, "")
-	return err != nil || slices.ContainsFunc(list, func(stored store.Rule) bool {
-		rule, _ := rules.Parse(stored.Spec) // an invalid rule does not run
-		return !stored.Archived && rule.CallsDevice()
-	})
+	return err != nil || slices.ContainsFunc(list, maintenance.CallsDevice)
 }

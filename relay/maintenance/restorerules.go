@@ -71,7 +71,7 @@ func (r *RestoreJob) needsHold() bool {
 
 // OnHold reports whether the restore starts a [datafolder.Hold] that affects a rule of the backup.
 func (r *RestoredRules) OnHold() bool {
-	return r.hold && slices.ContainsFunc(slices.Collect(maps.Values(r.latest)), callsDevice)
+	return r.hold && slices.ContainsFunc(slices.Collect(maps.Values(r.latest)), CallsDevice)
 }
 
 // unblock keeps a run that the hold affects from blocking its scope. The runs behind it would never
@@ -81,10 +81,11 @@ func (r *RestoredRules) unblock(run *store.RuleRun, space string) {
 		return
 	}
 	name := ruleName(store.Rule{Space: space, Name: run.Rule})
-	run.Blocks = !callsDevice(r.latest[name])
+	run.Blocks = !CallsDevice(r.latest[name])
 }
 
-func callsDevice(stored store.Rule) bool {
+// CallsDevice reports whether a stored rule is installed, and has a webhook or a program.
+func CallsDevice(stored store.Rule) bool {
 	rule, _ := rules.Parse(stored.Spec) // an invalid rule does not run
 	return !stored.Archived && rule.CallsDevice()
 }
