@@ -18,7 +18,7 @@ type Problem struct {
 	Cause  cause.Code `json:"cause,omitempty"` // of the failure that Advice describes, if it has a code
 	Stream StreamRef  `json:"stream,omitzero"` // set if it concerns one stream
 
-	// MassChangeID tells mass changes apart. It stays the same while a mass change grows.
+	// MassChangeID identifies a mass change. It stays the same while a mass change grows.
 	MassChangeID string `json:"id,omitempty"`
 
 	IsSummary    bool `json:"is_summary,omitempty"`    // only the relay's computer has the details

@@ -15,7 +15,7 @@ const (
 	ReasonUnanswered = "unanswered"  // a request got no response, and must not be repeated
 	ReasonStepOutput = "step_output" // an expression that reads a step failed; its error can quote a response
 
-	// ReasonResponses is no failure. It marks a successful run whose output holds [Responses], and is never shown.
+	// ReasonResponses marks a successful run whose output holds [Responses]. No client sees this reason.
 	ReasonResponses = "responses"
 )
 

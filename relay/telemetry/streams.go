@@ -14,7 +14,7 @@ import (
 )
 
 // joinEntries is the number of entries that even a client that only writes may read: the key
-// entry, and the first item, which shows the app. Such a read is no fetch.
+// entry, and the first item, which shows the app. Such a read does not count as a fetch.
 const joinEntries = 2
 
 var _ streamhttp.Observer = (*Observer)(nil)

@@ -40,7 +40,7 @@ func (r *Rule) CarriedKey(s *State) string {
 }
 
 // LosesEnd reports whether a state of r that is active in a stream loses its end once next replaces r.
-// An alert is no substitute for the end of another action, and neither is a call of another device.
+// The end is also lost if next only raises an alert instead, or calls another device.
 func (r *Rule) LosesEnd(next *Rule, stream string) bool {
 	carried := next.FiresEnds() && r.HasScopeOf(next) && slices.Contains(next.Streams, stream)
 	becomesAlert := r.Then.Name != "notify" && next.Then.Name == "notify"

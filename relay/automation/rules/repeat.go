@@ -34,7 +34,7 @@ func (r *Rule) completeRepeat(given Object, stored []byte) []Default {
 		return nil
 	}
 
-	// The stored form spells out the whole default policy, which is no choice of the writer.
+	// The stored form spells out the whole default policy, which the writer has not chosen.
 	members := len(given.object("retry"))
 	hasOwnRetry := r.SetsRetry() || members > 0 && members < len(r.Retry.canonical())
 

@@ -13,7 +13,7 @@ import (
 // also reads stored rules. So this file checks a rule when a client submits it.
 
 // CheckSpelling returns an *InvalidError if r is new or changed, and text, from which r was parsed,
-// has [MisleadingSpellings]. Enabling or disabling is no change. Call it after [Rule.Complete], with
+// has [MisleadingSpellings]. Enabling or disabling does not count. Call it after [Rule.Complete], with
 // the same arguments.
 func (r *Rule) CheckSpelling(text, stored []byte) error {
 	found := MisleadingSpellings(text)
@@ -73,7 +73,7 @@ func (p node) checkCondition() {
 		for part := range p.parts() {
 			part.checkCondition()
 		}
-	case !Where{Op: op}.orders(): // nobody orders IDs
+	case !Where{Op: op}.orders(): // only a number is ordered
 		p.at("value").visitScalars(node.checkID)
 	}
 }

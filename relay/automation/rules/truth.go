@@ -76,7 +76,7 @@ func (f Where) test(e *Envelope) (truth, error) {
 	}
 
 	e.noteWrongType(f.bit, f.describeWrongType(e.terms, operand))
-	if kindOf(operand) != kindOf(v) { // "0" is no outage, so it ends a state that "true" has started
+	if kindOf(operand) != kindOf(v) { // "0" is a real reading, so it ends a state that "true" has started
 		return truthOf(ok), err
 	}
 	return isUnknown, err

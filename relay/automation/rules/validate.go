@@ -121,7 +121,7 @@ func (p node) parts() iter.Seq[node] {
 	}
 }
 
-// visitScalars calls visit for each value in p that is no list or object, at any depth.
+// visitScalars calls visit for each value in p that is not a list or an object, at any depth.
 func (p node) visitScalars(visit func(node)) {
 	switch p.value.(type) {
 	case List, Object:
