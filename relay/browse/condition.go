@@ -80,15 +80,40 @@ func (c *condition) passingFields(d document) (indexes []int, found bool) {
 	result := c.lookUp(d)
 	i := 0
 	c.walker.walk(d, func(f field) bool {
-		if named, whole := c.isNamed(f); whole || named && !result.whole {
-			if accepted, _ := c.accepts(f); accepted != (c.operator == "!=") {
-				indexes = append(indexes, i)
-			}
+		if c.passes(f, result) {
+			indexes = append(indexes, i)
 		}
 		i++
 		return true
 	})
 	return indexes, result.found
+}
+
+// passingPair returns the first name=value of a text that passes the test, as it is written, or nil.
+func (c *condition) passingPair(d document) (pair []byte) {
+	if c.operator == "" || d.syntax != syntaxText {
+		return nil
+	}
+
+	result := c.lookUp(d)
+	c.walker.walkPairs(d.source, func(f field, written []byte) bool {
+		if c.passes(f, result) {
+			pair = written
+		}
+		return pair == nil
+	})
+	return pair
+}
+
+// passes reports whether a field counts for the result of a lookup, and passes the test.
+func (c *condition) passes(f field, result lookup) bool {
+	named, whole := c.isNamed(f)
+	if !whole && (!named || result.whole) {
+		return false
+	}
+
+	accepted, _ := c.accepts(f)
+	return accepted != (c.operator == "!=")
 }
 
 // lookup is the result of testing the fields of one name.
@@ -103,7 +128,7 @@ type lookup struct {
 // plug reports both "POWER": "ON" and ENERGY.Power.
 func (c *condition) lookUp(d document) lookup {
 	var all, whole lookup
-	c.walker.walk(d, func(f field) bool {
+	test := func(f field, _ []byte) bool {
 		if c.emptyValue != "" && c.containsPath(f) { // a list of objects has no field of its own
 			whole = lookup{found: true, whole: true}
 		}
@@ -119,7 +144,11 @@ func (c *condition) lookUp(d document) lookup {
 			whole = lookup{found: true, accepted: accepted, whole: true}
 		}
 		return !whole.accepted
-	})
+	}
+	c.walker.walk(d, func(f field) bool { return test(f, nil) })
+	if d.syntax == syntaxText {
+		c.walker.walkPairs(d.source, test)
+	}
 
 	if whole.found && !c.anyDepth {
 		return whole

@@ -55,6 +55,7 @@
 //   - A member with a comma or bracket matches at any depth, because a copied line does not show its
 //     depth. So `"id": 2,` matches {"id":1,"box":{"id":2}}, and `"id": 2` does not.
 //
+// In a text, a term tests the pairs that are written as name=value, as a log line has them.
 // In a list, one matching element is enough. In a record without the field, the term is a phrase
 // of whole words. celsius=21 matches the number 21.0, but version=1.10 does not match the string
 // "1.1". The operators < and > also compare a string such as "21.5", and ISO 8601 dates.

@@ -27,6 +27,7 @@ func TestHighlighted(t *testing.T) {
 		{`{"hub":1,"s":[{"name":"a"},{"name":"b","battery":7}]}`, "battery<10", "hub 1 · s.name a, b · <s.battery 7>"},
 		{`{"message":"low","host":"nas","battery":7}`, "battery<10", "<battery 7> · message low · host nas"},
 		{"port=80 src_port", "port=80", "<port=80> src_port"},
+		{`level="error" took=1500 next=7`, "took>100 level!=info", `<level="error"> <took=1500> next=7`},
 		{"21.5", "value>21", "<21.5>"},
 	} {
 		if got := highlighted(entry(test.content), test.search); got != test.want {

@@ -58,21 +58,18 @@ const (
 	slipDay   = `\d{4}-\d\d-\d\d`
 )
 
-// needsField follows the advice to use !=, < or >. In plain text, such a term only finds its own spelling.
-const needsField = ` That works in JSON and CBOR, but not in plain text.`
-
 // foreignSlips are the spellings of other search languages.
 var foreignSlips = []slip{
 	newSlip(`AND|and|&&?`, `Leave out $1, which is searched as a word: an entry must match all terms anyway.`),
 	newSlip(`OR|or|\|\|?|`+slipName+`=[^\s"|]+\|\S+`, `A search has no alternatives, so "$1" does not work: search for each alternative by itself.`),
-	newSlip(`(?:[-!]|NOT\s+|not\s+)(`+slipName+`)[=:](`+slipValue+`)`, `Instead of $1, write $2!=$3.`+needsField),
-	newSlip(`(?:[-!]|NOT\s+)(\pL\S*)`, `$1 excludes nothing: a search can only exclude a value, as in room!=$2.`+needsField),
+	newSlip(`(?:[-!]|NOT\s+|not\s+)(`+slipName+`)[=:](`+slipValue+`)`, `Instead of $1, write $2!=$3.`),
+	newSlip(`(?:[-!]|NOT\s+)(\pL\S*)`, `$1 excludes nothing: a search can only exclude a value, as in room!=$2.`),
 	newSlip(`\$?\.(`+slipName+`\s*=+\s*`+slipValue+`)`, `Instead of $1, write $2.`),
-	newSlip(`\$?\.(`+slipName+`\s*[!=<>]+\s*`+slipValue+`)`, `Instead of $1, write $2.`+needsField),
-	newSlip(`(`+slipName+`):\s*([<>]=?)(`+slipValue+`)`, `Instead of $1, write $2$3$4.`+needsField),
+	newSlip(`\$?\.(`+slipName+`\s*[!=<>]+\s*`+slipValue+`)`, `Instead of $1, write $2.`),
+	newSlip(`(`+slipName+`):\s*([<>]=?)(`+slipValue+`)`, `Instead of $1, write $2$3$4.`),
 	newSlip(`(`+slipName+`):\s*(`+quotedPattern+`|[^\s":/\\]+)`, `If $1 is meant to test a field, write $2=$3.`),
-	newSlip(`(`+slipName+`)\s*=([<>])\s*(`+slipValue+`)`, `Instead of $1, write $2$3=$4.`+needsField),
-	newSlip(`(`+slipName+`)\s*<>\s*(`+slipValue+`)`, `Instead of $1, write $2!=$3.`+needsField),
+	newSlip(`(`+slipName+`)\s*=([<>])\s*(`+slipValue+`)`, `Instead of $1, write $2$3=$4.`),
+	newSlip(`(`+slipName+`)\s*<>\s*(`+slipValue+`)`, `Instead of $1, write $2!=$3.`),
 	newSlip(`(`+slipName+`\s*!?==?\s*)?['‘“„]([^'’“”"]*)['’“”]`, `Instead of $1, write $2"$3".`),
 	newSlip(`(?:`+slipName+`=)?\*?([^\s"*=]+)\*`, `There are no wildcards: instead of $1, search for the word $2.`),
 }
@@ -89,7 +86,7 @@ const slipList = `\[\s*("[^"]*"|[^\s,\]]+)[^\]]*\]`
 var possibleSlips = []slip{
 	newSlip(`(`+slipName+`=)`+slipList, `If $1 is meant to test a list, test each element by itself, as in $2$3.`),
 	newSlip(`(`+slipName+`=-?\d+),(\d+)`, `If $1 is meant as a decimal, write $2.$3.`),
-	newSlip(`(`+slipName+`)=(`+slipDay+`)`, `If $2 also holds a time, write $2>=$3 $2<=$3 instead of $1.`+needsField),
+	newSlip(`(`+slipName+`)=(`+slipDay+`)`, `If $2 also holds a time, write $2>=$3 $2<=$3 instead of $1.`),
 	newSlip(`(`+slipName+`=)(\pL[^\s"]*(?: [\pL\pN]+)+)`, `If $1 is one value, write $2"$3".`),
 	newSlip(`(?:`+quotedPattern+`|\S)*,\s*(`+quotedPattern+`:\s*(?:`+quotedPattern+`|[^\s",\[\]{}]+))\s*$`, `If $2 is from a nested object, add a comma after it.`),
 }

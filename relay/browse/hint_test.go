@@ -36,8 +36,8 @@ func TestHints(t *testing.T) {
 	}
 }
 
-func TestHintsSayWhatFailsInPlainText(t *testing.T) {
-	const text = `status=500 at=2027-01-31T18:00`
+func TestAdvisedSearchesMatchFieldsAndPairs(t *testing.T) {
+	const text = `status=500 at=2027-01-31T18:00 room=attic`
 	const fields = `{"status":500,"at":"2027-01-31T18:00","room":"attic"}`
 
 	for search, advised := range map[string]string{
@@ -54,14 +54,12 @@ func TestHintsSayWhatFailsInPlainText(t *testing.T) {
 		"stat*":         "stat",
 	} {
 		m, err := newMatcher("", advised)
-		if err != nil || !m.matchEntry([]byte(fields)) {
-			t.Fatalf("%q does not match the fields: %v", advised, err)
+		if err != nil || !m.matchEntry([]byte(fields)) || !m.matchEntry([]byte(text)) {
+			t.Fatalf("%q does not match: %v", advised, err)
 		}
 
-		hint := SearchHint(search)
-		works := m.matchEntry([]byte(text))
-		if !strings.Contains(hint, advised) || strings.Contains(hint, "plain text") == works {
-			t.Errorf("the hint for %q is %q; %q works in plain text: %v", search, hint, advised, works)
+		if hint := SearchHint(search); !strings.Contains(hint, advised) {
+			t.Errorf("the hint for %q is %q, want %q in it", search, hint, advised)
 		}
 	}
 }

@@ -33,6 +33,9 @@ func newMarker(search string, d document) marker {
 		if !found {
 			m.words = append(m.words, c.phrase.readings)
 		}
+		if pair := c.passingPair(d); pair != nil {
+			m.words = append(m.words, word{appendFolded(nil, pair[:min(len(pair), maxTermValue)])})
+		}
 	}
 	slices.Sort(m.passed)
 

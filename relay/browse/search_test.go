@@ -63,9 +63,21 @@ var searchTests = []struct {
 	},
 	{
 		entry(`Jul  1 10:00 src_port=22 port=8080 t=21.5 ip=10.0.0.1. user="a b" <x> got {"ok":true} a->b 端口id=7`),
-		[]string{`"Jul 1 "`, "port=8080", "port = 8080", "ip=10.0.0.1", `user="a b"`, `"ok": true`, "jul <x>", "a->b", "id=7"},
-		[]string{`"Jul 10"`, "port=80", "port=22", "t=21", "port!=80", "port>80", `"ok": false`, "value!=1"},
+		[]string{`"Jul 1 "`, "port=8080", "port = 8080", "ip=10.0.0.1", `user="a b"`, `"ok": true`, "jul <x>", "a->b", "id=7", "port!=80", "port>80"},
+		[]string{`"Jul 10"`, "port=80", "port=22", "t=21", "port!=8080", "port>8080", `"ok": false`, "value!=1"},
 	},
+	{
+		entry(`at=2027-01-04T10:00:00Z level="error" msg="set level=info, \"now\"" http.took=1500 err= größe=3`),
+		[]string{"level=error", "level!=info", "took>100", "http.took=1.5e3", "at>=2027-01-04", `msg="set level=info, \"now\""`, `err=""`, "GRÖßE>2"},
+		[]string{"level=info", "level!=error", "took<100", "at<2027-01-04", "msg=set", `err!=""`, "user!=a"},
+	},
+	{
+		entry(`run --jobs=4 (took=5), user=ann; a=1,b=2 c=21,5 url=/p?x=1&y=2 list=[1, 2] unit=15ms end=done.`),
+		[]string{"jobs>3", "took=5", "user=ann", "a=1", "b>1", "c=21,5", "url=/p?x=1&y=2", "y>1", "list=[1, 2]", "unit=15ms", "end=done"},
+		[]string{"took!=5", "user!=ann", "a>1", "c=21", "c<22", "url=/p", "unit>1", "end!=done"},
+	},
+	{entry(`dir="C:\Users\a" cut="no end`), []string{`dir="C:\Users\a"`, `cut="no end"`}, []string{`dir="C:"`}},
+	{entry(strings.Repeat("a=[1,", 20_000) + " a=2"), []string{"a=2"}, []string{"a=3"}},
 	{
 		event(`{"type":"log","level":"info","message":"now set level=debug","ping":"<1ms"}`),
 		[]string{`message "now set level=debug" · level info`, `ping "<1ms"`, `"level=debug"`, "lev=…"},
@@ -87,7 +99,7 @@ var searchTests = []struct {
 		},
 		[]string{"due>2026-12-31", "at>2027-01-01", "at<2027-01-01", "at>2027-01-01T00:00Z", "n>2026-01-01", "due<2027-13-01", "due>2026"},
 	},
-	{entry("\x1b[36mport\x1b[0m=80\x1b[1m80"), []string{"port=8080", "8080", `"t=8"`}, []string{"36m", "port=80"}},
+	{entry("\x1b[36mport\x1b[0m=80\x1b[1m80"), []string{"port=8080", "port>80", "8080", `"t=8"`}, []string{"36m", "port=80"}},
 	{event(`{"type":"t","m":"\u001b[31mre\u001b[0md"}`), []string{"red", "m=red", `"m": "\u001b[31mre\u001b[0md"`}, []string{"31m"}},
 	{
 		event(`{"type":"min","MİN":-5,"at":"15:30","url":"/a?b=c","log.target":"x","note":"if max>9","tmax":1}`),

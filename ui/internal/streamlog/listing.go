@@ -120,7 +120,7 @@ func (l *listing) explainEmpty() {
 	}
 
 	l.hintJob = l.env.StartJob(func(ctx context.Context) (func(), error) {
-		hint := l.reader.UnixTimeHint(ctx, l.query)
+		hint := l.reader.Hint(ctx, l.query)
 		return func() {
 			l.hint = hint
 			l.onChange()

@@ -188,11 +188,7 @@ func (c Read) explainEmpty(ctx context.Context, p *printer, r *browse.Reader, q 
 		return
 	}
 
-	hint := r.UnixTimeHint(ctx, q)
-	if hint == "" {
-		hint = browse.SearchHint(q.Search)
-	}
-
+	hint := r.Hint(ctx, q)
 	switch {
 	case hint != "" && hint != browse.SearchWarning(q.Search):
 		p.warnf("nothing matches. %s", hint)
