@@ -3,19 +3,29 @@ package adminhttp
 import (
 	"encoding/binary"
 	"errors"
+	"slices"
 	"time"
 
 	"hearth/relay/admin"
 )
 
-// maxPackedMatches limits the memory of a result. A relay sends at most 1,000 matches.
+// maxPackedMatches limits the memory of a result. A relay sends at most 4,000 matches.
 const maxPackedMatches = 100_000
+
+// packedOverhead is about the size of a packed match without its data, in bytes.
+const packedOverhead = 128
 
 var errPackedScan = errors.New("invalid response from the relay: the result of a scan is malformed")
 
 // packScan appends the fields of a result in their order: numbers as varints, and strings and
 // lists with their length first. Another layout needs another media type.
 func packScan(b []byte, r admin.ScanResult) []byte {
+	size := 0
+	for i := range r.Matches {
+		size += packedOverhead + len(r.Matches[i].Data)
+	}
+	b = slices.Grow(b, size)
+
 	b = appendSized(b, r.Identity)
 	b = binary.AppendUvarint(b, r.Head)
 	b = binary.AppendUvarint(b, r.Last)

@@ -19,6 +19,9 @@ const (
 	maxMatches     = 1000
 	maxResultBytes = 512 << 10
 
+	// A reader on a fast line may ask for bulkFactor times as much, because each scan costs it two connections.
+	bulkFactor = 4
+
 	// A scan yields its core after yieldEntries entries, which take about two milliseconds. Two scans
 	// occupy a small relay, and each step of an append would otherwise wait for their preemption.
 	yieldEntries = 512
@@ -49,9 +52,10 @@ func NewCollector(s admin.Stream, q admin.ScanQuery) (*Collector, error) {
 		return nil, err
 	}
 
-	if q.Limit <= 0 || q.Limit > maxMatches {
+	if q.Limit <= 0 {
 		q.Limit = maxMatches
 	}
+	q.Limit = min(q.Limit, bulkFactor*maxMatches)
 	return &Collector{
 		query: q, events: s.Kind == admin.KindEvents, matcher: m, actors: make(actorCache),
 		result: admin.ScanResult{Identity: s.Identity, Head: s.Head},
@@ -131,7 +135,7 @@ func (c *Collector) count(entries, size int) {
 }
 
 func (c *Collector) wantsMore() bool {
-	hasRoom := len(c.result.Matches) < c.query.Limit && c.resultBytes < maxResultBytes
+	hasRoom := len(c.result.Matches) < c.query.Limit && c.resultBytes < maxResultBytes*max(1, c.query.Limit/maxMatches)
 	return hasRoom && c.scanned < admin.MaxScan && c.scannedBytes < maxScanBytes
 }
 

@@ -260,24 +260,20 @@ func (c *condition) allows(order int) bool {
 
 // visitValue visits the field whose whole path is the name, or else the first field whose path ends
 // with the name. It can visit both, and then the second visit counts. The argument ok is false for a
-// list or an object. It reports whether it had to choose among fields whose paths end with the name.
-func (c *condition) visitValue(d document, visit func(f field, ok bool)) (several bool) {
+// list or an object.
+func (c *condition) visitValue(d document, visit func(f field, ok bool)) {
 	if d.syntax == syntaxBinary || c.name == "" {
-		return false
+		return
 	}
 
 	found := false
 	w := &c.walker
 	w.walk(d, func(f field) bool {
 		named, whole := c.isNamed(f)
-		if named {
-			several = found && !whole
-		}
 		if whole || named && !found {
 			found = true
 			visit(f, f.empty == "" && (!f.inList || w.indexes))
 		}
 		return !whole
 	})
-	return several
 }

@@ -22,7 +22,7 @@ const maxColumns = 100
 const byteOrderMark = "\uFEFF"
 
 // saveCSV reads all matches for the header, and keeps their rows. If the buffer fills, it reads
-// the remaining matches again, because a temporary file would hold decrypted entries.
+// the remaining matches again.
 func (r *Reader) saveCSV(ctx context.Context, out io.Writer, c Columns, q Query, progress func(done, total uint64)) (uint64, error) {
 	devices, err := r.deviceNames(ctx)
 	if err != nil {
@@ -36,6 +36,8 @@ func (r *Reader) saveCSV(ctx context.Context, out io.Writer, c Columns, q Query,
 	}
 
 	var buffer rowBuffer
+	defer buffer.close()
+
 	var count, total uint64
 	rest := q
 	rest.Skipped = nil // the first pass reports them
@@ -93,7 +95,7 @@ type table struct {
 	names        []string
 	columnByName map[string]int
 	cells        [][]byte       // of the current row, encoded
-	line         []byte         // the buffer of encode
+	line, text   []byte         // the buffers of encode and appendText
 	overflow     bool           // some record does not fit the columns
 	only         []chosenColumn // if set, the table gets no further columns
 }
@@ -207,12 +209,12 @@ func (t *table) encode(r Record) csvRow {
 	line := strconv.AppendUint(t.line[:0], r.Position, 10)
 	line = appendLocalTime(append(line, ','), r.Time)
 	if t.events {
-		line = appendCell(append(line, ','), []byte(r.Type))
+		line = t.appendText(append(line, ','), r.Type)
 	} else {
 		line = strconv.AppendUint(append(line, ','), uint64(r.Epoch), 10)
 	}
 	writer := cmp.Or(r.Actor.Name, r.Actor.ID, r.Writer) // a device publishes under its key's ID
-	line = appendCell(append(line, ','), []byte(cmp.Or(t.devices[writer], writer)))
+	line = t.appendText(append(line, ','), cmp.Or(t.devices[writer], writer))
 
 	fits := t.fill(r)
 	for _, cell := range t.cells {
@@ -229,6 +231,12 @@ func (t *table) encode(r Record) csvRow {
 		row.whole = appendCell(nil, d.source)
 	}
 	return row
+}
+
+// appendText is like [appendCell] for a string, which it converts without an allocation.
+func (t *table) appendText(line []byte, text string) []byte {
+	t.text = append(t.text[:0], text...)
+	return appendCell(line, t.text)
 }
 
 // appendPadded appends a row with all columns of the header.
@@ -261,7 +269,7 @@ func appendCell(line, value []byte) []byte {
 
 	isWord := 'a' <= value[0]|caseBit && value[0]|caseBit <= 'z' // spares most text the slower tests
 	if !isWord {
-		if _, ok := parseNumber(value); ok {
+		if _, ok := parseDecimal(value); ok {
 			return append(line, bytes.TrimSpace(value)...)
 		}
 	}

@@ -48,11 +48,44 @@ func (c Columns) Check() error {
 
 // chosenColumn is a column of a table with [Columns.Only].
 type chosenColumn struct {
-	field *condition
-	found bool // the current record has the whole path
-	used  bool // some record had a value
+	field   *condition
+	best    nameFit // among the fields of the current record
+	several bool    // the name fits more than one of these fields
+	used    bool    // some record had a value
 
 	ambiguous func(name, used, other string) // nil after its call
+}
+
+// nameFit says how well a column's name fits the path of a field.
+type nameFit uint8
+
+const (
+	fitsNot     nameFit = iota
+	fitsEnd             // the path ends with the name
+	fitsFolded          // the path is the name in another letter case
+	fitsExactly         // the path is the name
+)
+
+// prefers reports whether f fits the column better than the earlier fields of its record.
+func (c *chosenColumn) prefers(f field) bool {
+	fit := fitsExactly
+	isValue := !f.inList || c.field.walker.indexes
+	if !isValue || string(f.name()) != c.field.name {
+		named, whole := c.field.isNamed(f)
+		if !named {
+			return false
+		}
+
+		fit = fitsEnd
+		if whole {
+			fit = fitsFolded
+		}
+	}
+
+	c.several = c.best != fitsNot
+	isBetter := fit > c.best
+	c.best = max(c.best, fit)
+	return isBetter
 }
 
 // reportPaths calls c.ambiguous if the column's name fits two paths in d. The elements of a list share a path.
@@ -83,35 +116,39 @@ func (t *table) choose(c Columns) {
 	}
 }
 
-// fillChosen sets the cells of t.only. An exact path wins, because a term ignores letter case.
+// fillChosen sets the cells of t.only. It walks d once for the plain names, and once for the names
+// that have the index of a list.
 func (t *table) fillChosen(d document) {
 	if d.syntax == syntaxBinary {
 		return
 	}
 
-	set := func(i int, f field, isValue bool) {
-		t.cells[i] = t.cells[i][:0]
-		if isValue && !f.null {
-			t.cells[i] = appendCell(t.cells[i], f.value)
+	for _, indexes := range [...]bool{false, true} {
+		if !slices.ContainsFunc(t.only, func(c chosenColumn) bool { return c.field.walker.indexes == indexes }) {
+			continue
 		}
+
+		t.walker.indexes = indexes
+		t.walker.walk(d, func(f field) bool {
+			for i := range t.only {
+				if c := &t.only[i]; c.field.walker.indexes == indexes && c.prefers(f) {
+					t.cells[i] = t.cells[i][:0]
+					if !f.null && (indexes || !f.inList) {
+						t.cells[i] = appendCell(t.cells[i], f.value)
+					}
+				}
+			}
+			return true
+		})
 	}
-	t.walker.walk(d, func(f field) bool {
-		if i := f.indexIn(t.names); i >= 0 && !t.only[i].found {
-			t.only[i].found = true
-			set(i, f, true)
-		}
-		return true
-	})
 
 	for i := range t.only {
 		c := &t.only[i]
-		if !c.found {
-			several := c.field.visitValue(d, func(f field, isValue bool) { set(i, f, isValue) })
-			if several && c.ambiguous != nil {
-				c.reportPaths(d)
-			}
+		if c.best == fitsEnd && c.several && c.ambiguous != nil {
+			c.reportPaths(d)
 		}
-		c.found = false
+		c.best = fitsNot
+		c.several = false
 		c.used = c.used || len(t.cells[i]) > 0
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"time"
 
 	"hearth/relay/admin"
 )
@@ -14,6 +15,9 @@ const (
 
 	// maxSpan limits the positions of such a scan, so that the last scans end at about the same time.
 	maxSpan = 16 * maxMatches
+
+	// quickScan is the time within which a result shows that the line can carry a larger result.
+	quickScan = 250 * time.Millisecond
 )
 
 // readAhead scans adjacent ranges at the same time, and returns their results in forward order.
@@ -28,6 +32,7 @@ type readAhead struct {
 type pendingScan struct {
 	query  admin.ScanQuery
 	done   chan struct{}
+	took   time.Duration
 	result admin.ScanResult
 	err    error
 }
@@ -42,13 +47,18 @@ func (a *readAhead) next(ctx context.Context) (admin.ScanResult, error) {
 		return admin.ScanResult{}, s.err
 	}
 
+	a.query.Limit = maxMatches
+	if s.took < quickScan {
+		a.query.Limit = bulkFactor * maxMatches
+	}
+
 	examined := s.result.Last - s.query.After
 	switch {
 	case s.result.Last+1 < s.query.Before: // the scan has reached a limit
 		a.span = examined
 		s.query.After = s.result.Last
 		a.queue = slices.Insert(a.queue, 0, a.start(ctx, s.query))
-	case examined >= a.span && len(s.result.Matches) <= maxMatches/2:
+	case examined >= a.span && len(s.result.Matches) <= a.query.Limit/2:
 		a.span = min(2*a.span, maxSpan)
 	}
 
@@ -69,7 +79,9 @@ func (a *readAhead) start(ctx context.Context, q admin.ScanQuery) *pendingScan {
 	s := &pendingScan{query: q, done: make(chan struct{})}
 	a.wg.Go(func() {
 		defer close(s.done)
+		start := time.Now()
 		s.result, s.err = a.scan(ctx, q)
+		s.took = time.Since(start)
 	})
 	return s
 }

@@ -121,6 +121,10 @@ func TestCSV(t *testing.T) {
 }
 
 func TestRowBufferIsBounded(t *testing.T) {
+	for _, name := range []string{"TMPDIR", "TMP"} {
+		t.Setenv(name, "missing")
+	}
+
 	var buffer rowBuffer
 	noise := make([]byte, blockSize)
 	rand.Read(noise)

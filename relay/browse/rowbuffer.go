@@ -3,14 +3,16 @@ package browse
 import (
 	"bytes"
 	"encoding/binary"
+	"slices"
 
 	"github.com/klauspost/compress/s2"
 )
 
 const (
-	// maxBuffered limits the compressed rows that wait for their header, in bytes. The garbage
-	// collector lets the process grow by twice as much.
+	// maxBuffered and maxSpilled limit the compressed rows that wait for their header in memory and
+	// in a temporary file, in bytes. A million events take about 25 MB.
 	maxBuffered = 8 << 20
+	maxSpilled  = 256 << 20
 
 	// blockSize is the number of bytes from which rows are compressed together.
 	blockSize = 64 << 10
@@ -23,9 +25,10 @@ type csvRow struct {
 	whole   []byte // the cell "whole content"; empty if all fields fit
 }
 
-// rowBuffer holds the first rows of a CSV file in memory, until the header is known.
+// rowBuffer holds the first rows of a CSV file, until the header is known. The caller must close it.
 type rowBuffer struct {
-	blocks     [][]byte // compressed
+	spill      *spillFile // the first blocks; nil until they have filled the memory
+	blocks     [][]byte   // compressed
 	blockBytes int
 	open       []byte // the rows after the blocks
 	scratch    []byte
@@ -46,8 +49,39 @@ func (b *rowBuffer) add(row csvRow) bool {
 	}
 	if len(b.open) >= blockSize {
 		b.compress()
+		b.makeRoom()
 	}
 	return true
+}
+
+// makeRoom moves the blocks to the temporary file once they fill the memory. If there is no room for
+// such a file, they stay, and the buffer is full.
+func (b *rowBuffer) makeRoom() {
+	if b.blockBytes < maxBuffered {
+		return
+	}
+	if b.spill == nil {
+		spill, err := newSpillFile()
+		if err != nil {
+			return
+		}
+		b.spill = spill
+	}
+
+	for len(b.blocks) > 0 {
+		if b.spill.size >= maxSpilled || b.spill.add(b.blocks[0]) != nil {
+			b.blockBytes = maxBuffered
+			return
+		}
+		b.blockBytes -= len(b.blocks[0])
+		b.blocks = slices.Delete(b.blocks, 0, 1)
+	}
+}
+
+func (b *rowBuffer) close() {
+	if b.spill != nil {
+		b.spill.close()
+	}
 }
 
 // isFull reports whether add has refused a row.
@@ -63,7 +97,7 @@ func (b *rowBuffer) compress() {
 // each visits the rows in order, until visit fails. A row is valid only during its visit.
 func (b *rowBuffer) each(visit func(csvRow) error) error {
 	b.compress()
-	for _, block := range b.blocks {
+	visitBlock := func(block []byte) error {
 		rest, err := s2.Decode(b.scratch[:cap(b.scratch)], block)
 		for err == nil && len(rest) > 0 {
 			row := csvRow{columns: int(rest[0])}
@@ -71,7 +105,16 @@ func (b *rowBuffer) each(visit func(csvRow) error) error {
 			row.whole, rest = cutSized(rest)
 			err = visit(row)
 		}
-		if err != nil {
+		return err
+	}
+
+	if b.spill != nil {
+		if err := b.spill.each(visitBlock); err != nil {
+			return err
+		}
+	}
+	for _, block := range b.blocks {
+		if err := visitBlock(block); err != nil {
 			return err
 		}
 	}
