@@ -50,7 +50,17 @@ type DeviceStatus struct {
 	OnTrial       bool `json:"on_trial,omitempty"`       // a missing backup is still a next step
 	RefusesDevice bool `json:"refuses_device,omitempty"` // some valid key has a lasting refusal
 
-	Refused *Fetch `json:"refused,omitempty"` // a lasting refusal of this device's own key, if any
+	// The first lasting refusal of this device's own key, and those in other streams. See [DeviceStatus.OwnRefusals].
+	Refused     *Fetch  `json:"refused,omitempty"`
+	AlsoRefused []Fetch `json:"also_refused,omitempty"`
 
 	ServesPages bool `json:"serves_pages,omitempty"` // the relay confines a foreign origin to its key
+}
+
+// OwnRefusals returns the streams in which this device is refused or stuck.
+func (s DeviceStatus) OwnRefusals() []Fetch {
+	if s.Refused == nil {
+		return nil
+	}
+	return RefusedDevices(append([]Fetch{*s.Refused}, s.AlsoRefused...))
 }

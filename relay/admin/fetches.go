@@ -16,7 +16,7 @@ type Fetch struct {
 	Head     uint64    `json:"head"`
 	Time     time.Time `json:"time"` // of the last fetch; zero if the device was only refused
 
-	// Refusal, if not nil, keeps the device from using the stream until a person acts.
+	// Refusal, if not nil, keeps the device from using the stream until a person acts. A stuck device has one too.
 	Refusal *Refusal `json:"refusal,omitempty"`
 }
 

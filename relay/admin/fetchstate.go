@@ -28,8 +28,11 @@ func (f Fetch) ID() FetchID { return FetchID{StreamRef: f.StreamRef, KeyID: f.Ke
 // UpToDate reports whether the device has fetched everything and is not refused.
 func (f Fetch) UpToDate() bool { return f.Refusal == nil && f.Behind() == 0 }
 
-// State returns "up to date", "40 behind" or "refused at position 12 (cursor_ahead)". Every screen
-// and command shows this text. An outdated app has no position, so the text names the epoch.
+// Stuck reports whether the device has stopped before an entry of a newer epoch. See [Refusal.Stuck].
+func (f Fetch) Stuck() bool { return f.Refusal != nil && f.Refusal.Stuck() }
+
+// State returns "up to date", "40 behind", "stuck at position 2, before epoch 3" or "refused at
+// position 12 (cursor_ahead)". A refused append has no position, so the text names the epoch.
 func (f Fetch) State() string {
 	if f.UpToDate() {
 		return "up to date"
@@ -38,6 +41,9 @@ func (f Fetch) State() string {
 		return formatCount(f.Behind()) + " behind"
 	}
 
+	if f.Stuck() {
+		return fmt.Sprintf("stuck at position %s, before epoch %d", formatCount(f.Refusal.Position), f.Refusal.Epoch)
+	}
 	if f.Refusal.Code == "epoch_behind" {
 		return fmt.Sprintf("refused for an epoch below %d (%s)", f.Refusal.Epoch, f.Refusal.Code)
 	}
@@ -79,12 +85,11 @@ func FetchesByKey(list []Fetch) map[string][]Fetch {
 	return byKey
 }
 
-// RefusedDevices returns the first refused entry of each key in list. It omits the clients without
-// a key, who need no attention because any program can be one.
+// RefusedDevices returns the refused and stuck entries of list, so a device appears once for each such
+// stream. It omits the clients without a key, who need no attention because any program can be one.
 func RefusedDevices(list []Fetch) (refused []Fetch) {
 	for _, f := range list {
-		sameKey := func(other Fetch) bool { return other.KeyID == f.KeyID }
-		if f.Refusal != nil && f.KeyID != "" && !slices.ContainsFunc(refused, sameKey) {
+		if f.Refusal != nil && f.KeyID != "" {
 			refused = append(refused, f)
 		}
 	}

@@ -56,3 +56,8 @@ type Refusal struct {
 	Last  time.Time `json:"last,omitzero"`  // last occurrence
 	Times int       `json:"times"`          // number of occurrences
 }
+
+// Stuck reports whether r describes an outdated app that keeps reading from Position, directly before
+// the first entry of Epoch. The relay has served those reads, so r has no status and no message, and
+// occurs only in a [Fetch].
+func (r Refusal) Stuck() bool { return r.Code == "epoch_behind" && r.Action == ActionRead }
