@@ -5,13 +5,45 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
+	"time"
 
 	"hearth/relay/client/internal/state"
 	"hearth/relay/protocol"
 )
 
-// reportOutdated sends the queue if a pull has stopped at a newer epoch before Sync could do so. Only
-// a refused write shows the relay's owner that the app is out of date.
+// reportStuck repeats the read from the cursor before a newer epoch. The relay has served that
+// epoch, and would otherwise show its owner that the app is up to date.
+func (s *Stream) reportStuck(ctx context.Context, c Cursor) {
+	for range protocol.StuckReads {
+		s.report(ctx, fmt.Sprint(s.remote.entriesPath(), "?limit=1&after=", c))
+	}
+}
+
+// reportProgress presents the cursor of the last entry that a read has delivered, so that the relay
+// knows that the app supports its epoch. It does so once for each epoch. It also does so if the read
+// has started where the previous read did, which could look like a stuck app.
+func (s *Stream) reportProgress(ctx context.Context, from Cursor, last Entry) {
+	if last.Epoch == 0 || last.Cursor.Seq == 1 {
+		return
+	}
+
+	repeated := s.lastReadFrom.Swap(from.Seq) == from.Seq
+	newer := s.reportedEpoch.Swap(last.Epoch) < last.Epoch
+	if repeated || newer {
+		s.report(ctx, fmt.Sprintf("/v1/wait?timeout=0&watch=%s:%s", s.remote.stream, last.Cursor))
+	}
+}
+
+// report sends a request that only informs the relay. It gives up soon, because it delays the app.
+func (s *Stream) report(ctx context.Context, path string) {
+	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
+	defer cancel()
+	_ = s.remote.call(ctx, http.MethodGet, path, nil, nil) // later reads present the cursor too
+}
+
+// reportOutdated sends the queue if a pull has stopped at a newer epoch before Sync could do so. The
+// refusal shows the relay's owner that the app has items that it cannot send.
 //
 // The pull has not checked every receipt, so nothing may be appended. The stream's epoch is above
 // Options.Epoch, so the relay either refuses a batch up to that epoch, or confirms that it has the

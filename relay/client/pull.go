@@ -38,7 +38,7 @@ func (s *Stream) Pull(ctx context.Context) iter.Seq2[Entry, error] {
 		_, record := s.snapshot()
 		receipts, err := s.state.Receipts()
 		if err == nil {
-			err = s.deliver(s.remote.entries(ctx, record.Cursor, noLimit, receipts), s.skipKeyEntry, yield)
+			err = s.deliver(ctx, s.remote.entries(ctx, record.Cursor, noLimit, receipts), s.skipKeyEntry, yield)
 		}
 		if err != nil {
 			yield(Entry{}, err)
@@ -56,7 +56,7 @@ func (s *Stream) Read(ctx context.Context, after Cursor, limit int) iter.Seq2[En
 		}
 		_, record := s.snapshot()
 		entries := s.remote.entries(ctx, cmp.Or(after, start(record.Cursor.Stream)), cmp.Or(limit, noLimit), nil)
-		if err := s.deliver(entries, s.adopt, yield); err != nil {
+		if err := s.deliver(ctx, entries, s.adopt, yield); err != nil {
 			yield(Entry{}, err)
 		}
 	}
@@ -64,16 +64,24 @@ func (s *Stream) Read(ctx context.Context, after Cursor, limit int) iter.Seq2[En
 
 // deliver passes key entries to onKey and decrypted items to yield. It expands one item at a
 // time, because a page of compressed items could fill the memory.
-func (s *Stream) deliver(entries iter.Seq2[Entry, error], onKey func(Entry) error, yield func(Entry, error) bool) error {
+func (s *Stream) deliver(ctx context.Context, entries iter.Seq2[Entry, error], onKey func(Entry) error, yield func(Entry, error) bool) error {
 	k, record := s.snapshot()
+	var from Cursor
+	var last Entry
 	for e, err := range entries {
-		switch {
-		case err != nil:
+		if err != nil {
 			return err
-		case s.options.SkipForeign && e.Cursor.Seq > 1: // a later key entry is foreign too
-		case e.Epoch > s.options.Epoch && !s.options.SkipForeign:
+		}
+		if e.Epoch > s.options.Epoch && !s.options.SkipForeign {
+			s.reportStuck(ctx, e.Previous)
 			return fmt.Errorf("%w: entry %d has epoch %d, and this app supports %d", ErrNewerEpoch, e.Cursor.Seq, e.Epoch, s.options.Epoch)
-		case seal.IsKeyEntry(e.Data):
+		}
+
+		from = cmp.Or(from, e.Previous)
+		last = e
+
+		foreignKey := s.options.SkipForeign && e.Cursor.Seq > 1 // a later key entry is foreign too
+		if seal.IsKeyEntry(e.Data) && !foreignKey {
 			if err := onKey(e); err != nil {
 				return err
 			}
@@ -90,6 +98,8 @@ func (s *Stream) deliver(entries iter.Seq2[Entry, error], onKey func(Entry) erro
 			break
 		}
 	}
+
+	s.reportProgress(ctx, from, last)
 	return nil
 }
 

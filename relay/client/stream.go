@@ -123,6 +123,10 @@ type Stream struct {
 	writing    *semaphore.Weighted // serializes appends; guards options.Passphrase
 	writeEpoch atomic.Uint32
 
+	// See [Stream.reportProgress].
+	reportedEpoch atomic.Uint32
+	lastReadFrom  atomic.Uint64
+
 	mu           sync.Mutex
 	key          streamKey
 	storedRecord state.Record

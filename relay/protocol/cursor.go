@@ -75,3 +75,7 @@ func ParseWatch(text string) (Watch, error) {
 	}
 	return Watch{Stream: n, Cursor: &c}, nil
 }
+
+// StuckReads is the number of consecutive reads from a cursor directly before a newer epoch after
+// which Hearth takes the app for outdated. It allows for one retry.
+const StuckReads = 3

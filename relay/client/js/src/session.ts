@@ -1,5 +1,5 @@
 import { equal } from './bytes.js'
-import type { Cursor, LinkedEntry } from './chain.js'
+import { type Cursor, formatCursor, type LinkedEntry } from './chain.js'
 import { type Instant, now, since } from './clock.js'
 import { checkEpoch } from './epoch.js'
 import { HearthError, hasCode, wrap } from './errors.js'
@@ -9,7 +9,7 @@ import { waitForChange } from './poller.js'
 import { adaptBatch, dropCoveredBatch, fixBatch } from './queue.js'
 import type { Remote } from './remote.js'
 import type { Replica } from './replica.js'
-import { MAX_BLOB, SNAPSHOT_INTERVAL, sealSnapshot } from './snapshot.js'
+import { MAX_BLOB, SNAPSHOT_INTERVAL, sealSnapshot, snapshotEpoch } from './snapshot.js'
 import { followSocket } from './socket.js'
 import { bytesOf, type Change, type State, sealedEpoch } from './state.js'
 
@@ -20,6 +20,8 @@ const QUOTA_PAUSE = 30_000
 const MAX_CURSOR_AGE = 100
 /** `Handler.missing` recovers in any order, so its limit also covers the pauses in typing. */
 const MAX_CURSOR_AGE_WITH_MISSING = 2000
+/** After this many reads from a cursor directly before a newer epoch, the relay shows its owner that the app is out of date. */
+const STUCK_READS = 3
 
 /** What a session needs of its stream. */
 export interface Context {
@@ -247,8 +249,26 @@ export class Session {
   /** Takes the verified entries after a cursor, and throws before an entry that is too new for the app. */
   async #receive(after: Cursor, entries: LinkedEntry[]): Promise<void> {
     const newer = entries.find(({ epoch }) => epoch > this.#replica.epoch)
+    const before = lastEpoch(this.#replica.state)
     await this.#store(after, newer ? entries.slice(0, entries.indexOf(newer)) : entries)
+
+    if (newer || lastEpoch(this.#replica.state) > before) {
+      await this.#presentCursor(newer !== undefined).catch(() => {}) // this only informs the relay
+    }
     checkEpoch(newer?.epoch ?? 0, this.#replica.epoch)
+  }
+
+  /** Shows the relay whether the app has stopped before a newer epoch, or has passed into it. The relay knows only what it has served. */
+  async #presentCursor(stuck: boolean): Promise<void> {
+    const { cursor } = this.#replica.state
+    if (!stuck) {
+      await this.#remote.poll(new Map([[this.#remote.stream, formatCursor(cursor)]]), 0, this.#signal)
+      return
+    }
+
+    for (let i = 0; i < STUCK_READS; i++) {
+      await this.#remote.read(cursor, this.#signal, 1)
+    }
   }
 
   /** Applies and stores the entries after a cursor, without those that another tab or task has stored. */
@@ -276,6 +296,11 @@ export class Session {
   #until(condition: () => boolean, timeout?: number): Promise<boolean> {
     return this.#context.changed.until(condition, this.#signal, timeout)
   }
+}
+
+/** Returns the epoch of the entry at the cursor. */
+function lastEpoch({ entries, snapshot }: State): number {
+  return entries.at(-1)?.epoch ?? snapshotEpoch(snapshot) ?? 0
 }
 
 function crossesInterval(from: number, to: number): boolean {

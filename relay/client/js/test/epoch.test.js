@@ -56,6 +56,26 @@ test('open refuses a missing or invalid epoch, and an invalid upgrade', async ()
   }
 })
 
+test('an app presents its cursor three times when it stops before a newer epoch, and once when it passes', async (t) => {
+  await write('present', { epoch: 1 }, 'old')
+  await write('present', { epoch: 2 }, 'new')
+
+  const fetches = t.mock.method(globalThis, 'fetch')
+  const count = (pattern) => fetches.mock.calls.filter((call) => pattern.test(call.arguments[0])).length
+
+  const old = await device(relay, 'present', { epoch: 1 })
+  await assert.rejects(old.synced, { code: 'newer_epoch' })
+  await old.stream.close()
+  assert.equal(count(/present\/entries\?limit=1&after=2\./), 3)
+
+  const updated = await device(relay, 'present', { epoch: 2, dir: old.dir })
+  await updated.synced
+  assert.equal(count(/watch=present:3\..*timeout=0/), 1)
+
+  await updated.send('more')
+  assert.equal(count(/watch=present:.*timeout=0/), 1)
+})
+
 test('an old app stops before newer data, and its update converts the queue', async (t) => {
   const dir = await queueOffline(t, 'stop', { epoch: 1 }, 'bread')
   await write('stop', { epoch: 1 }, 'old')
