@@ -66,7 +66,8 @@ func (r *Relay) initAutomation(pages guard.Room) {
 	r.SetRunRetention(r.options.Automations.Runs)
 	a.notifications = systemevents.NewNotifications(r.eventStore(), r.hub.Nudge)
 	a.service = automation.New(automation.Options{
-		Store: r.eventStore(), Hub: r.hub, Pages: pages, Caused: r.systemEvents.ReportCause, Moves: r.systemEvents, Fetched: r.fetches.Note,
+		Store: r.eventStore(), Hub: r.hub, Pages: pages, Caused: r.systemEvents.ReportCause, Moves: r.systemEvents,
+		Fetched: r.fetches.Note, Presented: r.fetches.NoteCursor,
 	})
 	a.inbox = systemevents.NewInbox(r.store, filepath.Join(r.dir, datafolder.AlertsFile), r.hub.Nudge)
 	a.hold = datafolder.LoadHold(r.dir, r.options.Logger)

@@ -224,7 +224,7 @@ func (*viewObserver) Read(*http.Request, access.Client, store.Read, store.Page, 
 func (*viewObserver) BlobTransferred(context.Context, access.Client, streamhttp.Action, string, int64) {
 }
 
-func (*viewObserver) Polled(*http.Request, access.Client, store.Ref, store.State) {}
+func (*viewObserver) Polled(*http.Request, access.Client, store.Ref, protocol.Cursor, uint64) {}
 
 func (*viewObserver) Waiting(int) {}
 

@@ -264,6 +264,12 @@ func TestRefusedCursorLastsUntilARead(t *testing.T) {
 	f.get(f.header(), entries+"?limit=1")
 	f.wantState("a long poll and a lookup", refused)
 
+	command := f.header()
+	command.Set("User-Agent", admin.CommandUserAgent)
+	f.get(command, entries)
+	f.get(command, "/reflex/v1/streams/notes/events")
+	f.wantState("the reads of a command", refused)
+
 	f.Stop(t)
 	f.Server = relaytest.Start(t, f.dir)
 	f.wantState("a restart", refused)
@@ -322,5 +328,12 @@ func TestDeviceLearnsTheWindowsHealth(t *testing.T) {
 	f.AdminService().AddWindowHealth(t.Context(), &status)
 	if own := status.Refused; own == nil || own.Name != "notes" || own.Refusal.Position != 9 {
 		t.Errorf("the refused device got %+v", own)
+	}
+
+	f.get(f.header(), "/v1/streams/tasks/entries?after=9."+strings.Repeat("1", 32)+"."+strings.Repeat("0", 64))
+	status = admin.DeviceStatus{KeyID: f.key.ID}
+	f.AdminService().AddWindowHealth(t.Context(), &status)
+	if own := status.OwnRefusals(); len(own) != 2 || own[1].Name != "tasks" {
+		t.Errorf("the device with two refused streams got %+v", own)
 	}
 }

@@ -11,6 +11,7 @@ import (
 
 	"hearth/internal/base/cause"
 	"hearth/internal/connect/certs"
+	"hearth/relay/admin"
 	"hearth/relay/protocol"
 )
 
@@ -75,6 +76,8 @@ func (d *Authenticator) Authenticate(r *http.Request) (Client, error) {
 		}
 		return v, errBasicPassword
 	}
+	v.Command = r.UserAgent() == admin.CommandUserAgent
+
 	var err error
 	// Check credentials even when none are required, so that a client notices a wrong
 	// key.

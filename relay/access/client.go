@@ -22,8 +22,12 @@ type Client struct {
 	Proxied  bool       // the request came through a trusted proxy
 	Pinned   bool       // the client's own TLS connection uses the relay's identity certificate
 	Foreign  bool       // the client is a web page of an unlisted origin, and has only its key's rights
+	Command  bool       // the client calls itself one of Hearth's commands
 	Grant    *Grant     // limits the client; nil for the owner token and keyless local clients
 }
+
+// Browses reports whether the client only looks at streams, so that its reads change no device's state.
+func (v Client) Browses() bool { return v.Owner || v.Command }
 
 type clientKey struct{}
 

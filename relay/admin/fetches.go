@@ -12,7 +12,7 @@ type Fetch struct {
 	StreamRef
 	KeyID    string    `json:"key_id,omitempty"` // empty for the clients without a key
 	Device   string    `json:"device,omitempty"` // the key's name
-	Position uint64    `json:"position"`         // the furthest that the relay has served or was shown
+	Position uint64    `json:"position"`         // the furthest that the relay has served or was shown, or where the device is stuck
 	Head     uint64    `json:"head"`
 	Time     time.Time `json:"time"` // of the last fetch; zero if the device was only refused
 

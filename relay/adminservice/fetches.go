@@ -16,6 +16,9 @@ import (
 	"hearth/relay/telemetry/fetches"
 )
 
+// maxAlsoRefused keeps a device's report well below the 64 KiB that a link reads.
+const maxAlsoRefused = 19
+
 // Fetches implements [admin.Reader].
 func (sv StoreView) Fetches(ctx context.Context, stream admin.StreamRef) ([]admin.Fetch, error) {
 	table := sv.fetches
@@ -32,7 +35,7 @@ func (sv StoreView) Fetches(ctx context.Context, stream admin.StreamRef) ([]admi
 		id := admin.FetchID{StreamRef: admin.StreamRef(row.Ref()), KeyID: row.Key}
 		list = append(list, admin.Fetch{
 			StreamRef: id.StreamRef, KeyID: id.KeyID,
-			Position: row.Position, Time: time.Unix(row.Time, 0).UTC(), Refusal: refusals[id],
+			Position: cmp.Or(row.Stop, row.Position), Time: time.Unix(row.Time, 0).UTC(), Refusal: refusals[id],
 		})
 		delete(refusals, id)
 	}
@@ -46,7 +49,7 @@ func (sv StoreView) Fetches(ctx context.Context, stream admin.StreamRef) ([]admi
 }
 
 // lastingRefusals returns one refusal for each key and stream. A refused read outranks a refused
-// append. The devices of an erased stream are refused on purpose, so they have none.
+// append, which outranks being stuck. The devices of an erased stream are refused on purpose, so they have none.
 func (sv StoreView) lastingRefusals(ctx context.Context, table *fetches.Table, only store.Ref) (map[admin.FetchID]*admin.Refusal, error) {
 	all := table.Refusals(only)
 	if len(all) == 0 {
@@ -61,7 +64,9 @@ func (sv StoreView) lastingRefusals(ctx context.Context, table *fetches.Table, o
 	for _, r := range all {
 		id := admin.FetchID{StreamRef: admin.StreamRef(r.Ref()), KeyID: r.Key}
 		_, blocked := erased[r.Ref()]
-		if !blocked && (refusals[id] == nil || r.Refusal.Action == admin.ActionRead) {
+		refusedRead := r.Refusal.Action == admin.ActionRead && !r.Refusal.Stuck()
+		outranks := refusals[id] == nil || refusals[id].Stuck() || refusedRead
+		if !blocked && outranks {
 			refusals[id] = &r.Refusal
 		}
 	}
@@ -151,8 +156,12 @@ func (svc *Service) AddWindowHealth(ctx context.Context, s *admin.DeviceStatus) 
 		list, _ := svc.Fetches(ctx, admin.StreamRef{})
 		for _, f := range admin.RefusedDevices(list) {
 			s.RefusesDevice = true
-			if f.KeyID == s.KeyID {
+			switch {
+			case f.KeyID != s.KeyID:
+			case s.Refused == nil:
 				s.Refused = &f
+			case len(s.AlsoRefused) < maxAlsoRefused:
+				s.AlsoRefused = append(s.AlsoRefused, f)
 			}
 		}
 	}

@@ -132,6 +132,7 @@ type Caller struct {
 	Key   string // key ID, if any
 
 	ReadOnly bool // may not publish or send commands
+	Browses  bool // its reads change no device's state
 
 	// Restricted takes from the owner the rights to change rules and schedules, and to see
 	// hidden parameters and errors.

@@ -10,7 +10,7 @@ import (
 // isFetch reports whether a read or subscription goes to [Options.Fetched]. The owner only
 // browses, and a client that omits the data only learns of entries.
 func (s *Service) isFetch(c Caller, withoutData bool) bool {
-	return s.fetched != nil && !c.Owner && !withoutData
+	return s.fetched != nil && !c.Owner && !c.Browses && !withoutData
 }
 
 // cursorOnly reports whether q asks for no events.

@@ -59,6 +59,10 @@ func (s *Service) Follow(ctx context.Context, f Follower) (_ *Subscription, _ We
 	if err != nil {
 		return nil, Welcome{}, err
 	}
+	if s.isFetch(f.Caller, f.WithoutData) && !f.Hello.FromHead {
+		s.presented(ctx, f.Caller.Key, ref, protocol.Cursor{Stream: stream.Identity, Seq: from}, from < stream.Head)
+	}
+
 	w := Welcome{
 		Type: welcomeType, Protocol: Protocol, StreamID: f.Stream, HeadSeq: stream.Head,
 		Reset: reason != "", Reason: reason, Cursor: cursorOf(stream),

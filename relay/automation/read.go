@@ -42,6 +42,9 @@ func (s *Service) Read(ctx context.Context, c Caller, stream string, q Query) (P
 		page, err = s.emptyPage(ctx, ref, err)
 	} else if s.isFetch(c, q.WithoutData) && !q.cursorOnly() && !s.isKeyLookup(ctx, ref, q) {
 		s.fetched(c.Key, ref, page.Cursor.Stream, page.Cursor.Seq)
+		if q.Last == nil {
+			s.presented(ctx, c.Key, ref, protocol.Cursor{Stream: page.Cursor.Stream, Seq: after}, after < page.Cursor.Seq)
+		}
 	}
 	page.Reset = reset
 	return page, err

@@ -24,6 +24,10 @@ type Options struct {
 	// Fetched, if not nil, receives the position up to which a client has read or followed a
 	// stream, with the ID of its access key. It must not block.
 	Fetched func(key string, ref store.Ref, stream protocol.Identity, position uint64)
+
+	// Presented must be set with Fetched. It receives the cursor, without its link, from which such a
+	// client reads or follows, and whether entries follow that cursor.
+	Presented func(ctx context.Context, key string, ref store.Ref, c protocol.Cursor, behind bool)
 }
 
 // Service handles reflexr.v1 requests for all transports. It is safe for concurrent use.
@@ -32,6 +36,7 @@ type Service struct {
 	caused      func(store.Ref, Causation)
 	moves       MoveReporter
 	fetched     func(string, store.Ref, protocol.Identity, uint64)
+	presented   func(context.Context, string, store.Ref, protocol.Cursor, bool)
 	schemas     *schemaCache
 	feeds       *feedRegistry
 	automations Automations
@@ -43,7 +48,7 @@ func New(o Options) *Service {
 		o.Caused = func(store.Ref, Causation) {}
 	}
 	return &Service{
-		store: o.Store, caused: o.Caused, moves: o.Moves, fetched: o.Fetched,
+		store: o.Store, caused: o.Caused, moves: o.Moves, fetched: o.Fetched, presented: o.Presented,
 		schemas: &schemaCache{store: o.Store, spaces: make(map[string]map[string]*schemaEntry)},
 		feeds:   &feedRegistry{store: o.Store, hub: o.Hub, pages: o.Pages},
 	}

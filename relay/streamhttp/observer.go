@@ -25,8 +25,8 @@ type Observer interface {
 	// BlobTransferred reports a put or get of a blob.
 	BlobTransferred(ctx context.Context, v access.Client, action Action, stream string, bytes int64)
 
-	// Polled reports a long poll's cursor that is at its stream's head. Its link is not verified.
-	Polled(r *http.Request, v access.Client, ref store.Ref, head store.State)
+	// Polled reports a long poll's cursor that is at or before its stream's head. Its link is not verified.
+	Polled(r *http.Request, v access.Client, ref store.Ref, c protocol.Cursor, head uint64)
 
 	// Waiting reports a change in the number of pending long polls.
 	Waiting(delta int)

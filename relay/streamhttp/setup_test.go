@@ -143,7 +143,7 @@ func (*recorder) Read(*http.Request, access.Client, store.Read, store.Page, int,
 
 func (*recorder) BlobTransferred(context.Context, access.Client, streamhttp.Action, string, int64) {}
 
-func (*recorder) Polled(*http.Request, access.Client, store.Ref, store.State) {}
+func (*recorder) Polled(*http.Request, access.Client, store.Ref, protocol.Cursor, uint64) {}
 
 func (r *recorder) Waiting(delta int) { r.waiting.Add(int64(delta)) }
 

@@ -124,7 +124,7 @@ func (x *request) awaitHeads(w *waiter) ([]protocol.Head, error) {
 		}
 		return nil, err
 	}
-	x.noteCurrent(w)
+	x.noteCursors(w)
 
 	heads := w.changed()
 	for len(heads) == 0 {
@@ -138,12 +138,13 @@ func (x *request) awaitHeads(w *waiter) ([]protocol.Head, error) {
 	return heads, nil
 }
 
-// noteCurrent reports the cursors that are at their stream's head. Any other cursor leads to a
-// read, which also verifies its link. This happens before the wait, so that waking costs no more.
-func (x *request) noteCurrent(w *waiter) {
+// noteCursors reports the cursors that fit their stream's identity and head. This happens before
+// the wait, so that waking costs no more.
+func (x *request) noteCursors(w *waiter) {
 	for i, state := range w.states {
-		if state.Exists() && !state.Differs(w.watches[i].Cursor) {
-			x.handler.options.Observer.Polled(x.r, x.client, w.refs[i], state)
+		c := w.watches[i].Cursor
+		if c != nil && c.Stream == state.Stream && c.Seq <= state.Head {
+			x.handler.options.Observer.Polled(x.r, x.client, w.refs[i], *c, state.Head)
 		}
 	}
 }

@@ -67,7 +67,7 @@ func (o *Observer) recordRefusal(ctx context.Context, v access.Client, r admin.R
 	detail = maskQuotes(detail, r)
 	stream := r.Stream // unmasked, so that a later read finds the refusal
 	r = o.withoutTokens(ctx, r)
-	if !v.Owner { // the owner only browses
+	if !v.Browses() {
 		o.fetches.NoteRefusal(stream, r)
 	}
 

@@ -9,6 +9,7 @@ import (
 	"hearth/internal/data/seal"
 	"hearth/relay/access"
 	"hearth/relay/admin"
+	"hearth/relay/protocol"
 	"hearth/relay/store"
 	"hearth/relay/streamhttp"
 )
@@ -22,16 +23,16 @@ var _ streamhttp.Observer = (*Observer)(nil)
 // isFolderSync reports whether the client is Hearth's folder sync rather than an app.
 func isFolderSync(r *http.Request) bool { return r.UserAgent() == admin.SyncUserAgent }
 
-// isDevice reports whether the client follows streams. The owner only browses, except that folder
-// sync on the relay's computer also sends the owner token.
-func isDevice(r *http.Request, v access.Client) bool { return !v.Owner || isFolderSync(r) }
+// isDevice reports whether the client follows streams. Folder sync on the relay's computer does,
+// although it sends the owner token.
+func isDevice(r *http.Request, v access.Client) bool { return !v.Browses() || isFolderSync(r) }
 
 // Wrote implements [streamhttp.Observer].
 func (o *Observer) Wrote(r *http.Request, v access.Client, a store.Append, w store.Written, bytes int, took time.Duration) {
 	entries := w.Last - w.First + 1
 	o.activity.recordWrite(time.Now(), clientAddr(v), v.Key, a.Ref, int(entries), bytes)
 	v.Grant.AddTraffic(bytes)
-	if !v.Owner {
+	if !v.Owner && !w.Repeated { // the relay also confirms a repeated batch of an earlier epoch
 		o.fetches.NoteAppend(v.Key, a.Ref)
 	}
 	if w.Repeated {
@@ -75,6 +76,10 @@ func (o *Observer) Read(r *http.Request, v access.Client, q store.Read, p store.
 	isFetch := isDevice(r, v) && !joining && !keyLookup
 	if isFetch && err == nil {
 		o.fetches.Note(v.Key, q.Ref, p.Stream, p.Last)
+		if q.After != nil {
+			asks := p.Count > 0 && !isFolderSync(r) // folder sync reads every epoch
+			o.fetches.NoteCursor(context.WithoutCancel(r.Context()), v.Key, q.Ref, *q.After, asks)
+		}
 	}
 	if q.After != nil && isFolderSync(r) {
 		o.synced(v, q.Ref)
@@ -82,10 +87,15 @@ func (o *Observer) Read(r *http.Request, v access.Client, q store.Read, p store.
 }
 
 // Polled implements [streamhttp.Observer].
-func (o *Observer) Polled(r *http.Request, v access.Client, ref store.Ref, head store.State) {
-	if isDevice(r, v) {
-		o.fetches.NotePoll(v.Key, ref, head.Stream, head.Head)
+func (o *Observer) Polled(r *http.Request, v access.Client, ref store.Ref, c protocol.Cursor, head uint64) {
+	if !isDevice(r, v) {
+		return
 	}
+
+	if c.Seq == head { // any other cursor leads to a read, which also verifies its link
+		o.fetches.NotePoll(v.Key, ref, c.Stream, head)
+	}
+	o.fetches.NoteCursor(r.Context(), v.Key, ref, c, false)
 }
 
 // BlobTransferred implements [streamhttp.Observer].

@@ -22,6 +22,7 @@ import (
 	"hearth/internal/base/wake"
 	"hearth/internal/connect/netkit"
 	"hearth/relay/access"
+	"hearth/relay/admin"
 	"hearth/relay/adminhttp"
 	"hearth/relay/automation"
 	"hearth/relay/automation/eventhttp"
@@ -156,7 +157,7 @@ func (c *Client) Endpoint() (baseURL string, header http.Header, err error) {
 	if c.admin {
 		token = run.OwnerToken()
 	}
-	header = http.Header{"Authorization": {"Bearer " + token}, access.SpaceHeader: {c.Space}}
+	header = http.Header{"Authorization": {"Bearer " + token}, access.SpaceHeader: {c.Space}, "User-Agent": {admin.CommandUserAgent}}
 	if c.Run != "" {
 		header.Set(eventhttp.RunHeader, c.Run)
 	}

@@ -186,6 +186,12 @@ var requestTemplates = []template{
 		hint:  hintDiverged,
 	},
 	{
+		when:  admin.Refusal.Stuck,
+		title: "An app is out of date.",
+		cause: "Newer apps have moved {stream} to epoch {epoch}, a newer version of their data format. This app has stopped after position {position}, and receives nothing newer.",
+		hint:  "Update the app on that device.",
+	},
+	{
 		code:  "epoch_behind",
 		title: "An app is out of date.",
 		cause: "Newer apps have moved {stream} to epoch {epoch}, a newer version of their data format. They could misread what this app writes. Nothing was stored.{reason}",

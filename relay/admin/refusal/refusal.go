@@ -35,6 +35,9 @@ func Details(r admin.Refusal, keys []admin.Key, relay string, now time.Time) str
 // at its address, so Device then names the device that was last seen there. A client on loopback
 // gets the name of the relay, which may be empty.
 func Device(r admin.Refusal, keys []admin.Key, relay string) string {
+	if r.Stuck() { // no single request caused it
+		return Name(r.Key, keys)
+	}
 	if r.Key != "" {
 		return Name(r.Key, keys) + " (" + r.Client + ")"
 	}

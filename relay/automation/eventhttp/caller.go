@@ -22,7 +22,7 @@ func (x *request) caller() (automation.Caller, error) {
 // callerOf returns a client's identity. The owner and keyless clients are users; a key
 // identifies a device or program.
 func callerOf(v access.Client) automation.Caller {
-	c := automation.Caller{Space: v.Space, Owner: v.Owner, Key: v.Key, ReadOnly: v.Grant.ReadOnly()}
+	c := automation.Caller{Space: v.Space, Owner: v.Owner, Key: v.Key, ReadOnly: v.Grant.ReadOnly(), Browses: v.Browses()}
 	switch {
 	case v.Owner:
 		c.Actor = automation.Actor{Kind: automation.User, ID: "owner"}

@@ -116,7 +116,7 @@ func callerOf(from *call, s *mcp.ServerSession) automation.Caller {
 			name = clean
 		}
 	}
-	c := automation.Caller{Space: v.Space, Owner: v.Owner, Key: v.Key, ReadOnly: v.Grant.ReadOnly(), Restricted: from.restricted}
+	c := automation.Caller{Space: v.Space, Owner: v.Owner, Key: v.Key, ReadOnly: v.Grant.ReadOnly(), Browses: v.Browses(), Restricted: from.restricted}
 	c.Actor = automation.Actor{Kind: automation.ExternalAgent, ClientID: name, Name: name}
 	switch {
 	case v.Owner:

@@ -39,20 +39,22 @@ type record struct {
 	Refusal *admin.Refusal `json:"refusal"`
 }
 
-// Store supplies the identities and heads of streams, and the names of the erased ones.
+// Store supplies the identities, heads and epochs of streams, and the names of the erased ones.
 type Store interface {
+	Record(ctx context.Context, ref store.Ref, seq uint64) (store.Record, error)
 	Heads(ctx context.Context, space string, names []string) ([]store.State, error)
 	ErasedNames(ctx context.Context) (map[store.Ref]time.Time, error)
 }
 
-// Load returns the table of the data folder dir, which calls changed when a refusal ends. A damaged
-// file counts as empty. Load drops the rows that do not fit the store, as after an erasure or after
-// the database was replaced by hand, and the refusals of erased streams.
+// Load returns the table of the data folder dir, which calls changed when a refusal ends or a key
+// is stuck. A damaged file counts as empty. Load drops the rows that do not fit the store, as after an
+// erasure or after the database was replaced by hand, and the refusals of erased streams.
 func Load(ctx context.Context, dir string, s Store, logger *slog.Logger, changed func()) *Table {
 	t := &Table{
 		rows:     make(map[rowID]*Row),
 		refusals: make(map[refusalID]Refused),
 		changed:  changed,
+		store:    s,
 		file:     file{path: filepath.Join(dir, datafolder.FetchesFile), logger: logger},
 	}
 

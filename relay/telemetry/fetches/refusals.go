@@ -56,11 +56,15 @@ func (t *Table) NoteRefusal(stream string, r admin.Refusal) {
 	}
 
 	r.Stream = strings.Clone(stream) // the name can share memory with a long request
-	added := Refused{Space: r.Space, Name: r.Stream, Key: r.Key, Refusal: r}
 
 	t.mu.Lock()
 	defer t.mu.Unlock()
+	t.addRefusal(r)
+}
 
+// addRefusal records r, and merges it with its earlier occurrences. The caller holds t.mu.
+func (t *Table) addRefusal(r admin.Refusal) {
+	added := Refused{Space: r.Space, Name: r.Stream, Key: r.Key, Refusal: r}
 	if old, ok := t.refusals[added.id()]; ok && old.Refusal.Code == r.Code {
 		added.Refusal.First = old.Refusal.First
 		added.Refusal.Times += old.Refusal.Times
@@ -107,10 +111,11 @@ func (t *Table) trimRefusals(limit int, inGroup func(Refused) bool) {
 	}
 }
 
-// NoteAppend ends the refusal of a key's appends to a stream.
+// NoteAppend ends the refusal of a key's appends to a stream. The key writes in the stream's epoch,
+// so it is no longer stuck either.
 func (t *Table) NoteAppend(key string, ref store.Ref) {
 	if t.hasRefusals.Load() {
-		t.endRefusals(key, ref, func(r Refused) bool { return r.id().write })
+		t.endRefusals(key, ref, func(r Refused) bool { return r.id().write || isOutdated(r) })
 	}
 }
 
@@ -119,9 +124,12 @@ func (t *Table) Dismiss(key string, ref store.Ref) {
 	t.endRefusals(key, ref, func(Refused) bool { return true })
 }
 
+// isOutdated reports whether r is about an app that needs an update.
+func isOutdated(r Refused) bool { return r.Refusal.Code == string(protocol.EpochBehind) }
+
 // endsByRead reports whether a read ends r. An outdated app can still read, whereas an app
 // that had appended to a lost stream has started again.
-func endsByRead(r Refused) bool { return r.Refusal.Code != string(protocol.EpochBehind) }
+func endsByRead(r Refused) bool { return !isOutdated(r) }
 
 // endRefusals removes those refusals of a key in a stream for which ends is true.
 func (t *Table) endRefusals(key string, ref store.Ref, ends func(Refused) bool) {

@@ -1,12 +1,16 @@
 // Package fetches records how far each access key has fetched each stream, and whether it is refused.
 //
-// Reads, long polls and WebSockets are fetches. The owner's browsing, a read without data and a
-// lookup of the stream's key are not, so a device that only writes gets no row. The apps of a linked
+// Reads, long polls and WebSockets are fetches. The reads of the owner and of Hearth's commands, a read
+// without data and a lookup of the stream's key are not, so a device that only writes gets no row. The apps of a linked
 // computer share its key and so its row, and all clients without a key share one row.
 //
 // A lasting refusal is the refusal of a cursor, an identity or an epoch that no client resolves by
 // itself. It is kept by the stream's name and apart from the row, because after a restore the
 // stream may be shorter than the row says, have another identity, or be missing.
+//
+// An outdated app that only reads is never refused, and is served up to the head. Only its cursors
+// show that it is stuck: it keeps reading from the entry before a newer epoch. The table then adds
+// a lasting refusal of its own, which a later cursor ends.
 package fetches
 
 import (
@@ -21,7 +25,7 @@ import (
 	"hearth/relay/store"
 )
 
-// maxRows fits 20 devices that each read 200 streams, in a file of less than 1.2 MB.
+// maxRows fits 20 devices that each read 200 streams, in a file of less than 1.5 MB.
 const maxRows = 4096
 
 // A Row is the progress of one access key in one stream.
@@ -32,6 +36,10 @@ type Row struct {
 	Key      string `json:"key,omitempty"` // ID; empty for clients without a key
 	Position uint64 `json:"position"`      // the furthest so far
 	Time     int64  `json:"time"`          // of the last fetch, in Unix seconds
+
+	Cursor uint64 `json:"cursor,omitempty"` // the position that the key has presented last
+	Reads  int    `json:"reads,omitempty"`  // from Cursor, in a row
+	Stop   uint64 `json:"stop,omitempty"`   // if not 0, the position at which the key is stuck
 
 	used uint64 // orders the rows by their last fetch, whatever the wall clock does
 }
@@ -49,7 +57,8 @@ type Table struct {
 	counts   counts
 
 	hasRefusals atomic.Bool // spares most reads and appends the search for one
-	changed     func()      // called when a refusal has ended
+	changed     func()      // called when a refusal has ended, or a key is stuck
+	store       Store
 	file        file
 }
 

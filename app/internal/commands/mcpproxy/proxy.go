@@ -18,6 +18,7 @@ import (
 	"hearth/app/internal/attach"
 	"hearth/internal/base/wake"
 	"hearth/relay/access"
+	"hearth/relay/admin"
 	"hearth/relay/automation/eventmcp"
 )
 
@@ -240,6 +241,7 @@ func (p *proxy) send(r *http.Request) (*http.Response, error) {
 	sent.URL, sent.Host = target, target.Host
 	sent.Header.Set("Authorization", "Bearer "+run.Token)
 	sent.Header.Set(access.SpaceHeader, p.relay.Space)
+	sent.Header.Set("User-Agent", admin.CommandUserAgent)
 	if !p.options.EditRules {
 		sent.Header.Set(eventmcp.RestrictedHeader, "true")
 	}
