@@ -21,8 +21,11 @@ import (
 	"hearth/app/internal/terminal"
 	"hearth/internal/base/cause"
 	"hearth/internal/base/version"
+	"hearth/internal/data/foldername"
+	"hearth/relay/access"
 	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
+	"hearth/relay/admin/refusal"
 	"hearth/relay/datafolder"
 )
 
@@ -38,7 +41,7 @@ type Status struct {
 
 // Help returns the detailed help text.
 func (Status) Help() string {
-	return `Shows whether a relay is running on the data folder, its version, addresses and problems, how much it stores, and whether a backup protects the data. That needs a recent, scheduled and complete backup outside the data folder. The data of a stopped relay is not modified.
+	return `Shows whether a relay is running on the data folder, its version, addresses and problems, how much it stores, and whether a backup protects the data. That needs a recent, scheduled and complete backup outside the data folder. It also names the devices that are refused or stuck, which --check ignores. The data of a stopped relay is not modified.
 
 If the data folder has only synced folders and phones, as beside the system service, the command shows their problems.
 
@@ -60,6 +63,9 @@ type StatusJSON struct {
 
 	// Protection is nil for a relay of another revision.
 	Protection *admin.Protection `json:"protection,omitempty"`
+
+	// RefusedDevices has one element for each stream in which a device is refused or stuck.
+	RefusedDevices []admin.Fetch `json:"refused_devices,omitempty"`
 
 	found   problem.List    // the relay's problems
 	plans   []admin.Backups // the scheduled ones of a running relay
@@ -153,7 +159,10 @@ func (c Status) read(ctx context.Context, folder string) (*StatusJSON, error) {
 		facts := problem.Read(ctx, owner, o, admin.ProtectionQuery{Recheck: true})
 		state.Protection = facts.Protection
 		state.Held = facts.HeldRuns
-		state.readErr = facts.ReadErr
+
+		fetches, err := owner.Fetches(ctx, admin.StreamRef{})
+		state.RefusedDevices = admin.RefusedDevices(fetches)
+		state.readErr = cmp.Or(facts.ReadErr, err)
 
 		if config.HasDatabase(folder) {
 			facts.DataFlag = config.DataFlag(folder)
@@ -231,6 +240,7 @@ func printStatus(out io.Writer, state *StatusJSON, list problem.List) error {
 		line("protection", "%s", terminal.Printable(strings.TrimSpace(text)))
 	}
 	slices.DeleteFunc(slices.Clone(list), hasLine).Print(t)
+	printRefused(t, state.RefusedDevices)
 	if state.readErr != nil { // zeros would look like an empty relay
 		return t.Flush()
 	}
@@ -253,6 +263,18 @@ func printStatus(out io.Writer, state *StatusJSON, list problem.List) error {
 	line("data", "%s", terminal.Printable(state.Folder))
 	line("id", "%s", o.ID)
 	return t.Flush()
+}
+
+// printRefused prints a line with the remedy for each stream in which a device is refused or stuck.
+func printRefused(table io.Writer, list []admin.Fetch) {
+	for _, f := range list {
+		stream := foldername.Readable(f.Name)
+		if f.Space != access.DefaultSpace {
+			stream += " in space " + f.Space
+		}
+		text := fmt.Sprintf("%s cannot sync %s: it is %s. %s", f.Reader(), stream, f.State(), refusal.Explain(*f.Refusal).Advice)
+		fmt.Fprintf(table, "device\t%s\n", terminal.Printable(text))
+	}
 }
 
 // describeVersion returns the version that a relay has reported.

@@ -44,8 +44,12 @@ func (c Status) printLink(ctx context.Context, out io.Writer, folder string, lin
 	}
 
 	list := problem.OfReport(s.Report, connected)
+	var refused []admin.Fetch
 	if relay != nil {
 		list = relay.found
+		refused = relay.RefusedDevices
+	} else if connected {
+		refused = s.Report.OwnRefusals()
 	}
 	list = list.With(own)
 
@@ -56,8 +60,9 @@ func (c Status) printLink(ctx context.Context, out io.Writer, folder string, lin
 			PID     int              `json:"pid"`
 			Link    attach.LinkState `json:"link"`
 			Relay   *StatusJSON      `json:"relay,omitempty"`
+			Refused []admin.Fetch    `json:"refused_devices,omitempty"`
 			problemsJSON
-		}{Folder: folder, PID: linked.PID, Link: s, Relay: relay, problemsJSON: newProblemsJSON(list)})
+		}{Folder: folder, PID: linked.PID, Link: s, Relay: relay, Refused: refused, problemsJSON: newProblemsJSON(list)})
 	}
 
 	lines := [][2]string{
@@ -73,7 +78,7 @@ func (c Status) printLink(ctx context.Context, out io.Writer, folder string, lin
 			backup = terminal.FormatTime(r.BackedUp)
 		}
 		health := "ok"
-		if list.Check() != nil {
+		if list.Check() != nil || len(refused) > 0 {
 			health = "needs attention"
 		}
 		if relay == nil { // the relay's status has the line
@@ -88,6 +93,7 @@ func (c Status) printLink(ctx context.Context, out io.Writer, folder string, lin
 	}
 	if relay == nil {
 		list.Print(t)
+		printRefused(t, refused)
 	}
 	if err := t.Flush(); err != nil || relay == nil {
 		return list, err

@@ -34,7 +34,7 @@ type Streams struct {
 
 // Help returns the detailed help text.
 func (Streams) Help() string {
-	return `Lists streams, or shows the identity, head, cursor and newest entries of one, and whether each device is up to date, behind or refused. The relay may be running or stopped; its data is not modified.
+	return `Lists streams, or shows the identity, head, cursor and newest entries of one, and whether each device is up to date, behind, stuck or refused. The relay may be running or stopped; its data is not modified.
 
 Examples:
 
