@@ -61,7 +61,7 @@ else
 	@scripts/start.sh bin/hearth
 endif
 
-demo: build manual ## Open the window on a week of a generated house and two refusals, in a temporary folder
+demo: build manual ## Open the window on a week of a generated house, a folder, three devices and a stuck app, in a temporary folder
 	@go build -o .cache/bin/ ./scripts/internal/demo
 	@.cache/bin/demo bin/hearth
 

@@ -10,7 +10,7 @@ import (
 	"hearth/app/internal/apptest"
 )
 
-// The program behind make demo shows streams and two refusals, and leaves no files.
+// The program behind make demo shows streams, a stuck device and two refusals, and leaves no files.
 func TestDemo(t *testing.T) {
 	t.Parallel()
 	network, _ := apptest.NewNamespaces(t)
@@ -30,7 +30,7 @@ func TestDemo(t *testing.T) {
 	stderr := startProcess(t, demo)
 
 	d.session.wantVisible(t, true, "the demo opens the window")
-	for _, text := range []string{"weather", "shopping", "Latest refusals"} {
+	for _, text := range []string{"weather", "shopping", "kitchen-tablet"} {
 		d.waitForText(text)
 	}
 	d.press("ctrl+3")

@@ -1,4 +1,5 @@
-// Demo opens Hearth's window on a week of a generated house, and causes two refusals.
+// Demo opens Hearth's window on a week of a generated house, with a synced folder, three devices,
+// a stuck app and two refusals.
 //
 // Usage:
 //
@@ -30,6 +31,7 @@ Data folder: %[2]s
 Passphrase of the stream %[3]s: %[4]s
 
 An outdated app and a script with a mistyped URL each cause a refusal.
+The kitchen tablet is stuck, because its app needs an update.
 To read the house in another terminal:
 
   %[1]s read mqtt --latest-by type --data "%[2]s"
@@ -81,13 +83,13 @@ func showHouse(ctx context.Context, w window) error {
 	}
 	fmt.Printf(instructions, w.program, w.data, housetest.Notes, housetest.Passphrase)
 
-	// The refusals need the window's relay. It keeps them for the later windows.
+	// The refusals and devices need the window's relay. It keeps them for the later windows.
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	go func() {
-		err := w.causeRefusals(ctx)
+		err := w.playApps(ctx)
 		if err != nil && ctx.Err() == nil {
-			fmt.Fprintln(os.Stderr, "demo: cause the refusals:", err)
+			fmt.Fprintln(os.Stderr, "demo: play the apps:", err)
 		}
 	}()
 
