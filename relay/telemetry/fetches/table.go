@@ -1,8 +1,8 @@
 // Package fetches records how far each access key has fetched each stream, and whether it is refused.
 //
 // Reads, long polls and WebSockets are fetches. The reads of the owner and of Hearth's commands, a read
-// without data and a lookup of the stream's key are not, so a device that only writes gets no row. The apps of a linked
-// computer share its key and so its row, and all clients without a key share one row.
+// without data and a lookup of the stream's key are not, so a device that only writes gets no row.
+// The apps of a linked computer share its key and so its row, and all clients without a key share one row.
 //
 // A lasting refusal is the refusal of a cursor, an identity or an epoch that no client resolves by
 // itself. It is kept by the stream's name and apart from the row, because after a restore the
