@@ -1,6 +1,7 @@
 package relay
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -67,13 +68,13 @@ func (o Restore) View(ctx context.Context, dir string) (_ *BackupView, err error
 	}()
 
 	b := maintenance.Backup{File: o.Source, Identities: o.Identities, Progress: o.Progress}
-	if o.Bucket.URL == "" {
+	if v.download, err = o.download(bucket.Patient(ctx), dir); err != nil {
+		return nil, err
+	}
+	if v.download == nil {
 		v.Source = o.Source.Name()
 	} else {
-		if v.download, err = backup.NewDownload(bucket.Patient(ctx), bucket.Config(o.Bucket), dir); err != nil {
-			return nil, err
-		}
-		v.Source = v.download.URL
+		v.Source = cmp.Or(v.download.URL, o.Aside)
 		b.File = v.download.File
 		b.Blobs = v.download.Blobs
 	}

@@ -71,6 +71,7 @@ func (e *UnfinishedError) Error() string {
 type NewerError struct {
 	Dir     string
 	Streams []RestoredStream // all streams; see [RestoredStream.Lost]
+	Ahead   []string         // as in [Restored]
 
 	// Unreadable is set if the current data could not be read for comparison.
 	Unreadable error

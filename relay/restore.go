@@ -16,7 +16,9 @@ import (
 	"hearth/relay/backup"
 	"hearth/relay/datafolder"
 	"hearth/relay/maintenance"
+	"hearth/relay/store"
 	"hearth/relay/store/archive"
+	"hearth/relay/telemetry/fetches"
 )
 
 // Restore describes a restore from the backup in File.
@@ -29,6 +31,9 @@ type Restore struct {
 	// Bucket, if it has a URL, is read instead of both. The URL selects the newest backup under
 	// a prefix, or ends with the name of one.
 	Bucket admin.Bucket
+
+	// Aside, if not empty, is a before-restore folder whose data is read instead of a backup.
+	Aside string
 
 	// Identities is the content of an age identity file that decrypts the backup.
 	Identities []byte
@@ -93,6 +98,9 @@ type Restored struct {
 	// LostKeys lists the keys that no longer work. Their devices must pair again.
 	LostKeys []admin.Key
 
+	// Ahead names the devices that have fetched entries which the backup lacks.
+	Ahead []string
+
 	// ActivatedHooks and LostHooks list the same changes for incoming webhooks.
 	ActivatedHooks, LostHooks []admin.Hook
 
@@ -154,7 +162,7 @@ func (s RestoredStream) Lost() bool { return s.Fate.Noticed() && s.Name != autom
 // Errors include [*archive.CorruptError], [*backup.DecryptError], [*NewerError],
 // [*IncompleteError], [*InUseError], [*FolderError], and file system and context errors.
 func (o Restore) Run(ctx context.Context, dir string) (done Restored, err error) {
-	if o.Source == nil && o.Bucket.URL == "" {
+	if o.Source == nil && o.Bucket.URL == "" && o.Aside == "" {
 		if o.Source, err = os.Open(o.File); err != nil {
 			return Restored{}, err
 		}
@@ -182,7 +190,7 @@ func (o Restore) Run(ctx context.Context, dir string) (done Restored, err error)
 		return Restored{}, err
 	}
 	defer job.close()
-	done = describeRestore(dir, job)
+	done = describeRestore(dir, job, fetches.SavedRows(dir))
 	if !o.Force && (len(done.LackingBlobs) > 0 || done.DamagedFile) {
 		return Restored{}, &IncompleteError{LackingBlobs: done.LackingBlobs, Streams: done.Streams, DamagedFile: done.DamagedFile}
 	}
@@ -190,7 +198,7 @@ func (o Restore) Run(ctx context.Context, dir string) (done Restored, err error)
 		return Restored{}, &NewerError{Dir: dir, Unreadable: job.Unreadable}
 	}
 	if !o.Force && slices.ContainsFunc(done.Streams, RestoredStream.Lost) {
-		return Restored{}, &NewerError{Dir: dir, Streams: done.Streams}
+		return Restored{}, &NewerError{Dir: dir, Streams: done.Streams, Ahead: done.Ahead}
 	}
 	if lock == nil {
 		if lock, err = datafolder.LockDatabase(ctx, dir); err != nil {
@@ -209,7 +217,7 @@ func (o Restore) Run(ctx context.Context, dir string) (done Restored, err error)
 
 	// Otherwise the relay would call this backup sound, and reuse its damaged copies.
 	if lost := job.SkippedBlobs(); len(lost) > 0 {
-		_ = backup.SaveDamage(dir, job.download != nil, lost) // the restore is committed, and the relay reports its lost blobs
+		_ = backup.SaveDamage(dir, done.URL != "", lost) // the restore is committed, and the relay reports its lost blobs
 	}
 
 	done.ID, err = access.RelayID(dir)
@@ -229,7 +237,7 @@ func (o Restore) Preview(ctx context.Context, dir string) (Restored, error) {
 		return Restored{}, err
 	}
 	defer job.close()
-	return describeRestore(dir, job), nil
+	return describeRestore(dir, job, fetches.SavedRows(dir)), nil
 }
 
 // PreviewRestore is like [Restore.Preview] for a running relay.
@@ -241,7 +249,7 @@ func (r *Relay) PreviewRestore(ctx context.Context, o Restore) (Restored, error)
 		return Restored{}, err
 	}
 	defer job.close()
-	return describeRestore(r.dir, job), nil
+	return describeRestore(r.dir, job, r.fetches.Rows(store.Ref{})), nil
 }
 
 // restoreJob is a verified backup.
@@ -268,12 +276,12 @@ func (o Restore) prepare(ctx context.Context, dir string, progress func(done, to
 		b.AsCaller = func(read func() error) error { return read() }
 	}
 
-	if o.Bucket.URL != "" {
-		// The system's temporary folder is often small.
-		job.download, err = backup.NewDownload(ctx, bucket.Config(o.Bucket), dir, filepath.Dir(dir), os.TempDir())
-		if err != nil {
-			return job, err
-		}
+	// The system's temporary folder is often small.
+	job.download, err = o.download(ctx, dir, filepath.Dir(dir), os.TempDir())
+	if err != nil {
+		return job, err
+	}
+	if job.download != nil {
 		b.File = job.download.File
 		b.Blobs = job.download.Blobs
 	}
@@ -288,14 +296,33 @@ func (o Restore) prepare(ctx context.Context, dir string, progress func(done, to
 	return job, err
 }
 
+// download returns a temporary backup in the first writable of dirs, or nil if the source is a file.
+func (o Restore) download(ctx context.Context, dirs ...string) (*backup.Download, error) {
+	if o.Bucket.URL != "" {
+		return backup.NewDownload(ctx, bucket.Config(o.Bucket), dirs...)
+	}
+	if o.Aside == "" {
+		return nil, nil
+	}
+
+	old, err := OpenReadOnly(ctx, o.Aside)
+	if err != nil {
+		return nil, err
+	}
+	defer old.Close() //nolint:errcheck // it was only read
+
+	replaced, _ := maintenance.AsideTime(o.Aside)
+	return old.backups.Snapshot(ctx, replaced, maintenance.OpenBlobs(o.Aside, nil).Store, dirs...)
+}
+
 func (o Restore) previewProgress(done, total uint64) {
 	if o.Progress != nil {
 		o.Progress(done, total/maintenance.RestorePasses)
 	}
 }
 
-// describeRestore predicts the result of a job.
-func describeRestore(dir string, job restoreJob) Restored {
+// describeRestore predicts the result of a job. rows says how far the devices have fetched.
+func describeRestore(dir string, job restoreJob, rows []fetches.Row) Restored {
 	r := Restored{
 		Made: job.Contents.Made, Lacking: job.Contents.Lacking, Unreadable: job.Unreadable != nil,
 		ActivatedKeys: job.Keys.Activated, LostKeys: job.Keys.Lost, ActivatedHooks: job.Hooks.Activated, LostHooks: job.Hooks.Lost,
@@ -303,6 +330,7 @@ func describeRestore(dir string, job restoreJob) Restored {
 	for _, s := range job.Streams {
 		r.Streams = append(r.Streams, RestoredStream{admin.StreamRef(s.Ref), Fate(s.Change), s.Before, s.After})
 	}
+	r.Ahead = devicesAhead(r.Streams, job.Keys.Previous, rows)
 	r.LackingBlobs = lackingBlobs(job)
 	r.Encrypted = job.Encrypted
 	r.UnreadBlobs = job.UnreadBlobs
@@ -327,6 +355,24 @@ func describeRestore(dir string, job restoreJob) Restored {
 	isUndo := job.Contents.Relay == "" && maintenance.HasAside(dir)
 	r.PairAgain = job.Keys.Active > 0 && r.ID != job.Contents.Relay && !isUndo
 	return r
+}
+
+// devicesAhead names the keys that have fetched entries which the streams lose. If a history differs,
+// any fetched entry may be lost.
+func devicesAhead(streams []RestoredStream, keys []admin.Key, rows []fetches.Row) (names []string) {
+	ahead := make(map[string]bool)
+	for _, row := range rows {
+		ahead[row.Key] = ahead[row.Key] || slices.ContainsFunc(streams, func(s RestoredStream) bool {
+			return store.Ref(s.StreamRef) == row.Ref() && s.Lost() && (s.Fate != FateBack || row.Position > s.Head)
+		})
+	}
+
+	for _, k := range keys {
+		if ahead[k.ID] {
+			names = append(names, k.Name)
+		}
+	}
+	return names
 }
 
 func lackingBlobs(job restoreJob) (list []admin.StreamRef) {

@@ -46,6 +46,15 @@ type Backups struct {
 
 	// KeyMissing means that backups are refused, because earlier backups are encrypted but Recipient is empty.
 	KeyMissing bool `json:"key_missing,omitempty"`
+
+	// Replaced lists the data that restores and repairs have moved aside. It is empty for a bucket.
+	Replaced []ReplacedData `json:"replaced,omitempty"`
+}
+
+// ReplacedData is a before-restore folder, which can be read and restored like a backup.
+type ReplacedData struct {
+	Folder string    `json:"folder"`
+	Time   time.Time `json:"time"` // of the restore or repair
 }
 
 // Backup is a backup that was read back and verified after it was written.

@@ -25,7 +25,14 @@ import (
 
 // Backups implements [admin.Relay].
 func (sv StoreView) Backups(context.Context) (admin.Backups, error) {
-	return toBackups(sv.backups.State()), nil
+	b := toBackups(sv.backups.State())
+	asides, _ := maintenance.Asides(sv.dir) // a failing disk is reported elsewhere
+	for _, path := range asides {
+		if replaced, ok := maintenance.AsideTime(path); ok {
+			b.Replaced = append(b.Replaced, admin.ReplacedData{Folder: path, Time: replaced})
+		}
+	}
+	return b, nil
 }
 
 func toBackups(s backup.State) admin.Backups {

@@ -72,6 +72,8 @@ type blobJob struct {
 	buffer bytes.Buffer
 	list   []byte // lines of the blob list
 
+	inPlace bool // the copies are the source's own blobs, so the backup must not write any
+
 	count, size  uint64 // of all blobs when the backup starts
 	held, copied uint64 // bytes
 	lost         int
@@ -135,7 +137,7 @@ func (j *job) startStream(ctx context.Context, w *archive.Writer, s store.Stream
 		if j.blobs.copies == nil {
 			data, err = blobstore.Read(ctx, j.Blobs, dir, b.ID, &j.blobs.buffer)
 			j.advanceBlob(len(data))
-		} else {
+		} else if !j.blobs.inPlace {
 			j.blobs.list = append(j.blobs.list, listLine(dir, b.ID)...)
 			err = j.copyBlob(ctx, dir, b)
 		}

@@ -7,15 +7,17 @@ import (
 	"os"
 	"path"
 	"strings"
+	"time"
 
 	"hearth/internal/bucket"
+	"hearth/relay/store/archive"
 	"hearth/relay/store/blobstore"
 )
 
-// Download is a local copy of a backup in a bucket. Its blobs stay there.
+// Download is a temporary file with a backup from a bucket, or from [Manager.Snapshot]. Its blobs stay in their store.
 type Download struct {
 	File  *os.File
-	URL   string // of the backup
+	URL   string // of a backup in a bucket
 	Blobs blobstore.Store
 
 	client *bucket.Client
@@ -69,20 +71,54 @@ func NewDownload(ctx context.Context, c bucket.Config, dirs ...string) (_ *Downl
 	}
 	defer body.Close()
 
-	for _, dir := range dirs {
-		if d.File, err = os.CreateTemp(dir, partPrefix+"*"+partSuffix); err == nil {
-			break
-		}
-	}
-	if err != nil {
+	if err := d.createFile(dirs); err != nil {
 		return nil, err
 	}
-	_ = os.Remove(d.File.Name()) // so that a kill leaves nothing; on Windows, Close does it
 
 	if _, err := io.Copy(d.File, body); err != nil {
 		return nil, fmt.Errorf("downloading %s: %w", name, err)
 	}
 	return d, nil
+}
+
+// Snapshot is like [NewDownload] for the manager's own data, which must not change. The backup is dated
+// made, has the private keys, and is not encrypted. The result takes over blobs, the store of the data's blobs.
+func (mgr *Manager) Snapshot(ctx context.Context, made time.Time, blobs blobstore.Store, dirs ...string) (_ *Download, err error) {
+	d := &Download{Blobs: blobs}
+	defer func() {
+		if err != nil {
+			d.Close()
+		}
+	}()
+
+	j := &job{Maker: mgr.maker, createdAt: made, compressed: true, heads: make(map[string]uint64)}
+	j.Free = nil
+	j.Files = func(bool) ([]archive.File, error) { return mgr.maker.Files(true) }
+	if _, err := j.plan(ctx, nil); err != nil {
+		return nil, err
+	}
+	if j.blobs.count > 0 {
+		j.blobs.copies = blobstore.NewListing(blobs)
+		j.blobs.inPlace = true
+	}
+
+	if err := d.createFile(dirs); err != nil {
+		return nil, err
+	}
+	if err := j.writeArchive(ctx, d.File); err != nil {
+		return nil, err
+	}
+	return d, nil
+}
+
+func (d *Download) createFile(dirs []string) (err error) {
+	for _, dir := range dirs {
+		if d.File, err = os.CreateTemp(dir, partPrefix+"*"+partSuffix); err == nil {
+			_ = os.Remove(d.File.Name()) // so that a kill leaves nothing; on Windows, Close does it
+			break
+		}
+	}
+	return err
 }
 
 // Close removes the local copy.

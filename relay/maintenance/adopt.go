@@ -39,7 +39,7 @@ func ReadAdopted(dir string) (list []AdoptedBlobs, err error) {
 
 // HasAside reports whether dir may have a folder with the data from before a restore.
 func HasAside(dir string) bool {
-	list, err := dirsWithPrefix(dir, asidePrefix)
+	list, err := Asides(dir)
 	return err != nil || len(list) > 0
 }
 

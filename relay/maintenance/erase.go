@@ -63,7 +63,7 @@ func (l *LiveBlobs) BlobDirs(ctx context.Context, ref store.Ref, current store.S
 
 // AsidesWith returns the before-restore folders in dir that hold a stream or are unreadable.
 func AsidesWith(ctx context.Context, dir string, ref store.Ref) ([]string, error) {
-	asides, err := dirsWithPrefix(dir, asidePrefix)
+	asides, err := Asides(dir)
 	return slices.DeleteFunc(asides, func(aside string) bool {
 		old := openCurrent(ctx, filepath.Join(aside, datafolder.DatabaseFile))
 		_ = old.close() // nothing was written

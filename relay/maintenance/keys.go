@@ -34,6 +34,7 @@ type KeyDiff struct {
 	Lost      []admin.Key // active only before the restore
 	Demoted   []admin.Key // administrators in the backup, but not after the restore
 	Active    int         // number of active keys after the restore
+	Previous  []admin.Key // active before the restore
 
 	toStore []store.AccessKey
 }
@@ -81,10 +82,16 @@ func diffKeys(files []archive.File, current []store.AccessKey) (KeyDiff, error) 
 
 	restored := byDigest(saved)
 	for _, key := range current {
-		after, kept := restored[string(key.Digest)]
-		if k := keyring.Describe(key); !k.Revoked.IsZero() {
+		k := keyring.Describe(key)
+		if !k.Revoked.IsZero() {
 			d.toStore = append(d.toStore, key)
-		} else if k.Active(now) && (!kept || !after.Revoked.IsZero()) {
+		}
+		if !k.Active(now) {
+			continue
+		}
+
+		d.Previous = append(d.Previous, k)
+		if after, kept := restored[string(key.Digest)]; !kept || !after.Revoked.IsZero() {
 			d.Lost = append(d.Lost, k)
 		}
 	}

@@ -15,7 +15,7 @@ import (
 // before-restore folder in dir needs them: those in its inventory, and the adopted ones, which
 // stand in for an inventory that is unreadable.
 func ProtectedBlobs(ctx context.Context, dir string, s blobstore.Stream) (map[protocol.BlobID]bool, error) {
-	asides, err := dirsWithPrefix(dir, asidePrefix)
+	asides, err := Asides(dir)
 	if err != nil || len(asides) == 0 {
 		return nil, err
 	}

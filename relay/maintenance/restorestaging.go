@@ -26,6 +26,26 @@ const (
 	asidePrefix  = "before-restore-"
 )
 
+// stampLayout formats the time in the names of those folders.
+const stampLayout = "20060102T150405Z"
+
+// AsideTime returns when the data in a before-restore folder was replaced. It reports false for
+// any other path, and for a folder without a database.
+func AsideTime(path string) (time.Time, bool) {
+	name, isAside := strings.CutPrefix(filepath.Base(path), asidePrefix)
+	stamp, _, _ := strings.Cut(name, "-")
+	replaced, err := time.Parse(stampLayout, stamp)
+	if !isAside || err != nil {
+		return time.Time{}, false
+	}
+
+	_, err = os.Stat(filepath.Join(path, datafolder.DatabaseFile))
+	return replaced, err == nil
+}
+
+// Asides returns the before-restore folders in dir.
+func Asides(dir string) ([]string, error) { return dirsWithPrefix(dir, asidePrefix) }
+
 // fileSuffixes names a file and those that SQLite may keep beside it. After a crash, the
 // latest commits are in the WAL.
 var fileSuffixes = []string{"", "-wal", "-shm"}
@@ -33,7 +53,7 @@ var fileSuffixes = []string{"", "-wal", "-shm"}
 // uniqueName returns an unused restore name, so that data set aside by an earlier restore
 // is not overwritten.
 func uniqueName(dir string, now time.Time) string {
-	stamp := now.UTC().Format("20060102T150405Z")
+	stamp := now.UTC().Format(stampLayout)
 	name := stamp
 	for n := 2; ; n++ {
 		if _, err := os.Lstat(filepath.Join(dir, asidePrefix+name)); err != nil {

@@ -37,7 +37,7 @@ func Describe(r relay.Restored) computer.RestorePreview {
 		LostKeys: keyNames(r.LostKeys), ActivatedKeys: keyNames(r.ActivatedKeys), Lacking: r.Lacking,
 		LostHooks: hookNames(r.LostHooks), ActivatedHooks: hookNames(r.ActivatedHooks), LackingBlobs: lacking,
 		OmittedSettings: r.OmittedSettings, UnreadSettings: r.UnreadSettings, DemotedKeys: keyNames(r.DemotedKeys),
-		StateRules: r.StateRules, HeldRules: r.HeldRules, OnHold: r.OnHold,
+		Ahead: r.Ahead, StateRules: r.StateRules, HeldRules: r.HeldRules, OnHold: r.OnHold,
 		URL:        r.URL,
 		Streams:    append(affected, others...),
 		Unreadable: r.Unreadable,

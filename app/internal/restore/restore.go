@@ -24,13 +24,14 @@ import (
 	"hearth/relay/backup"
 	"hearth/relay/backup/recovery"
 	"hearth/relay/datafolder"
+	"hearth/relay/maintenance"
 )
 
 // summaryName is the file in the data folder that describes the latest restore.
 const summaryName = "restored.json"
 
 // Open opens the backup that [Locate] has found. The caller must close the result's Source, which
-// is nil for a bucket. The data folder may supply the bucket's key.
+// is nil for a bucket and for replaced data. The data folder may supply the bucket's key.
 func Open(folder string, s Source, progress func(done, total uint64)) (r relay.Restore, err error) {
 	r.Progress = progress
 	r.AsCaller = runas.Caller
@@ -39,6 +40,10 @@ func Open(folder string, s Source, progress func(done, total uint64)) (r relay.R
 		c, err := withKey(folder, s.Request.Bucket)
 		r.Bucket = admin.Bucket(c)
 		return r, err
+	}
+	if _, isAside := maintenance.AsideTime(s.Request.File); isAside {
+		r.Aside = s.Request.File
+		return r, nil
 	}
 	r.Source, err = runas.Open(s.Request.File)
 	return r, err

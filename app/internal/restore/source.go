@@ -22,6 +22,7 @@ import (
 	"hearth/relay/admin/computer"
 	"hearth/relay/backup"
 	"hearth/relay/backup/recovery"
+	"hearth/relay/maintenance"
 )
 
 // folderTimeout is how long a backup folder that a recovery file names may take to answer. A NAS
@@ -146,7 +147,8 @@ func completeBucket(b admin.Bucket, p recovery.Places) admin.Bucket {
 
 func locateInPath(ctx context.Context, r computer.RestoreRequest) (Source, error) {
 	return asCaller(ctx, func() (Source, error) {
-		if info, err := os.Stat(r.File); err != nil || !info.IsDir() {
+		_, isAside := maintenance.AsideTime(r.File)
+		if info, err := os.Stat(r.File); err != nil || !info.IsDir() || isAside {
 			return Source{Request: r}, nil //nolint:nilerr // opening it reports the error
 		}
 		return newestInFolder(r)

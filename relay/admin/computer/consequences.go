@@ -34,7 +34,8 @@ func (s RestoreSummary) Consequences(list func(names []string, limit int) string
 	addStep(s.Newer.OldKey, "OLD KEY", "This backup's recovery file was replaced later, so new backups need a new recovery file.",
 		"recovery create NEW_FILE", "After the restore, choose Backup settings > Recovery file… > New file… on the Backups screen.")
 	add(s.Affected > 0, "later changes", "The backup lacks later changes of "+english.Plural(s.Affected, "folder or app", "folders or apps")+". "+
-		"Computers upload the files that they have, but not those that they have left off. Apps may have to sync again.")
+		"Devices may have the only copy, and must send it again. Computers upload the files that they have, but not those that they have left off.")
+	add(len(s.Ahead) > 0, "ahead", "These devices are ahead of the backup: "+every(s.Ahead)+". Do not reset their apps before they have sent their changes again.")
 
 	// Access.
 	add(s.PairAgain, "devices", "All devices must pair again or install the new CA, because only encrypted backups keep the relay's identity.")

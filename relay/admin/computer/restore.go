@@ -41,7 +41,7 @@ var ErrRecoveryFileNeeded = errors.New("this backup is encrypted: choose its rec
 
 // RestoreRequest holds the paths of the files to restore from.
 type RestoreRequest struct {
-	File         string // a backup or a backup folder; empty for the places that the recovery file names
+	File         string // a backup, a backup folder or a before-restore folder; empty for the places that the recovery file names
 	RecoveryFile string // an age identity file; empty for an unencrypted backup
 
 	// Bucket, if it has a URL, replaces File. The URL selects the newest backup under a prefix,
@@ -79,6 +79,8 @@ type RestoreSummary struct {
 
 	// Affected counts the streams that lose entries, except for system events.
 	Affected int `json:"affected"`
+
+	Ahead []string `json:"ahead,omitempty"` // names of devices that have fetched some of those entries
 
 	PairAgain     bool     `json:"pair_again"`               // all devices must pair again
 	LostKeys      []string `json:"lost_keys,omitempty"`      // names of keys that stop working

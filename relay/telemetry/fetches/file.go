@@ -78,6 +78,11 @@ func Load(ctx context.Context, dir string, s Store, logger *slog.Logger, changed
 	return t
 }
 
+// SavedRows returns the rows of a stopped relay. A refusal appears as a row at position 0.
+func SavedRows(dir string) []Row {
+	return appstate.ReadOptional[[]Row](dir, datafolder.FetchesFile, nil)
+}
+
 // restore adds a saved record if it fits the state of its stream.
 func (t *Table) restore(r record, stream store.State) {
 	if r.Refusal != nil {

@@ -33,16 +33,20 @@ type listedBackup struct {
 	admin.Backup
 	source   computer.RestoreRequest // without a recovery file
 	warnings []string
+	replaced bool // it is the data that a restore or repair has replaced, and has no size
 }
 
 func (b listedBackup) destination() string {
-	if b.source.Bucket.URL != "" {
+	switch {
+	case b.replaced:
+		return "Relay"
+	case b.source.Bucket.URL != "":
 		return offsiteName
 	}
 	return homeName
 }
 
-// listBackups returns the backups of both destinations, newest first.
+// listBackups returns the backups of both destinations and the replaced data, newest first.
 func listBackups(home admin.Backups, offsite admin.Offsite, recipient string) (list []listedBackup) {
 	add := func(state admin.Backups, source func(name string) computer.RestoreRequest) {
 		for i, b := range slices.Concat(state.Kept, state.Uncounted, state.Others) {
@@ -58,6 +62,13 @@ func listBackups(home admin.Backups, offsite admin.Offsite, recipient string) (l
 		b.URL += "/" + name
 		return computer.RestoreRequest{Bucket: b}
 	})
+
+	for _, data := range home.Replaced {
+		list = append(list, listedBackup{
+			Name: data.Folder, Made: data.Time, source: computer.RestoreRequest{File: data.Folder}, replaced: true,
+			warnings: []string{"replaced by a restore or repair", "may have the only copy"},
+		})
+	}
 
 	slices.SortStableFunc(list, func(a, b listedBackup) int { return b.Made.Compare(a.Made) })
 	return list
@@ -180,6 +191,9 @@ func (l *backupList) Row(i int) widgets.RowState {
 	}
 
 	row := widgets.RowState{Cells: []string{format.DateTime(b.Made), b.destination(), humanize.Bytes(size), note}}
+	if b.replaced {
+		row.Cells[2] = ""
+	}
 	if len(b.warnings) > 0 {
 		row.Cells[3] = strings.Join(b.warnings, " · ")
 		row.Colors = []fyne.ThemeColorName{3: theme.ColorNameWarning}

@@ -66,6 +66,22 @@ func TestListHasBothDestinations(t *testing.T) {
 	}
 }
 
+func TestListOffersReplacedData(t *testing.T) {
+	const aside = "/data/before-restore-20270101T000000Z"
+	s, v := openBackups(t)
+	state := manyBackups(s.Now.AddDate(0, 0, -1))
+	state.home.Replaced = []admin.ReplacedData{{Folder: aside, Time: s.Now}}
+	v.show(state)
+	uitest.WantText(t, v.list.footer, "Replaced by a restore or repair; may have the only copy")
+
+	var chosen string
+	s.Env.Restore = func(path string) { chosen = path }
+	uitest.TapText(t, v.content, "Restore…")
+	if chosen != aside {
+		t.Errorf("Restore… opens %q, want %q", chosen, aside)
+	}
+}
+
 // The first daily backup is also the first of its month, which must not read like a schedule.
 func TestListExplainsRetention(t *testing.T) {
 	s, v := openBackups(t)

@@ -65,7 +65,7 @@ func (p preview) content(offer fyne.CanvasObject) fyne.CanvasObject {
 	if !p.Unused() {
 		page.Add(newChangeTable(p))
 		page.Add(warning)
-		page.Add(text("The relay's data, rules and devices return to that time. Its current data is kept in a before-restore folder inside the data folder."))
+		page.Add(text("The relay's data, rules and devices return to that time. Its current data is kept, and appears under Backups."))
 		page.Add(text(foldersNote))
 		return page
 	}

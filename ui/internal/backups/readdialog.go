@@ -156,7 +156,7 @@ func (d *readDialog) showProblem(err error) {
 // locateFolder asks for this computer's path of the backup folder.
 func (d *readDialog) locateFolder() {
 	widgets.FileDialog{Title: "Locate the backup folder"}.ChooseFolder(d.window, func(path string) {
-		d.request.File = filepath.Join(path, d.backup.Name)
+		d.request.File = filepath.Join(path, filepath.Base(d.backup.Name))
 		d.start()
 	})
 }

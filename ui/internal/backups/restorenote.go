@@ -41,7 +41,7 @@ func (n *RestoreNote) Load() (show func()) {
 	s := n.env.Restorer.LastRestore()
 	note := "The backup from " + format.DateTime(s.Made) + " was restored on " + format.DateTime(s.Restored) + "."
 	if s.Aside != "" {
-		note += " The replaced data is kept in the data folder, in " + filepath.Base(s.Aside) + "."
+		note += " The replaced data is kept in the data folder, in " + filepath.Base(s.Aside) + ", and appears under Backups."
 	}
 	note = strings.TrimSpace(note + "\n" + consequences(s))
 

@@ -41,7 +41,7 @@ type Restore struct {
 
 // Help returns the detailed help text.
 func (Restore) Help() string {
-	return `Verifies a backup and restores it. The relay must be stopped. A backup folder or a bucket means its newest backup. A bucket's key comes from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Existing data is never removed: it is moved to before-restore-TIME in the data folder.
+	return `Verifies a backup and restores it. The relay must be stopped. A backup folder or a bucket means its newest backup. A bucket's key comes from AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Existing data is never removed: it is moved to before-restore-TIME in the data folder, which also works as a source.
 
 --list, --dry-run and --to restore nothing, so they also work beside a running relay. --dry-run checks the whole backup. --to writes the current files of each synced folder into a directory, and replaces no file.
 
@@ -52,10 +52,10 @@ Output: each stream is listed with one of these results.
   same       unchanged; readers are unaffected
   forward    the backup has more entries; readers are unaffected
   new        did not exist before
-  back       ends earlier; readers past that point must resync
-  diverged   history differs; readers must resync
-  replaced   another stream has this name now; readers must resync
-  gone       not in the backup; readers get "not found"
+  back       ends earlier; devices past that point must send their later entries again
+  diverged   history differs; devices must send the lost entries again
+  replaced   another stream has this name now; devices must send their entries again
+  gone       not in the backup; devices must send their entries again
 
 Examples:
 
@@ -195,13 +195,7 @@ func (c Restore) printRestored(out io.Writer, folder string, source restore.Sour
 		}
 	}
 
-	listAll := func(names []string, _ int) string { return wording.ListFunc(names, len(names), escape.Quote) }
-	for _, consequence := range result.Summary.Consequences(listAll) {
-		fmt.Fprintf(t, "%s\t%s\n", consequence.Label, terminal.Printable(consequence.Text))
-		if consequence.Command != "" {
-			fmt.Fprintln(t, "\tCommand:", command(consequence.Command))
-		}
-	}
+	printConsequences(t, folder, result.Summary)
 
 	isNewRecovery := func(s relay.RestoredStream) bool { return s.Name == admin.RecoveryStream && s.Fate == relay.FateNew }
 	if slices.ContainsFunc(result.Streams, isNewRecovery) {
@@ -209,6 +203,17 @@ func (c Restore) printRestored(out io.Writer, folder string, source restore.Sour
 		fmt.Fprintln(t, "folders\tStart the relay, and join each folder with:", command("sync DIR --recovery-file "+file))
 	}
 	return t.Flush()
+}
+
+// printConsequences writes a row for each consequence, and for its command.
+func printConsequences(table io.Writer, folder string, s computer.RestoreSummary) {
+	listAll := func(names []string, _ int) string { return wording.ListFunc(names, len(names), escape.Quote) }
+	for _, consequence := range s.Consequences(listAll) {
+		fmt.Fprintf(table, "%s\t%s\n", consequence.Label, terminal.Printable(consequence.Text))
+		if consequence.Command != "" {
+			fmt.Fprintln(table, "\tCommand:", escape.TerminalText(config.Command(folder, consequence.Command)))
+		}
+	}
 }
 
 // request returns what the arguments select.
@@ -233,6 +238,12 @@ func describeStream(ref admin.StreamRef) string { return terminal.Printable(rest
 // the streams.
 func (c Restore) explainError(out io.Writer, folder string, err error) error {
 	if newer, ok := errors.AsType[*relay.NewerError](err); ok {
+		t := terminal.NewTable(out)
+		printConsequences(t, folder, restore.Describe(relay.Restored{Streams: newer.Streams, Ahead: newer.Ahead}).RestoreSummary)
+		if err := t.Flush(); err != nil {
+			return err
+		}
+
 		if err := printStreamChanges(out, newer.Streams); err != nil {
 			return err
 		}
