@@ -152,7 +152,7 @@ func TestResumingJob(t *testing.T) {
 	h.killRelay()
 	h.run(0, `hearth restore "$HEARTH_DATA"/backups/*.backup --force`)
 	h.killRelay = startRelay(t, h.data)
-	for _, reason := range []string{"it now ends before", "it differs", "delete the cursor file"} {
+	for _, reason := range []string{"it now ends before", "it differs", "only copy", "delete the cursor file"} {
 		add(1)
 		wantStop(reason)
 	}

@@ -16,7 +16,8 @@ import (
 const accessPatience = 3 * time.Second
 
 var errOtherAccount = errors.New("the state file may belong to another account: give each account its own state file, " +
-	"or, if it is yours and the relay was wiped, open it with its passphrase and reset the stream")
+	"or, if it is yours and the relay was wiped, keep it and the app's data, which may be the only copy, " +
+	"open it with its passphrase, reset the stream, and push the data again")
 
 // accessHash returns what the state file keeps of the access key. It covers the stream's identity,
 // so that a held batch never reaches a stream for which it was not encrypted.

@@ -14,14 +14,18 @@ import (
 	"hearth/relay/protocol"
 )
 
-// These errors mean that the relay no longer has what this device has read or written. Call
-// [Stream.Reset] to start over. After a change of the access key, the first two can also mean that
-// the state file belongs to another account. Use [errors.Is] to test for the errors of this package.
+// mustResend ends the messages about a lost history. It is no hint, because apps print only the message.
+const mustResend = " (this device may have the only copy of the lost entries, and must send them again)"
+
+// These errors mean that the relay no longer has what this device has read or written. The device may
+// have the only copy, so keep the app's data, call [Stream.Reset], and push what the stream lacks.
+// After a change of the access key, the first two can also mean that the state file belongs to
+// another account. Use [errors.Is] to test for the errors of this package.
 var (
 	ErrNotFound = errors.New("stream not found on the relay")
-	ErrReplaced = errors.New("the stream was replaced by another of the same name")
-	ErrAhead    = errors.New("the relay has lost entries, probably in a restore")
-	ErrDiverged = errors.New("the relay has a different history, probably after a restore")
+	ErrReplaced = errors.New("the stream was replaced by another of the same name" + mustResend)
+	ErrAhead    = errors.New("the relay has lost entries, probably in a restore" + mustResend)
+	ErrDiverged = errors.New("the relay has a different history, probably after a restore" + mustResend)
 )
 
 var (

@@ -21,7 +21,8 @@ const (
 // cursor to the start, and sets the unsent items aside in the state file. Stop Sync and Pull before
 // calling Reset, and clear the app's copy of the cursor.
 //
-// The app should then pull, and push the items that the stream has lost. The next [Stream.Flush] or
+// The device may have the only copy of the items that the stream has lost, and Reset does not send them.
+// So the app must keep its data, pull, and push those items. The next [Stream.Flush] or
 // [Stream.Sync] sends the unsent items behind those items. It omits no item, because equal bytes can be
 // another change. An app that pushes its unsent items again calls [Stream.ResetAndDiscard] instead.
 //

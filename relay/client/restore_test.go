@@ -103,6 +103,14 @@ func TestRestoreRecipeSurvivesKills(t *testing.T) {
 	}
 }
 
+func TestLostHistoryErrorsAskToResend(t *testing.T) {
+	for _, err := range []error{client.ErrAhead, client.ErrDiverged, client.ErrReplaced} {
+		if !strings.Contains(err.Error(), "only copy") || !strings.Contains(err.Error(), "send them again") {
+			t.Errorf("%q does not ask the app to send its entries again", err)
+		}
+	}
+}
+
 func TestRestoreRecipeSurvivesLostStateFile(t *testing.T) {
 	options, _ := client.StartRelay(t)
 	options.State = ""

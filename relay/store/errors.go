@@ -36,7 +36,7 @@ type ReplacedError struct {
 }
 
 func (e *ReplacedError) Error() string {
-	return fmt.Sprintf("stream %q was replaced and now has identity %s instead of %s: read it from the start", e.Name, e.Now, e.Sent)
+	return fmt.Sprintf("stream %q was replaced and now has identity %s instead of %s", e.Name, e.Now, e.Sent)
 }
 
 // AheadError reports that a cursor is past the stream's head.

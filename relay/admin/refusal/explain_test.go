@@ -92,6 +92,22 @@ func TestExplanationsIncludeDetails(t *testing.T) {
 	}
 }
 
+func TestLostHistoryBeginsWithOnlyCopy(t *testing.T) {
+	list := []refusal.Explanation{refusal.Explain(admin.Refusal{Code: "forbidden", Cause: cause.Erased})}
+	for _, code := range []string{"cursor_ahead", "cursor_diverged", "stream_replaced", "stream_not_found"} {
+		list = append(list, refusal.Explain(admin.Refusal{Code: code, Position: 4}))
+	}
+	for _, answer := range []admin.Answer{admin.AnswerAhead, admin.AnswerDiverged, admin.AnswerReplaced} {
+		list = append(list, refusal.ExplainVerdict(admin.Verdict{Answer: answer}, admin.Stream{}))
+	}
+
+	for _, e := range list {
+		if !strings.HasPrefix(e.Advice, "The device may have the only copy") || !strings.Contains(e.Advice, "send") {
+			t.Errorf("%s has the remedy %q", e.Title, e.Advice)
+		}
+	}
+}
+
 func TestRoutineRefusals(t *testing.T) {
 	for _, test := range []struct {
 		refusal admin.Refusal

@@ -9,9 +9,13 @@ import (
 
 // Hints shared by several explanations.
 const (
-	hintReplaced = "If you recreated the stream on purpose, reset the app's sync. Otherwise find the relay or backup that has the original stream."
-	hintAhead    = "Restore a newer backup if you have one. Otherwise make the app sync from the start."
-	hintDiverged = "Make the app read the stream again from the start. If the app has entries that the relay lacks, it must send them again."
+	// hintResend begins each remedy for a lost history, because an app that only starts over drops its copy.
+	hintResend = "The device may have the only copy of what the relay lacks, so its app must send that again. " +
+		"Until then, do not reset the app or clear its data. If the app cannot send it, export the data from the app first."
+
+	hintReplaced = hintResend + " If you did not restore or wipe the relay, first check that the app uses the right relay and key."
+	hintAhead    = hintResend + " A newer backup, or the data that the restore replaced, may also have it; see Backups."
+	hintDiverged = hintResend
 	hintCopy     = "Stop any app that writes to the stream, then start the copy again. It resumes where it stopped."
 	hintMissing  = "No action needed if it was removed on purpose. Otherwise check the app's settings."
 	hintUnknown  = "Update Hearth for an explanation."
@@ -65,14 +69,14 @@ var requestTemplates = []template{
 		when:  causedBy(cause.Erased), // forbidden, or stream_not_found if the batch names its stream
 		title: "A client tried to write to {stream}, which was erased.",
 		cause: "The name is blocked, so that apps do not upload their data again.",
-		hint:  "Remove the folder or stream from that app, or release the name in Streams or with “{release}”.",
+		hint:  "The device may have the only copy. To let it send the data again, release the name in Streams or with “{release}”. Otherwise remove the folder or stream from that app.",
 	},
 	{
 		code:  "stream_not_found",
 		when:  knowsStream,
 		title: "An app knows {stream}, but the relay does not have it.",
 		cause: "The app has used this stream before, here or on another relay. Creating it again would hide that its data is missing.",
-		hint:  "If the data was moved or restored, bring back the correct copy. If you removed it on purpose, reset the app's sync.",
+		hint:  hintReplaced,
 	},
 	{
 		code:    "stream_not_found",

@@ -198,9 +198,10 @@ func (t *tail) explain(ctx context.Context, err error) error {
 
 	entryStream{relay: t.relay, name: protocol.Name(t.command.Stream)}.showCursor(ctx, changed.cursor)
 
-	hint := startOverHint + "; entries may then repeat"
+	const resend = "the job's earlier output may be the only copy of the lost entries, so keep it, and append those entries again; then "
+	hint := resend + startOverHint + "; entries may then repeat"
 	if changed.found.Stream != changed.cursor.Stream {
-		hint = "check the stream, --space and --data; if they are right, " + startOverHint
+		hint = "check the stream, --space and --data; if they are right, " + resend + startOverHint
 	}
-	return cause.WithHint(fmt.Errorf("cannot resume from %s: %w", *t.command.CursorFile, err), hint)
+	return cause.ReplaceHint(fmt.Errorf("cannot resume from %s: %w", *t.command.CursorFile, err), hint)
 }

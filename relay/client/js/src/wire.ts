@@ -19,6 +19,8 @@ const CODES = new Map<unknown, ErrorCode>([
   ['storage_full', 'quota'],
 ])
 
+const MUST_RESEND = '. This device may have the only copy of the lost items, so keep its store, and send them again with reset()'
+
 export interface Page {
   identity: Uint8Array
   epoch: number
@@ -40,7 +42,8 @@ export class Refusal extends HearthError {
     const text = problem.get(1)
     const message = typeof text === 'string' ? text.slice(0, 300).replace(/\p{Cc}/gu, ' ') : `HTTP ${status || 'redirect'}`
     const code = CODES.get(problem.get(0)) ?? statusCode(status, message)
-    super(code, `${code === 'unavailable' ? 'the relay is unavailable' : 'the relay refused the request'}: ${message}`)
+    const remedy = ['ahead', 'diverged', 'replaced'].includes(code) ? MUST_RESEND : ''
+    super(code, `${code === 'unavailable' ? 'the relay is unavailable' : 'the relay refused the request'}: ${message}${remedy}`)
 
     const epoch = problem.get(3)
     const seconds = problem.get(5)

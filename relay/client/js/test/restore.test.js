@@ -97,7 +97,7 @@ test('without Handler.missing, the app decides, and reset sends the lost items o
   await a.send('lost of a')
   await until(() => b.lines.has('lost of a'))
   await relay.restore(backup)
-  await assert.rejects(a.send('queued'), { code: 'ahead' })
+  await assert.rejects(a.send('queued'), { code: 'ahead', message: /only copy.*send them again/ })
 
   for (const { stream } of [a, b]) {
     await stream.reset()
