@@ -3,6 +3,7 @@ package ui
 import (
 	"net/http"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"fyne.io/fyne/v2"
@@ -112,7 +113,10 @@ func TestStuckDeviceAfterRestore(t *testing.T) {
 
 	uitest.TapText(t, s.window.content, "View refusal")
 	s.Drain()
-	uitest.WantText(t, s.Dialog(), "Laptop is refused at position 12 (cursor_ahead)", "Restore a newer backup", "make the app sync from the start")
+	uitest.WantText(t, s.Dialog(), "Let Laptop send its changes again", "The device may have the only copy")
+	if text := uitest.VisibleText(s.Dialog()); strings.Count(text, "cursor_ahead") != 1 {
+		t.Errorf("the dialog does not show the code once: %q", text)
+	}
 	s.TapDialog("Close")
 
 	s.window.showTitle(devicesTitle)
@@ -126,7 +130,7 @@ func TestStuckDeviceAfterRestore(t *testing.T) {
 	s.Reload()
 	uitest.TapText(t, s.window.content, "2 devices are refused")
 	s.Drain()
-	uitest.WantText(t, s.Dialog(), "Laptop is refused at position 12", "a client without a key is refused at position 12")
+	uitest.WantText(t, s.Dialog(), "Let Laptop send its changes again", "Let a client without a key send its changes again")
 	s.TapDialog("Dismiss")
 	s.Reload()
 	uitest.WantNoText(t, s.window.content, "refused")

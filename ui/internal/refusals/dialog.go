@@ -7,9 +7,10 @@ import (
 	"fyne.io/fyne/v2"
 
 	"hearth/relay/admin"
+	"hearth/relay/admin/refusal"
+	"hearth/relay/protocol"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
-	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
 )
 
@@ -38,10 +39,13 @@ func showDialog(env *shell.Env, w fyne.Window, list []admin.Fetch) {
 			env.Navigate(l)
 		})
 		row.set(*f.Refusal, false, env)
-		if len(list) > 1 { // otherwise the title says it
-			heading := widgets.Bold(format.Refused([]admin.Fetch{f}))
-			heading.Truncate = true
-			rows.Add(widgets.Padded(heading, style.Gap, 0))
+		row.title.Set(action(f))
+		row.title.Hidden = len(list) == 1 // the dialog's title says it
+		if isOutdated(f) {                // the advice and the relay's message would repeat the action
+			withoutMessage := *f.Refusal
+			withoutMessage.Message = ""
+			row.cause.Set(refusal.Explain(withoutMessage).What)
+			row.advice.Hidden = true
 		}
 		rows.Add(row.content)
 		ids = append(ids, f.ID())
@@ -51,6 +55,22 @@ func showDialog(env *shell.Env, w fyne.Window, list []admin.Fetch) {
 		env.RunAsync(func(ctx context.Context) (func(), error) { return env.Reload, env.Owner.DismissRefusals(ctx, ids) },
 			func(err error) { widgets.ShowError(w, "Cannot dismiss the refusal", err) })
 	})
+
+	title := "What these devices need"
+	if len(list) == 1 {
+		title = action(list[0])
+	}
 	size := fyne.NewSize(min(dialogWidth, w.Canvas().Size().Width), 0)
-	dialog = widgets.ShowDialog(w, format.Refused(list), size, rows, dismiss, widgets.CloseButton())
+	dialog = widgets.ShowDialog(w, title, size, rows, dismiss, widgets.CloseButton())
+}
+
+func isOutdated(f admin.Fetch) bool { return f.Refusal.Code == string(protocol.EpochBehind) }
+
+// action names the device of a lasting refusal, and what it needs.
+func action(f admin.Fetch) string {
+	device := format.ShortenMiddle(f.Reader(), format.MaxTitleLen)
+	if isOutdated(f) {
+		return "Update the app on " + device
+	}
+	return "Let " + device + " send its changes again"
 }

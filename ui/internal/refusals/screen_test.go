@@ -156,6 +156,18 @@ func TestRemedyHasItsOwnLine(t *testing.T) {
 	}
 }
 
+func TestDialogLeadsWithDeviceAndAction(t *testing.T) {
+	s := newFixture(t)
+	outdated := admin.Refusal{Code: "epoch_behind", Stream: "notes", Message: "update the app that writes it", Last: s.Now}
+	showDialog(s.Env, s.Frame, []admin.Fetch{{Device: "tablet", Refusal: &outdated}})
+
+	uitest.WantText(t, s.Dialog(), "Update the app on tablet")
+	text := strings.ToLower(uitest.VisibleText(s.Dialog()))
+	if strings.Count(text, "update the app") != 1 || strings.Count(text, "epoch_behind") != 1 {
+		t.Errorf("got %q, want the action and the code once", text)
+	}
+}
+
 func TestCopyRefusal(t *testing.T) {
 	s := newFixture(t)
 	last := time.Date(2026, 5, 1, 8, 55, 7, 0, time.Local)
