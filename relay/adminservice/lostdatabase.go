@@ -9,6 +9,11 @@ import (
 	"hearth/relay/store/sqlite"
 )
 
+// lossAdvice names all files of a database. After a crash, the latest commits are in the WAL, and SQLite
+// would apply the new database's WAL to the former database.
+const lossAdvice = "Devices may have the only copy of some changes, and must send them again. Stop the relay. If you have the former database, " +
+	"move all files whose names start with " + datafolder.DatabaseFile + " to another folder, and put all the former ones back. Otherwise restore a backup. "
+
 // LossProblems reports that the database in dir has replaced a missing one. A restore ends that,
 // and so does putting the former database back.
 func LossProblems(ctx context.Context, dir string, db *sqlite.Reader) problem.List {
@@ -19,8 +24,7 @@ func LossProblems(ctx context.Context, dir string, db *sqlite.Reader) problem.Li
 
 	if loss.Timeline == "" {
 		title := "The relay once started without its database, and the record of that is damaged."
-		advice := "If data is still missing, stop the relay, and put " + datafolder.DatabaseFile + " back or restore a backup. " +
-			"To end this warning, delete " + datafolder.LossFile + " in the data folder."
+		advice := lossAdvice + "If no data is missing, do neither. To end this warning, delete " + datafolder.LossFile + " in the data folder."
 		return problem.List{problem.New(problem.DatabaseLost, title, advice)}
 	}
 
@@ -30,7 +34,7 @@ func LossProblems(ctx context.Context, dir string, db *sqlite.Reader) problem.Li
 	}
 
 	title := "The database was missing on " + loss.Time.Local().Format(time.DateOnly) + ", so the relay started empty."
-	advice := "Stop the relay, and put " + datafolder.DatabaseFile + " back or restore a backup. The earlier backups are being kept. " +
+	advice := lossAdvice + "The earlier backups are being kept. " +
 		"If you meant to start empty, delete " + datafolder.LossFile + " in the data folder."
 	return problem.List{problem.New(problem.DatabaseLost, title, advice)}
 }

@@ -67,6 +67,7 @@ func otherBackupProblems(s backup.State) problem.List {
 
 	title := "Backups in " + s.Folder + " hold data that this relay lacks."
 	advice := fmt.Sprintf("They are of a lost database, or from before a restore or a repair (%d in total; the newest is %s). "+
-		"Hearth keeps them until you restore one, or delete them on the Backups screen or with %s.", len(s.Others), s.Others[0].Name, command)
+		"They may be its only copy, so Hearth keeps them. Restore one, or let the devices send their changes again, "+
+		"and only then delete them on the Backups screen or with %s.", len(s.Others), s.Others[0].Name, command)
 	return problem.List{problem.New(problem.OtherBackups, title, advice)}
 }

@@ -148,7 +148,7 @@ func (s *startup) diagnose(ctx context.Context) computer.StartupProblem {
 	p.LatestBackup = backup.Newest(settings.BackupPlan().Folder)
 	switch {
 	case errors.Is(s.lastStartErr, errDatabaseMissing):
-		p.Cause, p.Hint = computer.CauseMissingDatabase, "If you moved hearth.db, put it back and try again. Otherwise, a backup brings your data back."
+		p.Cause, p.Hint = computer.CauseMissingDatabase, "If you moved hearth.db, put it back with any hearth.db-wal, and try again. Otherwise, a backup brings your data back."
 	case cause.Has[*access.IdentityError](s.lastStartErr):
 		p.Cause = computer.CauseCorruptIdentity
 		p.Hint = "A repair takes only the key from an encrypted backup. " +

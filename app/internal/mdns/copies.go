@@ -34,7 +34,8 @@ const (
 
 const copyAdvice = "Both have the same ID, so a device may write to either, and their data drifts apart. " +
 	"Stop Hearth on the computer that you no longer use, and turn off its service or start at login. " +
-	"To keep both, give one of them a new data folder and pair its devices again."
+	"To keep both, give one of them a new data folder and pair its devices again. " +
+	"Either way, keep the old data folder, and let the devices send their changes again."
 
 // copies describes the other computers that have this relay's identity, as after its data
 // folder was copied.

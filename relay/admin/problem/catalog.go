@@ -116,7 +116,7 @@ var (
 	VersionMismatch = declare("version_mismatch", admin.SeverityWarning, StatusOnly, "other version", "This program cannot check or manage the relay.", "")
 	other           = declare("other", admin.SeverityWarning, Devices, "needs attention", "The relay has a warning.", "")
 
-	CopiedFolder   = declare("copied_folder", admin.SeverityNotice, 0, "copied data folder", "This data folder is a copy.", "It has the same access keys and automations. To use only this copy, stop the original, rename its data folder, and restart this copy.")
+	CopiedFolder   = declare("copied_folder", admin.SeverityNotice, 0, "copied data folder", "This data folder is a copy.", "It has the same access keys and automations. To use only this copy, stop the original, rename its data folder, and restart this copy. Keep that folder, because the copy lacks its later changes.")
 	BackupDiskAway = declare("backup_disk_away", admin.SeverityNotice, 0, "backup disk not connected", "The backup disk is not connected.", "Connect it for the next backup.")
 	NoLANAddress   = declare("no_lan_address", admin.SeverityNotice, 0, "no LAN address", "The relay is shared, but has no LAN address.", "Connect it to your network, and check the address on which it listens.")
 	NotAnnounced   = declare("not_announced", admin.SeverityNotice, 0, "not announced", "The relay is not announced, so devices cannot find it.", "")

@@ -171,5 +171,6 @@ func (u *unrecovered) warning(state string, x *index) (string, error) {
 	}
 	return "neither the restored relay nor this computer has the latest version of " + files +
 		". An earlier version may be current or in the history, perhaps under its old name. Unless another computer has the latest version, " +
-		"keep the relay's before-restore folder and any later backup, which may have the only copy", nil
+		"keep the relay's before-restore folder and any later backup, which may have the only copy. " +
+		`Get the files from there with "Get files…" under Backups, or with "hearth restore SOURCE --to DIR"`, nil
 }
