@@ -3,7 +3,11 @@ package devices
 import (
 	"testing"
 
+	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/theme"
+
 	"hearth/relay/admin"
+	"hearth/ui/internal/style"
 )
 
 func TestAddressAndVersion(t *testing.T) {
@@ -15,6 +19,29 @@ func TestAddressAndVersion(t *testing.T) {
 	} {
 		if got := addressAndVersion(key); got != want {
 			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestState(t *testing.T) {
+	current := admin.Fetch{KeyID: "1", Position: 4, Head: 4}
+	refused := func(code string) admin.Fetch { return admin.Fetch{KeyID: "1", Refusal: &admin.Refusal{Code: code}} }
+	for _, test := range []struct {
+		alert   string
+		fetches []admin.Fetch
+		want    string
+		color   fyne.ThemeColorName
+	}{
+		{"", nil, "Unknown", style.ColorMuted},
+		{"", []admin.Fetch{current}, "Up to date", theme.ColorNameSuccess},
+		{"", []admin.Fetch{{KeyID: "1", Head: 4}, current}, "Behind", style.ColorMuted},
+		{admin.SyncAlertRaised, []admin.Fetch{current}, "Not syncing", theme.ColorNameWarning},
+		{"", []admin.Fetch{refused("cursor_ahead"), current}, "Cannot sync", theme.ColorNameWarning},
+		{"", []admin.Fetch{refused("epoch_behind"), current}, "Needs update", theme.ColorNameWarning},
+	} {
+		got, color := State(admin.Key{SyncAlert: test.alert}, test.fetches)
+		if got != test.want || color != test.color {
+			t.Errorf("got %q in %s, want %q in %s", got, color, test.want, test.color)
 		}
 	}
 }

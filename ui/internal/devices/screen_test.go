@@ -42,7 +42,7 @@ func TestRevoke(t *testing.T) {
 		s.Reload()
 	}
 	uitest.WantText(t, s.View.content, "The access key of “Phone” is revoked", "still has the keys of its synced folders")
-	uitest.WantText(t, s.View.table, "Laptop read and write")
+	uitest.WantText(t, s.View.table, "Laptop", "read and write")
 	uitest.WantNoText(t, s.View.table, "Phone")
 }
 
@@ -62,15 +62,15 @@ func TestDeviceThatIsBehind(t *testing.T) {
 	s.Relay.ServeHTTP(httptest.NewRecorder(), read)
 	s.Reload()
 	uitest.WantNoText(t, s.View.rows[0].content, "fetch")
-	uitest.WantText(t, s.View.rows[1].content, "127.0.0.1", "up to date in 1 stream")
+	uitest.WantText(t, s.View.rows[1].content, "Up to date", "read and write · 127.0.0.1", "up to date in 1 stream")
 
 	s.Write("notes", "c", "d", "e")
 	s.Reload()
-	uitest.WantText(t, s.View.rows[1].content, "3 behind in notes, last fetch just now")
+	uitest.WantText(t, s.View.rows[1].content, "Behind", "3 behind in notes, last fetch just now")
 
 	s.Env.Owner = relayWithoutFetches{s.Env.Owner}
 	s.Reload()
-	uitest.WantText(t, s.View.table, "Desktop", "Cannot show which device is behind")
+	uitest.WantText(t, s.View.table, "Desktop", "Unknown", "Cannot show which device is behind")
 	uitest.WantNoText(t, s.View.table, "notes")
 }
 
@@ -82,7 +82,7 @@ func TestExpiredKeyIsListedForAWeek(t *testing.T) {
 	}
 	s.Now = s.Now.Add(keepExpired)
 	s.Reload()
-	uitest.WantText(t, s.View.table, "guests / Guest expired")
+	uitest.WantText(t, s.View.table, "guests / Guest", "Expired")
 	uitest.WantNoText(t, s.View.table, "Revoke")
 	s.Now = s.Now.Add(2 * time.Hour)
 	s.Reload()
@@ -165,7 +165,7 @@ func TestRename(t *testing.T) {
 	uitest.WantText(t, s.Dialog(), "choose another name")
 	s.Submit(" **Küche** ")
 	s.Reload()
-	uitest.WantText(t, s.View.content, "**Küche** read and write")
+	uitest.WantText(t, s.View.content, "**Küche** never")
 	if s.Dialog() != nil {
 		t.Error("the dialog is still open")
 	}
@@ -192,11 +192,10 @@ func TestCells(t *testing.T) {
 	now := time.Date(2026, 3, 10, 12, 0, 0, 0, time.Local)
 	past, future := now.Add(-2*time.Hour), now.AddDate(0, 0, 1)
 	for want, key := range map[string]admin.Key{
-		"read only|never|never|0 B":             {Access: admin.AccessRead},
-		"read and write|never|connected|1.2 MB": {LastSeen: past, Waiting: 1, Traffic: 1_200_000},
-		"read and write|2026-03-11|2 h ago|0 B": {LastSeen: past, Expires: future},
-		"read and write|never|not syncing|0 B":  {LastSeen: now, Waiting: 1, SyncAlert: admin.SyncAlertRaised},
-		"expired|2026-03-10|never|0 B":          {Expires: past},
+		"never|never|0 B":        {},
+		"never|connected|1.2 MB": {LastSeen: past, Waiting: 1, Traffic: 1_200_000},
+		"2026-03-11|2 h ago|0 B": {LastSeen: past, Expires: future},
+		"2026-03-10|never|0 B":   {Expires: past, Waiting: 1},
 	} {
 		if got := cells(key, false, now)[1:]; !slices.Equal(got, strings.Split(want, "|")) {
 			t.Errorf("got %q, want %q", got, want)
@@ -207,7 +206,7 @@ func TestCells(t *testing.T) {
 func TestSmallWindowShowsColumns(t *testing.T) {
 	s := openScreen(t, strings.Repeat("W", 64))
 	s.Frame.Resize(fyne.NewSize(800, 600))
-	uitest.WantText(t, s.View.content, "Device Access Last seen", "read and write")
+	uitest.WantText(t, s.View.content, "Last seen", "State", "read and write")
 }
 
 func TestShowMore(t *testing.T) {
