@@ -255,19 +255,19 @@ func (di *desktopIntegration) onLinkState(s computer.LinkState, list problem.Lis
 	di.notifyOfProblems(current)
 }
 
-// onIssues lists the issues in the tray. It omits reminders and notices, whose causes the user may have chosen.
-func (di *desktopIntegration) onIssues(list []shell.Issue) {
-	di.issues = nil
+// onIssues lists the issues in the tray. Reminders and notices leave the icon as it is, because the user
+// may have chosen their causes.
+func (di *desktopIntegration) onIssues(list []shell.Issue, hasAlerts bool) {
+	di.issues = list
 
 	var titles []string
+	warn := false
 	for _, issue := range list {
-		if issue.Severity != shell.Reminder && issue.Severity != shell.Notice {
-			di.issues = append(di.issues, issue)
-			titles = append(titles, issue.Title)
-		}
+		titles = append(titles, issue.Title)
+		warn = warn || issue.Severity <= shell.Warning
 	}
 	if di.tray != nil {
-		di.tray.UpdateIssues(titles)
+		di.tray.UpdateIssues(titles, warn, hasAlerts)
 	}
 }
 

@@ -201,7 +201,7 @@ func TestIssueOpensItsScreen(t *testing.T) {
 		t.Helper()
 		s.window.showTitle(settingsTitle)
 		l.hide()
-		l.onIssues(issues)
+		l.onIssues(issues, false)
 		l.showIssue(i)
 		if got := s.window.currentScreen().Title(); got != want || l.hidden.Load() {
 			t.Errorf("issue %d opens %s (hidden: %t), want %s", i, got, l.hidden.Load(), want)

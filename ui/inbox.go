@@ -20,7 +20,6 @@ func (v *mainWindow) loadInbox(ctx context.Context) (show func(), err error) {
 		status.DesktopFailed = v.desktop != nil && v.desktop.notifyFailed
 		status.Jobs = v.facts.Jobs
 		v.inbox = status
-		v.sidebar.setBadge(overviewTitle, len(status.ByRule()))
 	}, nil
 }
 

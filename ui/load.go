@@ -80,6 +80,7 @@ func (v *mainWindow) loadRest(ctx context.Context) func() {
 
 	return func() {
 		v.phones = phones
+		v.loadedAt = v.env.Now()
 		showRelay()
 		v.fillSlot()
 		defer v.updateDesktop()
@@ -155,7 +156,11 @@ func (v *mainWindow) loadRelay(ctx context.Context) func() {
 	})
 	add(func(ctx context.Context) (func(), error) {
 		fetches, err := v.env.Owner.Fetches(ctx, admin.StreamRef{})
-		return func() { v.fetches = fetches }, err
+		facts.ReadErr = cmp.Or(facts.ReadErr, err) // a refused device may be missing from the issues
+		return func() {
+			v.fetches = fetches
+			v.streams.MarkRefused(fetches)
+		}, err
 	})
 	add(func(ctx context.Context) (func(), error) { return v.pollAutomations(ctx, facts) })
 	add(v.loadInbox)

@@ -7,13 +7,16 @@ import (
 	"testing"
 
 	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/canvas"
 
 	"hearth/relay"
 	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
+	"hearth/relay/admin/refusal"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
+	"hearth/ui/internal/widgets"
 )
 
 // The relay signals a write and a refusal, and one reload shows each on Overview.
@@ -109,9 +112,9 @@ func TestStuckDeviceAfterRestore(t *testing.T) {
 	if got := s.window.statusBar.issues - before; got != 1 {
 		t.Errorf("the refusals add %d issues, want 1", got)
 	}
-	uitest.WantText(t, s.window.content, "Laptop cannot sync “notes”.", "Laptop Refused in notes", "Tablet 1 behind", "Desktop up to date")
+	uitest.WantText(t, s.window.content, "Some data on Laptop is missing from the relay.", "Laptop Cannot sync", "Tablet 1 behind", "Desktop up to date")
 
-	uitest.TapText(t, s.window.content, "View refusal")
+	uitest.TapText(t, s.window.content, "Details…")
 	s.Drain()
 	uitest.WantText(t, s.Dialog(), "Let Laptop send its changes again", "The device may have the only copy")
 	if text := uitest.VisibleText(s.Dialog()); strings.Count(text, "cursor_ahead") != 1 {
@@ -122,27 +125,42 @@ func TestStuckDeviceAfterRestore(t *testing.T) {
 	s.window.showTitle(devicesTitle)
 	s.Reload()
 	uitest.WantText(t, s.window.content, "refused at position 12 (cursor_ahead) in notes")
-	uitest.TapText(t, s.window.content, "refused at position 12 (cursor_ahead) in notes")
+	uitest.TapText(t, s.window.content, "Cannot sync")
 	s.Drain()
 	s.TapDialog("Close")
 
 	s.window.navigate(shell.Link{To: shell.ToStream, Stream: admin.StreamRef{Space: "default", Name: "notes"}})
 	s.Reload()
+	if got := warningMarks(s); got != 1 {
+		t.Errorf("%d streams are marked, want 1", got)
+	}
 	uitest.TapText(t, s.window.content, "2 devices are refused")
 	s.Drain()
 	uitest.WantText(t, s.Dialog(), "Let Laptop send its changes again", "Let a client without a key send its changes again")
 	s.TapDialog("Dismiss")
 	s.Reload()
 	uitest.WantNoText(t, s.window.content, "refused")
+	if warningMarks(s) > 0 {
+		t.Error("the stream stays marked")
+	}
 	if s.window.statusBar.issues != before {
 		t.Error("a dismissed refusal is still an issue")
 	}
 }
 
+func warningMarks(s *fixture) (n int) {
+	for _, image := range uitest.FindAll[*canvas.Image](s.window.content) {
+		if image.Resource == widgets.WarningMark {
+			n++
+		}
+	}
+	return n
+}
+
 func TestLinkedComputerAgreesWithTheRelay(t *testing.T) {
 	h := screentest.New(t)
 	l := h.Link(false)
-	l.Report = admin.DeviceStatus{Time: h.Now, Problems: []string{"Any words."}, Codes: []string{problem.NoBackup}, OnTrial: true}
+	l.Report = admin.DeviceStatus{Time: h.Now, KeyID: "self", Problems: []string{"Any words."}, Codes: []string{problem.NoBackup}, OnTrial: true}
 	s := openWindow(t, h, Options{})
 	s.Reload()
 	uitest.WantText(t, s.window.statusBar.content, "Running normally")
@@ -151,18 +169,31 @@ func TestLinkedComputerAgreesWithTheRelay(t *testing.T) {
 	s.Reload()
 	uitest.WantText(t, s.window.content, "Last backup No backup yet")
 
-	l.Report.RefusesDevice = true
+	l.Report.RefusesDevice = true // it cannot mend another device
 	s.Reload()
-	uitest.WantText(t, s.window.statusBar.content, "1 issue needs attention")
+	uitest.WantText(t, s.window.statusBar.content, "Running normally")
 
-	l.Report.Refused = &admin.Fetch{
-		Space: "default", Name: "notes", KeyID: "self", Device: "Laptop",
-		Refusal: &admin.Refusal{Code: "cursor_ahead", Position: 12},
+	refused := func(stream, code string) admin.Fetch {
+		r := admin.Refusal{Code: code, Space: "default", Stream: stream, Position: 12}
+		return admin.Fetch{Space: "default", Name: stream, KeyID: "self", Device: "Laptop", Refusal: &r}
 	}
+	l.Report.Refused = new(refused("notes", "cursor_ahead"))
+	l.Report.AlsoRefused = []admin.Fetch{refused("tasks", "cursor_ahead")}
 	s.Reload()
-	uitest.WantText(t, s.window.content, "1 issue needs attention", "Laptop cannot sync “notes”.", "(cursor_ahead)",
-		"sync from the start", "this computer Refused in notes")
-	uitest.WantNoText(t, s.window.content, "View refusal")
+	uitest.WantText(t, s.window.content, "1 issue needs attention", "Some data on this computer is missing from the relay.",
+		"“notes”, “tasks”", "this computer Cannot sync")
+	uitest.WantNoText(t, s.window.content, "cursor_ahead")
+	uitest.TapText(t, s.window.content, "Details…")
+	s.Drain()
+	uitest.WantText(t, s.Dialog(), "this computer", "cursor_ahead", "position 12", refusal.Explain(*l.Report.Refused.Refusal).Advice)
+	uitest.WantNoText(t, s.Dialog(), "Dismiss")
+	uitest.WantNoText(t, s.Dialog(), "Open stream")
+	s.TapDialog("Close")
+
+	l.Report.Refused = new(refused("notes", "epoch_behind"))
+	l.Report.AlsoRefused = nil
+	s.Reload()
+	uitest.WantText(t, s.window.content, "An app on this computer needs an update.")
 }
 
 func TestNarrowOverviewKeepsLastWriteAndDevice(t *testing.T) {

@@ -189,7 +189,7 @@ func TestProblemsReachTheirSurfaces(t *testing.T) {
 		}
 		want("Overview, once", strings.Count(uitest.VisibleText(s.window.content), title) == 1, true)
 		want("the header", s.window.statusBar.state.Text != "Running normally", k.Code != problem.BackupDiskAway)
-		want("the tray's menu", strings.Contains(host.menu, title), needsOwner)
+		want("the tray's menu", strings.Contains(host.menu, title), k.Code != problem.BackupDiskAway)
 		want("the tray's icon", strings.Contains(host.icon, "attention"), needsOwner)
 	}
 

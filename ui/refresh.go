@@ -20,6 +20,10 @@ const (
 
 	// timeRefreshInterval is how often relative times are updated.
 	timeRefreshInterval = 10 * time.Second
+
+	// maxLoadAge is the longest time between two loads of a visible window. The relay signals neither
+	// a read, which keeps a device online, nor every problem that comes with time.
+	maxLoadAge = time.Minute
 )
 
 // refreshLoop calls reload at the start, after changes at a limited rate, and

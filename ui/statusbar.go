@@ -25,7 +25,8 @@ type statusBar struct {
 	serviceHint string
 	issues      int
 
-	keysRequired bool // even of apps on this computer
+	keysRequired bool   // even of apps on this computer
+	unknown      string // replaces "Running normally" if the evidence is missing
 
 	name                   *widgets.Label
 	dot                    *widgets.Panel
@@ -157,10 +158,15 @@ func (b *statusBar) showComputer(name, access string, color fyne.ThemeColorName,
 	b.refresh()
 }
 
+// showIssues counts the issues. "Running normally" means that the window has read the relay's problems and
+// lasting refusals within maxLoadAge, and found no issue. On a computer that is no administrator, it
+// rests on the relay's report instead; see [overview.Health.Unknown].
 func (b *statusBar) showIssues(list []shell.Issue) {
 	n := len(list)
 	b.issues = n
 	switch {
+	case n == 0 && b.unknown != "":
+		b.setState(b.unknown, style.ColorMuted, "")
 	case n == 0:
 		b.setState("Running normally", theme.ColorNameSuccess, "")
 	case list[0].Severity == shell.Critical:

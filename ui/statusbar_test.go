@@ -1,15 +1,18 @@
 package ui
 
 import (
+	"context"
 	"errors"
 	"strings"
 	"testing"
+	"time"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/test"
 
 	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
+	"hearth/ui/internal/format"
 	"hearth/ui/internal/overview"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
@@ -78,6 +81,7 @@ func TestStatusBarOfSharedRelay(t *testing.T) {
 func TestStatusBarNamesLinkedComputer(t *testing.T) {
 	h := screentest.New(t)
 	link := h.Link(false)
+	link.Report.Time = h.Now
 	s := openWindow(t, h, Options{})
 	s.Reload()
 	uitest.WantText(t, s.window.statusBar.content, "Laptop Running normally Connected to shelf")
@@ -129,7 +133,10 @@ func TestDiskInDrawerNeedsNoAttention(t *testing.T) {
 
 func TestUnreachableRelay(t *testing.T) {
 	s := newFixture(t)
+	s.AddKey("Laptop")
+	s.window.showScreen(s.window.overview)
 	s.Reload()
+	uitest.WantText(t, s.window.overview.Content(), "Online")
 	uitest.WantText(t, s.window.statusBar.content, "Running normally")
 	if err := s.Relay.Shutdown(t.Context()); err != nil {
 		t.Fatal(err)
@@ -137,4 +144,77 @@ func TestUnreachableRelay(t *testing.T) {
 	s.Reload()
 	s.window.updateIssues()
 	uitest.WantText(t, s.window.statusBar.content, "Not reachable")
+	uitest.WantNoText(t, s.window.overview.Content(), "Online")
+}
+
+// relayWithoutFetches cannot say which device is refused.
+type relayWithoutFetches struct{ admin.Owner }
+
+func (relayWithoutFetches) Fetches(context.Context, admin.StreamRef) ([]admin.Fetch, error) {
+	return nil, errors.New("disk error")
+}
+
+func TestRunningNormallyNeedsEvidence(t *testing.T) {
+	s := newFixture(t)
+	s.Env.Owner = relayWithoutFetches{s.Env.Owner}
+	s.Reload()
+	uitest.WantText(t, s.window.statusBar.content, "State unknown")
+
+	h := screentest.New(t)
+	link := h.Link(false)
+	s = openWindow(t, h, Options{})
+	old := h.Now.Add(-time.Hour)
+	for want, report := range map[string]admin.DeviceStatus{
+		"State unknown Connected":                     {},
+		"Laptop State unknown Connected":              {Time: h.Now, Admin: true, RefusesDevice: true},
+		"State unknown since " + format.DateTime(old): {Time: old},
+		"Running normally":                            {Time: h.Now},
+	} {
+		link.Report = report
+		s.Reload()
+		uitest.WantText(t, s.window.statusBar.content, want)
+	}
+}
+
+func TestEveryScreenReloadsOnceAMinute(t *testing.T) {
+	s := newFixture(t)
+	for _, title := range []string{overviewTitle, refusalsTitle} {
+		s.window.showTitle(title)
+		s.Reload()
+		for _, want := range []int{0, 1} {
+			select {
+			case <-s.window.reloadRequests:
+			default:
+			}
+
+			s.Now = s.Now.Add(maxLoadAge / 2)
+			s.window.refreshTimes()
+			if got := len(s.window.reloadRequests); got != want {
+				t.Errorf("%s: got %d reloads, want %d", title, got, want)
+			}
+		}
+	}
+}
+
+func TestHeaderBadgeAndTrayCountAlike(t *testing.T) {
+	s, desktop := newDesktopFixture(t, screentest.DefaultSettings)
+	s.window.showTitle(settingsTitle)
+	s.Reload()
+	s.window.inbox.Alerts = []admin.Alert{{Rule: "doorbell", Title: "Ding dong"}}
+	for _, test := range []struct {
+		code   string // of a further problem
+		header string
+		count  int
+	}{
+		{problem.BackupDiskAway, "Running normally", 0},
+		{problem.NotAnnounced, "1 issue needs attention View issues", 1},
+		{problem.BackupFailed, "2 issues need attention View issues", 2},
+	} {
+		s.window.facts.Overview.Problems = append(s.window.facts.Overview.Problems, problem.New(test.code, "", ""))
+		s.window.updateIssues()
+		uitest.WantText(t, s.window.statusBar.content, test.header)
+		if badge := s.window.sidebar.items[overviewTitle].count; badge != test.count || len(desktop.issues) != test.count {
+			t.Errorf("%s: the badge counts %d and the tray %d, want %d", test.code, badge, len(desktop.issues), test.count)
+		}
+	}
 }

@@ -42,6 +42,7 @@ type mainWindow struct {
 
 	facts     problem.Facts
 	fetches   []admin.Fetch
+	loadedAt  time.Time     // of the last load, even if it failed
 	reachable bool          // facts is up to date
 	trialEnd  time.Time     // until then, a missing backup is a next step instead of an issue
 	unused    bool          // the relay is on this computer and holds nothing
@@ -197,6 +198,8 @@ func (v *mainWindow) showUnreachable(err error) {
 	v.endWelcome()
 	if v.env.Link == nil {
 		v.statusBar.showUnreachable(err)
+		v.sidebar.setBadge(overviewTitle, 0)
+		v.overview.ShowUnreachable()
 	}
 }
 
@@ -245,7 +248,8 @@ func (v *mainWindow) refreshTimes() {
 	}
 	// A request can fail while the link stays connected, and then nothing signals its recovery.
 	failed := v.env.Link != nil && v.env.Owner != nil && (!v.reachable || v.loadErrors.rest != nil)
-	if failed || screen.NeedsPolling() || v.addDialog != nil && v.addDialog.NeedsPolling() {
+	aged := v.env.Now().Sub(v.loadedAt).Abs() >= maxLoadAge
+	if failed || aged || screen.NeedsPolling() || v.addDialog != nil && v.addDialog.NeedsPolling() {
 		v.reload()
 	}
 }
@@ -255,11 +259,14 @@ func newEnv(c admin.Owner, a *shell.TaskRunner) *shell.Env {
 	return &shell.Env{Owner: c, RunAsync: a.RunAsync, Now: time.Now, Reload: func() {}, KeepRendering: a.Throttle.KeepRendering}
 }
 
-// updateIssues recomputes the issues for the status bar and the overview.
+// updateIssues recomputes the issues for the overview, and gives one list of them to the status bar, the badge and the tray.
 func (v *mainWindow) updateIssues() {
 	health := overview.Health{Folders: v.env.Folders, Phones: v.phones, Linked: v.env.Link != nil, Offline: !v.env.Connected()}
 	if v.refusals != nil { // an administrator keeps the last list while the relay is out of reach
 		health.Refusals = v.refusals.All
+	}
+	if v.env.Link != nil {
+		health.KeyID = v.env.Link.DeviceStatus().KeyID
 	}
 	switch {
 	case v.reachable:
@@ -276,7 +283,9 @@ func (v *mainWindow) updateIssues() {
 	}
 
 	list := health.Issues()
-	pending := slices.DeleteFunc(slices.Clone(list), func(i shell.Issue) bool { return i.Severity == shell.Expected })
+	pending := slices.DeleteFunc(slices.Clone(list), func(i shell.Issue) bool { return !i.Counts() })
+	v.sidebar.setBadge(overviewTitle, len(pending))
+	v.statusBar.unknown = health.Unknown(v.env.Now())
 	if v.env.Link != nil {
 		v.statusBar.showLink(v.linkState(), pending)
 	} else {
@@ -284,7 +293,7 @@ func (v *mainWindow) updateIssues() {
 		v.statusBar.show(v.facts.Overview, pending)
 	}
 	if v.desktop != nil {
-		v.desktop.onIssues(pending)
+		v.desktop.onIssues(pending, len(health.Inbox.Alerts) > 0)
 	}
 	if v.shows(v.overview) {
 		v.overview.SetStatus(health, list)

@@ -62,7 +62,8 @@ func ruleTotals(r admin.Rule) (all admin.RuleInStream, names []string) {
 	return all, names
 }
 
-// ruleState returns a short status label and its color.
+// ruleState returns a short status label and its color. The green labels rest on the state that the engine
+// has stored for the rule, as of the window's last load. They say nothing about the device that the rule calls.
 func ruleState(r admin.Rule, now time.Time) (string, fyne.ThemeColorName) {
 	all, streams := ruleTotals(r)
 	isJobFailure := slices.Contains(streams, jobrule.Stream) && strings.HasSuffix(r.Name, jobrule.Failed)
@@ -109,7 +110,8 @@ func shortTime(t, now time.Time) string {
 	}
 }
 
-// runStatus returns a short status label and its color.
+// runStatus returns a short status label and its color. "Succeeded" is the stored result of the run's last
+// attempt, such as a webhook's response or a program's exit code, and is as old as that attempt.
 func runStatus(r admin.Run, now time.Time) (string, fyne.ThemeColorName) {
 	if r.Held {
 		return "held", theme.ColorNameWarning

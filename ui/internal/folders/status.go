@@ -114,6 +114,7 @@ func Active(folders []computer.Folder) bool {
 }
 
 // Summary describes all folders in a few words. It is empty if there are none.
+// "Up to date" needs the evidence of [describeState] for every folder.
 func Summary(source computer.Folders) string {
 	folders := source.List()
 	has := func(s computer.FolderState) bool {
@@ -141,6 +142,11 @@ func Summary(source computer.Folders) string {
 	return "Folders: up to date"
 }
 
+// describeState returns the state of a folder and its color.
+//
+// "Up to date" means that the last pass has left nothing to send or receive, and that the long poll for the
+// relay's next change has not failed since. The poll renews within a minute. The file watcher reports a
+// local change at once, and a scan finds a change that the watcher has missed within about an hour.
 func describeState(f computer.Folder) (string, fyne.ThemeColorName) {
 	switch f.State {
 	case computer.FolderStarting:
@@ -176,7 +182,7 @@ func describeState(f computer.Folder) (string, fyne.ThemeColorName) {
 	}
 }
 
-// describeFacts returns the text that follows the state.
+// describeFacts returns the text that follows the state. "Synced" dates the last pass that left nothing to do.
 func describeFacts(f computer.Folder, now time.Time) (text string) {
 	switch {
 	case f.State == computer.FolderSyncing:

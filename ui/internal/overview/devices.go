@@ -9,6 +9,7 @@ import (
 	"hearth/relay/admin"
 	"hearth/relay/admin/computer"
 	"hearth/relay/admin/problem"
+	"hearth/ui/internal/devices"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/settings"
 	"hearth/ui/internal/shell"
@@ -20,22 +21,25 @@ var toConnection = shell.Link{To: shell.ToSettings, Tab: settings.ConnectionTab}
 
 // showDevices lists this computer, the relay, the other devices with the most recently seen first,
 // and this computer's phones. Refused devices come before all others.
+//
+// "Online" means that the relay has answered the window's last load, and that the device then had an open
+// request, or made a request within [streams.OnlineWindow]. That load is at most about a minute old.
 func (v *Screen) showDevices() {
 	toDevices := shell.Link{To: shell.ToDevices}
 	lines, self := []line{statusLine(v.health.Overview.Name, "this computer", "Online", theme.ColorNameSuccess, toDevices)}, ""
-	fetches := admin.FetchesByKey(v.health.Fetches)
-	if v.env.Link != nil {
+	fetches := admin.FetchesByKey(v.health.fetches())
+	switch {
+	case v.env.Link != nil:
 		lines, self = v.linkLines(), v.env.Link.DeviceStatus().KeyID
 		if self != "" {
-			lines[0] = withState(lines[0], fetches[self])
+			lines[0] = withState(lines[0], admin.Key{ID: self}, fetches[self])
 		}
-		if own := v.health.ownRefusal(); own != nil {
-			lines[0] = withState(lines[0], own)
-			lines[0].link = toConnection // only an administrator can open the refusal
-		}
+	case v.health.Offline:
+		lines[0] = statusLine(v.health.Overview.Name, "this computer", "Not reachable", style.ColorMuted, toDevices)
 	}
 
-	now, connected := v.env.Now(), v.env.Connected()
+	now := v.env.Now()
+	connected := v.env.Connected() && !v.health.Offline
 	others := slices.DeleteFunc(slices.Clone(v.env.Keys), func(k admin.Key) bool { return k.ID == self || !k.Active(now) })
 	for i, k := range others {
 		if connected && (k.Waiting > 0 || now.Sub(k.LastSeen) < streams.OnlineWindow) {
@@ -51,7 +55,7 @@ func (v *Screen) showDevices() {
 		case connected && k.LastSeen.Equal(now):
 			status, color = "Online", theme.ColorNameSuccess
 		}
-		lines = append(lines, withState(statusLine(k.Name, "", status, color, toDevices), fetches[k.ID]))
+		lines = append(lines, withState(statusLine(k.Name, "", status, color, toDevices), k, fetches[k.ID]))
 	}
 	for _, p := range v.phones {
 		status := "Last seen " + format.Ago(p.LastRequest, now)
@@ -70,22 +74,23 @@ func (v *Screen) showDevices() {
 	v.devices.note.Set(moreNote(len(lines)))
 }
 
-// withState adds the worst state of a device to its line. A refusal replaces the status.
-func withState(l line, fetches []admin.Fetch) line {
-	if len(fetches) == 0 {
-		return l
+// withState adds the state of a device to its line. A state that needs attention replaces the status.
+func withState(l line, k admin.Key, fetches []admin.Fetch) line {
+	if len(admin.RefusedDevices(fetches)) > 0 {
+		l.link = shell.Link{To: shell.ToLastingRefusals, Key: k.ID}
+	}
+	if state, color := devices.State(k, fetches); color == theme.ColorNameWarning {
+		return statusLine(l.cells[0], l.cells[1], state, color, l.link)
 	}
 
-	worst := fetches[0]
-	if worst.Refusal != nil {
-		status := "Refused in " + format.StreamName(worst.StreamRef)
-		return statusLine(l.cells[0], l.cells[1], status, theme.ColorNameWarning, shell.Link{To: shell.ToLastingRefusals, Key: worst.KeyID})
+	if len(fetches) > 0 {
+		l.cells[1] = cmp.Or(l.cells[1], fetches[0].State())
 	}
-	l.cells[1] = cmp.Or(l.cells[1], worst.State())
 	return l
 }
 
-// linkLines describes a linked computer and its relay.
+// linkLines describes a linked computer and its relay. "Online" rests on the link's last probe, which repeats
+// every few seconds. "Healthy" also needs a report without problems that is younger than maxReportAge.
 func (v *Screen) linkLines() []line {
 	s, report := v.env.Link.State(), v.env.Link.DeviceStatus()
 	own, relay, color := "Online", "Online", theme.ColorNameSuccess
@@ -104,7 +109,7 @@ func (v *Screen) linkLines() []line {
 	case s.Status != computer.LinkConnected, report.Time.IsZero(), v.stale(report):
 	case v.health.OnTrial && slices.Equal(report.Codes, []string{problem.NoBackup}):
 		// The backup is still a next step.
-	case len(report.Problems) > 0:
+	case len(report.Problems) > 0, v.health.Facts.Problems().Check() != nil: // an administrator knows more than the report
 		relay, relayColor = "Needs attention", theme.ColorNameWarning
 	default:
 		relay = "Online and healthy"

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"hearth/internal/base/wording"
 	"hearth/relay/admin"
@@ -12,7 +13,6 @@ import (
 	"hearth/relay/admin/jobs"
 	"hearth/relay/admin/jobs/jobrule"
 	"hearth/relay/admin/problem"
-	"hearth/relay/admin/refusal"
 	"hearth/ui/internal/folders"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/settings"
@@ -35,9 +35,11 @@ type Health struct {
 	Folders  computer.Folders // may be nil
 	Network  admin.Neighbourhood
 
+	KeyID string // of this computer; empty on the relay's computer
+
 	OnTrial bool // a missing backup is still a next step instead of an issue
 	Linked  bool // the relay is on another computer
-	Offline bool // the link is down
+	Offline bool // the link is down, or the service does not answer
 
 	// Device is set only on a linked computer that is no administrator or cannot reach the
 	// relay. Facts is then zero.
@@ -103,36 +105,17 @@ func (h Health) Issues() []shell.Issue {
 	return list
 }
 
-// refusedDevices returns one issue for each key with a lasting refusal.
-func (h Health) refusedDevices() (list issues) {
-	switch own := h.ownRefusal(); {
-	case own != nil:
-		list = append(list, refusalIssue(own[0])) // only an administrator can open it
-	case h.Device != nil && h.Device.RefusesDevice && !h.Offline:
-		list.add(shell.Warning, "The relay refuses an app on a device.", "An administrator can see the device and the remedy.", "", shell.Link{})
+// Unknown returns words for the header if the lack of issues proves nothing, and otherwise "".
+func (h Health) Unknown(now time.Time) string {
+	switch report := h.Device; {
+	case report == nil && h.ReadErr == nil:
+		return ""
+	case report == nil, report.Time.IsZero(), report.Admin && report.RefusesDevice:
+		return "State unknown"
+	case now.Sub(report.Time) > maxReportAge:
+		return "State unknown since " + format.DateTime(report.Time)
 	}
-	for _, f := range admin.RefusedDevices(h.Fetches) {
-		issue := refusalIssue(f)
-		issue.Button = "View refusal"
-		issue.Link = shell.Link{To: shell.ToLastingRefusals, Key: f.KeyID}
-		list = append(list, issue)
-	}
-	return list
-}
-
-// ownRefusal returns the refused entry in the relay's report to this computer, if any.
-func (h Health) ownRefusal() []admin.Fetch {
-	if h.Device == nil || h.Device.Refused == nil || h.Offline {
-		return nil
-	}
-	return admin.RefusedDevices([]admin.Fetch{*h.Device.Refused})
-}
-
-// refusalIssue names the device, the stream, the code and the remedy of a lasting refusal.
-func refusalIssue(f admin.Fetch) shell.Issue {
-	title := fmt.Sprintf("%s cannot sync “%s”.", f.Reader(), format.FullName(f.StreamRef))
-	advice := "It is " + f.State() + ". " + refusal.Explain(*f.Refusal).Advice
-	return shell.Issue{Severity: shell.Warning, Title: title, Advice: advice}
+	return ""
 }
 
 var severities = map[admin.Severity]shell.Severity{admin.SeverityCritical: shell.Critical, admin.SeverityWarning: shell.Warning, admin.SeverityNotice: shell.Notice}
@@ -241,8 +224,8 @@ func (h Health) fix(p admin.Problem) (button string, link shell.Link) {
 	}
 }
 
-// ByRule groups the alerts by rule, or by job for the rules of a job. Groups and their alerts are newest first.
-func (s Inbox) ByRule() [][]admin.Alert {
+// byRule groups the alerts by rule, or by job for the rules of a job. Groups and their alerts are newest first.
+func (s Inbox) byRule() [][]admin.Alert {
 	return groupAlerts(s.Alerts, func(a, b admin.Alert) bool {
 		sameJob := func(job jobs.Job) bool { return job.Raised(a) && job.Raised(b) }
 		return a.Space == b.Space && a.Rule == b.Rule || slices.ContainsFunc(s.Jobs, sameJob)
@@ -253,6 +236,11 @@ func (s Inbox) ByRule() [][]admin.Alert {
 func (s Inbox) reportsFault(job jobs.Job) bool {
 	i := slices.IndexFunc(s.Alerts, job.Raised)
 	return i >= 0 && !strings.HasSuffix(s.Alerts[i].Rule, jobrule.Recovered)
+}
+
+// isJobFault reports whether a group of alerts replaces the problem of a job, and so is an issue.
+func (s Inbox) isJobFault(alerts []admin.Alert) bool {
+	return slices.ContainsFunc(s.Jobs, func(job jobs.Job) bool { return job.Raised(alerts[0]) && s.reportsFault(job) })
 }
 
 // groupAlerts groups the alerts for which same is true, and keeps their order.
@@ -269,10 +257,13 @@ func groupAlerts(alerts []admin.Alert, same func(a, b admin.Alert) bool) (groups
 }
 
 func (s Inbox) issues() (list issues) {
-	groups := s.ByRule()
+	groups := moveFirst(s.byRule(), s.isJobFault)
 	hidden := len(s.Alerts)
 	for _, alerts := range groups[:min(len(groups), maxAlertRows)] {
 		row := s.ruleRow(alerts)
+		if s.isJobFault(alerts) {
+			row.Severity = shell.Warning
+		}
 		hidden -= len(row.Link.Alerts)
 		list = append(list, row)
 	}

@@ -212,7 +212,7 @@ func TestFailedJobIsOneIssue(t *testing.T) {
 		for _, rule := range rules {
 			h.Inbox.Alerts = append(h.Inbox.Alerts, admin.Alert{Space: "default", Rule: rule})
 		}
-		if got := h.Issues(); len(got) != 1 || got[0].Title != want {
+		if got := h.Issues(); len(got) != 1 || got[0].Title != want || !got[0].Counts() {
 			t.Errorf("got %+v, want only %q", got, want)
 		}
 	}

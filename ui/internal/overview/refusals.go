@@ -2,6 +2,7 @@ package overview
 
 import (
 	"cmp"
+	"net/netip"
 	"slices"
 
 	"fyne.io/fyne/v2"
@@ -29,38 +30,60 @@ var refusalColumns = widgets.Columns{
 	}},
 }
 
-// showRefusals lists the latest refusals, starting with those that the sidebar counts, which it highlights.
+// showRefusals lists the lasting refusals, then those that the sidebar counts, then the rest. Only a
+// lasting refusal has the color of a warning, because any other refusal may have ended.
 func (v *Screen) showRefusals() {
-	all := slices.DeleteFunc(slices.Clone(v.health.Refusals), func(r admin.Refusal) bool { return v.precededCreation(r) || v.isIssue(r) })
+	var lasting []admin.Refusal
+	for _, f := range v.health.Fetches {
+		if f.Refusal != nil && !f.Stuck() {
+			lasting = append(lasting, *f.Refusal)
+		}
+	}
+
+	recent := slices.DeleteFunc(slices.Clone(v.health.Refusals), v.precededCreation)
+	all := distinct(slices.Concat(lasting, moveFirst(recent, v.env.State.IsUnseen)))
 	if len(all) == 0 {
 		v.refusals.hide()
 		return
 	}
 
-	all = distinct(moveFirst(all, v.env.State.IsUnseen))
-
 	var lines []line
-	for _, r := range all[:min(len(all), maxRows)] {
-		color := style.ColorMuted
-		if v.env.State.IsUnseen(r) {
-			color = theme.ColorNamePrimary
+	for i, r := range all[:min(len(all), maxRows)] {
+		colors := []fyne.ThemeColorName{style.ColorMuted, style.ColorMuted}
+		link := shell.Link{To: shell.ToRefusals}
+		switch {
+		case i < len(lasting):
+			colors = []fyne.ThemeColorName{theme.ColorNameForeground, theme.ColorNameWarning}
+			link = shell.Link{To: shell.ToLastingRefusals, Stream: refusedStream(r), Key: r.Key}
+		case v.env.State.IsUnseen(r):
+			colors[0] = theme.ColorNameForeground
 		}
 
 		stream := format.FullName(refusedStream(r))
 		if r.Stream == "" {
 			stream = "–"
 		}
-		device := cmp.Or(v.env.DeviceName(r.Key), refusal.Device(r, v.env.Keys, v.env.RelayName))
 		headline := render.Line(refusal.Explain(r).Title, 2*format.MaxLineLen)
 
 		lines = append(lines, line{
-			cells:  []string{headline, r.Code, render.Line(stream, format.MaxLineLen), device, format.Ago(r.Last, v.env.Now())},
-			colors: []fyne.ThemeColorName{1: color},
-			link:   shell.Link{To: shell.ToRefusals},
+			cells:  []string{headline, r.Code, render.Line(stream, format.MaxLineLen), v.refusedName(r), format.Ago(r.Last, v.env.Now())},
+			colors: colors,
+			link:   link,
 		})
 	}
 	v.refusals.show(lines, "")
 	v.refusals.note.Set(moreNote(len(all)))
+}
+
+// refusedName returns the name of a client or else its address. The card has no room for both.
+func (v *Screen) refusedName(r admin.Refusal) string {
+	if r.Key != "" {
+		return v.env.DeviceName(r.Key)
+	}
+	if addr, err := netip.ParseAddr(r.Client); err == nil && addr.IsLoopback() {
+		return cmp.Or(v.env.RelayName, r.Client)
+	}
+	return r.Client
 }
 
 // distinct keeps the first refusal of each code, stream and device.
@@ -71,14 +94,6 @@ func distinct(list []admin.Refusal) []admin.Refusal {
 		repeated := seen[id]
 		seen[id] = true
 		return repeated
-	})
-}
-
-// isIssue reports whether r is the lasting refusal of a key, which the issues already show.
-func (v *Screen) isIssue(r admin.Refusal) bool {
-	id := admin.FetchID{StreamRef: refusedStream(r), KeyID: r.Key}
-	return r.Key != "" && slices.ContainsFunc(v.health.Fetches, func(f admin.Fetch) bool {
-		return f.ID() == id && f.Refusal != nil && f.Refusal.Code == r.Code
 	})
 }
 

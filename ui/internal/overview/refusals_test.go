@@ -1,6 +1,7 @@
 package overview
 
 import (
+	"fmt"
 	"reflect"
 	"slices"
 	"testing"
@@ -32,13 +33,37 @@ func TestLatestRefusals(t *testing.T) {
 		t.Errorf("links = %+v, want %+v", s.Links, want)
 	}
 
-	if got := card.rows[0].State.Colors[1]; got != theme.ColorNamePrimary {
+	if got := card.rows[0].State.Colors[0]; got != theme.ColorNameForeground {
 		t.Errorf("a new refusal has the color %s", got)
 	}
 	s.Env.State.RefusalsSeen = s.View.health.Refusals[0].Last
 	s.Reload()
-	if got := card.rows[0].State.Colors[1]; got != style.ColorMuted {
+	if got := card.rows[0].State.Colors[0]; got != style.ColorMuted {
 		t.Errorf("a seen refusal has the color %s", got)
+	}
+}
+
+func TestOnlyLastingRefusalsAreWarnings(t *testing.T) {
+	s := openOverview(t, screentest.New(t))
+	s.Env.RelayName = "kitchen-pc"
+	healed := admin.Refusal{Code: "epoch_behind", Stream: "healed", Client: "127.0.0.1", Last: s.Now}
+	lasting := admin.Refusal{Code: "epoch_behind", Stream: "lasting", Key: "1"}
+	dropped := admin.Refusal{Code: "cursor_ahead", Stream: "dropped", Key: "1"} // from the recent refusals
+	stuck := admin.Refusal{Code: "epoch_behind", Stream: "stuck", Key: "1", Action: admin.ActionRead}
+	s.View.SetStatus(Health{
+		Refusals: []admin.Refusal{healed, lasting},
+		Fetches:  []admin.Fetch{{Refusal: &lasting}, {Refusal: &dropped}, {Refusal: &stuck}},
+	}, nil)
+
+	var got []string
+	for _, l := range s.View.refusals.lines {
+		got = append(got, fmt.Sprint(l.cells[2:4], l.colors[1] == theme.ColorNameWarning))
+	}
+	if want := []string{"[lasting key 1] true", "[dropped key 1] true", "[healed kitchen-pc] false"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+	if got := s.View.refusals.lines[2].colors[1]; got != style.ColorMuted {
+		t.Errorf("the code of a healed refusal has the color %s", got)
 	}
 }
 
@@ -102,5 +127,5 @@ func TestRefusedDeviceComesFirst(t *testing.T) {
 		Refusal: &admin.Refusal{Code: "cursor_ahead"},
 	}
 	s.View.SetStatus(Health{Fetches: []admin.Fetch{refused}}, nil)
-	uitest.WantText(t, s.View.devices.content, "2 more Tablet Refused in notes")
+	uitest.WantText(t, s.View.devices.content, "2 more Tablet Cannot sync")
 }

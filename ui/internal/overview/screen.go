@@ -41,7 +41,6 @@ type Screen struct {
 	listing     atomic.Pointer[listing]
 	loaded      bool
 	headsLoaded bool
-	lastReload  time.Time
 
 	issues                            *issueList
 	restored                          *backups.RestoreNote
@@ -61,7 +60,7 @@ type Screen struct {
 // New returns the Overview screen. st is nil if env.Owner is.
 func New(env *shell.Env, st *streams.Screen) *Screen {
 	v := &Screen{
-		env: env, streams: st, lastReload: env.Now(),
+		env: env, streams: st,
 		restored: backups.NewRestoreNote(env),
 		bar:      newStorageBar(), nextSteps: newNextSteps(env),
 	}
@@ -132,13 +131,20 @@ func (v *Screen) Load(ctx context.Context) (func(), error) {
 		showRestored()
 		v.plan = plan
 		v.offsite = offsite
-		v.loaded, v.lastReload = true, v.env.Now()
+		v.loaded = true
 		show()
 	}, nil
 }
 
 func (v *Screen) stale(report admin.DeviceStatus) bool {
 	return !v.env.Connected() || v.env.Now().Sub(report.Time) > maxReportAge
+}
+
+// ShowUnreachable stops describing the devices as of the last load, because the relay no longer answers.
+func (v *Screen) ShowUnreachable() {
+	v.health.Offline = true
+	v.health.Fetches = nil
+	v.showDevices()
 }
 
 // SetStatus displays the relay's health and issues, and the current state of the folders.
@@ -151,15 +157,8 @@ func (v *Screen) SetStatus(h Health, list []shell.Issue) {
 	v.render()
 }
 
-// RefreshTimes implements shell.Screen. It reloads once a minute, because the relay does not
-// signal reads, which keep a device online.
-func (v *Screen) RefreshTimes() {
-	v.render()
-	if v.env.Now().Sub(v.lastReload) >= time.Minute {
-		v.lastReload = v.env.Now()
-		v.env.Reload()
-	}
-}
+// RefreshTimes implements shell.Screen.
+func (v *Screen) RefreshTimes() { v.render() }
 
 func (v *Screen) render() {
 	v.showFolders()

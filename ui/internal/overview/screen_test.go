@@ -122,6 +122,13 @@ func TestDevices(t *testing.T) {
 	uitest.WantText(t, card, "Desktop this computer Online shelf relay Online and healthy Phone Online Work laptop Last seen 2 h ago Tablet Never connected")
 	uitest.WantNoText(t, card, "more")
 
+	// The report omits some problems that an administrator sees.
+	troubled := s.View.health
+	troubled.Overview.Problems = problem.List{problem.New(problem.TimeZone, "", "")}
+	s.View.SetStatus(troubled, nil)
+	uitest.WantText(t, card, "relay Needs attention")
+	s.Reload()
+
 	// On the first day, a missing backup needs no attention here either.
 	l.Report.Problems = []string{"Any words."}
 	l.Report.Codes = []string{problem.NoBackup}
@@ -238,17 +245,6 @@ func TestStorageBar(t *testing.T) {
 		if !slices.Equal(got, want) {
 			t.Errorf("%d bytes used: widths = %v, want %v", used, got, want)
 		}
-	}
-}
-
-func TestReloadsOnceAMinute(t *testing.T) {
-	s := openOverview(t, screentest.New(t))
-	for range 12 {
-		s.Now = s.Now.Add(10 * time.Second)
-		s.View.RefreshTimes()
-	}
-	if s.Reloads != 2 {
-		t.Errorf("got %d reloads in two minutes, want 2", s.Reloads)
 	}
 }
 

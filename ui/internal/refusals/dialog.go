@@ -20,13 +20,26 @@ const dialogWidth = 760
 // may have dropped them.
 func ShowLasting(env *shell.Env, w fyne.Window, l shell.Link) {
 	env.RunAsync(func(ctx context.Context) (func(), error) {
-		list, err := env.Owner.Fetches(ctx, l.Stream)
-		list = slices.DeleteFunc(list, func(f admin.Fetch) bool { return f.Refusal == nil || l.Key != "" && f.KeyID != l.Key })
+		list, err := readFetches(ctx, env, l.Stream)
+		list = slices.DeleteFunc(list, func(f admin.Fetch) bool { return !l.Selects(f) })
 		if len(list) == 0 { // they have just ended
 			return env.Reload, err
 		}
+		for i, f := range list {
+			if env.Link != nil && f.KeyID != "" && f.KeyID == env.Link.DeviceStatus().KeyID {
+				list[i].Device = "this computer"
+			}
+		}
 		return func() { showDialog(env, w, list) }, err
 	}, func(err error) { widgets.ShowError(w, "Cannot read the refusal", err) })
+}
+
+// readFetches returns the states of the devices. A computer that is no administrator knows only its own refusals.
+func readFetches(ctx context.Context, env *shell.Env, stream admin.StreamRef) ([]admin.Fetch, error) {
+	if env.Owner == nil {
+		return env.Link.DeviceStatus().OwnRefusals(), nil
+	}
+	return env.Owner.Fetches(ctx, stream)
 }
 
 func showDialog(env *shell.Env, w fyne.Window, list []admin.Fetch) {
@@ -55,6 +68,7 @@ func showDialog(env *shell.Env, w fyne.Window, list []admin.Fetch) {
 		env.RunAsync(func(ctx context.Context) (func(), error) { return env.Reload, env.Owner.DismissRefusals(ctx, ids) },
 			func(err error) { widgets.ShowError(w, "Cannot dismiss the refusal", err) })
 	})
+	dismiss.Hidden = env.Owner == nil
 
 	title := "What these devices need"
 	if len(list) == 1 {

@@ -89,7 +89,7 @@ func (r *refusalRow) set(shown admin.Refusal, isNew bool, env *shell.Env) {
 	r.advice.SetColored(adviceLabel+e.Advice, textColor)
 	button, _, ok := remedy(shown)
 	r.fixButton.SetText(button)
-	r.fixButton.Hidden = !ok || e.Routine
+	r.fixButton.Hidden = !ok || e.Routine || env.Owner == nil
 	r.refreshTimes(env)
 }
 

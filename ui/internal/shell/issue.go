@@ -1,6 +1,8 @@
 package shell
 
 import (
+	"slices"
+
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/container"
 	"fyne.io/fyne/v2/theme"
@@ -23,6 +25,9 @@ type Issue struct {
 	OtherButton string // optional
 	OtherLink   Link
 }
+
+// Counts reports whether the header, the badge of Overview and the tray count the issue.
+func (m Issue) Counts() bool { return m.Severity != Alert && m.Severity != Expected }
 
 // Row shows the issue with its icon and buttons.
 func (m Issue) Row(follow func(Link)) fyne.CanvasObject {
@@ -63,7 +68,7 @@ type Severity int
 // Severities, highest first.
 const (
 	Critical Severity = iota // needs action now
-	Alert                    // raised by one of the user's rules
+	Alert                    // news from one of the user's rules, such as a doorbell
 	Warning                  // needs attention
 	Reminder                 // a risky setting that the user chose
 	Notice                   // a harmless limit that the user may have chosen
@@ -75,12 +80,21 @@ type Link struct {
 	To       Destination
 	Stream   admin.StreamRef  // for ToStream and ToFolderHistory; optional for ToLastingRefusals
 	Key      string           // ID, for ToLastingRefusals; empty for all
+	Codes    []string         // of refusals, for ToLastingRefusals; nil for all, including those of clients without a key
 	Position uint64           // for ToStream; 0 for the head
 	Rule     admin.RuleRef    // for ToRule
 	Alerts   []admin.AlertRef // for DismissAlerts
 	Tab      string           // title, for ToSettings; empty for the first
 	Folder   string           // for UndoMassChange and DismissMassChanges
 	Change   int              // for UndoMassChange
+}
+
+// Selects reports whether a link to lasting refusals includes f.
+func (l Link) Selects(f admin.Fetch) bool {
+	if f.Refusal == nil || l.Key != "" && f.KeyID != l.Key {
+		return false
+	}
+	return l.Codes == nil || f.KeyID != "" && slices.Contains(l.Codes, f.Refusal.Code)
 }
 
 // Destination is a place in the window.

@@ -23,7 +23,7 @@ const (
 	collapsedClients = 8
 
 	// OnlineWindow is how long a device counts as online after a request. Long polls
-	// repeat within a minute.
+	// repeat within a minute, so a device that has left is online for at most this long.
 	OnlineWindow = 2 * time.Minute
 )
 

@@ -44,6 +44,8 @@ type Screen struct {
 	suspended     bool            // the log stays closed until the next LoadHeads
 	position      uint64          // where the selection then opens; 0 for its head
 
+	refused []admin.Fetch // their streams get a mark
+
 	lastTestEvent testEvent
 
 	erased        []admin.ErasedStream
@@ -305,6 +307,15 @@ func (v *Screen) SetURL(url string) {
 	v.urlLabel.Set(url)
 }
 
+// MarkRefused marks the streams in which a device is refused or stuck.
+func (v *Screen) MarkRefused(fetches []admin.Fetch) {
+	before := v.refused
+	v.refused = admin.RefusedDevices(fetches)
+	if len(before)+len(v.refused) > 0 {
+		v.list.Refresh()
+	}
+}
+
 // Open clears the filter, selects a stream and scrolls to it. It opens the entry at position
 // unless that is 0.
 func (v *Screen) Open(ref admin.StreamRef, position uint64) {
@@ -406,7 +417,11 @@ func (r *streamRows) Row(i int) widgets.RowState {
 	if (*Screen)(r).isHidden(s) {
 		name, color = name+" (hidden)", style.ColorMuted
 	}
-	return widgets.RowState{IsError: s.Damage != "", Colors: []fyne.ThemeColorName{color}, Values: chartValues(&s.Hour), Cells: []string{
+	var mark widgets.RowMark
+	if slices.ContainsFunc(r.refused, func(f admin.Fetch) bool { return f.StreamRef == s.StreamRef }) {
+		mark = widgets.WarningMark
+	}
+	return widgets.RowState{IsError: s.Damage != "", Mark: mark, Colors: []fyne.ThemeColorName{color}, Values: chartValues(&s.Hour), Cells: []string{
 		name, format.Number(s.Head), format.Number(s.Epoch), humanize.Bytes(s.Bytes + s.BlobBytes), format.Ago(s.WrittenAt, r.env.Now()), "",
 	}}
 }

@@ -23,7 +23,7 @@ func TestTooltipFollowsIcon(t *testing.T) {
 	}{
 		{tr.ShowUnreachable, "Hearth: needs attention"},
 		{func() { tr.Update(admin.Overview{Name: "Shelf"}, false) }, "Hearth\nShelf: this computer only"},
-		{func() { tr.UpdateIssues([]string{"a"}) }, "Hearth\nShelf: needs attention"},
+		{func() { tr.UpdateIssues([]string{"a"}, true, false) }, "Hearth\nShelf: needs attention"},
 		{func() { tr.UpdateFolders(Folders{Summary: "Folders: paused"}) }, "Hearth\nShelf: needs attention\nFolders: paused"},
 		{tr.Reapply, "Hearth\nShelf: needs attention\nFolders: paused"},
 	} {

@@ -34,7 +34,7 @@ type Tray struct {
 // Actions holds the callbacks of the tray menu.
 type Actions struct {
 	Show       func()
-	ShowIssue  func(i int)   // i is an index for [Tray.UpdateIssues], or -1 for the line that counts further issues
+	ShowIssue  func(i int)   // i is an index for [Tray.UpdateIssues], or -1 for the alerts and for further issues
 	Share      func(on bool) // turns sharing on, or all network access off
 	Disconnect func()        // ends the link
 	Quit       func()
@@ -62,14 +62,16 @@ type trayState struct {
 
 // trayNotes is the part of the state that does not depend on the mode.
 type trayNotes struct {
-	folders Folders
-	issues  [4]string // the first lines; more would crowd the menu
-	hasMore bool      // the last line counts the further issues
+	folders   Folders
+	issues    [4]string // the first lines; more would crowd the menu
+	hasMore   bool      // the last line counts the further issues
+	warn      bool      // the icon has a warning sign
+	hasAlerts bool      // of rules, which are no issues
 }
 
 // iconStatus returns the status that selects the icon.
 func (s trayState) iconStatus() trayStatus {
-	if s.issues[0] != "" {
+	if s.warn {
 		return statusError
 	}
 	return s.status
@@ -122,9 +124,11 @@ func (t *Tray) UpdateFolders(folders Folders) {
 	t.set(s)
 }
 
-// UpdateIssues shows the titles of the issues, and a warning icon if there are any.
-func (t *Tray) UpdateIssues(titles []string) {
+// UpdateIssues shows the titles of the issues, a warning icon if warn is set, and a line for any alerts.
+func (t *Tray) UpdateIssues(titles []string, warn, hasAlerts bool) {
 	s := t.state
+	s.warn = warn
+	s.hasAlerts = hasAlerts
 	clear(s.issues[:])
 	shown := copy(s.issues[:], titles)
 	s.hasMore = shown < len(titles)
@@ -138,7 +142,7 @@ func (t *Tray) UpdateIssues(titles []string) {
 func (t *Tray) ShowUnreachable() {
 	s := t.state
 	s.status = statusError
-	clear(s.issues[:])
+	s.trayNotes = trayNotes{folders: s.folders}
 	t.set(s)
 }
 
@@ -195,6 +199,9 @@ func (t *Tray) items() []*fyne.MenuItem {
 		if title != "" {
 			items = append(items, widgets.NewMenuItem(render.Line(title, format.MaxLineLen), func() { t.actions.ShowIssue(i) }))
 		}
+	}
+	if s.hasAlerts {
+		items = append(items, widgets.NewMenuItem("View alerts", func() { t.actions.ShowIssue(-1) }))
 	}
 	items = append(items, fyne.NewMenuItemSeparator(), window)
 	items = append(items, t.pauseItems()...)

@@ -46,9 +46,10 @@ func TestTrayMenu(t *testing.T) {
 	}{
 		{func() {}, false, []string{"Shelf: this computer only", "Open Hearth", "Copy 127.0.0.1:2451", "Share on this network", "Quit Hearth"}},
 		{open, false, []string{"Shelf: open to this network", "Open Hearth", copyLocal, "Turn off network access", "Quit Hearth"}},
-		{func() { tr.UpdateIssues([]string{"a"}) }, true, []string{"Shelf: open to this network", "a", "Open Hearth", copyLocal, "Turn off network access", "Quit Hearth"}},
-		{func() { tr.UpdateIssues([]string{"a", "b", "c", "d", "e"}) }, true, []string{"Shelf: open to this network", "a", "b", "c", "2 more issues", "Open Hearth", copyLocal, "Turn off network access", "Quit Hearth"}},
-		{func() { o.URLs, o.Open = nil, false; tr.UpdateIssues(nil) }, false, []string{"Shelf: this computer only", "Open Hearth", "Copy address", "Share on this network", "Quit Hearth"}},
+		{func() { tr.UpdateIssues([]string{"a"}, false, true) }, false, []string{"Shelf: open to this network", "a", "View alerts", "Open Hearth", copyLocal, "Turn off network access", "Quit Hearth"}},
+		{func() { tr.UpdateIssues([]string{"a"}, true, false) }, true, []string{"Shelf: open to this network", "a", "Open Hearth", copyLocal, "Turn off network access", "Quit Hearth"}},
+		{func() { tr.UpdateIssues([]string{"a", "b", "c", "d", "e"}, true, false) }, true, []string{"Shelf: open to this network", "a", "b", "c", "2 more issues", "Open Hearth", copyLocal, "Turn off network access", "Quit Hearth"}},
+		{func() { o.URLs, o.Open = nil, false; tr.UpdateIssues(nil, false, false) }, false, []string{"Shelf: this computer only", "Open Hearth", "Copy address", "Share on this network", "Quit Hearth"}},
 	} {
 		step.change()
 		tr.Update(o, step.fixed)
@@ -84,7 +85,7 @@ func TestTrayMenu(t *testing.T) {
 	if got := fyne.CurrentApp().Clipboard().Content(); got != "http://127.0.0.1:2451" {
 		t.Errorf("copied %q", got)
 	}
-	if want := []string{"show", "open", "quit", "show", "close", "quit", "0", "show", "quit", "0", "1", "2", "-1", "show", "quit", "show", "open", "quit"}; !slices.Equal(slices.Compact(calls), want) {
+	if want := []string{"show", "open", "quit", "show", "close", "quit", "0", "-1", "show", "close", "quit", "0", "show", "quit", "0", "1", "2", "-1", "show", "quit", "show", "open", "quit"}; !slices.Equal(slices.Compact(calls), want) {
 		t.Errorf("actions = %q", calls)
 	}
 	tr.ShowUnreachable()
