@@ -75,7 +75,7 @@ func TestSelfTest(t *testing.T) {
 	}
 	reached := func(addr string, checks map[string]admin.Check) bool {
 		for title, c := range checks {
-			if strings.HasPrefix(title, "Reachable at "+addr+":") {
+			if strings.HasPrefix(title, "Listening at "+addr+":") {
 				return c.Outcome == admin.OutcomeGood
 			}
 		}
@@ -94,7 +94,7 @@ func TestSelfTest(t *testing.T) {
 	apptest.IP(t, "-n", home, "address", "add", "10.78.0.9/24", "dev", apptest.LANInterface)
 	until("moved", "", func(checks map[string]admin.Check) bool {
 		moved, ok := checks["Address unchanged"]
-		return ok && moved.Outcome == admin.OutcomeBad && strings.Contains(moved.Detail, apptest.HomeAddr) && reached("10.78.0.9", checks)
+		return ok && moved.Outcome == admin.OutcomeBad && moved.Kind == admin.CheckAddressChange && strings.Contains(moved.Detail, apptest.HomeAddr) && reached("10.78.0.9", checks)
 	})
 	until("closed", "close", func(checks map[string]admin.Check) bool {
 		return len(checks) == 1 && checks["Open to the network"].Outcome == admin.OutcomeBad

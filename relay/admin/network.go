@@ -21,7 +21,9 @@ type Network interface {
 
 // Neighbourhood is the status of mDNS announcement and discovery.
 type Neighbourhood struct {
-	// Announced lists the interfaces on which the relay is announced.
+	// Announced lists the interfaces on which the relay is announced: the interface is up, and the
+	// last announcement or answer was sent without an error. That packet can be as old as the
+	// last query, and does not prove that another device receives it.
 	Announced []Announcement `json:"announced"`
 
 	// Unused lists the other interfaces, with reasons.
@@ -91,8 +93,9 @@ type CheckKind string
 
 // Check kinds.
 const (
-	CheckAnnounced CheckKind = "announced"
-	CheckFirewall  CheckKind = "firewall" // only if one was found
+	CheckAnnounced     CheckKind = "announced"
+	CheckFirewall      CheckKind = "firewall"       // only if one was found
+	CheckAddressChange CheckKind = "address_change" // concerns only devices that know the old address
 )
 
 // Outcome is the result of a Check.

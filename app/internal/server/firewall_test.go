@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
+	"time"
 
 	"hearth/app/internal/config"
 )
@@ -111,7 +112,7 @@ func TestWindowsRule(t *testing.T) {
 }
 
 func TestUnknownFirewallListsPorts(t *testing.T) {
-	check := firewallCheck("plan9", Inbound{RelayPort: 2460}, "")
+	check := firewallCheck("plan9", Inbound{RelayPort: 2460}, nil, time.Now())
 	if !strings.Contains(check.Advice, "TCP port 2460, UDP port 5353") {
 		t.Errorf("got %q", check.Advice)
 	}

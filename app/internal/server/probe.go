@@ -42,7 +42,8 @@ const (
 // errShared is the result of probing a relay that responds, but requires a key and TLS.
 var errShared = errors.New("the relay requires HTTPS")
 
-// Ask checks whether a relay responds at an address that the user typed.
+// Ask checks whether a relay responds at an address that the user typed. The evidence is the
+// answer to one request, now.
 func (srv *Server) Ask(ctx context.Context, address string) (admin.Check, error) {
 	baseURL, err := parseAddress(address)
 	if err != nil {

@@ -13,6 +13,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/dustin/go-humanize"
 	"github.com/dustin/go-humanize/english"
 
 	"hearth/app/internal/config"
@@ -28,6 +29,10 @@ const (
 	// multicastWait is how long to wait for responses. Devices in power-saving mode
 	// respond about a second late.
 	multicastWait = 3 * time.Second
+
+	// maxArrivalAge is how long a new connection counts as proof that the firewall is open. It
+	// leaves the time to connect a device and then start the test.
+	maxArrivalAge = 30 * time.Second
 )
 
 // SelfTest checks whether other computers can discover and reach the relay. If the relay
@@ -56,7 +61,6 @@ func (srv *Server) SelfTest(ctx context.Context) ([]admin.Check, error) {
 	if len(state.OldAddrs) > 0 {
 		checks = append(checks, addressChangeCheck(state.OldAddrs))
 	}
-	client := srv.remoteClient(ctx, state)
 	if ctx.Err() != nil {
 		return nil, ctx.Err()
 	}
@@ -64,27 +68,16 @@ func (srv *Server) SelfTest(ctx context.Context) ([]admin.Check, error) {
 	// phone_listen applies without a restart, so srv.settings may be out of date.
 	saved, _ := config.ReadFile(folder) // an invalid file leaves the default
 	in := Inbound{RelayPort: port, Phones: saved.PhoneAddr(), Subnets: discovery.Subnets(state.Options)}
-	return append(checks, firewallCheck(runtime.GOOS, in, client)), nil
-}
-
-// remoteClient returns the address of another computer on the LAN that has connected since
-// the relay started, or "".
-func (srv *Server) remoteClient(ctx context.Context, state mdns.Snapshot) string {
-	activity, err := srv.Activity(ctx)
-	if err != nil {
-		return "" // treat as unknown
+	last := srv.remote.last.Load()
+	if last != nil && !discovery.Neighbour(last.from, state.Options) {
+		last = nil // a firewall has other rules for a VPN or a container
 	}
-	for _, d := range activity.Devices {
-		addr, err := netip.ParseAddr(d.Client)
-		if err == nil && discovery.Neighbour(addr, state.Options) && !slices.Contains(state.OldAddrs, d.Client) {
-			return d.Client
-		}
-	}
-	return ""
+	return append(checks, firewallCheck(runtime.GOOS, in, last, time.Now())), nil
 }
 
 // multicastChecks reports whether multicast works on each interface and whether other
-// devices respond.
+// devices respond. The evidence is from this test: the echo of its own query, and the packets of
+// other computers.
 func multicastChecks(results []discovery.MulticastCheck, probeErr error) (checks []admin.Check) {
 	if probeErr != nil {
 		return []admin.Check{{
@@ -104,7 +97,7 @@ func multicastChecks(results []discovery.MulticastCheck, probeErr error) (checks
 			check.Advice = multicastAdvice(runtime.GOOS) + " Until then, enter the relay's address in your apps."
 		default:
 			works, others = true, others+len(t.Others)
-			check.Detail = "Multicast works on this interface."
+			check.Detail = "The relay's computer receives its own queries on this interface."
 		}
 		checks = append(checks, check)
 	}
@@ -125,7 +118,7 @@ func multicastChecks(results []discovery.MulticastCheck, probeErr error) (checks
 	return checks
 }
 
-// announcedCheck reports where the relay is announced.
+// announcedCheck reports where the relay is announced; [admin.Neighbourhood] gives the evidence.
 func announcedCheck(status admin.Neighbourhood) admin.Check {
 	check := admin.Check{Kind: admin.CheckAnnounced, Title: "Announced on the network", Outcome: outcome(len(status.Announced) > 0)}
 	if len(status.Announced) == 0 {
@@ -175,9 +168,10 @@ func (srv *Server) probeAnnounced(ctx context.Context, announced []admin.Announc
 }
 
 // reachabilityCheck reports the result of probing p. local is false if the address
-// belongs to another computer, such as a router.
+// belongs to another computer, such as a router. The evidence is a TLS handshake in this test. It
+// starts on the relay's computer and bypasses most firewalls, so the title does not say "reachable".
 func reachabilityCheck(p config.ListenAddr, local bool, probeErr error) admin.Check {
-	check := admin.Check{Title: "Reachable at " + p.String()}
+	check := admin.Check{Title: "Listening at " + p.String()}
 	switch {
 	case probeErr == nil:
 		check.Outcome, check.Detail = admin.OutcomeGood, "The relay responds to requests from the relay's computer."
@@ -197,16 +191,17 @@ func reachabilityCheck(p config.ListenAddr, local bool, probeErr error) admin.Ch
 // addressChangeCheck reports that the relay's address has changed.
 func addressChangeCheck(before []string) admin.Check {
 	return admin.Check{
-		Title: "Address unchanged", Outcome: admin.OutcomeBad,
+		Kind: admin.CheckAddressChange, Title: "Address unchanged", Outcome: admin.OutcomeBad,
 		Detail: "The relay's address has changed. Previously: " + strings.Join(before, ", ") + ".",
 		Advice: "Update devices that use the old address. Reserve a fixed address for the relay's computer in your router.",
 	}
 }
 
-// firewallCheck reports whether a firewall may block clients. Reading its rules takes
-// privileges, so only a connection from a remote client proves that it does not. That proof
+// firewallCheck reports whether a firewall may block clients. Reading its rules takes privileges,
+// so the only evidence is last, a connection from the LAN that is at most maxArrivalAge old; it may
+// be nil. A request proves nothing, because a new rule spares the open connections. The evidence
 // covers only the relay's port, so the rule is shown in either case.
-func firewallCheck(system string, in Inbound, client string) admin.Check {
+func firewallCheck(system string, in Inbound, last *arrival, now time.Time) admin.Check {
 	check := admin.Check{Title: "Firewall", Outcome: admin.OutcomeUnknown}
 	f, ok := detectFirewall(system, os.DirFS("/"))
 	if ok {
@@ -214,17 +209,23 @@ func firewallCheck(system string, in Inbound, client string) admin.Check {
 		check.Advice, check.Command = f.admit(in)
 	}
 
+	evidence := "Hearth has no record of a connection from this network."
+	if last != nil {
+		age := humanize.RelTime(last.at, now.Add(time.Second), "before", "after") // rounded up, to avoid "now"
+		evidence = "Another device last opened a connection " + age + " this test, from " + last.from.String() + "."
+	}
+
 	switch {
-	case client != "":
-		check.Outcome, check.Detail = admin.OutcomeGood, "Another device has connected from "+client+" since the relay started."
+	case last != nil && now.Sub(last.at).Abs() <= maxArrivalAge:
+		check.Outcome, check.Detail = admin.OutcomeGood, evidence
 		if ok {
 			check.Detail += " Hearth cannot tell whether " + f.name + " also allows phones and discovery."
 		}
 	case ok:
-		check.Detail = "The relay's computer uses " + f.name + ". Hearth cannot tell whether it allows incoming connections."
+		check.Detail = "The relay's computer uses " + f.name + ". Hearth cannot tell whether it allows incoming connections now. " + evidence
 	default:
-		check.Detail = "No firewall was found on the relay's computer, but no other device has connected yet."
-		check.Advice = "To check, connect another device, and test again. If it cannot connect, allow " + in.portList() + " in any firewall."
+		check.Detail = "No firewall was found on the relay's computer, but Hearth cannot rule one out. " + evidence
+		check.Advice = "To check, start Hearth on another device, and test again at once. If it cannot connect, allow " + in.portList() + " in any firewall."
 	}
 	return check
 }

@@ -4,8 +4,10 @@ import (
 	"errors"
 	"net/http"
 	"net/http/httptest"
+	"net/netip"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -99,17 +101,25 @@ func TestProbeAnnounced(t *testing.T) {
 // The firewall check is inconclusive until another device connects. A firewall's command stays
 // after that, because phones use another port.
 func TestFirewallCheck(t *testing.T) {
+	now := time.Now()
+	client := netip.MustParseAddr("192.0.2.7")
+	recent := &arrival{from: client, at: now.Add(-9 * time.Second)}
+	old := &arrival{from: client, at: now.Add(-5 * time.Minute)}
+
 	for name, test := range map[string]struct {
-		system, client string
-		want           admin.Outcome
-		detail         string
+		system string
+		last   *arrival
+		want   admin.Outcome
+		detail string
 	}{
-		"firewall":            {"windows", "", admin.OutcomeUnknown, "the Windows firewall"},
-		"no firewall":         {"plan9", "", admin.OutcomeUnknown, "No firewall was found"},
-		"firewall and client": {"windows", "192.0.2.7", admin.OutcomeGood, "192.0.2.7"},
-		"client only":         {"plan9", "192.0.2.7", admin.OutcomeGood, "192.0.2.7"},
+		"firewall":                {"windows", nil, admin.OutcomeUnknown, "the Windows firewall"},
+		"no firewall":             {"plan9", nil, admin.OutcomeUnknown, "No firewall was found"},
+		"firewall and client":     {"windows", recent, admin.OutcomeGood, "192.0.2.7"},
+		"client only":             {"plan9", recent, admin.OutcomeGood, "10 seconds before this test, from 192.0.2.7"},
+		"firewall and old client": {"windows", old, admin.OutcomeUnknown, "5 minutes before this test"},
+		"old client only":         {"plan9", old, admin.OutcomeUnknown, "5 minutes before this test"},
 	} {
-		c := firewallCheck(test.system, homeInbound, test.client)
+		c := firewallCheck(test.system, homeInbound, test.last, now)
 		if c.Outcome != test.want || !strings.Contains(c.Detail, test.detail) {
 			t.Errorf("%s: unexpected check %+v", name, c)
 		}

@@ -23,6 +23,7 @@ func Obstacles(o admin.Overview, checks []admin.Check) (list []Obstacle) {
 		text := c.Detail + " " + c.Advice
 		explained := hasNotice || c.Kind == admin.CheckAnnounced && len(list) > 0
 		switch {
+		case c.Kind == admin.CheckAddressChange: // a new device gets the new address
 		case c.Outcome == admin.OutcomeBad && !explained:
 			list = append(list, Obstacle{Text: "The check “" + c.Title + "” failed. " + text, Command: c.Command, Certain: true})
 		case c.Kind == admin.CheckFirewall && c.Advice != "":

@@ -23,6 +23,7 @@ func TestObstacles(t *testing.T) {
 	}{
 		"healthy":     {checks: []admin.Check{alone, noFirewall}},
 		"visited":     {checks: []admin.Check{{Kind: admin.CheckFirewall, Outcome: admin.OutcomeGood}}},
+		"moved":       {checks: []admin.Check{{Kind: admin.CheckAddressChange, Outcome: admin.OutcomeBad}}},
 		"blocked":     {checks: []admin.Check{multicast, announced}, want: []string{"Multicast"}},
 		"unannounced": {checks: []admin.Check{announced}, want: []string{"Announced"}},
 		"known":       {notices: notice, checks: []admin.Check{multicast, announced, firewall}, want: []string{"Notice.", "The relay's computer uses ufw."}},
