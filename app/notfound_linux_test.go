@@ -41,6 +41,25 @@ func TestBlockedAnnouncement(t *testing.T) {
 	laptop.Run(0, apptest.HomeAddr, "find")
 }
 
+// A firewall closes the port of a relay that stays announced.
+func TestLinkNamesFirewall(t *testing.T) {
+	t.Parallel()
+	home, laptop := newHomeAndLaptop(t)
+	startShared(home)
+	_, linkPrints := laptop.Start("link", pairingCode(t, home))
+	linkPrints("msg=connected")
+
+	ipOn(t, home, "xfrm policy add src 0.0.0.0/0 dst 0.0.0.0/0 proto tcp dport 2451 dir in action block")
+	ipOn(t, home, "xfrm policy add src ::/0 dst ::/0 proto tcp dport 2451 dir in action block")
+	linkPrints("allow Hearth in the firewall")
+	if linkState(t, laptop).Offline {
+		t.Error("a blocked relay counts as an ordinary outage")
+	}
+
+	ipOn(t, home, "xfrm policy flush")
+	linkPrints("msg=connected")
+}
+
 // Only a relay that is meant to be announced reports that the port is taken.
 func TestMDNSPortTaken(t *testing.T) {
 	t.Parallel()

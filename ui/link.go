@@ -6,7 +6,6 @@ import (
 	"reflect"
 	"time"
 
-	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/relay/admin/computer"
 	"hearth/ui/internal/format"
@@ -34,7 +33,7 @@ func (v *mainWindow) linkState() computer.LinkState {
 		since = v.env.Now()
 	case s.Offline && v.env.Now().Sub(since) >= maxOffline:
 		s.Offline = false
-		s.Message = "Nothing has synced since " + format.DateTime(since) + ", so later changes are only on this computer. " + wording.Sentence(s.Message)
+		s.Reason = "Nothing has synced since " + format.DateTime(since) + ", so later changes are only on this computer. " + s.Reason
 	}
 
 	if !since.Equal(v.env.State.OfflineSince) {

@@ -148,7 +148,7 @@ func TestOfflineWarnsAfterADay(t *testing.T) {
 	m.main.env.Now = func() time.Time { return h.Now }
 	bar := m.main.statusBar.content
 	connected := l.Current
-	offline := computer.LinkState{Status: computer.LinkUnreachable, Offline: true, Message: "no answer at 192.0.2.20"}
+	offline := computer.LinkState{Status: computer.LinkUnreachable, Offline: true, Reason: "No answer at 192.0.2.20."}
 	show := func(s computer.LinkState, after time.Duration) {
 		reload()
 		l.Current = s
@@ -189,7 +189,7 @@ func TestLinkedStatus(t *testing.T) {
 	uitest.WantText(t, h.Frame.Content(), l.report.Problems...)
 
 	for status, want := range map[computer.LinkStatus]string{computer.LinkUnreachable: "Cannot reach the relay", computer.LinkRevoked: "No access to the relay"} {
-		l.Current.Status, l.Current.Message = status, "the cause"
+		l.Current.Status, l.Current.Message, l.Current.Reason = status, "the cause", "The cause."
 		reload()
 		uitest.WantText(t, bar, want, "The cause.", "Not connected to shelf")
 		label := m.main.statusBar.access

@@ -3,12 +3,9 @@ package ui
 import (
 	"context"
 
-	"fyne.io/fyne/v2"
-
 	"hearth/relay/admin"
 	"hearth/ui/internal/backups"
 	"hearth/ui/internal/shell"
-	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
 )
 
@@ -44,12 +41,6 @@ func (v *mainWindow) endHold() {
 		},
 			func(err error) { widgets.ShowError(v.window, "Cannot end the hold", err) })
 	})
-}
-
-// newOfflinePage stands in for a screen while a linked relay is out of reach.
-func newOfflinePage(env *shell.Env) fyne.CanvasObject {
-	return widgets.EmptyState("This screen needs the relay",
-		widgets.NewParagraph("It returns as soon as the relay can be reached.", style.ColorMuted), shell.NewRelayLostButton(env).Content)
 }
 
 // repair opens the dialog that repairs the identity key or the database.

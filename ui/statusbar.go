@@ -92,7 +92,8 @@ func newStatusBar(showIssues, addDevice func(), navigate func(shell.Link), servi
 	return b
 }
 
-// show displays a relay on this computer.
+// show displays a relay on this computer. "Shared on this network" rests on the setting, a LAN
+// address and the announcement, which the relay polls every two seconds. It says nothing of a firewall.
 func (b *statusBar) show(o admin.Overview, list []shell.Issue) {
 	b.showIssues(list)
 
@@ -129,7 +130,7 @@ func (b *statusBar) showLink(s computer.LinkState, list []shell.Issue) {
 		access = "Connected to " + relay
 	case computer.LinkUnreachable:
 		if !s.Offline {
-			b.setState("Cannot reach the relay", theme.ColorNameWarning, wording.Sentence(s.Message))
+			b.setState("Cannot reach the relay", theme.ColorNameWarning, s.Reason)
 			b.setFix("Connection", toConnection)
 		} else if len(list) == 0 {
 			b.setState("Offline. Changes sync when you are back.", style.ColorMuted, "")

@@ -75,6 +75,7 @@ type mainWindow struct {
 	desktop            *desktopIntegration // nil until attachDesktop
 	slot               *fyne.Container
 	offlinePlaceholder fyne.CanvasObject
+	offlineHelp        *shell.ReachHelp // part of offlinePlaceholder
 	blank              fyne.CanvasObject
 	connecting         fyne.CanvasObject
 	errorText          *widgets.Paragraph
@@ -104,7 +105,8 @@ func newMainWindow(env *shell.Env, a *shell.TaskRunner, w fyne.Window, o Options
 	retry := widgets.NewIconButton("Try again", theme.ViewRefreshIcon(), v.reload)
 	v.errorBanner = container.NewBorder(nil, widgets.Padded(widget.NewSeparator(), 0, style.SmallGap), nil, retry, v.errorText)
 	v.errorBanner.Hide()
-	v.offlinePlaceholder = newOfflinePage(env)
+	v.offlineHelp = shell.NewReachHelp(env, shell.NewRelayLostButton(env))
+	v.offlinePlaceholder = widgets.EmptyState("This screen needs the relay", v.offlineHelp.Content)
 	v.blank = widgets.VBox(0)
 	v.connecting = widgets.Loading("this screen")
 	v.slot = container.NewStack(v.offlinePlaceholder)
@@ -187,6 +189,7 @@ func (v *mainWindow) fillSlot() {
 	case v.env.Link.State().Status == computer.LinkConnecting:
 		content = v.connecting
 	default:
+		v.offlineHelp.Update()
 		content = v.offlinePlaceholder
 	}
 	widgets.Swap(v.slot, content)
@@ -242,6 +245,7 @@ func (v *mainWindow) refreshTimes() {
 	if v.hidden() {
 		return
 	}
+	v.updateWelcome() // its search may have found nothing
 	screen := v.currentScreen()
 	if err := widgets.RecoverPanic(screen.RefreshTimes); err != nil {
 		v.showError(format.Error(err))

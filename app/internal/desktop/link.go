@@ -111,6 +111,13 @@ func (sw *switcher) Remote() admin.Owner {
 	return b.remote
 }
 
+// Retry implements [computer.Link].
+func (sw *switcher) Retry(ctx context.Context) {
+	if l := sw.current.Load().link; l != nil {
+		l.Retry(ctx)
+	}
+}
+
 // Addresses implements [computer.Link].
 func (sw *switcher) Addresses() []string {
 	if l := sw.current.Load().link; l != nil {

@@ -133,6 +133,9 @@ func (c Credentials) connect(ctx context.Context) (*upstream, error) {
 	if _, ok := errors.AsType[*locate.CopyError](err); ok {
 		return nil, err
 	}
+	if dialFailed(err) {
+		return nil, blockedError{knownErr}
+	}
 	if err != nil {
 		return nil, knownErr
 	}

@@ -61,11 +61,23 @@ func (c Credentials) probeDelay(addr string) time.Duration {
 	return homeInterval
 }
 
-// check probes the relay, or reconnects to it, and updates the status.
+// Retry makes an unreachable link try again at once, and waits until an attempt has ended or ctx is done.
+func (l *Link) Retry(ctx context.Context) {
+	before := l.status.Load()
+	l.recheckIfUnreachable()
+	for before.Status == computer.LinkUnreachable && l.status.Load() == before && ctx.Err() == nil {
+		wake.Sleep(ctx, minDelay)
+	}
+}
+
+// check probes the relay, or reconnects to it, and updates the status. The evidence for "connected"
+// is an answer over pinned TLS. It is at most a probeDelay and a probeTimeout old, unless other
+// connections to the relay make progress meanwhile.
 func (l *Link) check(ctx context.Context) error {
 	next := *l.status.Load()
 	u, err := l.choose(ctx, next.upstream)
 	next.upstream = u
+	next.Reason, next.Advice = "", ""
 	next.WrongRelay = errors.Is(err, certs.ErrWrongRelay)
 	switch {
 	case ctx.Err() != nil: // Close drains and closes the upstream
@@ -84,7 +96,8 @@ func (l *Link) check(ctx context.Context) error {
 		next.Message = fmt.Sprintf("this computer's access to %s was revoked: pair again with a new code", escape.Quote(next.Relay))
 	default:
 		defer u.close()
-		next.Status, next.Message, next.upstream = computer.LinkUnreachable, unreachable(runtime.GOOS, next.LinkState, err), nil
+		next.LinkState = unreachable(runtime.GOOS, next.LinkState, err)
+		next.upstream = nil
 	}
 	next.Offline = next.Status == computer.LinkUnreachable && !needsUser(runtime.GOOS, err)
 	previous := l.status.Swap(&next)

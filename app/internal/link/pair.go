@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"runtime"
 	"strings"
 
@@ -72,16 +71,14 @@ func explainRefusal(ctx context.Context, code pairing.Code, address string, refu
 
 // withPairingHint adds advice to a pairing error on the operating system goos.
 func withPairingHint(goos string, err error) error {
-	op, isNetwork := errors.AsType[*net.OpError](err)
-	dialFailed := isNetwork && op.Op == "dial"
 	switch {
 	case divertedByVPN(err):
 		return cause.WithHint(err, vpnAdvice)
 	case errors.Is(err, locate.ErrNotFound):
 		hint := fmt.Sprintf("check that the relay is shared, that both computers are on the same network, "+
 			"and that its firewall and this computer's firewall allow mDNS (UDP port %d); or give the relay's address", netkit.MDNSPort)
-		if dialFailed { // the relay is announced
-			hint = "allow Hearth in the firewall of the relay's computer"
+		if dialFailed(err) { // the relay is announced
+			hint = firewallAdvice
 		}
 		if goos == "darwin" { // without the permission, a search finds nothing
 			hint = macos.LocalNetworkAdvice + "; otherwise " + hint
@@ -91,7 +88,7 @@ func withPairingHint(goos string, err error) error {
 		return cause.WithHint(err, macos.LocalNetworkAdvice+"; otherwise check the address")
 	case errors.Is(err, certs.ErrWrongRelay):
 		return cause.WithHint(err, "check the address")
-	case dialFailed, errors.Is(err, pairing.ErrNoRelay):
+	case dialFailed(err), errors.Is(err, pairing.ErrNoRelay):
 		return cause.WithHint(err, "check the address, that the relay is shared, and that its firewall allows Hearth")
 	default:
 		return err

@@ -185,7 +185,7 @@ func (l *Link) forward(w http.ResponseWriter, r *http.Request, s *status, author
 			}
 
 			wake.Signal(l.recheck)
-			message := unreachable(runtime.GOOS, s.LinkState, err)
+			message := unreachable(runtime.GOOS, s.LinkState, err).Message
 			if guard.IsForeign(r) {
 				message = unreachableForPage
 			}

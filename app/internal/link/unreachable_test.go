@@ -10,6 +10,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"strings"
+	"sync/atomic"
 	"syscall"
 	"testing"
 
@@ -39,7 +40,7 @@ func TestLocalNetworkAdvice(t *testing.T) {
 		{"linux", notFound, false, false},
 	} {
 		const permission = "Privacy & Security, Local Network"
-		if got := unreachable(test.goos, computer.LinkState{}, test.err); strings.Contains(got, permission) != test.link {
+		if got := unreachable(test.goos, computer.LinkState{}, test.err).Advice; strings.Contains(got, permission) != test.link {
 			t.Errorf("%s, %v: link says %q", test.goos, test.err, got)
 		}
 		if needsUser(test.goos, test.err) != test.link {
@@ -52,15 +53,47 @@ func TestLocalNetworkAdvice(t *testing.T) {
 }
 
 func TestOutage(t *testing.T) {
-	for _, err := range []error{certs.ErrWrongRelay, new(locate.CopyError)} {
+	for _, err := range []error{certs.ErrWrongRelay, new(locate.CopyError), blockedError{syscall.ETIMEDOUT}} {
 		if !needsUser("linux", err) {
 			t.Errorf("%T counts as an ordinary outage", err)
 		}
 	}
 
-	refusal := unreachable("linux", computer.LinkState{Relay: "Shelf"}, syscall.ENETUNREACH)
+	refusal := unreachable("linux", computer.LinkState{Relay: "Shelf"}, syscall.ENETUNREACH).Message
 	if cause.OfMessage(refusal) != cause.Unreachable || cause.OfMessage("the bucket is unreachable at its address") != "" {
 		t.Error("OfMessage does not recognize the link's message alone")
+	}
+}
+
+func TestAdviceNamesFirewallOnlyIfAnnounced(t *testing.T) {
+	for err, announced := range map[error]bool{syscall.ETIMEDOUT: false, blockedError{syscall.ETIMEDOUT}: true} {
+		s := unreachable("linux", computer.LinkState{Relay: "Shelf", Address: "192.0.2.20:2451"}, err)
+		if strings.Contains(s.Advice, "firewall") != announced || strings.Contains(s.Message, "firewall") != announced {
+			t.Errorf("announced %t: got the advice %q and the message %q", announced, s.Advice, s.Message)
+		}
+		if want := `The relay "Shelf" is unreachable at 192.0.2.20:2451 (no response).`; s.Reason != want {
+			t.Errorf("got the reason %q, want %q", s.Reason, want)
+		}
+	}
+}
+
+func TestRetryWaitsForAttempt(t *testing.T) {
+	t.Parallel()
+	var shared atomic.Bool
+	l := startLink(t, startServer(t, func(w http.ResponseWriter, _ *http.Request) {
+		if !shared.Load() {
+			w.WriteHeader(http.StatusForbidden)
+			return
+		}
+		w.WriteHeader(http.StatusOK)
+	}), config.File{})
+	waitFor(t, l, computer.LinkUnreachable)
+
+	shared.Store(true)
+	l.Retry(t.Context())
+	l.Retry(t.Context()) // the first attempt may have begun before the change
+	if s := l.State(); s.Status != computer.LinkConnected || s.Advice != "" {
+		t.Errorf("got %+v, want a connected link without advice", s)
 	}
 }
 

@@ -21,6 +21,9 @@ type Link interface {
 	// is the relay's HOST:PORT, or "" to search the network.
 	Connect(ctx context.Context, code, addr string) error
 
+	// Retry makes an unreachable link try again at once, and waits until an attempt has ended or ctx is done.
+	Retry(ctx context.Context)
+
 	// Disconnect starts the local relay and deletes this device's key.
 	Disconnect(ctx context.Context) error
 
@@ -52,6 +55,11 @@ type LinkState struct {
 	Status  LinkStatus `json:"status"`
 	Message string     `json:"message,omitempty"` // what is wrong and what to do
 
+	// Reason and Advice say the same as Message in short sentences, for the window. They are
+	// empty unless the relay is unreachable.
+	Reason string `json:"-"`
+	Advice string `json:"-"`
+
 	// WrongRelay means that another relay answers at Address, as after a reinstallation.
 	WrongRelay bool `json:"wrong_relay,omitempty"`
 
@@ -76,7 +84,7 @@ type LinkStatus string
 const (
 	LinkOff         LinkStatus = "" // the program runs its own relay
 	LinkConnecting  LinkStatus = "connecting"
-	LinkConnected   LinkStatus = "connected"
+	LinkConnected   LinkStatus = "connected"   // the relay has answered the last probe, a few seconds ago
 	LinkUnreachable LinkStatus = "unreachable" // retried automatically
 	LinkRevoked     LinkStatus = "revoked"     // the relay refuses the key; pair again
 )

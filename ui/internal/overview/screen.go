@@ -42,6 +42,7 @@ type Screen struct {
 	loaded      bool
 	headsLoaded bool
 
+	outOfReach                        *shell.ReachHelp
 	issues                            *issueList
 	restored                          *backups.RestoreNote
 	nextSteps                         *nextSteps
@@ -65,6 +66,7 @@ func New(env *shell.Env, st *streams.Screen) *Screen {
 		bar:      newStorageBar(), nextSteps: newNextSteps(env),
 	}
 	v.issues = newIssueList(env.Navigate, v.render)
+	v.outOfReach = newOutOfReach(env)
 	v.listing.Store(&listing{})
 
 	v.heads = newCard(env.Navigate, "Streams", shell.Link{To: shell.ToStreams}, &streamColumns, widgets.NewHeader(&streamColumns))
@@ -83,7 +85,7 @@ func New(env *shell.Env, st *streams.Screen) *Screen {
 	v.backup = newCard(env.Navigate, "Last backup", shell.Link{To: shell.ToBackups}, &statusColumns, v.protectionRow)
 
 	v.household = newPair(v.folders, v.devices)
-	v.cards = widgets.VBox(style.Gap, v.restored.Content, v.issues.content, v.nextSteps.content, v.relayRow, v.household, newPair(v.storage, v.backup))
+	v.cards = widgets.VBox(style.Gap, v.outOfReach.Content, v.restored.Content, v.issues.content, v.nextSteps.content, v.relayRow, v.household, newPair(v.storage, v.backup))
 	v.body = widgets.Scrolled(v.cards)
 	return v
 }
@@ -161,6 +163,7 @@ func (v *Screen) SetStatus(h Health, list []shell.Issue) {
 func (v *Screen) RefreshTimes() { v.render() }
 
 func (v *Screen) render() {
+	v.outOfReach.Update()
 	v.showFolders()
 	v.showDevices()
 	v.showProtection()

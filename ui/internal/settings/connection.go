@@ -29,7 +29,7 @@ type connectionPage struct {
 	message                       *widgets.Paragraph
 	address, device, access, told *widgets.Paragraph
 	own                           *textField
-	lost                          shell.RelayLostButton
+	help                          *shell.ReachHelp
 	content                       fyne.CanvasObject
 }
 
@@ -38,7 +38,7 @@ func (v *Screen) newConnectionPage() *connectionPage {
 	p := &connectionPage{
 		link: v.env.Link, dot: widgets.NewDot(), title: widgets.Bold(""), url: widgets.Mono(""),
 		message: value(), address: value(), device: value(), access: value(), told: value(),
-		lost: shell.NewRelayLostButton(v.env),
+		help: shell.NewReachHelp(v.env, shell.NewRelayLostButton(v.env)),
 	}
 	p.title.Truncate = true
 	p.own = v.newField(func(done func(error)) {
@@ -50,7 +50,7 @@ func (v *Screen) newConnectionPage() *connectionPage {
 	heading := widgets.HBoxGrow(style.SmallGap, 1, p.dot, p.title,
 		widgets.NewButton("Pair again…", v.env.ConnectToRelay), widgets.NewButton("Disconnect…", v.env.Disconnect))
 	p.content = formPage(
-		widgets.Padded(widgets.VBox(5, heading, p.message, p.lost.Content), style.Gap, 12),
+		widgets.Padded(widgets.VBox(5, heading, p.message, p.help.Content), style.Gap, 12),
 		shell.FormRow("Address for apps", "On this computer only", widgets.Copyable(p.url)),
 		shell.FormRow("This computer", "Its name and access on the relay", p.device, p.access),
 		shell.FormRow("Address in use", "The relay's last known address", p.address),
@@ -90,10 +90,10 @@ func (p *connectionPage) show() {
 	if s.Message == "" {
 		p.message.SetColored("Folders and apps on this computer sync while Hearth is running.", style.ColorMuted)
 	} else {
-		p.message.SetColored(wording.Sentence(s.Message), color)
+		p.message.SetColored(cmp.Or(s.Reason, wording.Sentence(s.Message)), color)
 	}
 
-	p.lost.Update()
+	p.help.Update()
 	p.url.Set(s.URL)
 	p.device.Set(cmp.Or(status.Device, s.Device))
 	p.access.SetColored(access, style.ColorMuted)

@@ -33,6 +33,9 @@ func (l *FakeLink) Connect(_ context.Context, code, addr string) error {
 	return l.record("connect " + code + " " + addr)
 }
 
+// Retry records the call.
+func (l *FakeLink) Retry(context.Context) { l.Calls = append(l.Calls, "retry") }
+
 // Disconnect records the call and returns Err.
 func (l *FakeLink) Disconnect(context.Context) error { return l.record("disconnect") }
 
