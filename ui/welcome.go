@@ -22,14 +22,14 @@ func (v *mainWindow) showWelcome(restore *backups.RestoreDialog, connect func(ch
 		actions.Restore = func() { restore.Open("") }
 	}
 
-	v.welcome = welcome.New(newLogo(56), v.desktop.values, actions)
+	v.welcome = welcome.New(newLogo(56), v.desktop.values, actions, v.env.Now())
 	widgets.Swap(v.content, v.welcome.Content)
 }
 
 // updateWelcome lists the announced relays, if the welcome is shown.
 func (v *mainWindow) updateWelcome() {
 	if v.welcome != nil {
-		v.welcome.ShowRelays(devices.AnnouncedRelays(v.network.Status.Found))
+		v.welcome.ShowSearch(v.network.Status, v.env.Now())
 	}
 }
 

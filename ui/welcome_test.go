@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 	"testing"
+	"time"
 
 	"fyne.io/fyne/v2/widget"
 
@@ -64,11 +65,15 @@ func TestWelcomeOnMac(t *testing.T) {
 
 func TestWelcomeListsRelays(t *testing.T) {
 	h := screentest.New(t)
-	_, reload := newModes(h, &screentest.FakeLink{Local: h.Env.Owner})
+	m, reload := newModes(h, &screentest.FakeLink{Local: h.Env.Owner})
 	reload()
+	m.main.env.Now = func() time.Time { return time.Now().Add(timeRefreshInterval) }
+	m.main.refreshTimes()
+	uitest.WantText(t, h.Frame.Content(), "No relay found yet")
+
 	h.Network.Found = []admin.FoundRelay{{Name: "Attic", ID: "0123abcd", Host: "hearth-0123abcd.local", URLs: []string{"http://192.0.2.7:2451"}}}
 	reload()
-	uitest.TapText(t, h.Frame.Content(), "Attic")
+	uitest.TapText(t, h.Frame.Content(), "Attic · 192.0.2.7:2451")
 	uitest.WantText(t, h.Dialog(), "Attic · 192.0.2.7:2451")
 }
 

@@ -17,6 +17,10 @@ import (
 // codeFrameHeight is the room for the title, the buttons and the margins around the code page.
 const codeFrameHeight = 130
 
+// codePageHeight has room for the result of the network test, which arrives seconds after the code.
+// The page scrolls instead of growing, so that no control moves under the pointer.
+const codePageHeight = 440
+
 // AddDialog pairs another Hearth with a code, or creates a key for another app. Closing it
 // cancels the code.
 type AddDialog struct {
@@ -103,8 +107,8 @@ func (d *AddDialog) start() {
 	}
 	d.step = stepCode
 	d.codePage = newCodePage(d.permissions.content, d.obstacles.content, d.renewCode, d.showPairing)
-	height := d.window.Canvas().Size().Height - codeFrameHeight
-	d.codeFrame = widgets.Page(widgets.ScrolledUpTo(height, d.codePage.content), widgets.ButtonRow(
+	height := min(codePageHeight, d.window.Canvas().Size().Height-codeFrameHeight)
+	d.codeFrame = widgets.Page(widgets.NewContainer(widgets.FixedHeight(height), widgets.Scrolled(d.codePage.content)), widgets.ButtonRow(
 		widgets.NewButton("Test the network", d.testNetwork),
 		d.phoneButton(),
 		widgets.NewButton("Other apps…", d.showKeyForm),
@@ -170,6 +174,7 @@ func (d *AddDialog) showPairing() {
 	d.showPaired(p)
 }
 
+// showPaired says that the device is connected. The evidence is the device's use of the code, since the last poll.
 func (d *AddDialog) showPaired(p admin.Pairing) {
 	d.setStep(stepPaired)
 	rights := "It has " + format.Access(p.Access) + " access"

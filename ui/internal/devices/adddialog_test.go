@@ -3,6 +3,8 @@ package devices
 import (
 	"errors"
 	"net"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -208,6 +210,13 @@ func TestKeyForApp(t *testing.T) {
 	h.TapDialog("Copy CA certificate")
 	if got := fyne.CurrentApp().Clipboard().Content(); !strings.HasPrefix(got, "-----BEGIN CERTIFICATE-----") {
 		t.Errorf("copied %q", got)
+	}
+	path := filepath.Join(t.TempDir(), "relay.crt")
+	h.TapDialog("Save CA certificate…")
+	h.Submit(path)
+	uitest.WantText(t, h.Dialog(), "Saved relay.crt")
+	if got, err := os.ReadFile(path); err != nil || string(got) != fyne.CurrentApp().Clipboard().Content() {
+		t.Errorf("saved %q, %v", got, err)
 	}
 	h.TapDialog("Done")
 

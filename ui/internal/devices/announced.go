@@ -18,7 +18,7 @@ type AnnouncedRelay struct {
 	address string // HOST:PORT with the announced host name, which outlives the IP address
 }
 
-// AnnouncedRelays returns the other Hearth relays that respond.
+// AnnouncedRelays returns the other Hearth relays that respond to mDNS queries; see [admin.FoundRelay.Stale].
 func AnnouncedRelays(found []admin.FoundRelay) []AnnouncedRelay {
 	var relays []AnnouncedRelay
 	for _, r := range found {
@@ -39,8 +39,8 @@ func AnnouncedRelays(found []admin.FoundRelay) []AnnouncedRelay {
 	return relays
 }
 
-// label tells relays of the same name apart by their addresses.
-func (r AnnouncedRelay) label() string {
+// Label tells relays of the same name apart by their addresses.
+func (r AnnouncedRelay) Label() string {
 	if r.LAN == "" {
 		return r.Name
 	}

@@ -79,7 +79,7 @@ func (p *codePage) show(source *codeSource, status admin.Overview, now time.Time
 	if relay.LAN == "" {
 		p.relay.SetColored("The relay has no LAN address. Check its network connection.", theme.ColorNameWarning)
 	} else {
-		p.relay.SetColored(relay.label(), style.ColorMuted)
+		p.relay.SetColored(relay.Label(), style.ColorMuted)
 	}
 	p.panel.Refresh()
 

@@ -8,6 +8,7 @@ import (
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
+	"fyne.io/fyne/v2/widget"
 
 	"hearth/discovery/locate"
 	"hearth/internal/connect/pairing"
@@ -82,7 +83,7 @@ func (d *ConnectDialog) Open(relayInUse bool, announced []AnnouncedRelay, chosen
 func (d *ConnectDialog) newRelayField(announced []AnnouncedRelay, chosen *AnnouncedRelay) fyne.CanvasObject {
 	var options []widgets.Option[AnnouncedRelay]
 	for _, r := range announced[:min(len(announced), maxRelayOptions)] {
-		options = append(options, widgets.Option[AnnouncedRelay]{Value: r, Name: r.label()})
+		options = append(options, widgets.Option[AnnouncedRelay]{Value: r, Name: r.Label()})
 	}
 	options = append(options, widgets.Option[AnnouncedRelay]{Name: otherRelayLabel})
 
@@ -94,7 +95,7 @@ func (d *ConnectDialog) newRelayField(announced []AnnouncedRelay, chosen *Announ
 	d.relay.Selected = otherRelayLabel
 	d.choose(AnnouncedRelay{})
 	if chosen != nil {
-		d.relay.Selected = chosen.label()
+		d.relay.Selected = chosen.Label()
 		d.choose(*chosen)
 	}
 
@@ -152,10 +153,20 @@ func (d *ConnectDialog) submit() {
 
 func (d *ConnectDialog) connect() {
 	d.confirm = false
+	bar := widget.NewProgressBarInfinite()
+	release := d.env.KeepRendering()
+	finish := func(err error) {
+		bar.Stop()
+		release()
+		d.finish(err)
+	}
 	d.dialog.Show(widgets.Page(
 		widgets.NewParagraph("Looking for the relay and pairing…", theme.ColorNameForeground),
+		widgets.NewContainer(widgets.FixedHeight(style.ProgressBarHeight), bar),
+		widgets.NewParagraph("If this takes more than a few seconds, a firewall on the relay's computer may be blocking Hearth.", style.ColorMuted),
 		widgets.ButtonRow(widgets.NewButton("Cancel", d.Close)),
 	), nil)
+
 	code := d.code.Text
 	address := cmp.Or(d.chosen.address, strings.TrimSpace(d.address.Text))
 	shown := d.chosen.LAN
@@ -164,8 +175,8 @@ func (d *ConnectDialog) connect() {
 		if errors.Is(err, locate.ErrNotFound) && shown != "" { // discovery has failed since the choice
 			err = d.link.Connect(ctx, code, shown)
 		}
-		return func() { d.finish(nil) }, err
-	}, d.finish)
+		return func() { finish(nil) }, err
+	}, finish)
 }
 
 func (d *ConnectDialog) finish(err error) {

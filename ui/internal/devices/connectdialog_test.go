@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"fyne.io/fyne/v2/test"
+	"fyne.io/fyne/v2/widget"
 
 	"hearth/discovery/locate"
 	"hearth/relay/admin"
@@ -47,7 +48,12 @@ func TestCancelledConnectSwitches(t *testing.T) {
 	d.Open(false, nil, nil)
 	d.code.SetText(linkCode)
 	test.Tap(uitest.FindButton(t, h.Dialog(), "Connect"))
+	uitest.WantText(t, h.Dialog(), "firewall")
+	bars := uitest.FindAll[*widget.ProgressBarInfinite](h.Dialog())
 	h.TapDialog("Cancel")
+	if len(bars) != 1 || bars[0].Running() {
+		t.Errorf("got %d progress bars, want one that has stopped", len(bars))
+	}
 	if !switched || h.Dialog() != nil {
 		t.Errorf("switched: %t, dialog open: %t", switched, h.Dialog() != nil)
 	}

@@ -2,12 +2,16 @@ package devices
 
 import (
 	"context"
+	"path/filepath"
 	"strings"
 
+	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
+	"hearth/internal/base/durable"
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
+	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
 )
@@ -74,8 +78,28 @@ func (d *AddDialog) showKey(key admin.NewKey, info admin.ShareInfo) {
 			"The device must also trust this relay's CA certificate, which is valid only for the relay's own host name.",
 			style.ColorMuted,
 		))
-		page.Add(widgets.HBoxLeft(widgets.NewCopyButton("Copy CA certificate", func() string { return info.CA }).Button))
+		page.Add(d.certificateButtons(info.CA))
 	}
 	page.Add(widgets.ButtonRow(widgets.PrimaryButton("Done", d.Close)))
 	d.dialog.Show(page, nil)
+}
+
+// certificateButtons returns a row that copies or saves the CA certificate, which is in PEM format.
+func (d *AddDialog) certificateButtons(ca string) fyne.CanvasObject {
+	saved := widgets.NewLabel("", theme.ColorNameSuccess)
+	saved.Truncate = true
+	write := func(path string) {
+		saved.Set("")
+		d.env.RunAsync(func(context.Context) (func(), error) {
+			err := durable.WriteFile(path, []byte(ca))
+			return func() { saved.Set("Saved " + filepath.Base(path)) }, err
+		}, func(err error) {
+			widgets.ShowError(d.window, "Cannot save the CA certificate", shell.WriteError(path, err))
+		})
+	}
+
+	file := widgets.FileDialog{Title: "Save CA certificate", Path: "hearth-ca.crt", Extensions: []string{".crt", ".pem"}}
+	save := widgets.NewButton("Save CA certificate…", func() { file.Save(d.window, write) })
+	copyText := widgets.NewCopyButton("Copy CA certificate", func() string { return ca })
+	return widgets.HBoxGrow(style.SmallGap, 2, copyText.Button, save, saved)
 }

@@ -15,7 +15,11 @@ func TestCodePageShowsObstacles(t *testing.T) {
 	const command = "sudo ufw allow 2451"
 	firewall := admin.Check{Kind: admin.CheckFirewall, Advice: "Open the ports.", Command: command}
 	h.Checks = []admin.Check{{Title: "Multicast on eth0", Outcome: admin.OutcomeBad}, firewall}
+	size := d.codeFrame.MinSize()
 	h.Drain()
+	if got := d.codeFrame.MinSize(); got.Height != size.Height {
+		t.Errorf("the page grew from %v to %v, which moves its controls", size, got)
+	}
 	uitest.WantText(t, h.Dialog(), "Valid once", "Multicast on eth0", command)
 	h.TapDialog("Copy command")
 	if got := fyne.CurrentApp().Clipboard().Content(); got != command {

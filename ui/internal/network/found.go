@@ -40,7 +40,7 @@ func newFoundList(now func() time.Time) *foundList {
 // show updates the list and reports whether it was rebuilt. If only the times changed, rows
 // are reused to preserve focus.
 func (l *foundList) show(found []admin.FoundRelay) bool {
-	found = sortRelays(found)
+	found = sortRelays(found, l.last)
 	same := l.loaded && slices.EqualFunc(l.last, found, sameRelay)
 	l.last, l.loaded = found, true
 	if same {
@@ -79,16 +79,24 @@ func (l *foundList) refreshTimes() {
 	}
 }
 
-// sortRelays puts this relay first, so that it is always listed, and stale relays last.
-func sortRelays(found []admin.FoundRelay) []admin.FoundRelay {
+// sortRelays puts this relay first, so that it is always listed. The relays in shown keep their order,
+// so that no row moves under the pointer. New relays follow, and the stale ones among them come last.
+func sortRelays(found, shown []admin.FoundRelay) []admin.FoundRelay {
+	places := make(map[string]int)
+	for i, r := range shown {
+		places[r.Name] = i + 1
+	}
+
 	rank := func(r admin.FoundRelay) int {
 		switch {
 		case r.Self:
 			return 0
+		case places[r.Name] > 0:
+			return places[r.Name]
 		case r.Stale:
-			return 2
+			return len(shown) + 2
 		default:
-			return 1
+			return len(shown) + 1
 		}
 	}
 	return slices.SortedStableFunc(slices.Values(found), func(a, b admin.FoundRelay) int { return rank(a) - rank(b) })

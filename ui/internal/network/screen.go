@@ -55,7 +55,7 @@ func New(env *shell.Env) *Screen {
 		widgets.Section("Discovery (mDNS)", v.announced.content),
 		v.testSection,
 		widgets.Section("Relays on this network",
-			widgets.Unpadded(widgets.VBox(0, v.found.content, widget.NewSeparator(), v.probe.content)),
+			widgets.Unpadded(widgets.VBox(0, v.probe.content, widget.NewSeparator(), v.found.content)), // the list grows, so it is last
 		),
 	)))
 	v.body = widgets.WithGutter(v.scroll)

@@ -91,7 +91,7 @@ func TestAddresses(t *testing.T) {
 	uitest.WantText(t, v.body, "http://127.0.0.1:2451 for apps on this computer")
 }
 
-// This relay sorts first and stale relays last.
+// This relay sorts first and stale relays last. Later changes move neither a row nor the address field.
 func TestStaleRelay(t *testing.T) {
 	s := newFixture(t)
 	s.Network.Found = []admin.FoundRelay{
@@ -101,12 +101,24 @@ func TestStaleRelay(t *testing.T) {
 	}
 	s.Reload()
 	uitest.WantText(t, s.View.body, "gone not responding gone.local · key requirement unknown · last seen 5 min ago")
-	var names []string
-	for _, row := range s.View.found.rows {
-		names = append(names, row.relay.Name)
+	wantOrder := func(want ...string) {
+		t.Helper()
+		var names []string
+		for _, row := range s.View.found.rows {
+			names = append(names, row.relay.Name)
+		}
+		if diff := cmp.Diff(want, names); diff != "" {
+			t.Error(diff)
+		}
 	}
-	if diff := cmp.Diff([]string{"shelf", "attic", "gone"}, names); diff != "" {
-		t.Error(diff)
+	wantOrder("shelf", "attic", "gone")
+
+	field := s.View.probe.content.Position()
+	s.Network.Found = []admin.FoundRelay{{Name: "annex"}, {Name: "attic", Stale: true}, {Name: "gone"}, {Name: "shelf", Self: true}}
+	s.Reload()
+	wantOrder("shelf", "attic", "gone", "annex")
+	if got := s.View.probe.content.Position(); got != field {
+		t.Errorf("the address field moved from %v to %v", field, got)
 	}
 }
 

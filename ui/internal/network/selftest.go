@@ -145,7 +145,8 @@ func (t *selfTest) setResults(lines ...fyne.CanvasObject) {
 	t.onResize()
 }
 
-// checkLine shows a check's outcome, details and advice.
+// checkLine shows a check's outcome, details and advice. "OK" is as old as the test, whose age the
+// summary gives. The relay names the evidence in the detail.
 func checkLine(env *shell.Env, c admin.Check) fyne.CanvasObject {
 	outcome := widgets.NewLabel("OK", theme.ColorNameSuccess)
 	switch c.Outcome {

@@ -2,13 +2,14 @@
 package welcome
 
 import (
-	"slices"
+	"time"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/container"
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
+	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/ui/internal/backups"
 	"hearth/ui/internal/devices"
@@ -18,8 +19,11 @@ import (
 )
 
 const (
-	// maxRelays bounds the list, because announcements are untrusted. The Connect dialog lists more.
+	// maxRelays bounds the names, because announcements are untrusted. The Connect dialog lists more.
 	maxRelays = 3
+
+	// searchTime is how long the search may take before the page says that it has found nothing.
+	searchTime = 5 * time.Second
 
 	choiceWidth = 600
 	textIndent  = 80 // aligns a row with the title of its choice
@@ -37,30 +41,32 @@ type Actions struct {
 	Recover, Restore func()
 }
 
-// Page offers to run a relay, to connect to one, or to restore one.
+// Page offers to run a relay, to connect to one, or to restore one. The search for relays changes
+// only the text of one row, so that no choice moves under the pointer.
 type Page struct {
 	Content fyne.CanvasObject
 
-	actions      Actions
-	login        *tick // of connect
-	run, connect fyne.CanvasObject
-	choices      *fyne.Container // run and connect, in either order
-	relays       []devices.AnnouncedRelay
-	relayRows    *fyne.Container
+	actions Actions
+	login   *tick // of the choice to connect
+	run     fyne.CanvasObject
+
+	started   time.Time               // of the search
+	found     *devices.AnnouncedRelay // nil unless there is exactly one
+	result    *widgets.Label
+	resultRow *widgets.Clickable
 }
 
 // New returns the page for a relay with the given settings.
-func New(logo fyne.CanvasObject, values admin.Values, actions Actions) *Page {
-	p := &Page{actions: actions, login: newLoginTick(values.Login), relayRows: widgets.VBox(0)}
+func New(logo fyne.CanvasObject, values admin.Values, actions Actions, now time.Time) *Page {
+	p := &Page{actions: actions, login: newLoginTick(values.Login), started: now}
 	p.run = p.newRunChoice(values)
-	connect := newHeading(theme.LoginIcon(), "Connect to my Hearth", "Hearth already runs on another computer or a NAS.", func() { p.connectTo(nil) })
-	p.connect = widgets.Card(widgets.VBox(0, connect, indentTicks(p.login.content), p.relayRows))
-	p.choices = widgets.VBox(12, p.run, p.connect)
+	connect := p.newConnectChoice()
+	p.ShowSearch(admin.Neighbourhood{}, now)
 
 	title := widgets.Bold("Welcome to Hearth")
 	title.SizeName = theme.SizeNameHeadingText
 	purpose := widgets.NewLabel("Hearth is a relay in your own home. Your devices and apps sync through it.", style.ColorMuted)
-	page := widgets.VBox(12, container.NewCenter(widgets.HBox(12, logo, title)), container.NewCenter(purpose), p.choices)
+	page := widgets.VBox(12, container.NewCenter(widgets.HBox(12, logo, title)), container.NewCenter(purpose), p.run, connect)
 
 	if actions.Recover != nil {
 		page.Add(widgets.Card(newHeading(theme.HistoryIcon(), backups.RecoverLabel, "The relay is lost or replaced. Start from the recovery file.", actions.Recover)))
@@ -84,28 +90,44 @@ func (p *Page) newRunChoice(values admin.Values) fyne.CanvasObject {
 	return widgets.Card(widgets.VBox(0, heading, indentTicks(share.content, login.content)))
 }
 
+// newConnectChoice returns the choice that pairs with another relay, above the result of the search.
+func (p *Page) newConnectChoice() fyne.CanvasObject {
+	p.result = widgets.NewLabel("", theme.ColorNameForeground)
+	p.result.Truncate = true
+	line := widgets.HBoxGrow(style.Gap, 0, p.result, widget.NewIcon(theme.NavigateNextIcon()))
+	indented := widgets.NewContainer(widgets.LeftMargin(textIndent-20), line)
+	p.resultRow = widgets.NewClickable(widgets.Padded(indented, 20, 10), func() { p.connectTo(p.found) })
+
+	heading := newHeading(theme.LoginIcon(), "Connect to my Hearth", "Hearth already runs on another computer or a NAS.", func() { p.connectTo(nil) })
+	return widgets.Card(widgets.VBox(0, heading, indentTicks(p.login.content), widget.NewSeparator(), p.resultRow))
+}
+
 func (p *Page) connectTo(chosen *devices.AnnouncedRelay) { p.actions.Connect(chosen, p.login.change()) }
 
-// ShowRelays lists the announced relays, and makes connecting the first choice. It stays first
-// when the relays leave, so that a click for a relay cannot share this computer instead.
-func (p *Page) ShowRelays(relays []devices.AnnouncedRelay) {
-	if slices.Equal(relays, p.relays) {
-		return
-	}
-	p.relays = relays
-	p.choices.Objects = []fyne.CanvasObject{p.connect, p.run}
+// ShowSearch names the announced relays, or says why there are none.
+func (p *Page) ShowSearch(network admin.Neighbourhood, now time.Time) {
+	relays := devices.AnnouncedRelays(network.Found)
+	p.found = nil
 
-	var rows []fyne.CanvasObject
-	for _, r := range relays[:min(len(relays), maxRelays)] {
-		rows = append(rows, widget.NewSeparator(), newRow(widgets.Bold(r.Name), r.LAN, func() { p.connectTo(&r) }))
+	var text string
+	switch {
+	case len(relays) == 1:
+		p.found = &relays[0]
+		text = p.found.Label()
+	case len(relays) > 1:
+		names := wording.ListFunc(relays, maxRelays, func(r devices.AnnouncedRelay) string { return r.Name })
+		text = format.Plural(len(relays), "relay", "relays") + ": " + names
+	case network.Trouble != "":
+		text = "Cannot search this network. Enter the relay's address."
+	case now.Sub(p.started) < searchTime:
+		text = "Searching this network for a relay…"
+	default:
+		text = "No relay found yet. Share it, or enter its address."
 	}
-	if more := len(relays) - maxRelays; more > 0 {
-		text := widgets.NewLabel(format.Plural(more, "more relay", "more relays"), theme.ColorNameForeground)
-		rows = append(rows, widget.NewSeparator(), newRow(text, "", func() { p.connectTo(nil) }))
-	}
-	p.relayRows.Objects = rows
-	p.relayRows.Refresh()
-	p.Content.Refresh()
+
+	p.result.Style.Bold = len(relays) > 0
+	p.result.Set(text)
+	p.resultRow.SetSelected(len(relays) > 0)
 }
 
 // newHeading returns the part of a choice that makes it.
@@ -116,11 +138,4 @@ func newHeading(icon fyne.Resource, title, text string, onTap func()) fyne.Canva
 	lines := widgets.VBox(4, name, widgets.NewLabel(text, style.ColorMuted))
 	row := widgets.HBoxGrow(style.Gap, 1, tile, lines, widget.NewIcon(theme.NavigateNextIcon()))
 	return widgets.NewClickable(widgets.Padded(row, 20, 12), onTap)
-}
-
-// newRow returns a line in the list of relays.
-func newRow(name *widgets.Label, address string, onTap func()) fyne.CanvasObject {
-	name.Truncate = true
-	row := widgets.HBoxGrow(style.Gap, 0, name, widgets.NewLabel(address, style.ColorMuted), widget.NewIcon(theme.NavigateNextIcon()))
-	return widgets.NewClickable(widgets.Padded(widgets.NewContainer(widgets.LeftMargin(textIndent-20), row), 20, 10), onTap)
 }

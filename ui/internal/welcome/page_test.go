@@ -2,8 +2,10 @@ package welcome
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/layout"
@@ -13,13 +15,14 @@ import (
 	"hearth/relay/admin"
 	"hearth/ui/internal/devices"
 	"hearth/ui/internal/uitest"
+	"hearth/ui/internal/widgets"
 )
 
 const runLabel = "Run the relay on this computer"
 
 func open(t *testing.T, values admin.Values, actions Actions) *Page {
 	w := uitest.NewWindow(t)
-	p := New(layout.NewSpacer(), values, actions)
+	p := New(layout.NewSpacer(), values, actions, time.Time{})
 	w.SetContent(p.Content)
 	w.Resize(fyne.NewSize(800, 600))
 	return p
@@ -70,31 +73,47 @@ func TestTicks(t *testing.T) {
 	}
 }
 
-func TestAnnouncedRelays(t *testing.T) {
-	var chosen *devices.AnnouncedRelay
-	p := open(t, admin.Values{}, Actions{Connect: func(r *devices.AnnouncedRelay, _ *bool) { chosen = r }})
-	connectIsFirst := func() bool {
-		text := uitest.VisibleText(p.Content)
-		return strings.Index(text, "Connect to my Hearth") < strings.Index(text, runLabel)
+// The search changes the text of one row, and moves nothing.
+func TestSearch(t *testing.T) {
+	var chosen string
+	p := open(t, admin.Values{}, Actions{Connect: func(r *devices.AnnouncedRelay, _ *bool) {
+		chosen = "none"
+		if r != nil {
+			chosen = r.Name
+		}
+	}})
+	positions := func() (list []fyne.Position) {
+		p.Content.Refresh()
+		for _, c := range uitest.FindAll[*widgets.Clickable](p.Content) {
+			list = append(list, fyne.CurrentApp().Driver().AbsolutePositionForObject(c))
+		}
+		return list
 	}
-	p.ShowRelays(nil)
-	if connectIsFirst() {
-		t.Error("connecting is first without a relay")
-	}
+	before := positions()
 
 	const markup = "**[Shelf](https://example.com)**"
-	relays := []devices.AnnouncedRelay{{Name: "Attic", LAN: "192.0.2.7:2451"}, {Name: markup}}
-	relays = append(relays, make([]devices.AnnouncedRelay, 999)...)
-	p.ShowRelays(relays)
-	uitest.WantText(t, p.Content, "Attic", "192.0.2.7:2451", markup, "998 more relays")
-	uitest.TapText(t, p.Content, markup)
-	if !connectIsFirst() || chosen == nil || chosen.Name != markup {
-		t.Errorf("connecting is first: %t; chosen: %+v", connectIsFirst(), chosen)
-	}
+	relay := []admin.FoundRelay{{Name: markup, ID: "0123abcd", Host: "hearth-0123abcd.local", URLs: []string{"http://192.0.2.7:2451"}}}
+	for _, c := range []struct {
+		network      admin.Neighbourhood
+		after        time.Duration
+		text, chosen string
+	}{
+		{text: "Searching this network", chosen: "none"},
+		{network: admin.Neighbourhood{Found: relay}, text: markup + " · 192.0.2.7:2451", chosen: markup},
+		{network: admin.Neighbourhood{Found: slices.Repeat(relay, 999)}, text: "999 relays: " + markup, chosen: "none"},
+		{after: searchTime, text: "No relay found yet", chosen: "none"},
+		{network: admin.Neighbourhood{Trouble: "No network."}, text: "Cannot search", chosen: "none"},
+	} {
+		p.ShowSearch(c.network, p.started.Add(c.after))
+		uitest.WantText(t, p.Content, c.text)
+		if after := positions(); len(after) < 3 || !slices.Equal(after, before) {
+			t.Errorf("%s: the choices moved from %v to %v", c.text, before, after)
+		}
 
-	p.ShowRelays(nil)
-	uitest.WantNoText(t, p.Content, "Attic")
-	if !connectIsFirst() {
-		t.Error("the choices moved back under the pointer")
+		chosen = ""
+		test.Tap(p.resultRow)
+		if chosen != c.chosen {
+			t.Errorf("%s: chose %q, want %q", c.text, chosen, c.chosen)
+		}
 	}
 }
