@@ -13,6 +13,7 @@ import (
 	"hearth/assets"
 	"hearth/relay/admin"
 	"hearth/relay/admin/computer"
+	"hearth/relay/admin/problem"
 	"hearth/ui/internal/style"
 )
 
@@ -20,9 +21,10 @@ import (
 type trayStatus int
 
 const (
-	statusLocal  trayStatus = iota // reachable from this computer only
-	statusOpen                     // open to the network
-	statusShared                   // reachable with a key
+	statusLocal      trayStatus = iota // reachable from this computer only
+	statusOpen                         // open to the network
+	statusShared                       // reachable with a key
+	statusHardToFind                   // shared, but without a LAN address or an announcement
 	statusConnecting
 	statusConnected
 	statusOffline
@@ -31,10 +33,13 @@ const (
 	statusError // needs attention
 )
 
+// statusOf rests on the settings, the addresses and the announcement, which the relay polls every two seconds.
 func statusOf(o admin.Overview) trayStatus {
 	switch {
 	case o.Open:
 		return statusOpen
+	case o.Shared && problem.List(o.Problems).Has(problem.NoLANAddress, problem.NotAnnounced):
+		return statusHardToFind
 	case o.Shared:
 		return statusShared
 	default:
@@ -66,7 +71,7 @@ const (
 )
 
 var iconOverlays = map[trayStatus]string{
-	statusOpen: ringOverlay, statusShared: ringOverlay, statusConnected: ringOverlay,
+	statusOpen: ringOverlay, statusShared: ringOverlay, statusHardToFind: ringOverlay, statusConnected: ringOverlay,
 	statusError: warningOverlay, statusUnreachable: warningOverlay, statusRevoked: warningOverlay,
 }
 
@@ -108,6 +113,8 @@ func (s trayStatus) String() string {
 		return "open to this network"
 	case statusShared:
 		return "shared on this network"
+	case statusHardToFind:
+		return "shared but devices may not find it"
 	case statusConnecting:
 		return "connecting"
 	case statusConnected:

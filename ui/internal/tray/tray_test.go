@@ -9,6 +9,7 @@ import (
 	"fyne.io/fyne/v2/test"
 
 	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
 )
 
 // fakeTray records tray updates.
@@ -91,6 +92,14 @@ func TestTrayMenu(t *testing.T) {
 	tr.ShowUnreachable()
 	if tr.menu.Items[0].Label != "Shelf: needs attention" {
 		t.Errorf("status of an unreachable relay = %q", tr.menu.Items[0].Label)
+	}
+}
+
+func TestSharedNeedsAddressAndAnnouncement(t *testing.T) {
+	for _, code := range []string{problem.NoLANAddress, problem.NotAnnounced} {
+		if got := statusOf(admin.Overview{Shared: true, Problems: problem.List{{Code: code}}}); got != statusHardToFind {
+			t.Errorf("%s: the tray says %q", code, got)
+		}
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"time"
 
 	"hearth/app/internal/attach"
 	"hearth/app/internal/terminal"
@@ -14,6 +15,9 @@ import (
 	"hearth/relay/admin/computer"
 	"hearth/relay/admin/problem"
 )
+
+// maxReportAge is the age from which a relay's report no longer describes the present.
+const maxReportAge = 15 * time.Minute
 
 // printLink prints the status of a running link, and on an administrator also that of the relay.
 // It returns their problems with this computer's own.
@@ -77,9 +81,11 @@ func (c Status) printLink(ctx context.Context, out io.Writer, folder string, lin
 		if !r.BackedUp.IsZero() {
 			backup = terminal.FormatTime(r.BackedUp)
 		}
-		health := "ok"
+		health := "ok" // by the report, which each probe of the link renews unless the relay is busy
 		if list.Check() != nil || len(refused) > 0 {
 			health = "needs attention"
+		} else if relay == nil && time.Since(r.Time) > maxReportAge {
+			health = "unknown since " + terminal.FormatTime(r.Time)
 		}
 		if relay == nil { // the relay's status has the line
 			lines = append(lines, [2]string{"relay", "version " + describeVersion(relayVersion)})
