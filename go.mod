@@ -11,7 +11,7 @@ require (
 	cel.dev/cel-go v0.33.5
 	filippo.io/age v1.3.2
 	fyne.io/fyne/v2 v2.8.1
-	fyne.io/systray v1.12.3-0.20260810170012-af4e8e793ec4
+	fyne.io/systray v1.12.3
 	github.com/PlakarKorp/go-cdc-chunkers v1.1.0
 	github.com/adrg/xdg v0.5.3
 	github.com/alecthomas/kong v1.17.0
