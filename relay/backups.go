@@ -88,7 +88,7 @@ func availableBytes(dir, folder string) uint64 {
 // sharesDisk reports whether folder is on the disk of the data folder dir, of its database or of its blobs.
 func sharesDisk(dir, folder string) bool {
 	return slices.ContainsFunc([]string{".", datafolder.DatabaseFile, datafolder.BlobsDir}, func(name string) bool {
-		return diskspace.SameDisk(filepath.Join(dir, name), folder)
+		return diskspace.SameFileSystem(filepath.Join(dir, name), folder)
 	})
 }
 

@@ -52,6 +52,6 @@ func (b *budget) take(size int) error {
 }
 
 func (b *budget) noSpace(need uint64) error {
-	shared := b.maker.Dir != "" && diskspace.SameDisk(filepath.Join(b.maker.Dir, databaseName), b.folder)
+	shared := b.maker.Dir != "" && diskspace.SameFileSystem(filepath.Join(b.maker.Dir, databaseName), b.folder)
 	return &NoSpaceError{Folder: b.folder, Need: need, Free: b.limit, hasReserve: shared}
 }

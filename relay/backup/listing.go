@@ -31,7 +31,7 @@ type Listing struct {
 
 	// These describe a folder, after resolving links.
 	InsideData bool // it is a part of the data folder
-	SameDisk   bool // it is on the file system of the database
+	SameDisk   bool // it shares a disk with the database or the blobs
 
 	periods periods // of the marker
 	newest  entry   // zero if there is no intact backup
@@ -152,7 +152,8 @@ func readSnapshot(ctx context.Context, d destination) (found snapshot, err error
 	}
 
 	found.InsideData = contains(f.maker.Dir, path)
-	found.SameDisk = diskspace.SameDisk(filepath.Join(f.maker.Dir, databaseName), path)
+	found.SameDisk = diskspace.SameDisk(filepath.Join(f.maker.Dir, databaseName), path) ||
+		diskspace.SameDisk(filepath.Join(f.maker.Dir, datafolder.BlobsDir), path)
 	return found, err
 }
 

@@ -25,8 +25,8 @@ func OutOfInodes(dir string) bool {
 	return err == nil && s.Files > 0 && s.Ffree == 0
 }
 
-// SameDisk reports whether two paths are on one file system.
-func SameDisk(a, b string) bool {
+// SameFileSystem reports whether two paths are on one file system.
+func SameFileSystem(a, b string) bool {
 	infoA, errA := os.Stat(a)
 	infoB, errB := os.Stat(b)
 	return errA == nil && errB == nil && infoA.Sys().(*syscall.Stat_t).Dev == infoB.Sys().(*syscall.Stat_t).Dev

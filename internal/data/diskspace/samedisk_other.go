@@ -1,0 +1,19 @@
+//go:build unix && !linux
+
+package diskspace
+
+import (
+	"regexp"
+
+	"golang.org/x/sys/unix"
+)
+
+// wholeDisk matches the disk or APFS container in a macOS device such as /dev/disk3s5.
+var wholeDisk = regexp.MustCompile(`^/dev/disk\d+`)
+
+// disks names the disk that holds path, if it is known.
+func disks(path string) []string {
+	var s unix.Statfs_t
+	_ = unix.Statfs(path, &s) // a failure leaves the name empty
+	return wholeDisk.FindAllString(unix.ByteSliceToString(s.Mntfromname[:]), 1)
+}
