@@ -41,7 +41,7 @@ func startLinkedHome(t *testing.T) *linkedHome {
 	h.laptop.Run(0, "Synced", "sync", h.docs, "--once", "--passphrase-file", passphrase)
 	h.nas.Run(0, "Synced", "sync", t.TempDir(), "--once", "--passphrase-file", passphrase)
 	h.nas.Run(0, "", "recovery", "create", h.recoveryFile)
-	h.nas.Run(0, "", "backup", h.backups, "--every", "1d")
+	h.nas.Run(0, "", "backup", h.backups, "--every", "1d", "--accept-same-disk")
 	h.stop(h.link)
 	h.stop(h.relay)
 	return h

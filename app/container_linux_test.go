@@ -12,6 +12,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"hearth/app/internal/apptest"
+	"hearth/internal/testutil/mounttest"
 	"hearth/internal/testutil/needtest"
 )
 
@@ -116,7 +117,7 @@ func (c containerFiles) install(t *testing.T, root string) (program string) {
 // newStick returns a folder on another file system than the test's other files.
 func newStick(t *testing.T) string {
 	t.Helper()
-	stick := apptest.OtherDisk(t)
+	stick := mounttest.OtherDisk(t)
 	if err := os.Chown(stick, 1000, 1000); err != nil {
 		t.Fatal(err)
 	}
@@ -143,6 +144,8 @@ func TestContainerRoot(t *testing.T) {
 
 	nas.Run(0, "", "publish", "house", `{"type": "bell"}`)
 	nas.Run(1, "no_backup", "status", "--check")
+
+	nas.Run(0, "", "backup", "--accept-same-disk") // the test's volumes share a disk
 
 	stick := "STICK=" + newStick(t)
 	var command string

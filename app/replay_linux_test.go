@@ -14,6 +14,7 @@ import (
 
 	"hearth/app/internal/apptest"
 	"hearth/app/internal/attach"
+	"hearth/internal/testutil/mounttest"
 	"hearth/internal/testutil/needtest"
 	"hearth/internal/testutil/rottest"
 	"hearth/internal/testutil/ttytest"
@@ -60,7 +61,7 @@ type replay struct {
 
 func newReplay(t *testing.T, program string) *replay {
 	t.Helper()
-	r := &replay{t: t, program: program, home: t.TempDir(), disk: apptest.OtherDisk(t)}
+	r := &replay{t: t, program: program, home: t.TempDir(), disk: mounttest.OtherDisk(t)}
 	r.data = r.home + "/.local/share/hearth"
 
 	docs, err := filepath.Abs("../docs")

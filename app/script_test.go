@@ -24,6 +24,7 @@ import (
 	"hearth/app/internal/config"
 	"hearth/internal/bucket/buckettest"
 	"hearth/internal/data/seal"
+	"hearth/internal/testutil/mounttest"
 	"hearth/internal/testutil/needtest"
 	"hearth/internal/testutil/rottest"
 	"hearth/relay/protocol"
@@ -33,6 +34,7 @@ import (
 // docs/examples, and $NOON_ZONE is a time zone in which it is about noon. These commands extend testscript:
 //
 //	need PROGRAM...          skip the script without these programs, as needtest does
+//	disk NAME                make NAME a link to a new folder on another disk
 //	serve NAME ARG...        start "hearth serve"; set $NAME to its URL and $NAME_port
 //	mute FOLDER              create a data folder without system events, so that
 //	                         _relay is not counted as a stream
@@ -95,7 +97,7 @@ func TestScripts(t *testing.T) {
 			"mute": cmdMute, "write": cmdWrite, "blob": cmdBlob, "stall": cmdStall, "poke": cmdPoke, "replace": cmdReplace, "occupy": cmdOccupy,
 			"findblob": cmdFindBlob, "newest": cmdNewest, "await": cmdAwait, "pushserver": cmdPushServer, "bucket": bucketCommand(t),
 			"start": cmdStart, "send": cmdSend, "lines": cmdLines, "eof": cmdEOF, "interrupt": cmdInterrupt, "rot": cmdRot,
-			"capture": cmdCapture, "shape": cmdShape, "keyentry": cmdKeyEntry,
+			"capture": cmdCapture, "shape": cmdShape, "keyentry": cmdKeyEntry, "disk": cmdDisk,
 		},
 	})
 }
@@ -110,6 +112,13 @@ func cmdNeed(ts *testscript.TestScript, neg bool, args []string) {
 	for _, name := range args {
 		needtest.Program(ts.Value(testKey{}).(testing.TB), name)
 	}
+}
+
+func cmdDisk(ts *testscript.TestScript, neg bool, args []string) {
+	if neg || len(args) != 1 {
+		ts.Fatalf("usage: disk NAME")
+	}
+	ts.Check(os.Symlink(mounttest.OtherDisk(ts.Value(testKey{}).(testing.TB)), ts.MkAbs(args[0])))
 }
 
 func cmdWrite(ts *testscript.TestScript, neg bool, args []string) {

@@ -12,6 +12,7 @@ import (
 	"filippo.io/age"
 
 	"hearth/internal/data/foldername"
+	"hearth/internal/testutil/mounttest"
 	"hearth/relay"
 	"hearth/relay/admin"
 	"hearth/relay/backup"
@@ -70,7 +71,7 @@ func TestUncoveredFolders(t *testing.T) {
 
 	r.addFolder(t, "photos")
 	r.addFolder(t, "xn--bcher-kva")
-	want() // setting up backups comes first
+	want("Photos", "Bücher")
 
 	_, err := r.owner.BackUp(t.Context(), "", nil)
 	r.check(err)
@@ -112,7 +113,7 @@ func TestUncoveredFolders(t *testing.T) {
 func TestProtectionWaitsForKeys(t *testing.T) {
 	t.Parallel()
 	r := startBlobRelay(t, t.TempDir(), relay.Options{})
-	plan := backup.Plan{Folder: t.TempDir(), Every: 24 * time.Hour, Keep: 1, Incremental: true}
+	plan := backup.Plan{Folder: mounttest.OtherDisk(t), Every: 24 * time.Hour, Keep: 1, Incremental: true}
 	r.check(r.PlanBackups(plan, true))
 	want := func(text string) {
 		t.Helper()

@@ -44,6 +44,9 @@ type Backups struct {
 	// Uncounted lists the backups there that are damaged or unrecorded, and in neither of the other lists.
 	Uncounted []Backup `json:"uncounted,omitempty"`
 
+	// SameDisk means that Folder shared a disk with the data when it was last listed.
+	SameDisk bool `json:"same_disk,omitempty"`
+
 	// KeyMissing means that backups are refused, because earlier backups are encrypted but Recipient is empty.
 	KeyMissing bool `json:"key_missing,omitempty"`
 
@@ -124,6 +127,9 @@ type BackupValues struct {
 	// BackupIncremental copies each blob once instead of embedding it in every backup.
 	BackupIncremental Value[bool] `json:"backup_incremental,omitzero"`
 
+	// BackupAcceptSameDisk dismisses the problem of backups on the data's disk.
+	BackupAcceptSameDisk Value[bool] `json:"backup_accept_same_disk,omitzero"`
+
 	// BackupAt is the relay's local time of day for automatic backups, such as "03:00". If it is
 	// empty, the interval counts from the last backup.
 	BackupAt Value[string] `json:"backup_at,omitzero"`
@@ -142,7 +148,8 @@ type BackupChange struct {
 	BackupKeep      *int           `json:"backup_keep,omitempty"`
 	BackupRecipient *string        `json:"backup_recipient,omitempty"`
 
-	BackupIncremental *bool `json:"backup_incremental,omitempty"`
+	BackupIncremental    *bool `json:"backup_incremental,omitempty"`
+	BackupAcceptSameDisk *bool `json:"backup_accept_same_disk,omitempty"`
 
 	// BackupAt needs an interval of whole days, and alone makes any other interval daily. "" or "off"
 	// turns it off, and so does a change to another interval.

@@ -67,7 +67,7 @@ type ProtectionQuery struct {
 	Recheck bool `json:"recheck,string,omitempty"`
 }
 
-// Protection says whether a recent, scheduled and complete backup is outside the data folder.
+// Protection says whether a recent, scheduled and complete backup is on another disk than the data.
 type Protection struct {
 	Protected bool   `json:"protected"`
 	State     string `json:"state"`            // one of the Protection constants; later versions add states
@@ -79,6 +79,9 @@ type Protection struct {
 
 	// ProtectedBy lists the folder and the bucket that protect the data.
 	ProtectedBy []string `json:"protected_by,omitempty"`
+
+	// Accepted means that the owner has dismissed the problem of [ProtectionSameDisk].
+	Accepted bool `json:"accepted,omitempty"`
 
 	// Loss means that the state is incomplete because the backup has lost data, which no warning reports.
 	Loss bool `json:"loss,omitempty"`
@@ -112,7 +115,7 @@ type AbsentDisk struct {
 // States of a [Protection].
 const (
 	ProtectionOK          = "ok"
-	ProtectionSameDisk    = "same_disk"    // protected, but not against the failure of the data's disk
+	ProtectionSameDisk    = "same_disk"    // the backups are current, but would not survive the data's disk
 	ProtectionKeyPending  = "key_pending"  // the recovery file does not open the last backup, or a covered folder in it
 	ProtectionKeyOnRelay  = "key_on_relay" // the backups would survive the relay's disk, but the recovery file would not
 	ProtectionEmpty       = "empty"        // the relay has no data
@@ -130,7 +133,7 @@ const (
 
 // NeedsAttention reports whether data is unprotected, and the relay is not about to change that.
 func (p Protection) NeedsAttention() bool {
-	return !p.Protected && !slices.Contains([]string{"", ProtectionEmpty, ProtectionPending}, p.State)
+	return !p.Protected && !p.Accepted && !slices.Contains([]string{"", ProtectionEmpty, ProtectionPending}, p.State)
 }
 
 // OnlyAbsent reports whether the state follows from [Protection.AbsentDisk] alone.

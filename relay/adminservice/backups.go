@@ -41,7 +41,7 @@ func toBackups(s backup.State) admin.Backups {
 		Failed: backupProblem(s), FailedCause: backupCause(s),
 		Running: s.Running, Done: s.Done, Total: s.Total, Kept: toBackupList(s.Kept), Others: toBackupList(s.Others),
 		At: s.At, KeepWeekly: s.KeepWeekly, KeepMonthly: s.KeepMonthly, Uncounted: toBackupList(slices.Concat(s.Damaged, s.Unrecorded)),
-		KeyMissing: s.KeyMissing,
+		KeyMissing: s.KeyMissing, SameDisk: s.SameDisk,
 	}
 	for i, reason := range admin.SelectBackups(admin.RetentionOf(b), b.Kept) {
 		b.Kept[i].Reason = string(reason)

@@ -31,8 +31,8 @@ var errNoAnswer = errors.New("there is no answer")
 
 // protectionRanks orders the states of the two destinations. The first one describes the relay.
 var protectionRanks = []string{
-	admin.ProtectionOK, admin.ProtectionSameDisk, admin.ProtectionKeyPending,
-	admin.ProtectionPending, admin.ProtectionFirstBackup, admin.ProtectionTakeover,
+	admin.ProtectionOK, admin.ProtectionKeyPending, admin.ProtectionPending,
+	admin.ProtectionSameDisk, admin.ProtectionFirstBackup, admin.ProtectionTakeover,
 	admin.ProtectionUnavailable, admin.ProtectionOverdue, admin.ProtectionIncomplete, admin.ProtectionFailed,
 	admin.ProtectionInsideData, admin.ProtectionUnscheduled, admin.ProtectionNoBackup,
 }
@@ -83,7 +83,10 @@ func (sv StoreView) recheck(ctx, background context.Context) []backup.State {
 	return states
 }
 
-// protection is the only judge of whether the data is protected.
+// protection is the only judge of whether the data is protected. The evidence for "Protected" is a
+// backup that was read back when it was written, and whose age the summary gives, and the last listing
+// of its destination. "hearth status" and each visit to Overview renew that listing, and a visible
+// Overview does so hourly. Otherwise it is as old as the last backup or the relay's start.
 func (sv StoreView) protection(ctx context.Context, states []backup.State, awake time.Duration) (admin.Protection, error) {
 	hasData, err := sv.hasData(ctx)
 	if err != nil {
@@ -103,9 +106,7 @@ func (sv StoreView) protection(ctx context.Context, states []backup.State, awake
 
 	p = judgeCopies(p, recipient, datafolder.ReadRecoveryCopies(sv.dir))
 	p.HasRecoveryKey = recipient != ""
-	if p.State != admin.ProtectionNoBackup || p.HasRecoveryKey { // setting up backups comes first
-		p.Uncovered = uncovered
-	}
+	p.Uncovered = uncovered
 	return p, nil
 }
 
@@ -139,7 +140,7 @@ func bestProtection(states []backup.State, awake time.Duration, covered ...cover
 	var all []verdict
 	var places []string
 	for _, s := range states {
-		p := judgeKeys(judge(s, awake), s, covered)
+		p := judgeDisk(judgeKeys(judge(s, awake), s, covered), s)
 		all = append(all, p)
 		if p.Protected {
 			places = append(places, s.Folder)
@@ -248,13 +249,21 @@ func judge(s backup.State, awake time.Duration) verdict {
 	if s.Comparing {
 		summary += " (the check of its files has not finished)"
 	}
-	if s.SameDisk {
-		return verdict{
-			Protected: true, State: admin.ProtectionSameDisk, Summary: summary + ", but on the same disk as the data.",
-			Advice: "If that disk fails, you lose the data and the backups. Back up to another disk or to a bucket.",
-		}
-	}
 	return verdict{Protected: true, State: admin.ProtectionOK, Summary: summary + "."}
+}
+
+// judgeDisk corrects the verdict p on a destination that shares the data's disk.
+func judgeDisk(p verdict, s backup.State) verdict {
+	if !p.Protected || !s.SameDisk {
+		return p
+	}
+
+	summary := "Not fully protected: the last backup in " + s.Folder + " " + describeAge(s) + ", but on the same disk as the data."
+	p = verdict{State: admin.ProtectionSameDisk, Summary: summary, Accepted: s.AcceptSameDisk}
+	if !p.Accepted {
+		p.Advice = problem.KindOf(problem.SameDisk).Advice + " To do so, run hearth backup --accept-same-disk."
+	}
+	return p
 }
 
 // judgeLoss returns the verdict on a destination whose last backup has lost something.

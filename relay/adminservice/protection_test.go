@@ -71,6 +71,29 @@ func TestJudgeDestination(t *testing.T) {
 	}
 }
 
+func TestSameDisk(t *testing.T) {
+	folder := backup.State{Folder: "/home/backups", Every: day, Listed: true, SameDisk: true, Kept: []backup.Kept{{Made: time.Now()}}}
+	accepted := folder
+	accepted.AcceptSameDisk = true
+	bucket := backup.State{Folder: "s3://b", Every: day, Listed: true, Kept: folder.Kept}
+
+	for name, c := range map[string]struct {
+		states         []backup.State
+		protectedBy    string
+		needsAttention bool
+	}{
+		"alone":           {[]backup.State{folder, {}}, "", true},
+		"dismissed":       {[]backup.State{accepted, {}}, "", false},
+		"beside a bucket": {[]backup.State{folder, bucket}, "s3://b", false},
+		"after a start":   {[]backup.State{folder, {Folder: "s3://b", Every: day}}, "", false},
+	} {
+		p := bestProtection(c.states, day)
+		if p.Protected != (c.protectedBy != "") || strings.Join(p.ProtectedBy, " ") != c.protectedBy || p.NeedsAttention() != c.needsAttention || p.Gap != "" {
+			t.Errorf("%s: got %+v", name, p)
+		}
+	}
+}
+
 func TestGapNamesBucket(t *testing.T) {
 	kept := []backup.Kept{{Made: time.Now()}}
 	folder := backup.State{Folder: "/nas", Every: day, Listed: true, Kept: kept}

@@ -17,7 +17,8 @@ const maxCopyPath = 4096
 // copiesMu serializes the updates of the recovery file's copies.
 var copiesMu sync.Mutex
 
-// judgeCopies completes the verdict p if the only copy of the recipient's file is on the relay.
+// judgeCopies completes the verdict p if the only copy of the recipient's file is on the relay. The
+// evidence for a copy elsewhere is where a program last saved or read it, or the owner's word, of any age.
 func judgeCopies(p admin.Protection, recipient string, copies []admin.RecoveryCopy) admin.Protection {
 	recipient, _ = recovery.CleanPublicKey(recipient) // it is valid or empty
 	i := slices.IndexFunc(copies, func(c admin.RecoveryCopy) bool { return c.PublicKey == recipient })

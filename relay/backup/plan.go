@@ -34,6 +34,9 @@ type Plan struct {
 	// Unencrypted means that the owner has turned encryption off; see [ErrNoRecipient].
 	Unencrypted bool
 
+	// AcceptSameDisk means that the owner has dismissed the problem of a Folder on the data's disk.
+	AcceptSameDisk bool
+
 	// At is the local time of day of scheduled backups, such as "03:00". It needs an interval of
 	// whole days. If it is empty, the interval counts from the last backup.
 	At string

@@ -3,7 +3,6 @@ package apptest
 
 import (
 	"log/slog"
-	"os"
 	"testing"
 
 	"hearth/app/internal/config"
@@ -44,15 +43,4 @@ func LockFolder(t *testing.T, folder string) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = lock.Close() }) // the folder is removed next
-}
-
-// OtherDisk returns a temporary folder on another file system than the test's other files. It needs Linux.
-func OtherDisk(t *testing.T) string {
-	t.Helper()
-	disk, err := os.MkdirTemp("/dev/shm", "disk") //nolint:usetesting // t.TempDir cannot choose the file system
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = os.RemoveAll(disk) })
-	return disk
 }

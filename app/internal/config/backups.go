@@ -23,7 +23,7 @@ func (s Settings) BackupPlan() backup.Plan {
 		Folder: v.BackupFolder.Value, Every: v.BackupEvery.Value, Keep: v.BackupKeep.Value, Recipient: v.BackupRecipient.Value,
 		Incremental: v.BackupIncremental.Value, At: v.BackupAt.Value, KeepWeekly: v.BackupKeepWeekly.Value, KeepMonthly: v.BackupKeepMonthly.Value,
 		InheritWeekly: s.Saved.BackupKeepWeekly == nil, InheritMonthly: s.Saved.BackupKeepMonthly == nil,
-		Unencrypted: s.Saved.BackupRecipient != nil && v.BackupRecipient.Value == "",
+		Unencrypted: s.Saved.BackupRecipient != nil && v.BackupRecipient.Value == "", AcceptSameDisk: v.BackupAcceptSameDisk.Value,
 	}
 }
 

@@ -51,6 +51,8 @@ type File struct {
 	BackupRecipient   *string
 	BackupIncremental *bool
 
+	BackupAcceptSameDisk *bool
+
 	OffsiteBucket, OffsiteEndpoint, OffsiteRegion      *string
 	OffsiteEvery                                       *time.Duration
 	OffsiteAt                                          *string

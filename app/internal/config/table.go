@@ -70,6 +70,7 @@ func table(f *File, o Overrides, v *admin.Values, c admin.Change) []entry {
 		bind("backup_recipient", PartBackups, &f.BackupRecipient, &v.BackupRecipient, c.BackupRecipient,
 			setting[string]{clean: strings.TrimSpace, check: checkBackupRecipient}),
 		bind("backup_incremental", PartBackups, &f.BackupIncremental, &v.BackupIncremental, c.BackupIncremental, setting[bool]{}),
+		bind("backup_accept_same_disk", PartBackups, &f.BackupAcceptSameDisk, &v.BackupAcceptSameDisk, c.BackupAcceptSameDisk, setting[bool]{}),
 
 		bind("", PartDesktop, new(*bool), new(admin.Value[bool]), c.Login, setting[bool]{}), // stored by the operating system
 		bind("tray", PartDesktop, &f.Tray, &v.Tray, c.Tray, setting[bool]{}),

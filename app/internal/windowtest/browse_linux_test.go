@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"hearth/app/internal/apptest"
+	"hearth/internal/testutil/mounttest"
 	"hearth/relay/relaytest/housetest"
 )
 
@@ -68,7 +69,7 @@ func TestBrowsingGuide(t *testing.T) {
 	r.check(house.Store(t.Context(), r.Folder))
 	r.open("--name", "Desktop")
 	r.waitForText("Last backup")
-	r.Run(0, "", "backup", "--every", "1d", apptest.OtherDisk(t))
+	r.Run(0, "", "backup", "--every", "1d", mounttest.OtherDisk(t))
 
 	r.press("ctrl+2")
 	r.waitForText("washer")

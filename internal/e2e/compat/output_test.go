@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"hearth/internal/testutil/mounttest"
 )
 
 func TestCommandsAndFlags(t *testing.T) {
@@ -206,7 +208,7 @@ func protectionOutput(t *testing.T, p *program) map[string]string {
 		t.Helper()
 		output[name] = p.run(t, slices.Concat(strings.Fields(name), args, []string{"--json"})...)
 	}
-	dir, backups := t.TempDir(), t.TempDir()
+	dir, backups := t.TempDir(), mounttest.OtherDisk(t)
 	file := filepath.Join(t.TempDir(), "recovery.txt")
 
 	p.serve(t)

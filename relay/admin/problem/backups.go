@@ -22,6 +22,8 @@ func (l *List) addBackups(f Facts) {
 		l.add(NoBackup, "Your data has no backup.", "")
 	case p.State == admin.ProtectionInsideData, p.State == admin.ProtectionUnscheduled:
 		l.add(Unscheduled, p.Summary, p.Advice).IsProtection = true
+	case p.State == admin.ProtectionSameDisk:
+		l.add(SameDisk, p.Summary, "").IsProtection = true
 	case p.Loss, p.State == admin.ProtectionKeyPending, !explained:
 		unprotected := l.add(Unprotected, p.Summary, p.Advice)
 		unprotected.IsProtection = true
@@ -37,7 +39,7 @@ func (l *List) addBackups(f Facts) {
 		only := l.add(RecoveryOnRelay, admin.OnlyCopySummary, render.Line(p.OnlyCopy.Risk(), maxTextLen))
 		only.Hint = "Then run hearth recovery confirm."
 	}
-	if len(p.Uncovered) > 0 {
+	if len(p.Uncovered) > 0 && (p.HasRecoveryKey || !l.Has(NoBackup)) { // setting up backups comes first
 		uncovered := l.add(Uncovered, p.UncoveredSummary(), "")
 		uncovered.Hint = "Run hearth recovery add FILE on a computer that has the folder."
 		if !p.HasRecoveryKey {

@@ -17,8 +17,8 @@ const (
 	backupMarker = "hearth-backups.json"
 )
 
-// mountFolders are where Linux and macOS mount memory sticks and shares.
-var mountFolders = []string{"/media/", "/run/media/", "/mnt/", "/Volumes/"}
+// MountFolders are where Linux and macOS mount memory sticks and shares.
+var MountFolders = []string{"/media/", "/run/media/", "/mnt/", "/Volumes/"}
 
 // PlacesOf returns the places of a relay's backups. It omits the default backup folder, which is
 // lost with the relay, and must not replace the folder in a file from before that loss.
@@ -88,11 +88,11 @@ func OnThisComputer(path string) bool {
 	if !strings.EqualFold(filepath.VolumeName(dir), filepath.VolumeName(home)) {
 		return false
 	}
-	return !slices.ContainsFunc(mountFolders, func(prefix string) bool { return strings.HasPrefix(dir+"/", prefix) })
+	return !slices.ContainsFunc(MountFolders, func(prefix string) bool { return strings.HasPrefix(dir+"/", prefix) })
 }
 
 // OnRelay reports whether the file at path is on a disk of the relay that has its data folder on
-// this computer. The computer's own disk counts too, because its partitions fail together.
+// this computer. The computer's own disk counts too.
 func OnRelay(path, data string) bool {
 	if target, err := durable.EvalSymlinks(path); err == nil {
 		path = target

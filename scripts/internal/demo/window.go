@@ -65,7 +65,7 @@ func (w window) prepare(ctx context.Context) error {
 	if out, err := w.command(ctx, "recovery", "decline").CombinedOutput(); err != nil {
 		return fmt.Errorf("decline a recovery file: %w\n%s", err, out)
 	}
-	return appstate.WriteJSON(w.data, "settings.json", map[string]string{"backup_folder": backups, "backup_every": "1d"})
+	return appstate.WriteJSON(w.data, "settings.json", map[string]any{"backup_folder": backups, "backup_every": "1d", "backup_accept_same_disk": true})
 }
 
 // syncFolder uploads a folder to a temporary relay, because the window reads its list of folders at its start.

@@ -29,14 +29,15 @@ import (
 // Backup is the backup command.
 type Backup struct {
 	config.FolderFlag
-	Folder      string            `arg:"" optional:"" name:"folder" type:"path" help:"Destination: a folder, or s3://BUCKET/PREFIX (default: the saved backup folder, initially backups in the data folder)."`
-	Every       *time.Duration    `help:"Schedule backups at this interval, such as 12h or 1d, while the relay runs; 0 disables the schedule." placeholder:"TIME" type:"interval"`
-	At          *config.TimeOfDay `help:"Schedule backups at this time of day on the relay: daily, or at an interval of whole days. With off, the interval counts from the last backup." placeholder:"HH:MM"`
-	Keep        *int              `help:"Keep this many backups and delete older ones." placeholder:"NUMBER"`
-	KeepWeekly  *int              `help:"Also keep the first backup of this many weeks, such as 4." placeholder:"NUMBER"`
-	KeepMonthly *int              `help:"Also keep the first backup of this many months, such as 12." placeholder:"NUMBER"`
-	Recipient   *string           `help:"Encrypt backups to this age public key; an empty value disables encryption." placeholder:"age1…"`
-	Incremental *bool             `help:"Copy the content of synced folders once, into backup-blobs, instead of into every backup." negatable:""`
+	Folder         string            `arg:"" optional:"" name:"folder" type:"path" help:"Destination: a folder, or s3://BUCKET/PREFIX (default: the saved backup folder, initially backups in the data folder)."`
+	Every          *time.Duration    `help:"Schedule backups at this interval, such as 12h or 1d, while the relay runs; 0 disables the schedule." placeholder:"TIME" type:"interval"`
+	At             *config.TimeOfDay `help:"Schedule backups at this time of day on the relay: daily, or at an interval of whole days. With off, the interval counts from the last backup." placeholder:"HH:MM"`
+	Keep           *int              `help:"Keep this many backups and delete older ones." placeholder:"NUMBER"`
+	KeepWeekly     *int              `help:"Also keep the first backup of this many weeks, such as 4." placeholder:"NUMBER"`
+	KeepMonthly    *int              `help:"Also keep the first backup of this many months, such as 12." placeholder:"NUMBER"`
+	Recipient      *string           `help:"Encrypt backups to this age public key; an empty value disables encryption." placeholder:"age1…"`
+	Incremental    *bool             `help:"Copy the content of synced folders once, into backup-blobs, instead of into every backup." negatable:""`
+	AcceptSameDisk *bool             `help:"Dismiss the problem of backups on the data's disk, for example because that disk is mirrored." negatable:""`
 	bucketFlags
 	Limit        *config.Rate `help:"Limit uploads to a bucket to this many bytes per second, such as 2MB; 0 lifts the limit." placeholder:"SIZE" type:"size"`
 	Forget       bool         `help:"Remove the bucket and its key from the settings. Its backups stay."`
@@ -147,7 +148,7 @@ func checkRelayPath(data, path string) error {
 func (c Backup) change() admin.BackupChange {
 	return admin.BackupChange{
 		BackupEvery: c.Every, BackupAt: (*string)(c.At), BackupKeep: c.Keep, BackupKeepWeekly: c.KeepWeekly, BackupKeepMonthly: c.KeepMonthly,
-		BackupRecipient: c.Recipient, BackupIncremental: c.Incremental,
+		BackupRecipient: c.Recipient, BackupIncremental: c.Incremental, BackupAcceptSameDisk: c.AcceptSameDisk,
 	}
 }
 

@@ -41,7 +41,7 @@ type Status struct {
 
 // Help returns the detailed help text.
 func (Status) Help() string {
-	return `Shows whether a relay is running on the data folder, its version, addresses and problems, how much it stores, and whether a backup protects the data. That needs a recent, scheduled and complete backup outside the data folder. It also names the devices that are refused or stuck, which --check ignores. The data of a stopped relay is not modified.
+	return `Shows whether a relay is running on the data folder, its version, addresses and problems, how much it stores, and whether a backup protects the data. That needs a recent, scheduled and complete backup on another disk or in a bucket. It also names the devices that are refused or stuck, which --check ignores. The data of a stopped relay is not modified.
 
 If the data folder has only synced folders and phones, as beside the system service, the command shows their problems.
 
