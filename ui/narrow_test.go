@@ -196,8 +196,23 @@ func TestGroupsFitSmallWindow(t *testing.T) {
 }
 
 func TestBackupsFitSmallWindow(t *testing.T) {
-	s := openWindow(t, newBusyHarness(t), Options{})
+	h := newBusyHarness(t)
+	h.ApplyBackupSettings(t.TempDir())
+	h.Env.Folders = syncDocuments(t, h)
+	s := openWindow(t, h, Options{})
 	s.window.showTitle(backupsTitle)
+	s.Reload()
+	uitest.TapText(t, s.window.content, "Set up backups…")
+	s.Drain()
+	s.TapDialog("Choose…")
+	s.Submit(t.TempDir())
+	s.TapDialog("New…")
+	s.Submit(t.TempDir() + "/recovery.txt")
+	s.fits("the set-up")
+	s.TapDialog("Back up now")
+	s.fits("the first backup")
+	s.TapDialog("Done")
+
 	s.Reload()
 	uitest.TapText(t, s.window.content, "Back up now")
 	s.Drain()

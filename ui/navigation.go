@@ -67,6 +67,10 @@ func (v *mainWindow) navigate(l shell.Link) {
 		v.repair(l.To == shell.RepairIdentity)
 	case shell.DeclineRecovery:
 		v.declineRecovery()
+	case shell.SetUpBackups:
+		v.setUpBackups()
+	case shell.AcceptSameDisk:
+		v.acceptSameDisk()
 	case shell.AcceptIdentity:
 		v.acceptIdentity()
 	case shell.EndHold:

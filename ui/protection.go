@@ -37,6 +37,21 @@ func (v *mainWindow) recheckBackups(ctx context.Context) (func(), error) {
 	return func() {}, err
 }
 
+// setUpBackups opens the dialog, or shows why this computer cannot.
+func (v *mainWindow) setUpBackups() {
+	if v.env.Owner == nil || !v.env.Connected() {
+		v.showOwnerScreen(backupsTitle)
+		return
+	}
+	backups.OpenSetUpDialog(v.env, v.window)
+}
+
+// acceptSameDisk dismisses the problem of backups on the data's disk.
+func (v *mainWindow) acceptSameDisk() {
+	v.env.ChangeSettings(admin.Change{BackupAcceptSameDisk: new(true)}, func(admin.Values, string) {},
+		func(err error) { widgets.ShowError(v.window, "Cannot save your choice", err) })
+}
+
 // declineRecovery asks whether the uncovered folders that Overview names may stay uncovered.
 func (v *mainWindow) declineRecovery() {
 	if v.facts.Protection == nil {

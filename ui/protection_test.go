@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"hearth/internal/testutil/mounttest"
 	"hearth/relay/admin"
 	"hearth/relay/backup"
 	"hearth/relay/backup/recovery"
@@ -43,12 +44,12 @@ func TestOverviewKeepsIssueUntilProtected(t *testing.T) {
 		t.Errorf("Overview says %d times that the data is not protected", n)
 	}
 
-	disk := t.TempDir()
+	disk := mounttest.OtherDisk(t)
 	backUp(backup.Plan{Folder: disk})
 	uitest.WantText(t, content, "1 issue needs attention", "backups are not scheduled")
 
 	file := backUp(backup.Plan{Folder: disk, Every: time.Hour, Keep: 1})
-	uitest.WantText(t, content, "Running normally", "Protected: the last backup", "on the same disk")
+	uitest.WantText(t, content, "Running normally", "Protected: the last backup")
 
 	// The next visit finds that the backup is gone.
 	s.Drain()

@@ -10,6 +10,7 @@ import (
 
 	"hearth/app/internal/apptest"
 	"hearth/app/internal/config"
+	"hearth/internal/testutil/mounttest"
 )
 
 // After one command on a NAS, a laptop's window adds a third computer, turns on backups, creates
@@ -55,21 +56,18 @@ func TestAdministerNAS(t *testing.T) {
 	third.submitText(passphrase)
 	f.waitUntilEqual("joining")
 
-	disk := t.TempDir()
+	disk := mounttest.OtherDisk(t)
 	laptop.click("Backups")
-	laptop.click("Change folder")
-	laptop.waitForText("Type the full path")
-	laptop.submitText(disk)
+	laptop.click("Set up backups")
 	laptop.waitForText("Hearth keeps no copy")
-	laptop.press("Escape")
-	laptop.click("Back up daily")
+	laptop.submitText(disk)
+	laptop.finishSetUp("recovery.txt")
 	apptest.Eventually(t, "the NAS has saved the schedule", func() bool {
 		saved, err := config.Load(config.ForFolder(nas.Folder))
 		return err == nil && saved.BackupPlan().Every == 24*time.Hour
 	})
-	laptop.click("Back up now") // the schedule waits for two minutes after the relay's start
 	apptest.Eventually(t, "the NAS has made a backup", func() bool {
-		files, _ := filepath.Glob(filepath.Join(disk, "*.backup"))
+		files, _ := filepath.Glob(filepath.Join(disk, "*.backup.age"))
 		return len(files) > 0
 	})
 	third.click("Overview")
@@ -101,8 +99,6 @@ func TestAdministerNAS(t *testing.T) {
 	third.waitForText("No access to the relay")
 	third.Run(1, "was revoked", "publish", "door", `{"type":"refused"}`)
 	laptop.press("ctrl+1")
-	laptop.waitForText("No recovery file covers")
-	laptop.Run(0, "Declined", "recovery", "decline")
 	laptop.waitForText("Running normally")
 }
 

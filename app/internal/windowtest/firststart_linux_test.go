@@ -6,10 +6,11 @@ import (
 	"testing"
 
 	"hearth/app/internal/apptest"
+	"hearth/internal/testutil/mounttest"
 )
 
 // A new installation runs before any choice. It shows its screens and asks for a backup once it has data.
-// One in the data folder does not end that.
+// A backup on the data's disk does not end that.
 func TestFirstStart(t *testing.T) {
 	t.Parallel()
 	network, _ := apptest.NewNamespaces(t)
@@ -20,10 +21,8 @@ func TestFirstStart(t *testing.T) {
 
 	d.Run(0, "", "publish", "diary", `{"type":"first"}`)
 	d.click("Set up backups")
-	d.click("Back up now")
-	d.waitForText("Backed up and verified")
-	d.press("ctrl+1")
-	d.waitForText("the backups are inside the data folder")
+	d.setUpBackups(t.TempDir(), "recovery.txt")
+	d.waitForText("on the same disk")
 }
 
 // The command on the empty Streams screen works as it is copied, and raises no issue.
@@ -93,7 +92,7 @@ func TestTwoNewComputers(t *testing.T) {
 	// The guest is no administrator, but knows the state of the relay.
 	guest.click("Overview")
 	guest.waitForText("has no backup")
-	home.Run(0, "", "backup", "--every", "24h", t.TempDir())
+	home.Run(0, "", "backup", "--every", "24h", mounttest.OtherDisk(t))
 	home.Run(0, "Declined", "recovery", "decline")
 	guest.waitForText("Running normally")
 	guest.click("Devices")
@@ -110,4 +109,28 @@ func (d *desktop) readCode() string {
 	d.click("Copy code")
 	d.clicks--
 	return d.waitForClipboard("-")
+}
+
+// setUpBackups fills in the open dialog with a folder and a new recovery file, and waits for the backup.
+func (d *desktop) setUpBackups(folder, recoveryFile string) {
+	d.t.Helper()
+	d.waitForText("Hearth keeps no copy")
+	d.press("space") // Choose…
+	d.waitForText("Choose the backup folder")
+	d.submitText(folder)
+	d.finishSetUp(recoveryFile)
+}
+
+// finishSetUp is like setUpBackups for a dialog that has its folder.
+func (d *desktop) finishSetUp(recoveryFile string) {
+	d.t.Helper()
+	d.waitForText("Hearth keeps no copy")
+	d.clickLast("New…")
+	d.waitForText("Save the recovery file")
+	d.submitText(recoveryFile)
+	d.waitForText("Let the file open")
+	d.press("space") // Back up now
+	d.waitForText("Backed up and verified")
+	d.press("space") // Done
+	d.waitForDialogToClose()
 }

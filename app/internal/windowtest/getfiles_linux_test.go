@@ -53,16 +53,8 @@ func TestRecoveryFileReplacesPassphrases(t *testing.T) {
 	addFolder(home, "Letters")
 
 	home.press("ctrl+7")
-	home.click("Change folder")
-	home.waitForText("Change the backup folder")
-	home.submitText(t.TempDir())
-	home.click("Save recovery file")
-	home.waitForText("Save the recovery file")
-	home.submitText(recoveryFile)
-	home.waitForText("New backups are encrypted")
-	home.press("space")
-	home.click("Back up now")
-	home.waitForText("Backed up and verified")
+	home.click("Set up backups")
+	home.setUpBackups(t.TempDir(), recoveryFile)
 
 	home.click("Check")
 	chooseRecoveryFile(home, "Choose recovery file")

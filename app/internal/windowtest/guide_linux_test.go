@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"hearth/app/internal/apptest"
+	"hearth/internal/testutil/mounttest"
 	"hearth/internal/testutil/needtest"
 )
 
@@ -178,7 +179,7 @@ func TestHouseholdGuide(t *testing.T) {
 	t.Parallel()
 
 	const passphrase = "correct horse battery staple"
-	disk := apptest.OtherDisk(t)
+	disk := mounttest.OtherDisk(t)
 
 	homeNet, laptopNet := apptest.NewNamespaces(t)
 	home := newReader(t, homeNet, "folders/sync.md")
@@ -214,13 +215,8 @@ func TestHouseholdGuide(t *testing.T) {
 
 	home = home.turnTo("backups/back-up.md")
 	home.click("Backups")
-	home.choose("Change folder…")
-	home.waitForText("Choose")
-	home.submitText("/mnt")
-	home.choose("Save recovery file…")
-	home.waitForText("Save the recovery file")
-	home.submitText("recovery.txt")
-	home.choose("Done", "Back up daily", "Back up now")
+	home.choose("Set up backups…")
+	home.setUpBackups("/mnt", "recovery.txt")
 	home.Run(0, "Confirmed", "recovery", "confirm") // the guide's reader has a stick
 	home.picture("backups.png", "Running normally")
 

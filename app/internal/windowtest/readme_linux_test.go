@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"hearth/app/internal/apptest"
+	"hearth/internal/testutil/mounttest"
 )
 
 // pageCommand matches a command of a transcript or a shell block, without the program's name.
@@ -64,6 +65,12 @@ func TestReadme(t *testing.T) {
 	home.typeCommands(homeNet, home.blocks("sh")[0])
 	home.choose("Overview")
 	home.waitForText("Ding dong")
+
+	home.click("Set up backups")
+	home.setUpBackups(mounttest.OtherDisk(t), "recovery.txt")
+	home.Run(0, "Confirmed", "recovery", "confirm") // the reader has a stick
+	home.waitForText("Running normally")
+	guest.waitForText("Running normally")
 }
 
 // typeCommands runs the commands of a transcript at the top of the clone. TestTranscripts checks what they print.

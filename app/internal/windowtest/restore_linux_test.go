@@ -51,8 +51,8 @@ func TestBackUpAndRestore(t *testing.T) {
 	d.press("space")
 	d.waitForText("Turn off")
 	d.click("Saved backups")
-	d.click("Back up now")
-	d.waitForText("Backed up and verified")
+	d.Run(0, "verified", "backup") // into the data folder
+	d.waitForText("just now")
 	d.stop()
 
 	check(t, os.Remove(filepath.Join(d.Folder, "hearth.db")))

@@ -30,6 +30,7 @@ func openCheckDialog(env *shell.Env, w fyne.Window, reader computer.BackupReader
 	d.open()
 }
 
+// showCheck says "intact" of a backup that this dialog has just decrypted and read in full.
 func (d *readDialog) showCheck(c computer.BackupContents) {
 	verdict := widgets.Bold("")
 	switch {

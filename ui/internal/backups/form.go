@@ -2,21 +2,14 @@ package backups
 
 import (
 	"context"
-	"errors"
-	"io/fs"
-	"os"
 	"path/filepath"
-	"slices"
-	"strings"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/internal/base/durable"
 	"hearth/relay/admin"
 	"hearth/relay/backup/recovery"
-	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
@@ -55,7 +48,7 @@ func newForm(env *shell.Env, w fyne.Window) *form {
 	})
 	f.plan = formCard(
 		shell.FormRow(homeName, "Use another disk or a network share",
-			widgets.HBoxGrow(style.SmallGap, 0, f.folder, widgets.NewButton("Change folder…", f.chooseFolder)), f.fullCopies),
+			widgets.HBoxGrow(style.SmallGap, 0, f.folder, widgets.NewButton(setUpLabel, f.setUp)), f.fullCopies),
 		f.schedule.content,
 	)
 
@@ -87,7 +80,7 @@ func (f *form) show(v admin.Values, state admin.Backups) {
 	}
 
 	f.folder.Set(v.BackupFolder.Value)
-	f.fullCopies.Hidden = v.BackupIncremental.Value || !f.hasPlan() && len(state.Kept) == 0
+	f.fullCopies.Hidden = v.BackupIncremental.Value || !hasPlan(f.values) && len(state.Kept) == 0
 	f.plan.Refresh()
 }
 
@@ -128,99 +121,25 @@ func (f *form) showSchedule() {
 	f.schedule.show(plan)
 }
 
-// hasPlan reports whether the user has ever set up backups at home.
-func (f *form) hasPlan() bool {
-	v := f.values
-	return v.BackupEvery.Value != 0 || v.BackupFolder.Origin != admin.OriginDefault || v.BackupIncremental.Origin != admin.OriginDefault
-}
-
-func (f *form) save(change admin.BackupChange) { f.saveThen(change, func() {}, f.showError) }
-
-// saveThen applies a change. The first folder or schedule starts a new plan, which is incremental.
-// It gets the recommended retention unless the user has chosen one.
-func (f *form) saveThen(change admin.BackupChange, onSaved func(), onError func(error)) {
-	isNew := !f.hasPlan() && (change.BackupFolder != nil || change.BackupEvery != nil)
-	if isNew {
-		change.BackupIncremental = new(true)
-	}
-
-	origins := []admin.Origin{f.values.BackupKeep.Origin, f.values.BackupKeepWeekly.Origin, f.values.BackupKeepMonthly.Origin}
-	chosen := slices.ContainsFunc(origins, func(o admin.Origin) bool { return o != admin.OriginDefault })
-
-	f.env.ChangeSettings(admin.Change{BackupChange: change}, func(v admin.Values, _ string) {
-		f.show(v, f.state)
-		if isNew && !chosen {
-			f.recommendRetention()
-		}
-		onSaved()
-	}, onError)
-}
-
-func (f *form) recommendRetention() {
+func (f *form) save(change admin.BackupChange) {
+	before := f.values
 	f.env.RunAsync(func(ctx context.Context) (func(), error) {
-		change, err := folderRetention(ctx, f.env.Owner)
-		return func() { f.save(change) }, err
-	}, f.showError)
-}
-
-func (f *form) showError(err error) {
-	f.schedule.reset()
-	widgets.ShowError(f.window, "Cannot change the setting", err)
-}
-
-// askRelayFolder asks for a folder on the relay's computer, which a file dialog cannot list.
-func (f *form) askRelayFolder() {
-	d := widgets.NewPagedDialog(f.window, "Change the backup folder", dialogWidth, func() {})
-	if !d.Open() {
-		return
-	}
-
-	path, failure := widgets.NewEntry(), errorText(nil)
-	path.SetPlaceHolder(f.values.BackupFolder.Value)
-	page := widgets.Page(text("Type the full path of an existing folder on the relay's computer, such as one on its USB disk."), path, failure)
-	onSaved := func() {
-		d.Close()
-		finishSetUp(f.env, f.window)
-	}
-	submit := func() {
-		if strings.TrimSpace(path.Text) == "" {
-			return
+		if err := saveFolder(ctx, f.env.Owner, before, change); err != nil {
+			return nil, err
 		}
-		f.saveThen(admin.BackupChange{BackupFolder: new(path.Text)}, onSaved, func(err error) {
-			failure.SetOrHide(format.Error(err))
-			d.Show(page, path)
-		})
-	}
-	path.OnSubmitted = widgets.GuardArg(func(string) { submit() })
-	page.Add(widgets.ButtonRow(widgets.NewButton("Cancel", d.Close), widgets.PrimaryButton("Use this folder", submit)))
-	d.Show(page, path)
-}
 
-func (f *form) chooseFolder() {
-	if f.env.Link != nil {
-		f.askRelayFolder()
-		return
-	}
-	widgets.FileDialog{Title: "Change the backup folder"}.ChooseFolder(f.window, func(path string) {
-		if _, err := os.Stat(path); !errors.Is(err, fs.ErrNotExist) {
-			f.saveFolder(path)
-			return
-		}
-		const text = "The folder does not exist. If it belongs on another disk or a network share, connect that first."
-		shell.Confirm(f.window, "Create the folder?", text, "Create", func() {
-			if err := durable.MakeFolder(path); err != nil {
-				f.showError(err)
-				return
-			}
-			f.saveFolder(path)
-		})
+		values, err := f.env.Owner.Settings(ctx)
+		return func() {
+			f.show(values, f.state)
+			f.env.Reload()
+		}, err
+	}, func(err error) {
+		f.schedule.reset()
+		widgets.ShowError(f.window, "Cannot change the setting", err)
 	})
 }
 
-// saveFolder ends the set-up with saving or updating the recovery file.
-func (f *form) saveFolder(path string) {
-	f.saveThen(admin.BackupChange{BackupFolder: &path}, func() { finishSetUp(f.env, f.window) }, f.showError)
-}
+func (f *form) setUp() { OpenSetUpDialog(f.env, f.window) }
 
 func (f *form) confirmIncremental() {
 	const text = "New backups share one copy of your files, so copy or move the backup folder only as a whole. " +

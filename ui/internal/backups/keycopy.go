@@ -68,7 +68,7 @@ func (r *keyResult) recordCopy(ctx context.Context, env *shell.Env) error {
 	}
 
 	file := admin.RecoveryCopy{PublicKey: r.publicKey}
-	if env.Link == nil && recovery.OnRelay(r.path, r.dataFolder) {
+	if env.Link == nil && recovery.OnRelay(r.path, r.values.Folder.Value) {
 		file.Path = r.path
 	}
 

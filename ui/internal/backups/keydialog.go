@@ -26,7 +26,7 @@ type keyDialog struct {
 
 	state    keyState
 	declined bool // the file must not cover this computer's folders
-	newPlace bool // the dialog ends the set-up of a backup folder or bucket
+	newPlace bool // the dialog ends the set-up of a bucket
 
 	// bucket is a plan that waits for its key, and back returns to its form. Otherwise both are nil.
 	bucket *admin.OffsiteChange
@@ -36,29 +36,27 @@ type keyDialog struct {
 }
 
 // OpenRecoveryDialog lets the user create, choose or update the recovery file.
-func OpenRecoveryDialog(env *shell.Env, w fyne.Window) { startKeyDialog(env, w, false) }
-
-// finishSetUp ends the set-up of a backup folder or bucket with the recovery file.
-func finishSetUp(env *shell.Env, w fyne.Window) { startKeyDialog(env, w, true) }
-
-func startKeyDialog(env *shell.Env, w fyne.Window, newPlace bool) {
-	d := &keyDialog{env: env, window: w, newPlace: newPlace}
+func OpenRecoveryDialog(env *shell.Env, w fyne.Window) {
+	d := &keyDialog{env: env, window: w}
 	d.start(d.showStart)
 }
 
 // start opens the dialog, loads its state and shows the first page.
 func (d *keyDialog) start(showFirst func()) {
 	d.PagedDialog = widgets.NewPagedDialog(d.window, "Recovery file", dialogWidth, func() {})
-	if !d.Open() {
-		return
+	if d.Open() {
+		d.load(showFirst)
 	}
+}
 
+// load reads the state, and then shows a page.
+func (d *keyDialog) load(showPage func()) {
 	d.Show(text("Loading…"), nil)
 	d.env.RunAsync(func(ctx context.Context) (func(), error) {
 		state, err := loadKeyState(ctx, d.env)
 		return func() {
 			d.state = state
-			showFirst()
+			showPage()
 		}, err
 	}, d.showFailure)
 }
@@ -272,8 +270,13 @@ func (d *keyDialog) apply(c keyChoice, onError func(error)) {
 	}
 }
 
+// covers reports whether the user lets publicKey open this computer's folders.
+func (d *keyDialog) covers(publicKey string) bool {
+	return !d.declined || publicKey == d.state.coverage.Chosen
+}
+
 func (d *keyDialog) adopt(c keyChoice) {
-	cover := !d.declined || c.publicKey == d.state.coverage.Chosen
+	cover := d.covers(c.publicKey)
 	d.env.RunAsync(func(ctx context.Context) (func(), error) {
 		result, err := adoptKey(ctx, d.env, c, cover)
 		return func() {

@@ -95,8 +95,7 @@ func (s keyFixture) wantChosen(publicKey string) {
 
 func TestCreateRecoveryFile(t *testing.T) {
 	s := newKeyFixture(t)
-	finishSetUp(s.Env, s.Frame)
-	s.Drain()
+	s.open()
 	uitest.WantText(t, s.Dialog(), "can then read “Notes”, “Photos” and later folders", "cannot be undone")
 	s.TapDialog("Save recovery file…")
 	s.Submit(s.path)

@@ -10,7 +10,6 @@ import (
 	"fyne.io/fyne/v2/theme"
 
 	"hearth/internal/base/wording"
-	"hearth/relay/admin"
 	"hearth/relay/admin/computer"
 	"hearth/relay/backup/recovery"
 	"hearth/ui/internal/format"
@@ -24,10 +23,8 @@ type keyResult struct {
 	keyChoice
 	keyState
 
-	cover        bool     // the user has agreed to cover this computer's folders
-	elsewhere    []string // uncovered folders that this computer does not sync
+	cover        bool // the user has agreed to cover this computer's folders
 	placeWarning string
-	onlyCopy     *admin.RecoveryCopy // the recovery file, if its only known copy is on this computer
 
 	fileErr, recordErr, wrapErr error
 }
@@ -53,29 +50,10 @@ func adoptKey(ctx context.Context, env *shell.Env, c keyChoice, cover bool) (r k
 		r.wrapErr = err
 	}
 
-	if env.Owner != nil {
-		r.checkRelay(ctx, env.Owner)
+	if !cover && len(r.uncovered) > 0 {
+		_ = env.Owner.DeclineRecovery(ctx, r.uncovered) // or Overview asks again
 	}
 	return r, nil
-}
-
-// checkRelay finds the uncovered folders of other computers, and ends the relay's reminders of
-// those that the user has just declined to cover.
-func (r *keyResult) checkRelay(ctx context.Context, relay admin.Protector) {
-	protection, _ := relay.Protection(ctx, admin.ProtectionQuery{}) // Overview reports a failure
-
-	var local []admin.UncoveredFolder
-	for _, u := range protection.Uncovered {
-		if slices.ContainsFunc(r.coverage.Folders, func(f computer.FolderCoverage) bool { return f.Stream == u.Name }) {
-			local = append(local, u)
-		} else {
-			r.elsewhere = append(r.elsewhere, u.Folder)
-		}
-	}
-
-	if !r.cover && len(local) > 0 {
-		_ = relay.DeclineRecovery(ctx, local) // or Overview asks again
-	}
 }
 
 func (r *keyResult) updateFile() {
@@ -126,6 +104,7 @@ func (r keyResult) fileNote() string {
 }
 
 // coverageNote names the folders that the file opens, and those whose passphrase is still needed.
+// The evidence is the entries for its key that the relay has just listed. Only a check opens them.
 func (r keyResult) coverageNote() string {
 	covered := func(f computer.FolderCoverage) bool { return f.State == computer.Covered }
 	uncovered := func(f computer.FolderCoverage) bool { return !covered(f) }
@@ -134,7 +113,6 @@ func (r keyResult) coverageNote() string {
 	if names := folderNames(r.coverage, covered); len(names) > 0 {
 		sentences = append(sentences, "It opens "+folderList(names)+" without a passphrase.")
 	}
-	sentences = append(sentences, "Existing backups do not get a new recovery key or a newly covered folder, so back up now.")
 
 	if i := slices.IndexFunc(r.coverage.Folders, uncovered); i >= 0 {
 		sentences = append(sentences, "A restore still needs the passphrase of "+folderList(folderNames(r.coverage, uncovered))+".")
@@ -164,8 +142,7 @@ func (d *keyDialog) showResult(r keyResult) {
 		advice += " The bucket key is not in the file, so also keep the bucket key or your login at the provider."
 	}
 
-	coverage := widgets.NewMessage(theme.ColorNameForeground)
-	coverage.SetOrHide(r.coverageNote())
+	coverage := text(strings.TrimSpace(r.coverageNote() + " Existing backups do not get a new recovery key or a newly covered folder, so back up now."))
 	warning := widgets.NewMessage(theme.ColorNameWarning)
 	warning.SetOrHide(r.placeWarning)
 	if r.onlyCopy != nil {

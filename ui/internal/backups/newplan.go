@@ -2,6 +2,7 @@ package backups
 
 import (
 	"context"
+	"slices"
 
 	"hearth/relay/admin"
 )
@@ -15,15 +16,37 @@ func readDestinations(ctx context.Context, relay admin.Owner) error {
 	return err
 }
 
-// folderRetention returns the change that completes a new plan for the backup folder.
-func folderRetention(ctx context.Context, relay admin.Owner) (admin.BackupChange, error) {
+// hasPlan reports whether the user has ever set up backups at home.
+func hasPlan(v admin.BackupValues) bool {
+	return v.BackupEvery.Value != 0 || v.BackupFolder.Origin != admin.OriginDefault || v.BackupIncremental.Origin != admin.OriginDefault
+}
+
+// saveFolder applies a change to the settings v. The first folder or schedule starts a new plan,
+// which is incremental. It gets the recommended retention unless the user has chosen one.
+func saveFolder(ctx context.Context, relay admin.Owner, v admin.BackupValues, change admin.BackupChange) error {
+	isNew := !hasPlan(v) && (change.BackupFolder != nil || change.BackupEvery != nil)
+	if isNew {
+		change.BackupIncremental = new(true)
+	}
+
+	origins := []admin.Origin{v.BackupKeep.Origin, v.BackupKeepWeekly.Origin, v.BackupKeepMonthly.Origin}
+	chosen := slices.ContainsFunc(origins, func(o admin.Origin) bool { return o != admin.OriginDefault })
+	if _, err := relay.Change(ctx, admin.Change{BackupChange: change}); err != nil || !isNew || chosen {
+		return err
+	}
+
 	if err := readDestinations(ctx, relay); err != nil {
-		return admin.BackupChange{}, err
+		return err
 	}
 
 	plan, err := relay.Backups(ctx)
+	if err != nil {
+		return err
+	}
+
 	p := admin.AtLeastRecommended(plan)
-	return admin.BackupChange{BackupKeep: &p.Keep, BackupKeepWeekly: &p.Weekly, BackupKeepMonthly: &p.Monthly}, err
+	_, err = relay.Change(ctx, admin.Change{BackupKeep: &p.Keep, BackupKeepWeekly: &p.Weekly, BackupKeepMonthly: &p.Monthly})
+	return err
 }
 
 // saveBucket applies a change of the bucket. One with a schedule starts a new plan.

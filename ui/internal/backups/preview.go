@@ -103,7 +103,7 @@ func databaseWarning(target string) fyne.CanvasObject {
 	return warning
 }
 
-// verdict says what the preview has verified, and the result.
+// verdict says what the preview has just read and verified, and the result.
 func (p preview) verdict() string {
 	made := format.DateTime(p.Made)
 	verdict := "The backup from " + made + " is intact."

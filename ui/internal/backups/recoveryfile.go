@@ -28,10 +28,15 @@ func keyNote(b admin.Backup, recipient string) string {
 // keyState is what the relay and this computer know of the recovery file.
 type keyState struct {
 	recipient     string // "" if backups are not encrypted
-	dataFolder    string // on the relay's computer
+	values        admin.Values
+	sameDisk      bool // the backup folder shares a disk with the data
 	places        recovery.Places
 	local, remote []admin.Backup // in the folder and in the bucket
 	coverage      computer.Coverage
+
+	onlyCopy  *admin.RecoveryCopy     // the recovery file, if its only known copy is on the relay's computer
+	uncovered []admin.UncoveredFolder // the folders of this computer that the relay reminds of
+	elsewhere []string                // the names of the other uncovered folders
 }
 
 func loadKeyState(ctx context.Context, env *shell.Env) (s keyState, err error) {
@@ -49,7 +54,7 @@ func loadKeyState(ctx context.Context, env *shell.Env) (s keyState, err error) {
 	if err != nil {
 		return s, err
 	}
-	s.dataFolder = values.Folder.Value
+	s.values = values
 	s.recipient, _ = recovery.CleanPublicKey(values.BackupRecipient.Value) // the relay has checked it
 
 	local, err := env.Owner.Backups(ctx)
@@ -57,6 +62,7 @@ func loadKeyState(ctx context.Context, env *shell.Env) (s keyState, err error) {
 		return s, err
 	}
 	s.local = slices.Concat(local.Kept, local.Others)
+	s.sameDisk = local.SameDisk
 
 	offsite, err := env.Owner.Offsite(ctx)
 	if err != nil {
@@ -64,6 +70,16 @@ func loadKeyState(ctx context.Context, env *shell.Env) (s keyState, err error) {
 	}
 	s.remote = slices.Concat(offsite.Backups.Kept, offsite.Backups.Others)
 	s.places = recovery.PlacesOf(values, offsite.Bucket)
+
+	protection, _ := env.Owner.Protection(ctx, admin.ProtectionQuery{}) // Overview reports a failure
+	s.onlyCopy = protection.OnlyCopy
+	for _, u := range protection.Uncovered {
+		if slices.ContainsFunc(s.coverage.Folders, func(f computer.FolderCoverage) bool { return f.Stream == u.Name }) {
+			s.uncovered = append(s.uncovered, u)
+		} else {
+			s.elsewhere = append(s.elsewhere, u.Folder)
+		}
+	}
 	return s, nil
 }
 

@@ -15,7 +15,6 @@ import (
 
 	"hearth/internal/base/cause"
 	"hearth/relay/admin"
-	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
@@ -40,8 +39,7 @@ type Screen struct {
 	offsiteForm           *offsiteForm
 
 	// The next step for each destination.
-	changeFolder, schedule, incremental *widgets.Button
-	cancelUpload                        *widgets.Button
+	setUp, incremental, cancelUpload *widgets.Button
 
 	tabs    [2]*widgets.Tab
 	pages   *fyne.Container // hidden until loaded
@@ -98,10 +96,9 @@ func New(env *shell.Env, w fyne.Window) *Screen {
 }
 
 func (v *Screen) newStatusCard() fyne.CanvasObject {
-	v.changeFolder = widgets.NewButton("Change folder…", v.form.chooseFolder)
-	v.schedule = widgets.NewButton("Back up daily", func() { v.form.save(admin.BackupChange{BackupEvery: new(format.Day)}) })
+	v.setUp = widgets.NewButton(setUpLabel, v.form.setUp)
 	v.incremental = widgets.NewButton(incrementalLabel, v.form.confirmIncremental)
-	v.home = newStatusRow(homeName, v.changeFolder, v.schedule, v.incremental)
+	v.home = newStatusRow(homeName, v.setUp, v.incremental)
 	v.home.lines.Add(v.task.ProgressRow)
 
 	v.cancelUpload = widgets.NewButton("Cancel", func() {
@@ -112,9 +109,8 @@ func (v *Screen) newStatusCard() fyne.CanvasObject {
 	v.offsiteNote = widgets.NewMessage(style.ColorMuted)
 	v.offsite.lines.Add(v.offsiteNote)
 
-	for _, b := range []*widgets.Button{v.changeFolder, v.schedule, v.incremental} {
-		b.Hidden = true
-	}
+	v.setUp.Hidden = true
+	v.incremental.Hidden = true
 	v.offsiteSection = widgets.VBox(0, widget.NewSeparator(), v.offsite.content)
 	v.offsiteSection.Hidden = true
 	return widgets.Card(widgets.VBox(0, v.home.content, v.offsiteSection))
@@ -142,17 +138,22 @@ func (v *Screen) showTab(selected int) {
 // hasBucket reports whether off-site backups are set up.
 func (v *Screen) hasBucket() bool { return v.state.offsite.Bucket.URL != "" }
 
-// usesFolder reports whether "Back up now" writes to the backup folder. Beside a bucket, the default
-// folder counts only if it is in use, because it would hold a second copy of all files on the relay's disk.
+// usesFolder reports whether "Back up now" writes to the backup folder. The default folder counts
+// only if it is in use, because it would hold a second copy of all files on the relay's disk.
 func (v *Screen) usesFolder() bool {
-	inUse := v.state.home.Every > 0 || len(v.state.home.Kept) > 0
-	return inUse || !v.hasBucket() || !v.form.inDataFolder
+	return v.state.home.Every > 0 || len(v.state.home.Kept) > 0 || !v.form.inDataFolder
 }
+
+// hasDestination reports whether the main button backs up. Otherwise it opens the set-up.
+func (v *Screen) hasDestination() bool { return v.usesFolder() || v.hasBucket() }
 
 func (v *Screen) uploading() bool { return v.upload.Running() || v.state.offsite.Backups.Running }
 
 // backUp starts a backup to each destination. They run and fail independently.
 func (v *Screen) backUp() {
+	if !v.hasDestination() {
+		v.form.setUp()
+	}
 	if v.usesFolder() {
 		v.backUpAtHome()
 	}
@@ -262,7 +263,7 @@ func (v *Screen) RefreshTimes() {
 	}
 
 	home := backupTimes(v.state.home, v.env.Now())
-	if v.form.inDataFolder {
+	if v.form.inDataFolder && v.usesFolder() {
 		home += " Backups inside the data folder are lost with it."
 	}
 	v.home.times.Set(home)
@@ -283,12 +284,18 @@ func (v *Screen) refresh() {
 
 	_, failure := v.home.problem()
 	v.incremental.Hidden = writing || failure != cause.NoSpace || v.state.values.BackupIncremental.Value
-	v.changeFolder.Hidden = writing || !v.form.inDataFolder || !v.incremental.Hidden
-	v.schedule.Hidden = writing || v.form.inDataFolder || v.state.values.BackupEvery.Value > 0 || !v.incremental.Hidden
+	isSetUp := !v.form.inDataFolder && v.state.values.BackupEvery.Value > 0
+	v.setUp.Hidden = writing || isSetUp || !v.hasDestination() || !v.incremental.Hidden
 
 	v.offsiteSection.Hidden = !v.hasBucket()
 	v.offsiteNote.SetOrHide(v.state.offsite.Note)
 	v.cancelUpload.Hidden = !v.upload.Running()
+
+	label := setUpLabel
+	if v.hasDestination() {
+		label = "Back up now"
+	}
+	v.task.Button.SetText(label)
 
 	if writing || !v.usesFolder() && v.uploading() {
 		v.task.Button.Disable()

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"os"
-	"path/filepath"
 	"testing"
 	"time"
 
@@ -12,7 +11,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"hearth/relay/admin"
-	"hearth/relay/admin/computer"
 	"hearth/relay/backup"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/uitest"
@@ -138,6 +136,19 @@ func TestProblemReplacesEarlierSuccess(t *testing.T) {
 	uitest.WantNoText(t, v.content, "Backed up and verified")
 }
 
+func TestSuccessEndsWithItsBackup(t *testing.T) {
+	s, v := openBackups(t)
+	test.Tap(v.task.Button)
+	s.Drain()
+	s.Reload()
+
+	state := v.state
+	state.home.Kept = nil
+	state.home.Last = time.Time{}
+	v.show(state)
+	uitest.WantNoText(t, v.content, "Backed up and verified")
+}
+
 func wantChanges(t *testing.T, h *screentest.Harness, want ...admin.BackupChange) {
 	t.Helper()
 	var got []admin.BackupChange
@@ -170,21 +181,6 @@ func TestTurnOffEncryptionWithoutKey(t *testing.T) {
 	wantChanges(t, s.Harness, admin.BackupChange{BackupRecipient: new("")})
 }
 
-func TestNewFolderNeedsConfirmation(t *testing.T) {
-	s, v := openSettings(t)
-	folder := filepath.Join(t.TempDir(), "new")
-	for _, answer := range []string{"Cancel", "Create"} {
-		uitest.TapText(t, v.content, "Change folder…")
-		s.Submit(folder)
-		s.TapDialog(answer)
-		if _, err := os.Stat(folder); (err == nil) != (answer == "Create") {
-			t.Errorf("after %s: Stat returns %v", answer, err)
-		}
-	}
-	wantChanges(t, s.Harness, admin.BackupChange{BackupFolder: &folder})
-	uitest.WantText(t, s.Dialog(), "recovery file")
-}
-
 func TestBackupLabels(t *testing.T) {
 	now := time.Date(2026, 3, 4, 12, 0, 0, 0, time.Local)
 	for want, b := range map[string]admin.Backups{
@@ -202,23 +198,6 @@ func TestBackupLabels(t *testing.T) {
 	}
 	if got := backupProgress(50_000_000, 80_000_000); got != "Verifying… 10 MB of 40 MB" {
 		t.Errorf("backupProgress = %q", got)
-	}
-}
-
-// The folder of a linked relay is typed, and is not created on this computer.
-func TestFolderOnLinkedRelay(t *testing.T) {
-	s, v := openSettings(t)
-	s.Env.Link = struct{ computer.Link }{}
-	folder := filepath.Join(t.TempDir(), "new")
-	uitest.TapText(t, v.content, "Change folder…")
-	uitest.WantText(t, s.Dialog(), "on the relay's computer")
-	s.Submit(folder)
-	s.Drain()
-
-	wantChanges(t, s.Harness, admin.BackupChange{BackupFolder: &folder})
-	uitest.WantText(t, s.Dialog(), "recovery file")
-	if _, err := os.Stat(folder); err == nil {
-		t.Error("the folder was created on this computer")
 	}
 }
 

@@ -54,7 +54,8 @@ func newStatusRow(name string, buttons ...fyne.CanvasObject) *statusRow {
 
 func (r *statusRow) show(state admin.Backups, foreign bool) {
 	moved := state.Folder != r.state.Folder && r.state.Folder != ""
-	if moved || state.Last.After(r.resultTime) || r.foreign && !foreign {
+	vanished := state.Last.Before(r.state.Last)
+	if moved || vanished || state.Last.After(r.resultTime) || r.foreign && !foreign {
 		r.result = ""
 	}
 	r.state = state
@@ -69,17 +70,21 @@ func (r *statusRow) setResult(text string, color fyne.ThemeColorName) {
 
 // setSaved reports a new backup. place is a sentence about its location.
 func (r *statusRow) setSaved(b admin.Backup, place string) {
+	r.setResult(describeSaved(b, place))
+	r.resultTime = b.Made
+}
+
+// describeSaved says "verified" of a backup that the relay has just read back from its destination.
+func describeSaved(b admin.Backup, place string) (string, fyne.ThemeColorName) {
 	switch {
 	case b.LostBlobs > 0 || len(b.Lacking) > 0:
-		r.setResult("The backup is incomplete. "+place, theme.ColorNameWarning)
+		return "The backup is incomplete. " + place, theme.ColorNameWarning
 	case b.Guest:
-		r.setResult(place+" It is not listed or counted, and a restore does not choose it. Take over, and back up again.", theme.ColorNameWarning)
+		return place + " It is not listed or counted, and a restore does not choose it. Take over, and back up again.", theme.ColorNameWarning
 	case len(b.Findings) > 0:
-		r.setResult("Backed up and verified. "+wording.Sentence(oneLine(b.Findings[0])), theme.ColorNameWarning)
-	default:
-		r.setResult("Backed up and verified. "+place, theme.ColorNameSuccess)
+		return "Backed up and verified. " + wording.Sentence(oneLine(b.Findings[0])), theme.ColorNameWarning
 	}
-	r.resultTime = b.Made
+	return "Backed up and verified. " + place, theme.ColorNameSuccess
 }
 
 func (r *statusRow) setFailure(err error) {

@@ -46,7 +46,7 @@ func TestOffsiteRow(t *testing.T) {
 	}
 	s.Reload()
 	uitest.WantText(t, card, "At home Never Off-site Just now")
-	if list := (Health{Overview: s.View.health.Overview, HasData: true}).Issues(); len(list) > 0 && list[len(list)-1].Link.To == shell.ToBackups {
+	if list := (Health{Overview: s.View.health.Overview, HasData: true}).Issues(); len(list) > 0 && list[len(list)-1].Link.To == shell.SetUpBackups {
 		t.Errorf("issues = %+v, want none about backups", list)
 	}
 

@@ -147,6 +147,10 @@ func (h Health) issueOf(p admin.Problem) shell.Issue {
 		issue.OtherButton = "Accept…"
 		issue.OtherLink.To = shell.AcceptIdentity
 	}
+	if p.Code == problem.SameDisk {
+		issue.OtherButton = "Dismiss"
+		issue.OtherLink.To = shell.AcceptSameDisk
+	}
 	if p.Code != problem.Uncovered {
 		return issue
 	}
@@ -190,8 +194,8 @@ func (h Health) fix(p admin.Problem) (button string, link shell.Link) {
 		return "Open data folder", shell.Link{To: shell.ToFolder}
 	case problem.FolderStopped, problem.FolderNoSpace, problem.FilesFailed, problem.FilesOnlyHere, problem.FilesDropped, problem.Conflicts:
 		return "View folders", shell.Link{To: shell.ToSyncedFolders}
-	case problem.NoBackup, problem.Unscheduled:
-		return "Set up backups", shell.Link{To: shell.ToBackups}
+	case problem.NoBackup, problem.Unscheduled, problem.SameDisk:
+		return "Set up backups", shell.Link{To: shell.SetUpBackups}
 	case problem.RecoveryOnRelay:
 		return "Keep a copy…", shell.Link{To: shell.CopyRecoveryFile}
 	case problem.JobFailed, problem.HookBroken, problem.EndWaiting:
@@ -276,7 +280,7 @@ func (s Inbox) issues() (list issues) {
 		list.add(shell.Alert, title, "Dismiss newer alerts to see older ones.", "Dismiss all", dismissLink(s.Alerts))
 	}
 	if s.DesktopFailed && len(s.Alerts) > 0 {
-		list.add(shell.Warning, "The desktop notification was not shown.", "This desktop has no working notification service. Alerts stay here, and can go to your phone.",
+		list.add(shell.Expected, "The desktop notification was not shown.", "This desktop has no working notification service. Alerts stay here, and can go to your phone.",
 			"Channels", toTab(settings.AlertsTab))
 	}
 	return list

@@ -79,7 +79,7 @@ func TestIssues(t *testing.T) {
 			[]summary{
 				{"Only 1.0 kB of disk space left.", shell.Critical, shell.ToFolder},
 				{"Water leak", shell.Alert, shell.DismissAlerts},
-				{"Your data has no backup.", shell.Warning, shell.ToBackups},
+				{"Your data has no backup.", shell.Warning, shell.SetUpBackups},
 			},
 		},
 		{

@@ -24,8 +24,8 @@ func newNextSteps(env *shell.Env) *nextSteps {
 	n := new(nextSteps)
 	n.connect = newStep(theme.ListIcon(), "Connect an app", "Give an app the address of this relay.",
 		func() { env.Navigate(shell.Link{To: shell.ToStreams}) })
-	n.backUp = newStep(theme.StorageIcon(), "Set up backups", "Do this before you store real data.",
-		func() { env.Navigate(shell.Link{To: shell.ToBackups}) })
+	n.backUp = newStep(theme.HistoryIcon(), "Set up backups", "Do this before you store real data.",
+		func() { env.Navigate(shell.Link{To: shell.SetUpBackups}) })
 	n.last = container.NewStack(n.connect)
 
 	n.addDevice = newStep(theme.ComputerIcon(), "Add a device", "Pair another computer or a phone with this relay.", func() { env.AddDevice() })

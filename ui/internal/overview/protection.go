@@ -10,14 +10,14 @@ import (
 
 // protectionColor is green only for data that survives its disk.
 func protectionColor(p admin.Protection) fyne.ThemeColorName {
-	if p.OnlyAbsent() && !p.AbsentDisk.Due {
+	if p.Accepted || p.OnlyAbsent() && !p.AbsentDisk.Due {
 		return style.ColorMuted
 	}
 
 	switch p.State {
 	case admin.ProtectionOK:
 		return theme.ColorNameSuccess
-	case admin.ProtectionEmpty, admin.ProtectionPending, admin.ProtectionSameDisk:
+	case admin.ProtectionEmpty, admin.ProtectionPending:
 		return style.ColorMuted
 	}
 	return theme.ColorNameWarning

@@ -341,7 +341,7 @@ func (v *Screen) backupLine(name string, b admin.Backups) line {
 		color = theme.ColorNameWarning
 	case b.Last.IsZero():
 		color = style.ColorMuted
-	case v.health.Protection != nil && !slices.Contains(v.health.Protection.ProtectedBy, b.Folder):
+	case v.health.Protection == nil || !slices.Contains(v.health.Protection.ProtectedBy, b.Folder): // a date alone is no reason for green
 		color = theme.ColorNameForeground
 	}
 	return statusLine(name, "", status, color, shell.Link{To: shell.ToBackups})

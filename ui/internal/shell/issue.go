@@ -50,11 +50,11 @@ func (m Issue) Row(follow func(Link)) fyne.CanvasObject {
 	return container.NewBorder(nil, nil, left, nil, widgets.NewContainer(widgets.LeftMargin(style.SmallGap), widgets.Notice(m.Title, color, m.Advice, other, button)))
 }
 
-// Screen returns the link to the screen that shows the issue. Unlike m.Link, it starts no action.
+// Screen returns the link to the screen that shows the issue. Unlike m.Link, it changes nothing.
 func (m Issue) Screen() Link {
 	switch m.Link.To {
 	case ToStream, ToStreams, ToRefusals, ToAutomations, ToDeadLetters, ToHeldRuns,
-		ToDevices, ToPhones, ToNetwork, ToSettings, ToBackups, ToSyncedFolders:
+		ToDevices, ToPhones, ToNetwork, ToSettings, ToBackups, SetUpBackups, ToSyncedFolders:
 		if m.Button != "" {
 			return m.Link
 		}
@@ -128,6 +128,8 @@ const (
 	RepairIdentity    // opens a dialog
 	DeclineRecovery   // opens a dialog
 	CopyRecoveryFile  // opens a dialog
+	SetUpBackups      // opens a dialog
+	AcceptSameDisk    // acts without leaving the screen
 	AcceptIdentity    // opens a dialog
 	EndHold           // opens a dialog
 	AddFolder         // opens a dialog

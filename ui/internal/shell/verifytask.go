@@ -40,7 +40,8 @@ func (t *VerifyTask) verify() {
 	t.ProgressTask.Start(func(ctx context.Context, progress func(done, total uint64)) (func(), error) {
 		v, err := t.env.Owner.Verify(ctx, stream, progress)
 		return func() {
-			t.setMessage(verifySummary(v, stream))
+			text, color := verifySummary(v, stream)
+			t.setMessage(text+" Checked "+format.DateTime(t.env.Now())+".", color) // the message can stay for days
 			t.env.Reload()
 		}, err
 	})
@@ -72,7 +73,7 @@ func (t *VerifyTask) setMessage(text string, color fyne.ThemeColorName) {
 	}
 }
 
-// verifySummary describes the result of a verification.
+// verifySummary describes the result of a verification, which has just read the entries and their hash chains.
 func verifySummary(v admin.Verification, stream admin.StreamRef) (text string, color fyne.ThemeColorName) {
 	one := stream != (admin.StreamRef{})
 	switch {

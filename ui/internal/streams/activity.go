@@ -80,7 +80,10 @@ func (p *activityPage) show(a admin.Activity, o admin.Overview) {
 
 	p.stored.Set(format.Plural(o.Entries, "entry", "entries") + " in " + format.Plural(o.Streams, "stream", "streams") + ", " + humanize.Bytes(o.Bytes))
 	verified := "Not verified yet" // the relay verifies shortly after startup and then daily
-	if !o.Checked.IsZero() {
+	switch {                       // the evidence is the last verification of all hash chains since the start
+	case len(o.Damaged) > 0:
+		verified = "Corrupt data found"
+	case !o.Checked.IsZero():
 		verified = "Verified " + format.Ago(o.Checked, p.env.Now())
 	}
 	if verified != p.verified.Text {

@@ -113,6 +113,9 @@ func TestVerifyAll(t *testing.T) {
 	s.Now = s.Now.Add(2*time.Hour + time.Minute)
 	s.Reload()
 	uitest.WantText(t, v.Content(), "2 h ago")
+
+	v.activity.show(admin.Activity{}, admin.Overview{Checked: s.Now, Damaged: make([]admin.Damage, 1)})
+	uitest.WantText(t, v.Content(), "Corrupt data found")
 }
 
 // Progress is shown, and the result of a cancelled verification is dropped.

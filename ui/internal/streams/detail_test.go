@@ -114,7 +114,7 @@ func TestVerifyStream(t *testing.T) {
 	s.Reload()
 	d := s.View.detail
 	choose(s, d.content, "Verify")
-	uitest.WantText(t, d.content, "Verified 2 entries. No errors found.")
+	uitest.WantText(t, d.content, "Verified 2 entries. No errors found. Checked 20")
 	s.View.Open(admin.StreamRef{Space: "default", Name: "tasks"}, 0)
 	s.Reload()
 	uitest.WantNoText(t, d.content, "Verified")

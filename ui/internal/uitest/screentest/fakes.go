@@ -19,6 +19,7 @@ type FakeHost struct {
 	ProbeResult admin.Check
 	Err         error
 
+	OnChange        func(admin.Change) error // may be nil
 	OnChangeOffsite func(admin.OffsiteChange) error
 }
 
@@ -39,9 +40,12 @@ func (s *FakeHost) Ask(_ context.Context, address string) (admin.Check, error) {
 // Settings returns Values.
 func (s *FakeHost) Settings(context.Context) (admin.Values, error) { return s.Values, nil }
 
-// Change records c in Applied and returns Reply and Err.
+// Change records c in Applied and returns Reply, and Err or the error of OnChange.
 func (s *FakeHost) Change(_ context.Context, c admin.Change) (string, error) {
 	s.Applied = append(s.Applied, c)
+	if s.OnChange != nil {
+		return s.Reply, s.OnChange(c)
+	}
 	return s.Reply, s.Err
 }
 
