@@ -27,7 +27,7 @@ func (l *overdueLog) Write(line []byte) (int, error) {
 func (c *clockTest) backUpElsewhere(every time.Duration) *overdueLog {
 	log := new(overdueLog)
 	c.options.Logger = slog.New(slog.NewTextHandler(log, nil))
-	c.options.Backups = backup.Plan{Folder: c.t.TempDir(), Every: every, Keep: 3}
+	c.options.Backups = backup.Plan{Folder: c.t.TempDir(), Every: every, Keep: 3, AcceptSameDisk: true}
 	c.reopen()
 	c.publish("a")
 	c.must(c.PlanBackups(c.options.Backups, true))

@@ -101,7 +101,8 @@ func TestValues(t *testing.T) {
 				BackupEvery:  admin.Value[time.Duration]{Origin: byDefault},
 				BackupKeep:   admin.Value[int]{Value: 7, Origin: byDefault}, BackupRecipient: admin.Value[string]{Origin: byDefault},
 				BackupIncremental: admin.Value[bool]{Origin: byDefault}, BackupAt: admin.Value[string]{Origin: byDefault},
-				BackupKeepWeekly: admin.Value[int]{Origin: byDefault}, BackupKeepMonthly: admin.Value[int]{Origin: byDefault},
+				BackupAcceptSameDisk: admin.Value[bool]{Origin: byDefault},
+				BackupKeepWeekly:     admin.Value[int]{Origin: byDefault}, BackupKeepMonthly: admin.Value[int]{Origin: byDefault},
 			}
 			test.want.RunValues = admin.RunValues{
 				RunsKeepDays: admin.Value[int]{Value: 30, Origin: byDefault}, RunsKeep: admin.Value[int]{Value: 100_000, Origin: byDefault},
