@@ -50,6 +50,7 @@ func Open(ctx context.Context, dir string, o Options) (_ *Relay, err error) {
 		servers: make(map[net.Listener]*http.Server),
 	}
 	r.activity.started = r.started
+	r.digests = adminservice.NewDigests(r.digestRest)
 
 	requestGuard, err := guard.New(guard.Rules{
 		Hosts: o.Hosts, HostNames: r.hostNames, Origins: o.Origins, TrustedProxies: o.TrustedProxies,
@@ -195,7 +196,7 @@ func (r *Relay) start(ctx context.Context) {
 
 	r.verifySuspects(ctx)
 	r.automation.engine.Resume(ctx) // before anything publishes
-	r.startVerification()
+	r.startBackgroundReads()
 
 	r.background.Go(func() { r.observer.Run(r.ctx) })
 	r.background.Go(func() { r.fetches.Run(r.ctx) })

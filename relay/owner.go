@@ -21,7 +21,7 @@ func (r *Relay) newService() *adminservice.Service {
 		Runs: r.automation.runs, Outbox: r.automation.outbox, Reporter: r.automation.problems, Syncs: r.syncMonitor, Failure: r.failure,
 		IsOpen: r.open.Load, RequiresKeys: r.requireKeys.Load, LastVerified: r.lastVerified.Load, OnVerified: r.recordVerification,
 		OnBlobsVerified: r.recordBlobVerification, OwnMassChanges: r.ownMassChanges, AdmitsEveryAccount: r.admitsEveryAccount,
-		Hold: r.automation.hold,
+		Hold: r.automation.hold, Digests: r.digests,
 	})
 }
 

@@ -110,6 +110,7 @@ type Relay struct {
 	offsite        *backup.Manager
 	observer       *telemetry.Observer
 	fetches        *fetches.Table
+	digests        *adminservice.Digests
 	service        *adminservice.Service
 	activity       activity
 	clockMonitor   adminservice.ClockMonitor
@@ -169,4 +170,5 @@ func (r *Relay) onCommit(moves []store.Moved) {
 	r.clockMonitor.NoteCommit()
 	r.hub.Publish(moves)
 	r.systemEvents.ReportHeads(moves)
+	r.digests.NoteCommit(moves)
 }

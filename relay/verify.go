@@ -30,10 +30,21 @@ const (
 // errCorruptDatabase stands for the faults that a verification has found. The log has their text.
 var errCorruptDatabase = errors.New("the database is corrupt")
 
-func (r *Relay) startVerification() {
+// startBackgroundReads starts the two jobs that read all rows.
+func (r *Relay) startBackgroundReads() {
 	if testhook.NoVerify == "" {
 		r.background.Go(r.verifyLoop)
+		r.background.Go(func() { r.digests.Run(r.ctx, r.store, verifyDelay) })
 	}
+}
+
+// digestRest throttles the building of digests only while clients are at work, because searches are
+// slow until it ends.
+func (r *Relay) digestRest() int {
+	if r.activity.idle() {
+		return 0
+	}
+	return backgroundRest
 }
 
 // verifyLoop verifies all streams and a share of the blobs after startup and then daily.

@@ -28,7 +28,9 @@ func (sv StoreView) Scan(ctx context.Context, q admin.ScanQuery) (admin.ScanResu
 		from, to = to, from
 	}
 
-	err = sv.store.Search(ctx, s.Ref, from, to, collector.Skip, collector.Add)
+	err = sv.digests.blocks(s).Scan(collector, from, to, func(from, to uint64) error {
+		return sv.store.Search(ctx, s.Ref, from, to, collector.Skip, collector.Add)
+	})
 	if err != nil {
 		return admin.ScanResult{}, mapNotFound(err)
 	}
@@ -50,7 +52,11 @@ func (sv StoreView) Reduce(ctx context.Context, q admin.ReduceQuery) (admin.Redu
 	if from > to {
 		return reducer.Result(), nil
 	}
-	if err := sv.store.Scan(ctx, s.Ref, from, to, reducer.Skip, reducer.Add); err != nil {
+
+	err = sv.digests.blocks(s).Scan(reducer, from, to, func(from, to uint64) error {
+		return sv.store.Scan(ctx, s.Ref, from, to, reducer.Skip, reducer.Add)
+	})
+	if err != nil {
 		return admin.Reduction{}, mapNotFound(err)
 	}
 

@@ -44,6 +44,7 @@ type Relay struct {
 	Importer      *maintenance.Importer
 	Observer      *telemetry.Observer
 	Fetches       *fetches.Table
+	Digests       *Digests
 	Notifications *systemevents.Notifications
 	Reporter      *systemevents.ProblemReporter
 	Automation    *automation.Service
@@ -102,6 +103,7 @@ func New(r Relay) *Service {
 	view := NewStoreView(r.ID, r.Dir, r.Editor.Store, r.Live, r.Backups, r.Offsite)
 	view.version = r.Version
 	view.fetches = r.Fetches
+	view.digests = r.Digests
 	view.hold = r.Hold
 	view.workers = runtime.GOMAXPROCS(0)/2 - 1 // Verify leaves half of the CPUs for clients
 	return &Service{

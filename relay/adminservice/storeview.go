@@ -58,6 +58,7 @@ type StoreView struct {
 	backups     *backup.Manager
 	offsite     *backup.Manager
 	fetches     *fetches.Table // nil for a stopped relay
+	digests     *Digests       // likewise
 	hold        *datafolder.Hold
 	adopted     func() []maintenance.AdoptedBlobs
 }

@@ -34,6 +34,10 @@
 // The prefilter rules out most records by their bytes, without parsing them. A candidate is a
 // record that has passed the prefilter, and that the matcher tests in full.
 //
+// A block is [BlockSize] consecutive positions. The relay keeps a digest ([Digest]) of each full block,
+// with which a scan skips the block, or counts its types. Digests change no answer, so whatever the
+// matcher learns to find, [DigestBuilder] must add too.
+//
 // Folded text has one letter case and composed accents. A search compares only folded text.
 //
 // A reader is unlocked if it has the stream's key. A key entry holds that key, encrypted with a

@@ -13,11 +13,14 @@ const (
 	// scansAhead is the number of scans that run while the caller uses an earlier result.
 	scansAhead = 2
 
-	// maxSpan limits the positions of such a scan, so that the last scans end at about the same time.
+	// maxSpan limits the positions that such a scan reads, so that the last scans end at about the same time.
 	maxSpan = 16 * maxMatches
 
 	// quickScan is the time within which a result shows that the line can carry a larger result.
 	quickScan = 250 * time.Millisecond
+
+	// skipGrowth lets the scans grow fast while the relay skips blocks, or round trips would dominate.
+	skipGrowth = 16
 )
 
 // readAhead scans adjacent ranges at the same time, and returns their results in forward order.
@@ -59,7 +62,8 @@ func (a *readAhead) next(ctx context.Context) (admin.ScanResult, error) {
 		s.query.After = s.result.Last
 		a.queue = slices.Insert(a.queue, 0, a.start(ctx, s.query))
 	case examined >= a.span && len(s.result.Matches) <= a.query.Limit/2:
-		a.span = min(2*a.span, maxSpan)
+		read := max(examined-s.result.Skipped, 1)
+		a.span = min(2*a.span+skipGrowth*s.result.Skipped, maxSpan*examined/read)
 	}
 
 	a.fill(ctx)

@@ -103,7 +103,7 @@ func (r *Reducer) Add(record *store.Record) (more bool) {
 	if r.filter.examine(record) {
 		r.addStored(record)
 	}
-	return r.size < maxResultBytes && r.filter.wantsMore()
+	return r.wantsMore()
 }
 
 // addStored adds a match, of which it decodes less than eventRecord and entryRecord would.

@@ -18,9 +18,9 @@ const (
 	rangesAtOnce = 2
 
 	// Ranges start at firstRange positions, or fewer for large entries, so that the newest matches
-	// appear at once. They grow up to maxRange, which one scan of a house's events completes.
+	// appear at once. They grow up to maxRange, which only a scan that skips most blocks completes.
 	firstRange = 500
-	maxRange   = admin.MaxScan / 2
+	maxRange   = 256 * BlockSize
 )
 
 // Summary lists, groups and charts the matches of a query in one pass. It grows in rounds: from a
@@ -93,7 +93,7 @@ func (s *Summary) Older(ctx context.Context, round Round) (Found, error) {
 	var ranges []positionRange
 	before := min(s.oldest, s.last+1)
 	for len(ranges) < rangesAtOnce && before > s.first {
-		size := min(s.span, before-s.first)
+		size := min(alignedSpan(s.span, before), before-s.first)
 		ranges = append(ranges, positionRange{before - size, before - 1})
 		before -= size
 	}

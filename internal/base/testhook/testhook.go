@@ -7,8 +7,8 @@ import "sync/atomic"
 // set that clock without moving timers. Such a test must not run in parallel with others.
 var ClockOffset atomic.Int64
 
-// NoVerify turns off the background verification of relays that are opened while it is not
-// empty. On a slow machine, its event, log line and reads would otherwise appear in the
+// NoVerify turns off the background verification and the digests of relays that are opened while it
+// is not empty. On a slow machine, their event, log line and reads would otherwise appear in the
 // middle of a test. It is a string so that the linker can set it in a program under test.
 var NoVerify string
 

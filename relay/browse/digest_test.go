@@ -1,0 +1,190 @@
+package browse
+
+import (
+	"bytes"
+	"fmt"
+	"runtime"
+	"strings"
+	"testing"
+
+	"pgregory.net/rapid"
+
+	"hearth/internal/data/seal"
+	"hearth/relay/admin"
+	"hearth/relay/protocol"
+	"hearth/relay/store"
+)
+
+func digestOf(records ...Record) *Digest {
+	kind := store.Entries
+	if records[0].isEvent() {
+		kind = store.Events
+	}
+
+	b := NewDigestBuilder(kind, 1)
+	for i, r := range records {
+		b.Add(&store.Record{Entry: protocol.Entry{Seq: uint64(i + 1), Data: r.Data}})
+	}
+	return b.Digest()
+}
+
+// rulesOut reports whether a scan skips the block of the records.
+func rulesOut(t rapid.TB, q admin.ScanQuery, records ...Record) bool {
+	c, err := NewCollector(admin.Stream{}, q)
+	if err != nil {
+		t.Fatal(err)
+	}
+	d := digestOf(records...)
+	return d != nil && !c.mayMatchIn(d)
+}
+
+// wantNoHiddenMatch fails if text finds r, as a search or as words, but the digest of r rules it out.
+// A block of one record is the strictest case, because further records only widen a digest.
+func wantNoHiddenMatch(t rapid.TB, r Record, text string) {
+	t.Helper()
+	for _, q := range []admin.ScanQuery{{Search: text}, {Text: text}} {
+		if len(text) <= MaxSearch && scanFinds(t, r, q) && rulesOut(t, q, r) {
+			t.Fatalf("the digest of %q hides the match of %+v", r.Text(), q)
+		}
+	}
+}
+
+func TestDigestKeepsMatchesOfExamples(t *testing.T) {
+	for _, test := range searchTests {
+		for _, search := range test.found {
+			wantNoHiddenMatch(t, test.record, search)
+		}
+	}
+}
+
+func TestDigestKeepsMatchesOfTerms(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		_, record := drawLawRecord(t)
+		for range 20 {
+			wantNoHiddenMatch(t, record, drawCompleteTerm(t))
+		}
+	})
+}
+
+// Each piece of a record's text is tried as a search, also in upper case and as a phrase.
+func TestDigestKeepsMatchesOfPieces(t *testing.T) {
+	pieces := rapid.SampledFrom([]string{
+		"wifi", "İı", "ſ\u212a", "e\u0301", "é", `\u00e9`, `\u0301`, `\u0041`, `\\`, `\n`, `\"`, `\u001b[31m`,
+		"日本", " ", "\u00a0", ".", "/", ":", "n", "n>2", "=", "1", "-1.50",
+	})
+	text := rapid.Map(rapid.SliceOfN(pieces, 1, 4), func(p []string) string { return strings.Join(p, "") })
+
+	rapid.Check(t, func(t *rapid.T) {
+		a, b, c := text.Draw(t, "outer"), text.Draw(t, "inner"), text.Draw(t, "value")
+		object := fmt.Sprintf(`{"type":"t","%s":[{"%s":"%s"},2]}`, a, b, c)
+		line := fmt.Sprintf(`%s %s="%s"`, unescape(a), b, c)
+		record := rapid.SampledFrom([]Record{event(object), entry(object), entry(line)}).Draw(t, "record")
+
+		all := []rune(fmt.Sprintf(`%s.%s=%s %s="%s"`, unescape(a), unescape(b), unescape(c), b, c))
+		for range 10 {
+			start := rapid.IntRange(0, len(all)-1).Draw(t, "start")
+			piece := string(all[start:rapid.IntRange(start+1, len(all)).Draw(t, "end")])
+			for _, search := range []string{piece, strings.ToUpper(piece), quote(piece)} {
+				wantNoHiddenMatch(t, record, search)
+			}
+		}
+	})
+}
+
+func TestDigestRulesOut(t *testing.T) {
+	for _, test := range []struct {
+		block       []Record
+		kept, ruled []string
+	}{
+		{
+			[]Record{event(`{"type":"t","room":"K\u00fcche","net":"WİFİ","log":"\u001b[31mre\u001b[0md"}`)},
+			[]string{"KÜCHE", "ku\u0308che", "wifi", "red", "17c0ffee", `"seq": 190`, `seq":190`},
+			[]string{"kuche", "wife", "iii", "zz", "house", "room=attic", "color!=red"},
+		},
+		{
+			[]Record{event(`{"type":"t","a":{"C":21.0},"l":[1,"3"]}`), event(`{"type":"t","c":"24.7","n":9007199254740993}`)},
+			[]string{"c=21", "c=22", "a.c<=21", "c>=24.7", "c!=30", "l>2", "l[1]=3", "n>9007199254740992"},
+			[]string{"c<21", "c>24.7", "c > 25", "c=25", "c=20", "l>3", "n>9007199254740993", "room>0", "type>0"},
+		},
+		{
+			[]Record{event(`{"type":"t","c":1}`), event(`{"type":"t","why":"as c  >\u00a030","a":{"b<2":"x"},"at":"2027-01-02"}`)},
+			[]string{"c > 30", "a.b<2", "at>2027-01-01"},
+			[]string{"c>31", "c=30"},
+		},
+		{[]Record{entry("[1,2]")}, []string{"value>1"}, []string{"value>2"}},
+		{[]Record{entry("\xa1\x61c\xd9\x03\xec\x15")}, []string{"c=21", "1004("}, []string{"c>21", "attic"}},
+		{
+			[]Record{entry(`{"took":1}`), entry(`took=1500 city="K\u00f6ln"`)},
+			[]string{"took>2000", "city=köln"},
+			[]string{"level=error"},
+		},
+		{[]Record{entry(`{"` + strings.Repeat("a", maxPathLen) + `":{"c":5}}`)}, []string{"c>4"}, nil},
+	} {
+		for _, search := range test.kept {
+			if rulesOut(t, admin.ScanQuery{Search: search}, test.block...) {
+				t.Errorf("%s: %q is ruled out", test.block[0].Text(), search)
+			}
+		}
+		for _, search := range test.ruled {
+			if !rulesOut(t, admin.ScanQuery{Search: search}, test.block...) {
+				t.Errorf("%s: %q is not ruled out", test.block[0].Text(), search)
+			}
+		}
+	}
+}
+
+func TestUnreadableBlockHasNoDigest(t *testing.T) {
+	sealer := seal.Sealer{Key: seal.GenerateKey(), Epoch: 1}
+	for name, block := range map[string][]Record{
+		"encrypted":        {entry("text"), entry(string(sealer.Seal([]byte("text")))), entry("text")},
+		"binary":           {entry("text"), entry("\xff\x00"), entry("text")},
+		"invalid envelope": {event(`{"type":"t"}`), event(`{"typo":"t"}`), event(`{"type":"t"}`)},
+	} {
+		if digestOf(block...) != nil {
+			t.Errorf("%s: the block has a digest", name)
+		}
+	}
+}
+
+func TestDigestSizeCoversItsMemory(t *testing.T) {
+	var block []Record
+	for i := range 100 {
+		block = append(block, event(fmt.Sprintf(`{"type":"%s","n%d":%s}`, strings.Repeat("t", i), i, bytes.Repeat([]byte("1"), i+1))))
+	}
+	liveBytes := func() int {
+		var stats runtime.MemStats
+		runtime.GC()
+		runtime.ReadMemStats(&stats)
+		return int(stats.HeapAlloc)
+	}
+
+	digests := make([]*Digest, 50)
+	before := liveBytes()
+	size := 0
+	for i := range digests {
+		digests[i] = digestOf(block...)
+		size += digests[i].Size()
+	}
+	if live := liveBytes() - before; live > size {
+		t.Errorf("the digests take %d bytes, but report %d", live, size)
+	}
+	runtime.KeepAlive(digests)
+	runtime.KeepAlive(block)
+}
+
+func TestSkippingScanIsBounded(t *testing.T) {
+	c, err := NewCollector(admin.Stream{}, admin.ScanQuery{Search: "absent"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	blocks := Blocks{Size: BlockSize, Digests: make([]*Digest, 5000)}
+	d := digestOf(entry("text"))
+	for i := range blocks.Digests {
+		blocks.Digests[i] = d
+	}
+
+	err = blocks.Scan(c, 1, 5000*BlockSize, func(from, _ uint64) error { return fmt.Errorf("read position %d", from) })
+	if got := c.Result(); err != nil || got.Last != got.Skipped || got.Last < 1e6 || got.Last > 4e6 {
+		t.Errorf("the scan ended at %d and skipped %d positions: %v", got.Last, got.Skipped, err)
+	}
+}
