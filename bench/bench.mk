@@ -43,7 +43,7 @@ bench-buckets: bench-program ## Benchmark off-site backups against restic, and b
 
 bench-read: build ## Benchmark hearth read against sqlite3
 	@scripts/apt-install.sh sqlite3
-	@go run ./bench/read bin/hearth
+	@go run ./bench/read $(BENCH) bin/hearth
 
 bench-window: build ## Benchmark the window on a virtual display
 	@scripts/apt-install.sh xvfb openbox xdotool libgl1-mesa-dri fonts-dejavu-core

@@ -96,10 +96,8 @@ func drawChart(ctx context.Context, r *relay, field, want string) (share float64
 	}
 
 	summary := browse.NewReader(client, stream).Summarize(browse.Query{LatestBy: "type"}, stream.Head)
-	for oldest, _ := summary.Covered(); oldest > 1; oldest, _ = summary.Covered() {
-		if _, err := summary.Older(ctx, browse.Round{Chart: field}); err != nil {
-			return 0, err
-		}
+	if err := complete(ctx, summary, browse.Round{Chart: field}); err != nil {
+		return 0, err
 	}
 
 	got, err := describeLines(ctx, summary)
@@ -112,6 +110,16 @@ func drawChart(ctx context.Context, r *relay, field, want string) (share float64
 
 	after, err := bytesRead()
 	return (after - before) / float64(stream.Bytes), err
+}
+
+// complete extends a summary to the start of its stream, as the window does.
+func complete(ctx context.Context, summary *browse.Summary, round browse.Round) error {
+	for oldest, _ := summary.Covered(); oldest > 1; oldest, _ = summary.Covered() {
+		if _, err := summary.Older(ctx, round); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // describeLines lists the type, the count and the extremes of each line.

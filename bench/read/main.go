@@ -4,7 +4,7 @@
 //
 // Usage:
 //
-//	go run ./bench/read bin/hearth
+//	go run ./bench/read [-only-year] [-year DAYS] bin/hearth
 package main
 
 import (
@@ -12,6 +12,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"flag"
 	"fmt"
 	"log"
 	"os"
@@ -20,6 +21,7 @@ import (
 	"time"
 
 	"hearth/bench/internal/measure"
+	"hearth/relay/relaytest/housetest"
 )
 
 const (
@@ -30,15 +32,27 @@ const (
 )
 
 func main() {
-	if len(os.Args) != 2 {
-		log.Fatal("usage: read HEARTH")
+	onlyYear := flag.Bool("only-year", false, "skip the measurements of a million events")
+	yearDays := flag.Int("year", 365, "days of the long history")
+	flag.Parse()
+	if flag.NArg() != 1 {
+		log.Fatal("usage: read [-only-year] [-year DAYS] HEARTH")
 	}
-	if err := run(os.Args[1]); err != nil {
+
+	if !*onlyYear {
+		if err := run(flag.Arg(0), house, fill, memory, search, chart, latency, searchBound, goToTime, searchUnlocked); err != nil {
+			log.Fatal(err)
+		}
+	}
+
+	longHouse := housetest.House{End: house.End, Span: time.Duration(*yearDays) * housetest.Day}
+	if err := run(flag.Arg(0), longHouse, year); err != nil {
 		log.Fatal(err)
 	}
 }
 
-func run(program string) error {
+// run stores a house, and starts a relay on it for each step.
+func run(program string, house housetest.House, steps ...func(context.Context, *relay) error) error {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
 	program, err := filepath.Abs(program)
@@ -56,7 +70,7 @@ func run(program string) error {
 	}
 
 	r := &relay{program: program, dir: dir}
-	for _, step := range []func(context.Context, *relay) error{fill, memory, search, chart, latency, searchBound, goToTime, searchUnlocked} {
+	for _, step := range steps {
 		if err := r.start(ctx); err != nil {
 			return err
 		}

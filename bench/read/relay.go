@@ -55,8 +55,8 @@ func (r *relay) start(ctx context.Context) error {
 	return nil
 }
 
-// restarter returns a task that restarts the relay. A relay verifies all streams from ten seconds
-// after its start, which would slow the later rounds of a measurement.
+// restarter returns a task that restarts the relay. From ten seconds after its start, a relay
+// verifies all streams and builds their digests, which would change the later rounds of a measurement.
 func (r *relay) restarter(ctx context.Context) func() error {
 	return func() error {
 		if err := r.process.Stop(); err != nil {

@@ -14,8 +14,13 @@ import (
 	"zombiezen.com/go/sqlite/sqlitex" //nolint:depguard // the bound measures the library itself
 )
 
-// rareWord occurs while the lamps announce an update.
-const rareWord = "available"
+// rareWord occurs while the lamps announce an update. The queries for sqlite3 take the table's name.
+const (
+	rareWord        = "available"
+	wordQuery       = "SELECT line FROM %s WHERE line LIKE '%%" + rareWord + "%%'"
+	rareComparison  = "data.temperature>24.7"
+	comparisonQuery = "SELECT line FROM %s WHERE json_extract(line, '$.event.data.temperature') > 24.7"
+)
 
 // csvColumns selects the columns of "hearth read --csv": the fixed columns, and each field that the
 // first events have. It leaves the time and the writer unconverted.
@@ -43,8 +48,8 @@ func search(ctx context.Context, r *relay) error {
 			rounds int
 			sqlite []string
 		}{
-			{"--search=" + rareWord, rounds, []string{"SELECT line FROM " + stream + " WHERE line LIKE '%" + rareWord + "%'"}},
-			{"--search=data.temperature>24.7", rounds, []string{"SELECT line FROM " + stream + " WHERE json_extract(line, '$.event.data.temperature') > 24.7"}},
+			{"--search=" + rareWord, rounds, []string{fmt.Sprintf(wordQuery, stream)}},
+			{"--search=" + rareComparison, rounds, []string{fmt.Sprintf(comparisonQuery, stream)}},
 			{"--csv", 3, []string{"-csv", "SELECT 'header'", "SELECT " + columns + " FROM " + stream}},
 			{"--latest-by=type", rounds, []string{fmt.Sprintf(latestQuery, stream)}},
 		} {
