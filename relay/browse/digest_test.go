@@ -188,3 +188,25 @@ func TestSkippingScanIsBounded(t *testing.T) {
 		t.Errorf("the scan ended at %d and skipped %d positions: %v", got.Last, got.Skipped, err)
 	}
 }
+
+func TestDigestCountsTypes(t *testing.T) {
+	first := event(`{"type":"door"}`)
+	d := digestOf(first, event(`{"type":"Door"}`), first)
+	newReducer := func(scan admin.ScanQuery) *Reducer {
+		r, err := NewReducer(admin.Stream{Kind: admin.KindEvents}, admin.ReduceQuery{Scan: scan, GroupBy: "type"})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return r
+	}
+
+	r := newReducer(admin.ScanQuery{})
+	r.useDigest(d, 1, 3, true)
+	if g := r.groups["=door"]; g == nil || g.Count != 3 || g.newest != 3 {
+		t.Errorf("two spellings of a type give the group %+v", g)
+	}
+
+	if newReducer(admin.ScanQuery{Since: first.Time.Add(1)}).useDigest(d, 1, 3, true) {
+		t.Error("the reducer counts a block before its period")
+	}
+}
