@@ -56,10 +56,8 @@ type ScanResult struct {
 	Identity string      `json:"identity"` // of the stream
 	Head     uint64      `json:"head"`
 	Last     uint64      `json:"last"`    // the last position examined; 0 if the range is empty
+	Skipped  uint64      `json:"skipped"` // the positions that the relay has ruled out without reading them
 	Matches  []ScanMatch `json:"matches"` // in the order of the scan
-
-	// Skipped counts the examined positions that the relay has ruled out without reading them.
-	Skipped uint64 `json:"skipped,omitempty"`
 }
 
 // ScanMatch is a stored entry or event.

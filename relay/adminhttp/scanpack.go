@@ -18,7 +18,7 @@ const packedOverhead = 128
 var errPackedScan = errors.New("invalid response from the relay: the result of a scan is malformed")
 
 // packScan appends the fields of a result in their order: numbers as varints, and strings and
-// lists with their length first. Another layout needs another media type.
+// lists with their length first. Another layout needs another [Revision].
 func packScan(b []byte, r admin.ScanResult) []byte {
 	size := 0
 	for i := range r.Matches {
@@ -29,6 +29,7 @@ func packScan(b []byte, r admin.ScanResult) []byte {
 	b = appendSized(b, r.Identity)
 	b = binary.AppendUvarint(b, r.Head)
 	b = binary.AppendUvarint(b, r.Last)
+	b = binary.AppendUvarint(b, r.Skipped)
 	b = binary.AppendUvarint(b, uint64(len(r.Matches)))
 	for _, m := range r.Matches {
 		var endsBatch byte
@@ -59,6 +60,7 @@ func unpackScan(body []byte) (r admin.ScanResult, err error) {
 	r.Identity = string(u.sized())
 	r.Head = u.number()
 	r.Last = u.number()
+	r.Skipped = u.number()
 	count := u.number()
 	if count > maxPackedMatches {
 		return admin.ScanResult{}, errPackedScan

@@ -10,7 +10,7 @@ import (
 )
 
 func TestPackedScan(t *testing.T) {
-	want := admin.ScanResult{Identity: "id", Head: 1 << 37, Last: 300, Matches: []admin.ScanMatch{
+	want := admin.ScanResult{Identity: "id", Head: 1 << 37, Last: 300, Skipped: 200, Matches: []admin.ScanMatch{
 		{Position: 1, WrittenAt: time.UnixMilli(1798603335123).UTC(), Link: "ab", EndsBatch: true, Size: 900, Data: []byte("start")},
 		{Position: 2, WrittenAt: time.UnixMilli(-1).UTC(), Epoch: 1<<32 - 1, Writer: "key", Data: []byte{}},
 	}}
@@ -19,7 +19,7 @@ func TestPackedScan(t *testing.T) {
 		t.Errorf("got %+v, %v", got, err)
 	}
 
-	invalid := [][]byte{slices.Concat(body, []byte{0}), {0, 1, 1, 0xff, 0xff, 0xff, 0xff, 0x7f}}
+	invalid := [][]byte{slices.Concat(body, []byte{0}), {0, 1, 1, 0, 0xff, 0xff, 0xff, 0xff, 0x7f}}
 	for n := range body {
 		invalid = append(invalid, body[:n])
 	}
