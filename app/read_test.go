@@ -81,6 +81,9 @@ func TestRead(t *testing.T) {
 		{"house --search c>1,5", exitOK, `^warning: .*number.*\n$`},
 		{`house --match "room":"att"`, exitOK, "^warning: .*--search.*\n" + attic + "$"},
 		{"house --until 2h", exitOK, "^$"},
+		{"house --stats c --until 2h --json", exitOK, "^warning: nothing matches"},
+		{"house --stats c --group-by room --csv", exitOK, `\n"attic",,1,-1.5,-1.5,-1.5\r\n$`},
+		{"house --changes type --group-by room --json", exitOK, `^{"seq":1,.*null}\n{"seq":2,.*\d}\n{"seq":602,.*\n{"seq":603,.*\n{"seq":1203,.*null}\n$`},
 		{unlocked + "--last 2", exitOK, `^{"buy":"Müsli"}\n\x00\x1b\n$`},
 		{unlocked + "--match end", exitOK, `^x+end\n$`},
 		{unlocked + "--after 2 --json", exitOK, `^{"seq":3,.*"json":{"buy":"Müsli"}}\n.*"base64":"ABs="}\n$`},
@@ -97,6 +100,18 @@ func TestRead(t *testing.T) {
 		{"house --follow --until now", exitUsage, "together"},
 		{"house --cursor-file c --until now", exitUsage, "together"},
 		{"house --json --csv", exitUsage, "together"},
+		{"notes --stats c", exitError, "--passphrase-file"},
+		{"house --stats c --changes c", exitUsage, "together"},
+		{"house --stats c --follow", exitUsage, "together"},
+		{"house --stats c --last 1", exitUsage, "together"},
+		{"house --stats c --csv --columns c", exitUsage, "together"},
+		{"house --changes c --latest-by room", exitUsage, "together"},
+		{"house --changes c --cursor-file c", exitUsage, "together"},
+		{"house --changes c --per day", exitUsage, "--per needs --stats"},
+		{"house --stats c --per week", exitUsage, "must be one of"},
+		{"house --group-by room", exitUsage, "--group-by needs"},
+		{"house --stats=", exitUsage, "one field"},
+		{"house --stats c --group-by a --group-by b", exitUsage, "one field"},
 	} {
 		got, code := runInFolder(folder, "read "+test.args)
 		if code != test.code || !regexp.MustCompile(test.want).MatchString(got) {

@@ -35,7 +35,12 @@ type ReduceQuery struct {
 	// the first other groups with a value get the remaining lines.
 	Chart   string                     `json:"chart,omitempty"`
 	Lines   map[GroupKey]series.Widths `json:"lines,omitempty"`
-	Samples int                        `json:"samples,omitempty"` // limits Reduction.Samples; at most 1,000
+	Samples int                        `json:"samples,omitempty"`  // limits Reduction.Samples; at most 1,000
+	NoLines bool                       `json:"no_lines,omitempty"` // the field gets only its numbers
+
+	Calendar   *series.Calendar `json:"calendar,omitempty"`    // asks for Reduction.Periods
+	Changes    string           `json:"changes,omitempty"`     // a field; asks for Reduction.Changes, and lists only those
+	ShortNames bool             `json:"short_names,omitempty"` // Chart and Changes may be named as in a search
 }
 
 // Reduction is the outcome of one call of Reduce.
@@ -50,13 +55,33 @@ type Reduction struct {
 	Groups  map[GroupKey]ReducedGroup `json:"groups,omitempty"`
 	Lines   map[GroupKey]ReducedLine  `json:"lines,omitempty"`
 	Samples []ScanMatch               `json:"samples,omitempty"` // the entries of some points
+
+	Periods []ReducedPeriod `json:"periods,omitempty"`
+	Changes []ReducedChange `json:"changes,omitempty"` // in order
+}
+
+// ReducedPeriod holds consecutive values of a group within one period. Without a charted field, each match counts as 0.
+type ReducedPeriod struct {
+	Group  GroupKey     `json:"group,omitempty"`
+	Start  int64        `json:"start"`  // Unix seconds
+	Newest uint64       `json:"newest"` // a position
+	Stats  series.Stats `json:"stats"`
+}
+
+// ReducedChange is a group's first report in a scan, or a report with another value than the previous report.
+type ReducedChange struct {
+	Position uint64   `json:"position"`
+	At       int64    `json:"at"`    // Unix microseconds
+	Group    GroupKey `json:"group"` // of the type, if no field is grouped
+	Value    uint64   `json:"value"` // a hash
 }
 
 // ReducedGroup counts the matches that have one value.
 type ReducedGroup struct {
-	Count   uint64     `json:"count"`
-	Charted uint64     `json:"charted,omitempty"` // the newest position with a value for the chart
-	Row     *ScanMatch `json:"row,omitempty"`     // the newest match, if a field is grouped and the group is not known
+	Count   uint64       `json:"count"`
+	Charted uint64       `json:"charted,omitempty"` // the newest position with a value for the chart
+	Row     *ScanMatch   `json:"row,omitempty"`     // the newest match, if a field is grouped and the group is not known
+	Stats   series.Stats `json:"stats,omitzero"`    // of the values for the chart
 }
 
 // ReducedLine holds the values of a group.

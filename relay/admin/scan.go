@@ -32,13 +32,14 @@ type ScanQuery struct {
 	Since      time.Time `json:"since,omitzero"`        // inclusive
 	Until      time.Time `json:"until,omitzero"`        // inclusive
 	KeyEntries bool      `json:"key_entries,omitempty"` // only the entries that hold a stream key
+	Only       []uint64  `json:"only,omitempty"`        // ascending positions
 }
 
 // Filters reports whether the query can omit entries within its range.
 func (q ScanQuery) Filters() bool {
 	hasPeriod := !q.Since.IsZero() || !q.Until.IsZero()
 	hasFacets := len(q.Types) > 0 || q.Actor != ""
-	return hasPeriod || hasFacets || q.Search+q.Text != "" || q.KeyEntries
+	return hasPeriod || hasFacets || q.Search+q.Text != "" || q.KeyEntries || len(q.Only) > 0
 }
 
 // Range returns the first and last position of the query in a stream with the given head.

@@ -16,6 +16,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"pgregory.net/rapid"
 
@@ -375,7 +376,10 @@ func TestReduceRefusesInvalidQueries(t *testing.T) {
 		nine[key] = series.Widths{}
 	}
 
-	for want, q := range map[string]admin.ReduceQuery{"at most 8 lines": {Lines: nine}, "between 0": {Rows: -1}, "and 1000": {Samples: 1001}} {
+	for want, q := range map[string]admin.ReduceQuery{
+		"at most 8 lines": {Lines: nine}, "between 0": {Rows: -1}, "and 1000": {Samples: 1001},
+		"needs an offset": {Calendar: &series.Calendar{Unit: series.Day}}, "the unit": {Calendar: series.NewCalendar("week", time.UTC)},
+	} {
 		q.Scan.Stream = relaytest.Ref("notes")
 		if _, err := srv.Owner().Reduce(t.Context(), q); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)

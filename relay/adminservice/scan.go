@@ -2,6 +2,7 @@ package adminservice
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"hearth/relay/admin"
@@ -26,6 +27,8 @@ func (sv StoreView) Scan(ctx context.Context, q admin.ScanQuery) (admin.ScanResu
 	}
 	if q.Backward {
 		from, to = to, from
+	} else if i, _ := slices.BinarySearch(q.Only, from); i < len(q.Only) && q.Only[len(q.Only)-1] == to {
+		return sv.scanOnly(ctx, s.Ref, q.Only[i:], collector)
 	}
 
 	err = sv.digests.blocks(s).Scan(collector, from, to, func(from, to uint64) error {
@@ -33,6 +36,24 @@ func (sv StoreView) Scan(ctx context.Context, q admin.ScanQuery) (admin.ScanResu
 	})
 	if err != nil {
 		return admin.ScanResult{}, mapNotFound(err)
+	}
+	return collector.Result(), nil
+}
+
+// scanOnly reads some positions without the entries between them.
+func (sv StoreView) scanOnly(ctx context.Context, ref store.Ref, positions []uint64, collector *browse.Collector) (admin.ScanResult, error) {
+	const readAtOnce = 32 // limits the entries that are read after the result is full
+
+	more := true
+	for batch := range slices.Chunk(positions, readAtOnce) {
+		err := sv.store.ScanAt(ctx, ref, batch, func(r *store.Record) {
+			if more {
+				_, more = collector.Add(r)
+			}
+		})
+		if err != nil || !more {
+			return collector.Result(), mapNotFound(err)
+		}
 	}
 	return collector.Result(), nil
 }

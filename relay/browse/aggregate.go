@@ -49,6 +49,7 @@ func (a *aggregate) addGroup(added Group) error {
 	g.Count += added.Count
 	g.Newest = max(g.Newest, added.Newest)
 	g.Charted = max(g.Charted, added.Charted)
+	g.Stats.Merge(added.Stats)
 
 	values := len(a.groups)
 	if a.groups[NoValue] != nil {

@@ -143,7 +143,10 @@ func (c *Collector) wantsMore() bool {
 func (c *Collector) Result() admin.ScanResult { return c.result }
 
 func (c *Collector) match(r *store.Record) bool {
+	_, named := slices.BinarySearch(c.query.Only, r.Seq)
 	switch {
+	case len(c.query.Only) > 0 && !named:
+		return false
 	case c.query.KeyEntries:
 		return stateOf(r.Data) == StreamKey
 	case c.events:

@@ -30,6 +30,7 @@ func (r *Reader) saveCSV(ctx context.Context, out io.Writer, c Columns, q Query,
 	}
 
 	t := newTable(r.events, devices)
+	t.lasted = q.Changes != ""
 	t.choose(c)
 	if c.Only {
 		return r.saveChosen(ctx, out, t, c.Empty, q, progress)
@@ -47,7 +48,7 @@ func (r *Reader) saveCSV(ctx context.Context, out io.Writer, c Columns, q Query,
 		}
 		for _, record := range page.Records {
 			if !r.omits(record) && buffer.add(t.encode(record)) {
-				rest.After = record.Position
+				rest.resumeAfter(record.Position)
 				count++
 			}
 		}
@@ -90,6 +91,7 @@ func (r *Reader) deviceNames(ctx context.Context) (map[string]string, error) {
 // table arranges the fields of records in columns, in the order of their first appearance.
 type table struct {
 	events       bool
+	lasted       bool              // the records are changes
 	devices      map[string]string // names by key ID
 	walker       walker
 	names        []string
@@ -171,6 +173,9 @@ func (t *table) header() []byte {
 	if t.events {
 		titles[2] = "type"
 	}
+	if t.lasted {
+		titles = append(titles, "lasted")
+	}
 	line := []byte(byteOrderMark + strings.Join(titles, ","))
 
 	names := slices.Clip(t.names)
@@ -215,6 +220,9 @@ func (t *table) encode(r Record) csvRow {
 	}
 	writer := cmp.Or(r.Actor.Name, r.Actor.ID, r.Writer) // a device publishes under its key's ID
 	line = t.appendText(append(line, ','), cmp.Or(t.devices[writer], writer))
+	if t.lasted {
+		line = r.Change.appendSeconds(append(line, ','), "")
+	}
 
 	fits := t.fill(r)
 	for _, cell := range t.cells {

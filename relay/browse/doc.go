@@ -31,6 +31,10 @@
 // of which reads two ranges of positions at once. A [Reducer] turns each scan of a range into counts,
 // points and a few rows. It runs in the relay, or in the reader if the relay lacks the key or the source cannot reduce.
 //
+// The numbers ([StatsRow]) of a field are the count, the extremes and the mean of its charted values,
+// for a group or for an hour, day or month. A change is a match whose value differs from the previous
+// value of its group, and a repeat is any other match with a value.
+//
 // The prefilter rules out most records by their bytes, without parsing them. A candidate is a
 // record that has passed the prefilter, and that the matcher tests in full.
 //

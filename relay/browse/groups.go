@@ -7,6 +7,7 @@ import (
 	"errors"
 
 	"hearth/internal/base/escape"
+	"hearth/internal/series"
 	"hearth/relay/admin"
 )
 
@@ -26,9 +27,11 @@ type Group struct {
 	Value   string // shortened; safe to display
 	Term    string // finds the group's matches; empty if the value is missing or too long
 	Count   uint64
-	Newest  uint64 // a position
-	Charted uint64 // the newest position with a value for the chart, or 0
+	Newest  uint64       // a position
+	Charted uint64       // the newest position with a value for the chart, or 0
+	Stats   series.Stats // of the values for the chart
 
+	exact   string // the value as it is stored, unless it is too long for a term
 	sortKey sortKey
 }
 
@@ -101,6 +104,10 @@ func (g *grouper) label(group *Group, d document) {
 	g.field.visitValue(d, func(f field, _ bool) {
 		group.Value = f.label(maxValueLen)
 		group.Term = formatTerm(g.field.name, "=", f.literal())
+		group.exact = group.Value
+		if len(f.value) <= maxTermValue {
+			group.exact = string(f.value)
+		}
 	})
 	group.sortKey = newSortKey(group.Value)
 }

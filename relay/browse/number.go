@@ -45,16 +45,23 @@ func (r Record) NumericFields() []string {
 // valueFinder reads the charted field of documents. It is not safe for concurrent use.
 type valueFinder struct {
 	name   string
-	needle []byte // JSON without escapes contains it if it has the field
+	needle []byte     // JSON without escapes contains it if it has the field
+	short  *condition // nil unless the name may be written as in a search
+	filter prefilter  // replaces needle for such a name
 	walker walker
 }
 
-// newValueFinder returns a finder for a [Field.Name], or for no field if name is empty.
-func newValueFinder(name string) *valueFinder {
+// newValueFinder returns a finder for a [Field.Name], or for no field if name is empty. For
+// shortName, see [Query.ShortNames].
+func newValueFinder(name string, shortName bool) *valueFinder {
 	v := &valueFinder{name: name, walker: walker{indexes: true}}
 	if name != string(bareName) {
 		last, _, _ := strings.Cut(name[strings.LastIndexByte(name, '.')+1:], "[")
 		v.needle = []byte(last)
+	}
+	if shortName {
+		v.short = newCondition(term{name: name, operator: "="})
+		v.filter = newPrefilter([]word{newWord(string(v.needle))})
 	}
 	return v
 }
@@ -63,17 +70,44 @@ func newValueFinder(name string) *valueFinder {
 // sensors send numbers that way. False, off and closed are 0, and their opposites are 1; only
 // such words have states.
 func (v *valueFinder) find(d document) (n float64, states series.StateSet, ok bool) {
-	if v.name == "" || !bytes.Contains(d.source, v.needle) && bytes.IndexByte(d.source, '\\') < 0 {
-		return 0, 0, false
-	}
-
-	v.walker.walk(d, func(f field) bool {
-		if string(f.name()) == v.name {
-			n, states, ok = chartValue(f.value)
-		}
-		return !ok
+	v.visit(d, func(f field) bool {
+		n, states, ok = chartValue(f.value)
+		return ok
 	})
 	return n, states, ok
+}
+
+// visit passes the field to use, which reports whether the field has a usable value. Of several
+// visits, the last counts: the exact path wins over another letter case, and that over the first
+// path that ends with the name.
+func (v *valueFinder) visit(d document, use func(field) bool) {
+	if v.name == "" || d.syntax == syntaxBinary || !v.mayOccurIn(d.source) {
+		return
+	}
+
+	var hasEnd, hasWhole bool
+	v.walker.walk(d, func(f field) bool {
+		if string(f.name()) == v.name {
+			hasEnd, hasWhole = true, true
+			return !use(f)
+		}
+		if v.short == nil || hasWhole || f.inList && !v.short.walker.indexes {
+			return true
+		}
+
+		if named, whole := v.short.isNamed(f); whole || named && !hasEnd {
+			hasEnd, hasWhole = true, whole
+			use(f)
+		}
+		return true
+	})
+}
+
+func (v *valueFinder) mayOccurIn(source []byte) bool {
+	if v.short != nil {
+		return v.filter.mayContain(source)
+	}
+	return bytes.Contains(source, v.needle) || bytes.IndexByte(source, '\\') >= 0
 }
 
 func chartValue(text []byte) (n float64, states series.StateSet, ok bool) {

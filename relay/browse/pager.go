@@ -41,7 +41,7 @@ func newPager(ctx context.Context, r *Reader, q Query) (*pager, error) {
 		p.parallel = q.Parallel && !q.Backward && isRelay
 	}
 	p.nextScan = admin.ScanQuery{
-		Stream: r.ref, After: q.After, Before: q.Before, Backward: q.Backward,
+		Stream: r.ref, After: q.After, Before: q.Before, Only: q.Only, Backward: q.Backward,
 		Types: q.Types, Actor: q.Actor, Since: q.Since.UTC(), Until: q.Until.UTC(), KeyEntries: q.keyEntries,
 	}
 

@@ -22,8 +22,10 @@ type rangeTask struct {
 	newest *rowCache
 
 	aggregate
-	found Found // in forward order
-	scans int
+	found   Found // in forward order
+	periods []admin.ReducedPeriod
+	changes []admin.ReducedChange
+	scans   int
 }
 
 // run returns a panic as an error, because the window cannot recover in the task's goroutine.
@@ -121,7 +123,7 @@ func (t *rangeTask) reduceHere(ctx context.Context, q admin.ReduceQuery) (admin.
 // add merges the result of a scan that started at the position first.
 func (t *rangeTask) add(ctx context.Context, result admin.Reduction, first uint64) (err error) {
 	for key, g := range result.Groups {
-		group := Group{Key: key, Count: g.Count, Charted: g.Charted}
+		group := Group{Key: key, Count: g.Count, Charted: g.Charted, Stats: g.Stats}
 		if g.Row != nil {
 			group.Newest = g.Row.Position
 			t.newest.put(key, *g.Row)
@@ -134,7 +136,11 @@ func (t *rangeTask) add(ctx context.Context, result admin.Reduction, first uint6
 		t.addLine(key, line)
 	}
 
-	t.found.Positions = appendBits(t.found.Positions, result.Listed, first)
+	t.periods = append(t.periods, result.Periods...)
+	t.changes = append(t.changes, result.Changes...)
+	if t.query.Changes == "" { // only the summary can tell which changes remain
+		t.found.Positions = appendBits(t.found.Positions, result.Listed, first)
+	}
 	t.found.Rows, err = t.appendPreviews(ctx, t.found.Rows, result.Rows, t.query.Rows)
 	if err != nil {
 		return err

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"hearth/internal/data/seal"
+	"hearth/internal/series"
 	"hearth/relay/admin"
 )
 
@@ -45,6 +46,7 @@ type Query struct {
 	Actor         string    // a admin.Actor.Participant value; see [EntryActor] for entries
 	Since, Until  time.Time // inclusive
 	After, Before uint64    // exclusive positions
+	Only          []uint64  // up to 1,000 ascending positions; they are read directly if the last ends a forward range
 	Backward      bool      // newest first
 	Limit         int       // matches
 	Preview       bool      // the start of a large entry is enough, as for a row
@@ -55,12 +57,24 @@ type Query struct {
 	UserData bool
 
 	// LatestBy names a field, and keeps only the newest match of each of its values. It implies UserData.
+	// With Changes, and for [Reader.Stats], it only names the groups.
 	LatestBy string
+
+	// Changes names a field, and keeps only the matches that change its value within their group, or
+	// else within their type. It implies UserData, and ignores Backward and Limit.
+	Changes string
+
+	// Per divides the numbers of a summary into periods of this computer's time zone. It implies UserData.
+	Per series.Unit
+
+	// ShortNames lets the end of a path name the field of changes or numbers, as in a search.
+	ShortNames bool
 
 	// Skipped, if set, receives the entries that a search passes over because the key does not open them.
 	Skipped func(position uint64)
 
-	keyEntries bool
+	keyEntries   bool
+	changesAfter uint64 // see resumeAfter
 }
 
 // Page is one step of an iteration.
@@ -73,6 +87,9 @@ type Page struct {
 // Pages iterates over the matches among the entries that exist when it starts. It yields at
 // least one page or an error, and stops after an error.
 func (r *Reader) Pages(ctx context.Context, q Query) iter.Seq2[Page, error] {
+	if q.Changes != "" {
+		return r.changePages(ctx, q)
+	}
 	if q.LatestBy != "" {
 		return r.latestPages(ctx, q)
 	}

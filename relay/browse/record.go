@@ -29,6 +29,8 @@ type Record struct {
 	Data    []byte // the stored bytes
 	Content []byte // the event without its envelope, the decrypted item, or else Data
 	Partial bool   // Data and Content hold only their start; see [Query.Preview]
+
+	Change *Change // nil without [Query.Changes]
 }
 
 // State says whether a record's content is readable.

@@ -177,7 +177,7 @@ func FuzzEntry(f *testing.F) {
 }
 
 func chartedValue(r Record, name string) (float64, series.StateSet, bool) {
-	return newValueFinder(name).find(r.document())
+	return newValueFinder(name, false).find(r.document())
 }
 
 func TestActorCacheIsBounded(t *testing.T) {

@@ -2,6 +2,7 @@ package browse
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -16,9 +17,12 @@ const MaxLines = 8
 
 // The approximate sizes of the parts of a result in JSON. A row also has its data.
 const (
-	groupBytes = 48
-	pointBytes = 52
-	rowBytes   = 200
+	groupBytes  = 48
+	statsBytes  = 80
+	pointBytes  = 52
+	rowBytes    = 200
+	periodBytes = 150
+	changeBytes = 100
 )
 
 // Reducer builds an [admin.Reduction], in the relay or in a reader. It first gets all entries in
@@ -29,6 +33,7 @@ type Reducer struct {
 	namedTypes []string // the query's types and words, which can select the relay's own events
 	grouper    *grouper
 	values     *valueFinder
+	changes    *changeFinder
 
 	kinds  map[string]*matchKind    // by the type as a JSON string
 	groups map[string]*reducedGroup // by their folded value
@@ -47,6 +52,7 @@ type reducedGroup struct {
 	needsRow bool
 	newest   uint64
 	rowSize  int
+	period   int // the number of its latest item in Reduction.Periods, counting from 1
 }
 
 // reducible is a match, as far as a reducer needs it.
@@ -56,7 +62,15 @@ type reducible struct {
 	content  document
 
 	time     time.Time
-	envelope []byte // if set, it holds the time, which only a point needs
+	envelope []byte // if set, it holds the time, which most matches do not need
+}
+
+func (m *reducible) at() time.Time {
+	if m.envelope != nil {
+		m.time = locateTime(m.envelope)
+		m.envelope = nil
+	}
+	return m.time
 }
 
 // matchKind holds what the events of one type share.
@@ -73,6 +87,9 @@ func NewReducer(s admin.Stream, q admin.ReduceQuery) (*Reducer, error) {
 	if min(q.Rows, q.Samples) < 0 || max(q.Rows, q.Samples) > maxMatches {
 		return nil, fmt.Errorf("rows and samples must be between 0 and %d", maxMatches)
 	}
+	if c := q.Calendar; c != nil && (len(c.Offsets) == 0 || !slices.Contains(series.Units, c.Unit)) {
+		return nil, errors.New("a calendar needs an offset, and the unit hour, day or month")
+	}
 
 	q.Scan.Backward = false
 	filter, err := NewCollector(s, q.Scan)
@@ -86,7 +103,8 @@ func NewReducer(s admin.Stream, q admin.ReduceQuery) (*Reducer, error) {
 		filter:     filter,
 		namedTypes: Query{Search: q.Scan.Search, Text: q.Scan.Text, Types: q.Scan.Types}.namedTypes(),
 		grouper:    newGrouper(q.GroupBy),
-		values:     newValueFinder(q.Chart),
+		values:     newValueFinder(q.Chart, q.ShortNames),
+		changes:    newChangeFinder(q),
 		kinds:      make(map[string]*matchKind),
 		groups:     make(map[string]*reducedGroup),
 		lines:      newLines(q.Lines),
@@ -148,14 +166,18 @@ func (r *Reducer) addRecord(record Record) {
 	r.add(&m, &kind)
 }
 
-func (r *Reducer) readsFields() bool { return r.query.GroupBy != "" || r.query.Chart != "" }
+func (r *Reducer) readsFields() bool { return r.query.GroupBy+r.query.Chart+r.query.Changes != "" }
 
 func (r *Reducer) isUserType(name string) bool {
 	return !store.IsReservedType(name) || slices.Contains(r.namedTypes, name)
 }
 
 func (r *Reducer) add(m *reducible, kind *matchKind) {
-	if r.query.List && (kind.userData || !r.query.UserData) {
+	listed := r.query.List && (kind.userData || !r.query.UserData)
+	if r.query.Changes != "" {
+		listed = kind.userData && r.addChange(m)
+	}
+	if listed {
 		r.result.Listed = setBit(r.result.Listed, m.position-r.query.Scan.After-1)
 	}
 	if !kind.userData {
@@ -178,10 +200,41 @@ func (r *Reducer) add(m *reducible, kind *matchKind) {
 		r.size += g.rowSize
 	}
 
-	if value, states, ok := r.values.find(m.content); ok {
+	value, states, ok := r.values.find(m.content)
+	if ok {
+		if g.Charted == 0 {
+			r.size += statsBytes
+		}
 		g.Charted = m.position
+		g.Stats.Add(value)
 		r.draw(g.key, m, value, states)
 	}
+	if r.query.Calendar != nil && (ok || r.query.Chart == "") {
+		r.addToPeriod(g, m, value)
+	}
+}
+
+// addChange reports whether a match is a change within this scan.
+func (r *Reducer) addChange(m *reducible) bool {
+	change, ok := r.changes.find(m)
+	if ok {
+		r.result.Changes = append(r.result.Changes, change)
+		r.size += changeBytes
+	}
+	return ok
+}
+
+func (r *Reducer) addToPeriod(g *reducedGroup, m *reducible, value float64) {
+	start := r.query.Calendar.Start(m.at())
+	if g.period == 0 || r.result.Periods[g.period-1].Start != start {
+		r.result.Periods = append(r.result.Periods, admin.ReducedPeriod{Group: g.key, Start: start})
+		r.size += periodBytes
+		g.period = len(r.result.Periods)
+	}
+
+	p := &r.result.Periods[g.period-1]
+	p.Newest = m.position
+	p.Stats.Add(value)
 }
 
 func (r *Reducer) groupOf(d document) *reducedGroup {
@@ -202,22 +255,18 @@ func (r *Reducer) groupOf(d document) *reducedGroup {
 func (r *Reducer) draw(key admin.GroupKey, m *reducible, value float64, states series.StateSet) {
 	l := r.lines[key]
 	if l == nil {
-		if len(r.lines) == MaxLines {
+		if len(r.lines) == MaxLines || r.query.NoLines {
 			return
 		}
 		l = &chartLine{series: new(series.Series)}
 		r.lines[key] = l
 	}
 
-	if m.envelope != nil {
-		m.time = locateTime(m.envelope)
-	}
-
 	before := l.series.MaxPoints()
 	if states == 0 {
-		l.series.Add(m.position, m.time, value)
+		l.series.Add(m.position, m.at(), value)
 	} else {
-		l.series.AddBoolean(m.position, m.time, value)
+		l.series.AddBoolean(m.position, m.at(), value)
 	}
 	l.states |= states
 	r.size += pointBytes * (l.series.MaxPoints() - before)

@@ -74,7 +74,7 @@ func (r *Reader) omits(record Record) bool { return r.Unlocked() && record.State
 func appendJSON(line []byte, r Record) []byte {
 	if r.isEvent() {
 		line = append(line, r.Data...)
-		return append(line, '\n')
+		return append(r.Change.appendMember(line), '\n')
 	}
 
 	line = fmt.Appendf(line, `{"seq":%d,"ts":"%s","epoch":%d,"writer":`, r.Position, store.AppendTime(nil, r.Time), r.Epoch)
@@ -95,7 +95,7 @@ func appendJSON(line []byte, r Record) []byte {
 		line = append(line, `,"text":`...)
 		line, _ = jsontext.AppendQuote(line, r.Content) // fails only for invalid UTF-8
 	}
-	return append(line, "}\n"...)
+	return append(r.Change.appendMember(append(line, '}')), '\n')
 }
 
 // AppendJSON appends the record as a line of [JSONLines].

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"time"
 
 	"golang.org/x/sync/errgroup"
 
@@ -37,7 +38,10 @@ type Summary struct {
 	span           uint64 // positions in the next range
 
 	aggregate
-	rows rowCache
+	rows      rowCache
+	calendar  *series.Calendar // nil without Query.Per
+	periods   map[periodKey]admin.ReducedPeriod
+	stretches stretches
 }
 
 // Round says what a round collects besides the groups.
@@ -47,7 +51,8 @@ type Round struct {
 
 	// Chart is the [Field.Name] to draw. Later rounds may omit it, but cannot name another field.
 	Chart   string
-	Samples int // limits Found.Samples for each range
+	Samples int  // limits Found.Samples for each range
+	NoLines bool // the field gets only its numbers
 
 	// Preferred names groups that get a line with their first value, even if another group loses its line.
 	Preferred []admin.GroupKey
@@ -59,6 +64,11 @@ type Found struct {
 	Rows      []Record // the newest matches of each range, in the same order
 	Samples   []Record // some matches with a value for the chart
 
+	// With [Query.Changes], a round can end the value of any listed position. An older report can also
+	// show that a listed position, of this round or an earlier round, only repeats its value.
+	Lasted  map[uint64]time.Duration
+	Repeats []uint64
+
 	skipped []uint64 // for Query.Skipped, in the order of Positions
 }
 
@@ -66,12 +76,13 @@ type Found struct {
 // [Query.LatestBy], and ignores the query's order and limit. Groups and lines always omit what
 // [Query.UserData] omits.
 func (r *Reader) Summarize(q Query, head uint64) *Summary {
-	q.UserData = q.UserData || q.LatestBy != ""
+	q.UserData = q.UserData || q.LatestBy+q.Changes != "" || q.Per != ""
 	q.Backward = false
 	return &Summary{
 		reader: r, query: q, grouper: newGrouper(q.LatestBy),
 		oldest: head + 1, newest: head, span: min(firstRange, 1+maxResultBytes/max(r.entrySize, 1)),
 		aggregate: newAggregate(nil), rows: rowCache{rows: make(map[admin.GroupKey]admin.ScanMatch)},
+		periods: make(map[periodKey]admin.ReducedPeriod), stretches: make(stretches),
 	}
 }
 
@@ -163,6 +174,9 @@ func (s *Summary) prepare(ctx context.Context, round Round) error {
 	}
 	p.userData = s.query.UserData
 	s.pager = p
+	if q.Per != "" {
+		s.calendar = series.NewCalendar(q.Per, time.Local)
+	}
 	s.first, s.last = p.nextScan.Range(s.newest)
 	return nil
 }
@@ -178,6 +192,10 @@ func (s *Summary) run(ctx context.Context, round Round, ranges []positionRange, 
 	q := admin.ReduceQuery{
 		Scan: s.pager.nextScan, List: round.List, UserData: s.query.UserData, Rows: round.Rows,
 		GroupBy: s.query.LatestBy, Chart: round.Chart, Lines: s.widths(), Samples: round.Samples,
+		NoLines: round.NoLines, Calendar: s.calendar, ShortNames: s.query.ShortNames,
+	}
+	if round.List {
+		q.Changes = s.query.Changes
 	}
 	if backward {
 		q.Known = slices.Collect(maps.Keys(s.groups))
@@ -191,7 +209,7 @@ func (s *Summary) run(ctx context.Context, round Round, ranges []positionRange, 
 	// chosen group, all lines are now taken. So a summary repeats at most one round, and one for
 	// each preferred group.
 	q.Lines = s.chooseLines(tasks, round.Preferred)
-	if slices.ContainsFunc(tasks, func(t *rangeTask) bool { return !t.hasLines(q.Lines) }) {
+	if !round.NoLines && slices.ContainsFunc(tasks, func(t *rangeTask) bool { return !t.hasLines(q.Lines) }) {
 		tasks, err = s.reduce(ctx, q, ranges)
 		if err != nil {
 			return Found{}, err
@@ -204,10 +222,13 @@ func (s *Summary) run(ctx context.Context, round Round, ranges []positionRange, 
 		}
 	}
 
-	var found Found
+	found := Found{Lasted: make(map[uint64]time.Duration)}
 	scans := 1
 	for _, t := range tasks {
 		if err := s.merge(t, q.Lines); err != nil {
+			return Found{}, err
+		}
+		if err := s.stretches.join(t.changes, backward, &found); err != nil {
 			return Found{}, err
 		}
 		found.add(t.found, backward)
@@ -271,7 +292,7 @@ func (s *Summary) chooseLines(tasks []*rangeTask, preferred []admin.GroupKey) ma
 	return lines
 }
 
-// merge adds the groups and the chosen lines of a task.
+// merge adds the groups, the periods and the chosen lines of a task.
 func (s *Summary) merge(t *rangeTask, chosen map[admin.GroupKey]series.Widths) error {
 	for _, g := range t.groups {
 		if err := s.addGroup(*g); err != nil {
@@ -283,7 +304,7 @@ func (s *Summary) merge(t *rangeTask, chosen map[admin.GroupKey]series.Widths) e
 			s.addLine(key, line)
 		}
 	}
-	return nil
+	return s.addPeriods(t.periods)
 }
 
 // add appends the matches of a range. It may reorder them.

@@ -1,6 +1,7 @@
 package eventscmd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -18,6 +19,7 @@ import (
 	"hearth/app/internal/terminal"
 	"hearth/internal/base/escape"
 	"hearth/internal/base/input"
+	"hearth/internal/series"
 	"hearth/relay/browse"
 )
 
@@ -28,20 +30,24 @@ const readGCPercent = 200
 // Read is the "hearth read" command.
 type Read struct {
 	connectFlags
-	Stream         string    `arg:"" name:"stream" help:"Stream to read."`
-	Search         []string  `help:"Print only entries that match all these terms: words, quoted phrases, or fields as in 'room=attic celsius>30'." placeholder:"TERMS" sep:"none" xor:"filter"`
-	Match          []string  `help:"Like --search, but with words only." placeholder:"WORDS" sep:"none" xor:"filter"`
-	Since          *timeFlag `help:"Start at this time, such as 15:00, yesterday, 2026-12-28 or 2h." placeholder:"TIME"`
-	Until          *timeFlag `help:"End at this time. A day includes all of it." placeholder:"TIME" xor:"endless,resumed"`
-	After          *string   `help:"Start after this position." placeholder:"N"`
-	Last           *uint     `help:"Print only the last N of the existing matches." placeholder:"N"`
-	LatestBy       []string  `help:"After the search, print only the newest match of each value of this field, such as room." placeholder:"FIELD" sep:"none" xor:"live,stored"`
-	Follow         bool      `help:"Wait for new entries, and print them as they arrive." xor:"endless,columns,live"`
-	CursorFile     *string   `help:"Start after the cursor in this file, and save the new cursor there." type:"path" placeholder:"FILE" xor:"resumed,stored"`
-	PassphraseFile string    `help:"File whose first line is the passphrase of an encrypted stream (default: a prompt)." type:"path" placeholder:"FILE"`
-	JSON           bool      `help:"Print JSON lines with position, time and writer." xor:"format"`
-	CSV            bool      `help:"Print CSV with one column for each field." xor:"format,columns"`
-	Columns        []string  `help:"With --csv, print only these fields after the four fixed columns, as in temperature,battery." placeholder:"FIELDS" sep:"none"`
+	Stream         string       `arg:"" name:"stream" help:"Stream to read."`
+	Search         []string     `help:"Print only entries that match all these terms: words, quoted phrases, or fields as in 'room=attic celsius>30'." placeholder:"TERMS" sep:"none" xor:"filter"`
+	Match          []string     `help:"Like --search, but with words only." placeholder:"WORDS" sep:"none" xor:"filter"`
+	Since          *timeFlag    `help:"Start at this time, such as 15:00, yesterday, 2026-12-28 or 2h." placeholder:"TIME"`
+	Until          *timeFlag    `help:"End at this time. A day includes all of it." placeholder:"TIME" xor:"endless,resumed"`
+	After          *string      `help:"Start after this position." placeholder:"N"`
+	Last           *uint        `help:"Print only the last N of the existing matches." placeholder:"N" xor:"counted"`
+	LatestBy       []string     `help:"After the search, print only the newest match of each value of this field, such as room." placeholder:"FIELD" sep:"none" xor:"live,stored"`
+	Stats          []string     `help:"Print the count, lowest, highest and mean of this field's values." placeholder:"FIELD" sep:"none" xor:"live,stored,counted"`
+	Changes        []string     `help:"After the search, print only the matches that change this field's value, and how long each value lasted." placeholder:"FIELD" sep:"none" xor:"live,stored,counted"`
+	GroupBy        []string     `help:"With --stats or --changes, treat each value of this field apart." placeholder:"FIELD" sep:"none"`
+	Per            *series.Unit `help:"With --stats, print a row for each hour, day or month of local time." placeholder:"UNIT" enum:"hour,day,month"`
+	Follow         bool         `help:"Wait for new entries, and print them as they arrive." xor:"endless,columns,live"`
+	CursorFile     *string      `help:"Start after the cursor in this file, and save the new cursor there." type:"path" placeholder:"FILE" xor:"resumed,stored"`
+	PassphraseFile string       `help:"File whose first line is the passphrase of an encrypted stream (default: a prompt)." type:"path" placeholder:"FILE"`
+	JSON           bool         `help:"Print JSON lines with position, time and writer." xor:"format"`
+	CSV            bool         `help:"Print CSV with one column for each field." xor:"format,columns"`
+	Columns        []string     `help:"With --csv, print only these fields after the four fixed columns, as in temperature,battery." placeholder:"FIELDS" sep:"none"`
 
 	passphrase string // from PassphraseFile
 }
@@ -70,6 +76,8 @@ Input: a time is 15:00, yesterday 15:00, 2026-12-28, RFC 3339, an age such as 2h
 
 Output: --json marks an entry that it cannot show with the "state" encrypted, stream key or unreadable, and gives binary content in "base64". --csv writes UTF-8 with a byte order mark and a header, so give each run its own file. Text is in the column "value", binary content in "base64", and an entry with a field that has no column in "whole content". --columns takes up to 100 fields, named as in a search. If a name fits several fields of an entry, the column has the first, and the command warns. A missing value is blank.
 
+Numbers: --stats counts false, off and closed as 0, and true, on and open as 1. It skips other words. With --json or --csv, each row has group, period, count, min, max and the mean of the reports. --changes also takes words, and compares within each group, or else within each type. It prints the time, the duration and the content. With --json or --csv, "lasted" holds the seconds until the next change, if there is one. Both flags name a field as in a search.
+
 Warning: the cursor passes an entry as soon as a pipe has taken it. If the next program stops, the next run skips the entries that it had not processed. The manual shows a job that skips nothing, also for live entries.
 
 The exit code is 0 also if nothing matches or the output is closed. It is 1 after an error, such as a missing or corrupt stream, an invalid cursor file, or a history that a restore has changed. It is 2 for unknown or conflicting flags. An interrupted command says how far it got, and ends by the signal, or with 1 on Windows.
@@ -81,15 +89,28 @@ Examples:
   hearth read house --latest-by room
   hearth read house --since yesterday --until yesterday --csv > house.csv
   hearth read mqtt --latest-by type --csv --columns temperature,battery
+  hearth read house --stats celsius --group-by room --per day
+  hearth read mqtt --changes contact --since today
   hearth read log --follow --last 10
   hearth read log --cursor-file log.cursor >> log.txt`
 }
 
-// Validate checks --columns.
+// Validate checks the flags that depend on others, and the names of fields.
 func (c Read) Validate() error {
-	if c.Columns != nil && !c.CSV {
+	fields := slices.Concat(c.Stats, c.Changes, c.GroupBy)
+	switch {
+	case c.Columns != nil && c.Stats != nil:
+		return errors.New("--columns and --stats can't be used together")
+	case c.Columns != nil && !c.CSV:
 		return errors.New("--columns needs --csv")
+	case c.Per != nil && c.Stats == nil:
+		return errors.New("--per needs --stats")
+	case c.GroupBy != nil && c.Stats == nil && c.Changes == nil:
+		return errors.New("--group-by needs --stats or --changes")
+	case slices.Contains(fields, "") || max(len(c.Stats), len(c.Changes), len(c.GroupBy)) > 1:
+		return errors.New("--stats, --changes and --group-by each take the name of one field")
 	}
+
 	if err := c.columns().Check(); err != nil {
 		return fmt.Errorf("--columns: %w", err)
 	}
@@ -173,7 +194,12 @@ func (c Read) read(ctx context.Context, relay *attach.Client, p *printer, q brow
 	if !reader.Unlocked() && os.Getenv("GOGC") == "" { // unlocking leaves a large heap
 		debug.SetGCPercent(readGCPercent)
 	}
-	if err := p.printAll(ctx, reader, selected); err != nil {
+	if c.Stats != nil {
+		err = p.printStats(ctx, reader, selected, c.Stats[0])
+	} else {
+		err = p.printAll(ctx, reader, selected)
+	}
+	if err != nil {
 		return err
 	}
 	c.explainEmpty(ctx, p, reader, q)
@@ -192,13 +218,24 @@ func (c Read) explainEmpty(ctx context.Context, p *printer, r *browse.Reader, q 
 	switch {
 	case hint != "" && hint != browse.SearchWarning(q.Search):
 		p.warnf("nothing matches. %s", hint)
-	case hint == "" && q.LatestBy != "":
-		p.warnf("nothing matches, or no match has a value in the field %s; a list or an object is not a value", escape.Quote(q.LatestBy))
+	case hint == "" && c.Stats != nil:
+		p.warnf("nothing matches, or no match has a number or a state such as on or off in the field %s", escape.Quote(c.Stats[0]))
+	case hint == "" && q.Changes+q.LatestBy != "":
+		p.warnf("nothing matches, or no match has a value in the field %s; a list or an object is not a value", escape.Quote(cmp.Or(q.Changes, q.LatestBy)))
 	}
 }
 
 func (c Read) query(now time.Time) (browse.Query, error) {
-	q := browse.Query{Search: browse.JoinSearches(c.Search), Text: strings.Join(c.Match, " "), Parallel: true}
+	q := browse.Query{Search: browse.JoinSearches(c.Search), Text: strings.Join(c.Match, " "), Parallel: true, ShortNames: true}
+	if c.Changes != nil {
+		q.Changes = c.Changes[0]
+	}
+	if c.GroupBy != nil {
+		q.LatestBy = c.GroupBy[0]
+	}
+	if c.Per != nil {
+		q.Per = *c.Per
+	}
 	if len(c.LatestBy) > 0 {
 		q.LatestBy = c.LatestBy[len(c.LatestBy)-1]
 		if q.LatestBy == "" {

@@ -3,6 +3,7 @@ package eventscmd
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -74,6 +75,10 @@ func (p *printer) printAll(ctx context.Context, r *browse.Reader, q browse.Query
 // printPage prints a page of r as text or JSON lines, and flushes it.
 func (p *printer) printPage(r *browse.Reader, page browse.Page) error {
 	for _, record := range page.Records {
+		if record.Change != nil && !p.json {
+			fmt.Fprintf(p.out, "%s\t%s\t", terminal.FormatTime(record.Time), cmp.Or(record.Change.String(), "-"))
+		}
+
 		switch {
 		case r.Unlocked() && record.State == browse.StreamKey:
 		case p.json:
