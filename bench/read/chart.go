@@ -40,12 +40,17 @@ func chart(ctx context.Context, r *relay) error {
 		}
 		query := func() error { return r.command(ctx, "sqlite3", "lines.db", hourly).Run() }
 
-		s, err := medians(rounds, r.restarter(ctx), draw, query)
+		count := func() error {
+			return r.command(ctx, r.program, "read", housetest.MQTT, "--stats", field, "--group-by", "type", "--per", "hour", "--json").Run()
+		}
+
+		s, err := medians(rounds, r.restarter(ctx), draw, query, count)
 		if err != nil {
 			return err
 		}
 		fmt.Printf("chart of %s by type: %.3f s, sqlite3 %.3f s: %.2f × its speed; receives %.2f %% of the stream\n",
 			field, s[1], s[2], s[2]/s[1], 100*share)
+		fmt.Printf("  its numbers per hour: %.3f s: %.2f × the chart's time, %.2f × the speed of sqlite3\n", s[3], s[3]/s[1], s[2]/s[3])
 
 		if err := chartMemory(ctx, r, draw); err != nil {
 			return err

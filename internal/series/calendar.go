@@ -82,6 +82,13 @@ func (c *Calendar) Start(t time.Time) int64 {
 	return local - c.Offsets[i].Seconds
 }
 
+// Last returns the last second of the period that begins at start.
+func (c *Calendar) Last(start time.Time) time.Time {
+	const longest = 32 * 24 * 60 * 60 // seconds
+	after := func(seconds int) time.Time { return start.Add(time.Duration(seconds) * time.Second) }
+	return after(sort.Search(longest, func(seconds int) bool { return c.Start(after(seconds)) > start.Unix() }) - 1)
+}
+
 // truncate rounds a local time, in seconds since 1970, down to the unit.
 func (c *Calendar) truncate(local int64) int64 {
 	t := time.Unix(local, 0).UTC()

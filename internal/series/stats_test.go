@@ -63,6 +63,9 @@ func TestCalendarAgreesWithTheZone(t *testing.T) {
 			labels := map[string]bool{}
 			for at := first; at.Sub(first) < 32*24*time.Hour; at = at.Add(15 * time.Minute) {
 				if at.Format(layout) != start.Format(layout) {
+					if !start.IsZero() && !c.Last(start).Equal(at.Add(-time.Second)) {
+						t.Fatalf("%s: the %s before %v ends at %v", name, unit, at, c.Last(start))
+					}
 					start = at
 					if labels[unit.Label(at)] {
 						t.Fatalf("%s: two periods have the label %s", name, unit.Label(at))

@@ -138,8 +138,13 @@ type statsLine struct {
 	Mean   *float64 `json:"mean"`
 }
 
-// WriteStats writes the rows that [Reader.Stats] has returned for a field.
-func WriteStats(w io.Writer, f Format, field string, rows []StatsRow) error {
+// SaveStats writes the rows of [Reader.Stats] to w, and returns their number.
+func (r *Reader) SaveStats(ctx context.Context, w io.Writer, f Format, q Query, field string, progress func(done, total uint64)) (count uint64, err error) {
+	rows, err := r.Stats(ctx, q, field, progress)
+	if err != nil {
+		return 0, err
+	}
+
 	out := bufio.NewWriter(w)
 	encoder := json.NewEncoder(out)
 	encoder.SetEscapeHTML(false)
@@ -162,10 +167,10 @@ func WriteStats(w io.Writer, f Format, field string, rows []StatsRow) error {
 		if f.csv {
 			_, _ = out.Write(line.appendCSV(out.AvailableBuffer())) // Flush returns the error
 		} else if err := encoder.Encode(line); err != nil {
-			return err
+			return 0, err
 		}
 	}
-	return out.Flush()
+	return uint64(len(rows)), out.Flush()
 }
 
 func (l statsLine) appendCSV(line []byte) []byte {

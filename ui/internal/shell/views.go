@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"hearth/internal/series"
 	"hearth/relay/admin"
 )
 
@@ -45,12 +46,14 @@ type StreamView struct {
 	HideRelayEvents bool       `json:"hide_relay_events,omitempty"`
 	Period          ViewPeriod `json:"period,omitzero"`
 
-	Chart   string     `json:"chart,omitempty"`
-	Columns []string   `json:"columns,omitempty"`
-	Hidden  []string   `json:"hidden,omitempty"` // "position", "type", "content" or "chart"
-	Group   string     `json:"group,omitempty"`
-	Sort    GroupOrder `json:"sort,omitzero"`
-	Back    Grouping   `json:"back,omitzero"` // the groups from which the user came
+	Chart       string      `json:"chart,omitempty"`
+	OnlyChanges bool        `json:"only_changes,omitempty"` // of the charted field
+	Columns     []string    `json:"columns,omitempty"`
+	Hidden      []string    `json:"hidden,omitempty"` // "position", "type", "content", "chart" or "numbers"
+	Group       string      `json:"group,omitempty"`
+	Per         series.Unit `json:"per,omitempty"` // replaces Group
+	Sort        GroupOrder  `json:"sort,omitzero"`
+	Back        Grouping    `json:"back,omitzero"` // the groups from which the user came
 
 	ChartLines
 }
@@ -73,15 +76,17 @@ type ViewPeriod struct {
 
 // GroupOrder is the order of groups.
 type GroupOrder struct {
-	// Column is "value", "matches", "time", "content", or a field after a dot. It is empty for no choice.
+	// Column is "value", "matches", "time", "content", "count", "min", "max", "mean", or a field after a dot. It is empty for no choice.
 	Column     string `json:"column,omitempty"`
 	Descending bool   `json:"descending,omitempty"`
 }
 
-// Grouping is a group field with its search.
+// Grouping is a group field with its search, or a unit of time with its search and period.
 type Grouping struct {
-	Group  string `json:"group"`
-	Search string `json:"search,omitempty"`
+	Group  string      `json:"group"`
+	Search string      `json:"search,omitempty"`
+	Per    series.Unit `json:"per,omitempty"`
+	Period ViewPeriod  `json:"period,omitzero"`
 }
 
 // SaveViews writes State.Views in the background, if they have changed. After a failure, the next

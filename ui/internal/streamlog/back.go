@@ -2,7 +2,9 @@ package streamlog
 
 import (
 	"reflect"
+	"time"
 
+	"hearth/internal/series"
 	"hearth/relay/browse"
 )
 
@@ -35,6 +37,10 @@ func (g *parkedGroups) resume(p *pass) {
 // pane shows its newest match.
 func (v *View) openGroup(i int) {
 	groups := v.listing.groups
+	if groups != nil && groups.per != "" {
+		v.openPeriod(groups.shown.rows[i].newest.Time)
+		return
+	}
 	if groups == nil || groups.shown.rows[i].Term == "" {
 		return
 	}
@@ -46,6 +52,22 @@ func (v *View) openGroup(i int) {
 	}
 	v.pane.close()
 	v.state.leaveGroups(search)
+	v.state.changed()
+}
+
+// openPeriod lists the matches of the hour, day or month that begins at start.
+func (v *View) openPeriod(start time.Time) {
+	p := v.state.bounds
+	if last := series.NewCalendar(v.state.Per, time.Local).Last(start); p.until.IsZero() || last.Before(p.until) {
+		p.until = last
+	}
+	if start.After(p.since) {
+		p.since = start
+	}
+
+	v.pane.close()
+	v.state.leaveGroups(v.state.Search)
+	v.state.choosePeriod(p.saved())
 }
 
 // Reveal lifts the search and the grouping, and opens the entry at a position.

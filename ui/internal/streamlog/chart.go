@@ -5,6 +5,7 @@ import (
 
 	"fyne.io/fyne/v2"
 
+	"hearth/internal/series"
 	"hearth/relay/browse"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -27,6 +28,7 @@ type chart struct {
 	menu    *fieldSelect
 	line    *widgets.LineChart
 	legend  *legend
+	numbers *fyne.Container // of all values in the period
 	body    *fyne.Container // holds the legend and the lines
 	content *fyne.Container
 }
@@ -35,16 +37,20 @@ type chart struct {
 // of the drawn groups.
 func newChart(s *state, onSelect func(position uint64), keep func(shell.ChartLines)) *chart {
 	c := &chart{
-		state:  s,
-		keep:   keep,
-		menu:   newFieldSelect("Chart", noChart, "", s.chooseChart),
-		line:   widgets.NewLineChart(onSelect),
-		legend: newLegend(s),
+		state:   s,
+		keep:    keep,
+		menu:    newFieldSelect("Chart", noChart, "", s.chooseChart),
+		line:    widgets.NewLineChart(onSelect),
+		legend:  newLegend(s),
+		numbers: widgets.NewContainer(new(flowLayout)),
+	}
+	for range browse.StatsTitles {
+		c.numbers.Add(widgets.Caption(""))
 	}
 	c.line.OnPeriod = func(since, until time.Time) { s.choosePeriod(roundedPeriod(since, until).saved()) }
 	c.line.OnPositions = func(first, last uint64) { s.choosePeriod(shell.ViewPeriod{First: first, Last: last}) }
 
-	c.body = widgets.HeaderBody(c.legend.content, c.line)
+	c.body = widgets.HeaderBody(widgets.VBox(0, c.legend.content, c.numbers), c.line)
 	c.content = widgets.NewContainer(widgets.TopMargin(style.SmallGap/2), widgets.Padded(c.body, style.Gap, style.SmallGap/2))
 	return c
 }
@@ -52,6 +58,7 @@ func newChart(s *state, onSelect func(position uint64), keep func(shell.ChartLin
 // height returns the least height of the chart and its legend at a width.
 func (c *chart) height(width float32) float32 {
 	widgets.WrappedHeight(c.legend.content, width-2*style.Gap)
+	widgets.WrappedHeight(c.numbers, width-2*style.Gap)
 	return c.content.MinSize().Height
 }
 
@@ -111,7 +118,15 @@ func (c *chart) show(s chartSnapshot) {
 	}
 
 	c.legend.set(s)
+	c.showNumbers(s.stats)
 	c.redraw()
+}
+
+func (c *chart) showNumbers(stats series.Stats) {
+	c.numbers.Hidden = stats.Count == 0
+	for i, text := range browse.StatsTexts(stats) {
+		c.numbers.Objects[i].(*widgets.Label).Set(browse.StatsTitles[i] + " " + text)
+	}
 }
 
 // redraw starts a step if the chart shows other groups than the user has chosen.

@@ -30,8 +30,9 @@ type chartData struct {
 type chartSnapshot struct {
 	lines  []widgets.Line
 	plot   widgets.Plot
-	others int      // the number of groups without a line
-	offers []string // fields by which the single line could be divided
+	stats  series.Stats // of all groups, also of those without a line
+	others int          // the number of groups without a line
+	offers []string     // fields by which the single line could be divided
 
 	grouped       bool
 	groups        []browse.Group   // also the groups without values
@@ -47,7 +48,11 @@ func (d *chartData) newConsumer(round *browse.Round) consumer {
 	round.Chart = d.field
 	round.Preferred = slices.AppendSeq(tickedLines(places), maps.Keys(places.Borrowers))
 
-	c := consumer{finish: func(_ context.Context, summary *browse.Summary) (func(), error) {
+	c := consumer{finish: func(ctx context.Context, summary *browse.Summary) (func(), error) {
+		if err := summary.NameGroups(ctx); err != nil {
+			return nil, err
+		}
+
 		snapshot := d.snapshot(summary, places)
 		return func() { d.apply(snapshot) }, nil
 	}}
@@ -86,6 +91,7 @@ func (d *chartData) snapshot(summary *browse.Summary, places shell.ChartLines) c
 
 	var drawable, skipped []admin.GroupKey
 	for _, g := range groups {
+		s.stats.Merge(g.Stats)
 		if summary.HasLine(g.Key) {
 			drawable = append(drawable, g.Key)
 		} else if isTicked(places, g.Key) {

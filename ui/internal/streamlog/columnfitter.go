@@ -26,8 +26,9 @@ type fittedField struct {
 //
 // A row must tell its device and the chosen readings, so these stay longest. The writer and the end
 // of a long name appear only if half of the width remains for the fields and the content. After
-// that, these shrink or disappear in turn: the content beside fields, the position or count, long titles and
-// texts, the time, and the last fields. Any room that then remains goes to the columns that are cut.
+// that, these shrink or disappear in turn: the content beside fields, the position or count, a group's
+// numbers, long titles and texts, the time, and the last fields. Any room that then remains goes to
+// the columns that are cut.
 func (f columnFitter) fit() (crowdedOut int) {
 	full := slices.Clone(f.columns)
 	for i, c := range full {
@@ -51,7 +52,7 @@ func (f columnFitter) fit() (crowdedOut int) {
 	f.narrow(f.name, shortNameWidth, ample)
 
 	switch {
-	case len(f.fields) > 0:
+	case len(f.fields) > 0 || !f.columns[statsColumn].Hidden:
 		f.hideFor(contentColumn, least)
 		crowdedOut = f.fitFields()
 	case f.grouped:
@@ -99,13 +100,20 @@ func fairShare(demands []float32, room float32) float32 {
 func (f columnFitter) fitFields() (crowdedOut int) {
 	f.hideFor(numberColumn, 0)
 
+	for _, i := range []int{0, 3, 1, 2} { // the count goes first, and the extremes last
+		if c := &f.columns[statsColumn+i]; f.grouped && !c.Hidden && f.spare() < 0 {
+			c.Hidden = true
+			crowdedOut++
+		}
+	}
+
 	var gain float32 // from narrowing all fields
 	for _, field := range f.fields {
 		gain += field.excess()
 	}
 	f.hideFor(timeColumn, -gain)
 
-	for _, field := range slices.Backward(f.fields[1:]) {
+	for _, field := range slices.Backward(f.fields[min(1, len(f.fields)):]) {
 		if f.spare() < -gain {
 			field.Hidden = true
 			gain -= field.excess()

@@ -20,7 +20,8 @@ const (
 	timeKey     = "time"
 	typeKey     = "type"
 	contentKey  = "content"
-	chartKey    = "chart" // the column that the charted field gets by itself
+	numbersKey  = "numbers" // the count, lowest, highest and mean of a group
+	chartKey    = "chart"   // the column that the charted field gets by itself
 )
 
 func fieldKey(field string) string { return "." + field }
@@ -54,18 +55,25 @@ func (m *columnMenu) reset(s admin.Stream) {
 // columnItems lists the columns that can be hidden, the chosen fields, and then the other fields.
 func (m *columnMenu) columnItems() ([]widgets.Choice, string) {
 	s := m.state
+	if s.Per != "" {
+		return nil, "Hours, days and months have fixed columns."
+	}
+
 	var items []widgets.Choice
 	addFixed := func(key, label string) {
 		items = append(items, widgets.Choice{Label: label, Checked: s.shows(key), Choose: func() { m.toggleFixedColumn(key) }})
 	}
 
-	grouped := s.Group != ""
+	grouped := s.showsGroups()
 	hasType := !grouped && m.events
 	if !grouped {
 		addFixed(positionKey, "Position")
 	}
 	if hasType {
 		addFixed(typeKey, "Type")
+	}
+	if grouped && s.Chart != "" {
+		addFixed(numbersKey, "Numbers")
 	}
 	addFixed(contentKey, "Content")
 

@@ -24,9 +24,12 @@ const (
 	typeColumn  // an event's type, or an entry's epoch
 	fieldColumn // the first of the charted and the chosen fields
 
-	contentColumn = fieldColumn + 1 + maxChosenColumns
+	statsColumn   = fieldColumn + 1 + maxChosenColumns // the first of a group's numbers, or how long a value lasted
+	contentColumn = statsColumn + numberColumns
 	writerColumn  = contentColumn + 1
 	columnCount   = writerColumn + 1
+
+	numberColumns = len(browse.StatsTitles)
 )
 
 const (
@@ -44,6 +47,9 @@ const (
 
 	// minFieldWidth fits a few letters of a title.
 	minFieldWidth = 44
+
+	// longestLasted is as wide as a duration of up to a year.
+	longestLasted = "8760h00m00s"
 )
 
 // widestTime has the widest day and month.
@@ -143,11 +149,15 @@ func (s *columnSizer) wantedColumns(l *listing, columns []widgets.Column, width 
 	f := columnFitter{columns: columns, width: width, name: &columns[typeColumn], grouped: groups != nil}
 	numberWidth := labelWidth(format.Number(l.head))
 	timeWidth := labelWidth(widestTime.Format(s.timeLayout))
-	if groups != nil {
+	switch {
+	case groups != nil && groups.per != "":
+		show(valueColumn, string(groups.per), labelWidth(groups.shown.longestValue))
+		show(numberColumn, "Matches", numberWidth).Hidden = s.state.Chart != ""
+	case groups != nil:
 		f.name = show(valueColumn, fieldTitle(groups.field, *s.known), groups.valueWidth)
 		show(numberColumn, "Matches", numberWidth)
 		show(timeColumn, "Newest", timeWidth)
-	} else {
+	default:
 		show(numberColumn, "Position", numberWidth).Hidden = !s.state.shows(positionKey)
 		show(timeColumn, "Time", timeWidth)
 		show(writerColumn, "Writer", max(minNameWidth, s.sample.writers.width)).Hidden = !s.sample.writers.varies
@@ -176,7 +186,19 @@ func (s *columnSizer) wantedColumns(l *listing, columns []widgets.Column, width 
 		f.fields = append(f.fields, fittedField{Column: c, minWidth: min(max(sample.width, minFieldWidth), shortNameWidth)})
 	}
 
-	if s.state.shows(contentKey) {
+	if l.selection.Changes != "" {
+		c := show(statsColumn, "Lasted", labelWidth(longestLasted))
+		c.Align = fyne.TextAlignTrailing
+		f.fields = slices.Insert(f.fields, min(1, len(f.fields)), fittedField{Column: c, minWidth: c.Width})
+	}
+	if groups != nil && s.state.showsNumbers() {
+		for i, title := range browse.StatsTitles {
+			text := groups.shown.longestNumbers[i] + "." // an equally long number can have a digit instead of a point
+			show(statsColumn+i, title, labelWidth(text)).Align = fyne.TextAlignTrailing
+		}
+	}
+
+	if s.state.shows(contentKey) && s.state.Per == "" {
 		show(contentColumn, "Content", 0).Width = 0
 	}
 	return f

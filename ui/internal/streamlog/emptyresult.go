@@ -77,6 +77,8 @@ func (v *View) emptyReason() string {
 		return "This stream is encrypted. Unlock it to search it."
 	case !search.complete():
 		return ""
+	case v.listing.selection.Changes != "":
+		return "No match has a value in " + nameLabel(v.state.Chart) + "."
 	case v.state.bounds != period{}:
 		return "Nothing matches in this period."
 	default:

@@ -1,6 +1,10 @@
 package streamlog
 
-import "hearth/ui/internal/widgets"
+import (
+	"slices"
+
+	"hearth/ui/internal/widgets"
+)
 
 // fieldSelect is a menu that chooses one field.
 type fieldSelect struct {
@@ -10,6 +14,7 @@ type fieldSelect struct {
 	none   string // the choice for no field
 	prefix string // of the other choices
 	choose func(field string)
+	modes  func() []widgets.Choice // if set, its choices precede the fields
 
 	fields fieldList
 	field  string // empty for none
@@ -23,6 +28,10 @@ func newFieldSelect(title, none, prefix string, choose func(field string)) *fiel
 
 func (s *fieldSelect) choices() ([]widgets.Choice, string) {
 	choices := []widgets.Choice{{Label: s.none, Checked: s.field == "", Choose: func() { s.choose("") }}}
+	if s.modes != nil {
+		choices = append(choices, s.modes()...)
+		choices[0].Checked = s.field == "" && !slices.ContainsFunc(choices[1:], func(c widgets.Choice) bool { return c.Checked })
+	}
 	for _, field := range s.fields.sorted(s.field) {
 		choices = append(choices, widgets.Choice{Label: s.prefix + nameLabel(field), Name: field, Checked: field == s.field, Choose: func() { s.choose(field) }})
 	}

@@ -96,6 +96,8 @@ func (v *View) summary() string {
 	groups := v.listing.groups
 	if groups != nil {
 		matches = groups.summary()
+	} else if v.listing.selection.Changes != "" {
+		matches = format.Plural(v.listing.total(), "change", "changes")
 	}
 
 	switch {

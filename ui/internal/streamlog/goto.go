@@ -49,8 +49,9 @@ func (g *goToField) find(text string) {
 		return
 	}
 
-	if g.state.Group != "" {
+	if g.state.showsGroups() {
 		g.state.leaveGroups(g.state.Search)
+		g.state.changed()
 	}
 	switch {
 	case target.Cursor != "":

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"hearth/internal/series"
 	"hearth/relay/browse"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"
@@ -16,12 +17,15 @@ const unsorted = -1
 // sortKeys returns the key of each column by which the groups can be sorted.
 func (s *state) sortKeys() []string {
 	keys := []string{valueColumn: valueKey, numberColumn: matchesKey, timeColumn: timeKey, columnCount - 1: ""}
-	fieldKeys := keys[fieldColumn:contentColumn]
+	fieldKeys := keys[fieldColumn:statsColumn]
 	for i, field := range s.fields() {
 		fieldKeys[i] = fieldKey(field)
 	}
 	if s.shows(contentKey) {
 		keys[contentColumn] = contentKey
+	}
+	if s.showsNumbers() {
+		copy(keys[statsColumn:], []string{"count", "min", "max", "mean"})
 	}
 	return keys
 }
@@ -58,13 +62,13 @@ func (v *View) applyOrder() {
 	header.Enable()
 }
 
-// sort puts rows into the table's order. Blank cells are last in both directions.
+// sort puts rows into the table's order. Blank cells are last in both directions. Periods start with the newest.
 func (t *groupTable) sort(rows []groupRow) {
 	slices.SortFunc(rows, func(a, b groupRow) int {
 		if order := a.compare(b, t.order); order != 0 {
 			return order
 		}
-		return a.compare(b, widgets.SortOrder{Column: valueColumn})
+		return a.compare(b, widgets.SortOrder{Column: valueColumn, Descending: t.per != ""})
 	})
 }
 
@@ -84,6 +88,12 @@ func (g groupRow) compare(other groupRow, o widgets.SortOrder) int {
 		order = cmp.Compare(g.Newest, other.Newest)
 	case contentColumn:
 		order = slices.CompareFunc(g.newest.content, other.newest.content, func(a, b widgets.Segment) int { return cmp.Compare(a.Text, b.Text) })
+	case statsColumn, statsColumn + 1, statsColumn + 2, statsColumn + 3:
+		number := func(s series.Stats) float64 {
+			return []float64{float64(s.Count), s.Min, s.Max, s.Mean()}[o.Column-statsColumn]
+		}
+		order = cmp.Compare(number(g.Stats), number(other.Stats))
+		blank, otherBlank = g.Stats.Count == 0, other.Stats.Count == 0
 	default:
 		a, b := g.newest.cells[o.Column-fieldColumn], other.newest.cells[o.Column-fieldColumn]
 		order = a.Compare(b)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"hearth/internal/series"
 	"hearth/relay/admin"
 	"hearth/relay/browse"
 	"hearth/ui/internal/format"
@@ -12,10 +13,11 @@ import (
 
 const noGroups = "No groups"
 
-// groupTable holds one row for each value of a field among the matches of a pass.
+// groupTable holds one row for each value of a field among the matches of a pass, or for each period.
 type groupTable struct {
 	field   string
-	columns []string // the fields that have a cell in each row
+	per     series.Unit // replaces field
+	columns []string    // the fields that have a cell in each row
 	query   browse.Query
 	onRows  func([]row) // receives the new rows of each step
 
@@ -40,12 +42,40 @@ type groupSnapshot struct {
 	times   timeRange
 	values  int
 	matches int
+
+	longestValue   string
+	longestNumbers [numberColumns]string
+}
+
+func (s *groupSnapshot) add(g groupRow) {
+	s.rows = append(s.rows, g)
+	s.times.add(g.newest.Time)
+	if g.Key != browse.NoValue {
+		s.values++
+	}
+
+	if len(g.Value) > len(s.longestValue) {
+		s.longestValue = g.Value
+	}
+	for i, text := range g.numbers() {
+		if len(text) > len(s.longestNumbers[i]) {
+			s.longestNumbers[i] = text
+		}
+	}
 }
 
 type groupRow struct {
 	browse.Group
 	newest  *row
 	earlier string // the field whose cell is from an earlier match, if any
+}
+
+// numbers returns the cells for the charted field's numbers, which are blank without a value.
+func (g groupRow) numbers() (cells [numberColumns]string) {
+	if g.Stats.Count == 0 {
+		return cells
+	}
+	return browse.StatsTexts(g.Stats)
 }
 
 func newGroupTable(field string, columns []string, q browse.Query, onRows func([]row)) *groupTable {
@@ -132,12 +162,8 @@ func (t *groupTable) snapshot(groups []browse.Group) groupSnapshot {
 
 	s := groupSnapshot{columns: t.formatted, names: t.names}
 	for _, g := range groups {
-		s.rows = append(s.rows, groupRow{Group: g, newest: t.newest[g.Key]})
-		s.times.add(t.newest[g.Key].Time)
+		s.add(groupRow{Group: g, newest: t.newest[g.Key]})
 		s.matches += int(g.Count)
-		if g.Key != browse.NoValue {
-			s.values++
-		}
 	}
 	return s
 }
@@ -209,6 +235,9 @@ func (t *groupTable) summary() string {
 	values := format.Plural(t.shown.values, "value", "values") + " of " + shortLabel(t.field)
 	if t.field == typeField {
 		values = format.Plural(t.shown.values, "type", "types")
+	}
+	if t.per != "" {
+		values = format.Plural(t.shown.values, string(t.per), string(t.per)+"s")
 	}
 	return values + " in " + format.Plural(t.shown.matches, "match", "matches")
 }

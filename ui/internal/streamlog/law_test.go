@@ -15,6 +15,7 @@ import (
 	"fyne.io/fyne/v2"
 	"github.com/google/go-cmp/cmp"
 
+	"hearth/internal/series"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/uitest"
 )
@@ -33,7 +34,8 @@ func (s fixture) table() []string {
 		lines = append(lines, fmt.Sprintf("%s: %d values in color %d", line.Name, line.Series.Len(), line.Color))
 	}
 	for i, text := range s.groupRows() {
-		lines = append(lines, fmt.Sprint(s.rows().position(i), " ", s.rows().Row(i).Cells[timeColumn], " ", text))
+		cells := s.rows().Row(i).Cells
+		lines = append(lines, fmt.Sprint(s.rows().position(i), " ", cells[timeColumn], " ", text, cells[statsColumn:contentColumn]))
 	}
 	return lines
 }
@@ -82,6 +84,8 @@ func actionsOn(s fixture, spy *scanSpy, r *rand.Rand) map[string]action {
 			s.filter.period.menu.SetSelected(pick(r, allTime, lastHour, today, lastNight, yesterday, lastWeek))
 		}),
 		"group":        live(func() { s.groupBy.choose(pick(r, "", "room", "type")) }),
+		"per":          live(func() { s.state.choosePer(pick(r, series.Units...)) }),
+		"changes":      live(s.state.toggleChanges),
 		"chart":        live(func() { s.chart.menu.choose(pick(r, "", "c", "w")) }),
 		"column":       live(func() { s.columnMenu.toggleColumn(pick(r, "c", "w", "room")) }),
 		"sort":         live(func() { s.columns.header.SortBy(pick(r, valueColumn, numberColumn, timeColumn, fieldColumn)) }),
@@ -107,7 +111,7 @@ func actionsOn(s fixture, spy *scanSpy, r *rand.Rand) map[string]action {
 		}),
 		"scroll": func() bool {
 			s.scroll(pick[float32](r, 90, -9000))
-			return s.state.Group == ""
+			return !s.state.showsGroups()
 		},
 		"click": pausing(func() { s.list.Select(r.IntN(3)) }),
 		"key":   pausing(func() { key(s.list, pick(r, fyne.KeyDown, fyne.KeyEnd, fyne.KeyReturn)) }),

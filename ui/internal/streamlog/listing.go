@@ -3,9 +3,11 @@ package streamlog
 import (
 	"context"
 	"errors"
+	"maps"
 	"reflect"
 	"slices"
 	"sort"
+	"time"
 
 	"hearth/relay/browse"
 	"hearth/ui/internal/shell"
@@ -46,6 +48,8 @@ type listing struct {
 	newer  []uint64 // later matches, ascending
 	cutoff uint64   // the oldest searched position once there are maxMatches; otherwise 0
 
+	lasted map[uint64]time.Duration // of the changes that have ended
+
 	hint    string // why nothing matches, if the entries show that
 	hintJob *shell.Job
 
@@ -57,7 +61,10 @@ type listing struct {
 }
 
 // needsSearch reports whether the rows of a selection depend on a pass.
-func needsSearch(q browse.Query) bool { return q.LatestBy != "" || isFiltered(q) || q.UserData }
+func needsSearch(q browse.Query) bool { return isReduced(q) || isFiltered(q) || q.UserData }
+
+// isReduced reports whether the rows of a selection are groups, periods or changes.
+func isReduced(q browse.Query) bool { return q.LatestBy+q.Changes != "" || q.Per != "" }
 
 func (l *listing) selects(q browse.Query) bool { return reflect.DeepEqual(l.selection, q) }
 
@@ -72,23 +79,30 @@ func isFiltered(q browse.Query) bool {
 
 // newConsumer returns the listing's part of a step.
 func (l *listing) newConsumer(round *browse.Round, backward bool) consumer {
-	if l.groups != nil {
+	switch {
+	case l.groups == nil:
+		return l.newMatchConsumer(round, backward)
+	case l.groups.per != "":
+		return l.groups.newPeriodConsumer(round, backward)
+	default:
 		return l.groups.newConsumer(l.search, backward)
 	}
-	return l.newMatchConsumer(round, backward)
 }
 
 // newMatchConsumer collects the positions of matches. It also keeps the first rows, because loading
 // rare matches would repeat the search.
 func (l *listing) newMatchConsumer(round *browse.Round, backward bool) consumer {
-	var positions []uint64
+	var positions, repeats []uint64
 	var rows []row
+	lasted := map[uint64]time.Duration{}
 	fields := l.fields
 	round.List = !backward || !l.truncated()
 	round.Rows = max(0, min(pageRows, cachedRows-l.total()))
 
 	visit := func(found browse.Found) {
 		positions = append(positions, found.Positions...)
+		repeats = append(repeats, found.Repeats...)
+		maps.Copy(lasted, found.Lasted)
 		for _, r := range found.Rows[:min(len(found.Rows), round.Rows)] {
 			rows = append(rows, newRow(r, l.query, fields, ""))
 			round.Rows--
@@ -100,6 +114,8 @@ func (l *listing) newMatchConsumer(round *browse.Round, backward bool) consumer 
 		} else {
 			l.newer = append(l.newer, positions...)
 		}
+		maps.Copy(l.lasted, lasted)
+		l.drop(repeats)
 		if slices.Equal(fields, l.fields) {
 			l.store(rows)
 		}
@@ -108,6 +124,21 @@ func (l *listing) newMatchConsumer(round *browse.Round, backward bool) consumer 
 		}
 	}
 	return consumer{visit, func(context.Context, *browse.Summary) (func(), error) { return apply, nil }}
+}
+
+// drop removes the reports that counted as changes until the search found an older report with their value.
+func (l *listing) drop(repeats []uint64) {
+	if len(repeats) == 0 {
+		return
+	}
+
+	slices.Sort(repeats)
+	isRepeat := func(position uint64) bool {
+		_, found := slices.BinarySearch(repeats, position)
+		return found
+	}
+	l.older = slices.DeleteFunc(l.older, isRepeat)
+	l.newer = slices.DeleteFunc(l.newer, isRepeat)
 }
 
 // explainEmpty starts to look for the cause of a search without matches so far, once.
@@ -303,6 +334,9 @@ func (l *listing) load(position uint64) {
 	fields := l.fields
 	q := l.query
 	q.After, q.Before = l.match(last)-1, l.match(first)+1
+	for n := last; n >= first && l.selection.Changes != ""; n-- {
+		q.Only = append(q.Only, l.match(n))
+	}
 	l.job = l.env.StartJob(func(ctx context.Context) (func(), error) {
 		rows, err := readRows(ctx, l.reader, q, fields, last-first+1)
 		return func() {

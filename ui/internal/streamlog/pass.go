@@ -146,7 +146,7 @@ func (p *pass) needsOlder() bool { return !p.complete() && (p.chart != nil || !p
 // prefersNewer gives every other step to new entries, so that they appear during a long pass.
 // Paused groups must wait, because the next backward step would show the new entries too.
 func (p *pass) prefersNewer() bool {
-	pausedGroups := p.query.LatestBy != "" && p.paused()
+	pausedGroups := p.listing != nil && p.listing.groups != nil && p.paused()
 	return p.wentBack && p.newest < p.head && !pausedGroups
 }
 
@@ -164,7 +164,7 @@ func (p *pass) step() {
 	if p.listing != nil {
 		st.consumers = append(st.consumers, p.listing.newConsumer(&st.round, backward))
 	}
-	if p.chart != nil { // follows the groups, which name its lines
+	if p.chart != nil { // follows the groups, which rename its lines
 		st.consumers = append(st.consumers, p.chart.newConsumer(&st.round))
 		st.duration = chartStepTime
 	}

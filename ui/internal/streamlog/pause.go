@@ -3,7 +3,7 @@ package streamlog
 // paused reports whether the rows stay in place when entries arrive. Groups are a table of the
 // present wherever they are scrolled to.
 func (v *View) paused() bool {
-	scrolledBack := v.state.Group == "" && v.list.GetScrollOffset() > 0
+	scrolledBack := !v.state.showsGroups() && v.list.GetScrollOffset() > 0
 	return v.held || v.pane.position != 0 || scrolledBack
 }
 
@@ -13,7 +13,7 @@ func (v *View) togglePause() {
 	if !v.held {
 		v.goTo.clear()
 	}
-	if !v.held && v.state.Group == "" {
+	if !v.held && !v.state.showsGroups() {
 		v.list.ScrollToTop()
 	}
 	v.closeEntry()

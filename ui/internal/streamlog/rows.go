@@ -91,7 +91,11 @@ func (v *logRows) Row(i int) widgets.RowState {
 	if !ok {
 		return widgets.RowState{Cells: []string{numberColumn: format.Number(position), timeColumn: "…"}}
 	}
-	return v.entryRow(r)
+
+	state := v.entryRow(r)
+	lasted, ended := v.listing.lasted[position]
+	state.Cells[statsColumn] = (&browse.Change{Lasted: lasted, Ended: ended}).String()
+	return state
 }
 
 func (v *logRows) groupRow(g groupRow) widgets.RowState {
@@ -103,7 +107,12 @@ func (v *logRows) groupRow(g groupRow) widgets.RowState {
 	}
 
 	state.Cells[numberColumn] = format.Number(g.Count)
-	state.Cells[valueColumn] = v.columns.label(valueColumn, names, groupLabel(g.Group, groups.field))
+	state.Cells[valueColumn] = g.Value
+	if groups.per == "" {
+		state.Cells[valueColumn] = v.columns.label(valueColumn, names, groupLabel(g.Group, groups.field))
+	}
+	numbers := g.numbers()
+	copy(state.Cells[statsColumn:], numbers[:])
 
 	if g.Key == browse.NoValue {
 		state.Colors[valueColumn] = style.ColorMuted

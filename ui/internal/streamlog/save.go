@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"strings"
 
+	"fyne.io/fyne/v2"
+
 	"hearth/internal/base/durable"
 	"hearth/relay/browse"
 	"hearth/ui/internal/format"
@@ -16,10 +18,15 @@ import (
 )
 
 func (v *View) chooseFormat() {
-	widgets.ShowMenu(v.footer.save,
-		widgets.NewMenuItem("CSV, for a spreadsheet", func() { v.chooseFile(".csv") }),
-		widgets.NewMenuItem("JSON lines, exact", func() { v.chooseFile(".jsonl") }),
-	)
+	periods := v.state.Per != ""
+	items := []*fyne.MenuItem{
+		widgets.NewMenuItem("CSV, for a spreadsheet", func() { v.chooseFile(".csv", periods) }),
+		widgets.NewMenuItem("JSON lines, exact", func() { v.chooseFile(".jsonl", periods) }),
+	}
+	if !periods && v.state.showsGroups() && v.state.showsNumbers() {
+		items = append(items, widgets.NewMenuItem("CSV of the numbers", func() { v.chooseFile(".csv", true) }))
+	}
+	widgets.ShowMenu(v.footer.save, items...)
 }
 
 // saveTitle says what the button saves.
@@ -30,10 +37,12 @@ func (v *View) saveTitle() string {
 	return "Save matches"
 }
 
-// chooseFile asks where to save the matches. A typed extension overrides the suggested format.
-func (v *View) chooseFile(extension string) {
+// chooseFile asks where to save the matches, or their numbers. A typed extension overrides the suggested format.
+func (v *View) chooseFile(extension string, numbers bool) {
 	title := v.saveTitle()
-	if v.state.Group != "" {
+	if numbers {
+		title = "Save the numbers"
+	} else if v.state.showsGroups() {
 		title = "Save " + newestOfEach(v.state.Group)
 	}
 	if v.Unlocked() {
@@ -51,12 +60,13 @@ func (v *View) chooseFile(extension string) {
 			shell.ShowNotSaved(w)
 			return
 		}
-		v.save(title, path)
+		v.save(title, path, numbers)
 	})
 }
 
-// save writes the matches to path, which is unchanged on failure. Of each group, it writes the newest match.
-func (v *View) save(title, path string) {
+// save writes the matches or their numbers to path, which is unchanged on failure. Of each group,
+// it writes the newest match.
+func (v *View) save(title, path string, numbers bool) {
 	fileFormat := browse.JSONLines
 	if strings.EqualFold(filepath.Ext(path), ".csv") {
 		fileFormat = browse.CSVWith(browse.Columns{Names: v.state.fields()})
@@ -64,12 +74,17 @@ func (v *View) save(title, path string) {
 	reader := v.reader
 	kind := v.kind
 	query := v.listing.selection
+	field := v.state.Chart
 
 	transfer := shell.Transfer{Title: title, Noun: "Saving", Amount: percent}
 	transfer.Run(v.env, widgets.WindowOf(v.Content), func(ctx context.Context, progress func(done, total uint64)) (string, error) {
 		var count uint64
 		err := durable.Replace(path, func(f *os.File) (err error) {
-			count, err = reader.Save(ctx, f, fileFormat, query, progress)
+			if numbers {
+				count, err = reader.SaveStats(ctx, f, fileFormat, query, field, progress)
+			} else {
+				count, err = reader.Save(ctx, f, fileFormat, query, progress)
+			}
 			return cmp.Or(err, ctx.Err()) // Cancel keeps the old file
 		})
 		if err != nil {
@@ -77,7 +92,9 @@ func (v *View) save(title, path string) {
 		}
 
 		saved := kind.count(count)
-		if query.LatestBy != "" {
+		if numbers {
+			saved = format.Plural(count, "row", "rows")
+		} else if query.LatestBy != "" && query.Changes == "" {
 			saved += ", " + newestOfEach(query.LatestBy) + ","
 		}
 		result := fmt.Sprintf("Saved %s to\n%s", saved, path)

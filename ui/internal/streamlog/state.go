@@ -10,6 +10,7 @@ import (
 	"unicode/utf8"
 
 	"hearth/internal/base/input"
+	"hearth/internal/series"
 	"hearth/relay/browse"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
@@ -52,6 +53,9 @@ func (s *state) normalize() {
 	s.Columns = firstDistinct(named, maxChosenColumns)
 	s.Lines = firstDistinct(s.Lines, browse.MaxLines)
 
+	if !slices.Contains(series.Units, s.Per) || s.Group != "" || s.OnlyChanges {
+		s.Per = ""
+	}
 	if !s.hasGrouping() {
 		s.ChartLines = shell.ChartLines{}
 	}
@@ -72,13 +76,27 @@ func firstDistinct[T comparable](list []T, n int) (values []T) {
 }
 
 // hasGrouping reports whether the view shows groups, or leads back to groups.
-func (s *state) hasGrouping() bool { return s.Group != "" || s.Back.Group != "" }
+func (s *state) hasGrouping() bool { return s.Group != "" || s.Per != "" || s.Back != shell.Grouping{} }
+
+// showsGroups reports whether the rows are groups or periods. Changes are a log, also within groups.
+func (s *state) showsGroups() bool { return s.Per != "" || s.Group != "" && s.changedField() == "" }
+
+// showsNumbers reports whether groups get columns for the numbers of the charted field.
+func (s *state) showsNumbers() bool { return s.Chart != "" && (s.Per != "" || s.shows(numbersKey)) }
+
+// changedField returns the field whose repeats the log omits, or "".
+func (s *state) changedField() string {
+	if !s.OnlyChanges {
+		return ""
+	}
+	return s.Chart
+}
 
 // query returns the query for the matches and their groups within a period.
 func (s *state) query(p period) browse.Query {
 	q := browse.Query{
 		Search: strings.TrimSpace(s.Search), Types: s.Types, Actor: s.Writer, UserData: s.HideRelayEvents,
-		Since: p.since, Until: input.EndOfSecond(p.until), LatestBy: s.Group,
+		Since: p.since, Until: input.EndOfSecond(p.until), LatestBy: s.Group, Per: s.Per, Changes: s.changedField(),
 	}
 	if p.last != 0 {
 		q.After, q.Before = p.first-1, p.last+1
@@ -94,7 +112,22 @@ func (s *state) choosePeriod(p shell.ViewPeriod) {
 // chooseChart draws a field, or none for "", and gives it a column.
 func (s *state) chooseChart(field string) {
 	s.Chart = field
+	s.OnlyChanges = s.OnlyChanges && field != ""
 	s.setShown(chartKey, true)
+	s.changed()
+}
+
+func (s *state) toggleChanges() {
+	s.OnlyChanges = !s.OnlyChanges
+	s.changed()
+}
+
+// choosePer groups by hour, day or month.
+func (s *state) choosePer(unit series.Unit) {
+	s.Per = unit
+	s.Group = ""
+	s.OnlyChanges = false
+	s.Back = shell.Grouping{}
 	s.changed()
 }
 
@@ -104,15 +137,21 @@ func (s *state) chooseGroup(field string) {
 		s.ChartLines = shell.ChartLines{}
 	}
 	s.Group = field
+	s.Per = ""
 	s.Back = shell.Grouping{}
 	s.changed()
 }
 
-// leaveGroups ends the grouping, and notes the way back to the groups of a search.
+// leaveGroups ends the grouping, and notes the way back to the groups of a search. It does
+// not call changed.
 func (s *state) leaveGroups(search string) {
 	s.Back = shell.Grouping{Group: s.Group, Search: search}
+	if s.Per != "" {
+		s.Back.Per = s.Per
+		s.Back.Period = s.Period
+	}
 	s.Group = ""
-	s.changed()
+	s.Per = ""
 }
 
 // addTerm extends the search. It does not call changed.
@@ -139,7 +178,9 @@ func (s *state) lift() {
 	s.lifted = s.kept()
 	s.clearFilter()
 	s.HideRelayEvents = false
+	s.OnlyChanges = false
 	s.Group = ""
+	s.Per = ""
 	s.Back = shell.Grouping{}
 	s.changed()
 }
@@ -151,11 +192,13 @@ func (s *state) kept() shell.StreamView {
 	view.Writer = cmp.Or(view.Writer, s.lifted.Writer)
 	view.Period = cmp.Or(view.Period, s.lifted.Period)
 	view.HideRelayEvents = view.HideRelayEvents || s.lifted.HideRelayEvents
+	view.OnlyChanges = view.OnlyChanges || s.lifted.OnlyChanges && s.Per == ""
 	if view.Types == nil {
 		view.Types = s.lifted.Types
 	}
 	if !s.hasGrouping() {
 		view.Group = s.lifted.Group
+		view.Per = s.lifted.Per
 		view.Sort = s.lifted.Sort
 		view.Back = s.lifted.Back
 		view.ChartLines = s.lifted.ChartLines
@@ -166,7 +209,7 @@ func (s *state) kept() shell.StreamView {
 // backLabel names the place to which goBack leads, or returns "".
 func (s *state) backLabel() string {
 	switch {
-	case s.Back.Group != "":
+	case s.Back != shell.Grouping{}:
 		return "‹ Groups"
 	case !reflect.DeepEqual(s.kept(), s.StreamView):
 		return "‹ Back"
@@ -177,13 +220,19 @@ func (s *state) backLabel() string {
 
 // goBack undoes leaveGroups, or else lift.
 func (s *state) goBack() {
-	if s.Back.Group == "" {
+	if s.Back == (shell.Grouping{}) {
 		s.set(s.kept())
 		s.changed()
 		return
 	}
 
 	s.Search = s.Back.Search
+	if s.Back.Per != "" {
+		s.setPeriod(s.Back.Period)
+		s.choosePer(s.Back.Per)
+		return
+	}
+	s.OnlyChanges = false
 	s.chooseGroup(s.Back.Group)
 }
 
@@ -198,6 +247,9 @@ func (s *state) setShown(key string, shown bool) {
 
 // fields returns the fields that have a column: the charted field, and then the chosen fields.
 func (s *state) fields() []string {
+	if s.Per != "" {
+		return nil
+	}
 	if s.Chart == "" || !s.shows(chartKey) || slices.Contains(s.Columns, s.Chart) {
 		return s.Columns
 	}

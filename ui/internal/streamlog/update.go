@@ -2,6 +2,7 @@ package streamlog
 
 import (
 	"slices"
+	"time"
 )
 
 // manyGroups is the number of groups above which a summary may lack their entries. A new pass is then
@@ -47,7 +48,7 @@ func (v *View) endsEntry() bool {
 	if v.listing == nil || v.listing.selects(q) {
 		return false
 	}
-	return isFiltered(q) || q.LatestBy != "" || q.UserData && q.SkipsEvent(v.pane.entry.Record)
+	return isFiltered(q) || isReduced(q) || q.UserData && q.SkipsEvent(v.pane.entry.Record)
 }
 
 // needsNewListing reports whether the listing cannot serve the state. Groups share the chart's pass,
@@ -60,7 +61,7 @@ func (v *View) needsNewListing() bool {
 		return true
 	case l.groups == nil:
 		return false
-	case s.Chart != "" && s.Chart != v.chart.field():
+	case s.Chart != v.chart.field() && (s.Chart != "" || s.Per != ""): // periods without values have no row
 		return true
 	default:
 		return l.groups.latest.values > manyGroups && !slices.Equal(s.fields(), l.fields)
@@ -92,15 +93,18 @@ func (v *View) newListing(p period) *listing {
 	selection := v.state.query(p)
 	query := selection
 	query.LatestBy = ""
+	query.Changes = ""
+	query.Per = ""
 	query.Preview = true
 	l := &listing{
 		env: v.env, reader: v.reader, selection: selection, query: query, fields: v.state.fields(),
 		onRows: v.onRows, onChange: v.render,
-		head: v.stream.Head, top: v.stream.Head, rows: map[uint64]row{},
+		head: v.stream.Head, top: v.stream.Head, rows: map[uint64]row{}, lasted: map[uint64]time.Duration{},
 	}
 
-	if v.state.Group != "" {
+	if v.state.showsGroups() {
 		l.groups = newGroupTable(v.state.Group, l.fields, query, v.onRows)
+		l.groups.per = v.state.Per
 	}
 	if needsSearch(selection) {
 		l.search = v.newPass(selection)

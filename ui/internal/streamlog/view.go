@@ -86,8 +86,10 @@ func New(env *shell.Env, onChange func()) *View {
 	v.filter = newFilter(env, v.state)
 	v.filter.text.OnSubmitted = widgets.GuardArg(v.focusMatches)
 	v.goTo = newGoToField(env, v.state, v.banner)
-	v.groupBy = newFieldSelect("Group by", noGroups, "By ", v.state.chooseGroup)
+	v.groupBy = newFieldSelect(groupTitle(""), noGroups, "By ", v.state.chooseGroup)
+	v.groupBy.modes = v.perChoices
 	v.chart = newChart(v.state, v.openPoint, v.keepLines)
+	v.chart.menu.modes = v.changeChoices
 	v.columnMenu = newColumnMenu(v.state, v.banner.showError)
 	v.backButton = widgets.NewButton("", v.goBack)
 	v.toolbar = newToolbar(v)
@@ -298,6 +300,7 @@ func (v *View) showFieldMenus(shown bool) {
 func (v *View) renderControls() {
 	v.filter.render()
 	v.chart.menu.set(v.state.Chart)
+	v.groupBy.title = groupTitle(v.state.Per)
 	v.groupBy.set(v.state.Group)
 	v.columnMenu.Update()
 	if v.needsFieldMenus() {

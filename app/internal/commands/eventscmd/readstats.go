@@ -11,21 +11,22 @@ import (
 )
 
 // printStats prints the numbers of a field.
-func (p *printer) printStats(ctx context.Context, r *browse.Reader, q browse.Query, field string) error {
-	rows, err := r.Stats(ctx, q, field, func(_, _ uint64) {})
-	if err != nil {
+func (p *printer) printStats(ctx context.Context, r *browse.Reader, q browse.Query, field string) (err error) {
+	noProgress := func(_, _ uint64) {}
+	if p.csv || p.json {
+		format := browse.JSONLines
+		if p.csv {
+			format = browse.CSV
+		}
+		p.records, err = r.SaveStats(ctx, &p.lines, format, q, field, noProgress)
 		return err
 	}
 
-	p.records += uint64(len(rows))
-	switch {
-	case p.csv:
-		return browse.WriteStats(&p.lines, browse.CSV, field, rows)
-	case p.json:
-		return browse.WriteStats(&p.lines, browse.JSONLines, field, rows)
-	case len(rows) == 0:
-		return nil
+	rows, err := r.Stats(ctx, q, field, noProgress)
+	if err != nil || len(rows) == 0 {
+		return err
 	}
+	p.records = uint64(len(rows))
 
 	table := terminal.NewTable(p.out)
 	printRow := func(group, period, numbers string) {
