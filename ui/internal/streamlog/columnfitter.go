@@ -101,9 +101,8 @@ func (f columnFitter) fitFields() (crowdedOut int) {
 	f.hideFor(numberColumn, 0)
 
 	for _, i := range []int{0, 3, 1, 2} { // the count goes first, and the extremes last
-		if c := &f.columns[statsColumn+i]; f.grouped && !c.Hidden && f.spare() < 0 {
-			c.Hidden = true
-			crowdedOut++
+		if f.grouped {
+			f.hideFor(statsColumn+i, 0)
 		}
 	}
 

@@ -85,7 +85,7 @@ func TestNewestPartAppearsFirst(t *testing.T) {
 	gate.upTo = 3000
 	s.groupBy.choose("room")
 	s.afterFirstStep(func() {
-		uitest.WantText(t, s.Content, "in 1,000 matches, searching… 25 %", "hall Choose lines… 3,000 3,200 3,400 3,600 3,800 4,000")
+		uitest.WantText(t, s.Content, "in 1,000 matches, searching… 25 %", "hall Choose lines… Count 1,000", "3500.50 3,000 3,200 3,400 3,600 3,800 4,000")
 		s.wantLines(map[string]int{"attic": 500, "hall": 500})
 		s.Close() // only this ends the next step
 	})

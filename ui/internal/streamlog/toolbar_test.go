@@ -33,6 +33,7 @@ func TestOnlyTheWidthDecidesTheToolbarsLines(t *testing.T) {
 		s.state.chooseChart(long)
 		s.state.chooseGroup(long)
 		s.state.leaveGroups("")
+		s.state.changed()
 		s.tap("Pause")
 		if got := lines(); !slices.Equal(got, want) {
 			t.Errorf("at %v, the lines are at %v, want %v", width, got, want)
