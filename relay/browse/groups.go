@@ -32,6 +32,7 @@ type Group struct {
 	Stats   series.Stats // of the values for the chart
 
 	exact   string // the value as it is stored, unless it is too long for a term
+	named   uint64 // the position that has supplied the value
 	sortKey sortKey
 }
 

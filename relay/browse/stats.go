@@ -92,10 +92,10 @@ func (s *Summary) StatsRows() []StatsRow {
 	return rows
 }
 
-// NameGroups gives its value to each group that has values for the chart.
+// NameGroups names each group that has values for the chart, as its newest match spells it.
 func (s *Summary) NameGroups(ctx context.Context) error {
 	for key, g := range s.groups {
-		if key == NoValue || g.Charted == 0 || g.Value != "" {
+		if key == NoValue || g.Charted == 0 || g.named == g.Newest {
 			continue
 		}
 		if _, err := s.Newest(ctx, key); err != nil {

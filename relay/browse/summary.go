@@ -344,6 +344,7 @@ func (s *Summary) Newest(ctx context.Context, key admin.GroupKey) (record Record
 	}
 
 	s.grouper.label(g, record.document())
+	g.named = g.Newest
 	return record, nil
 }
 

@@ -164,7 +164,7 @@ func (p *pass) step() {
 	if p.listing != nil {
 		st.consumers = append(st.consumers, p.listing.newConsumer(&st.round, backward))
 	}
-	if p.chart != nil { // follows the groups, which rename its lines
+	if p.chart != nil { // follows the groups, which name its lines
 		st.consumers = append(st.consumers, p.chart.newConsumer(&st.round))
 		st.duration = chartStepTime
 	}

@@ -111,8 +111,10 @@ func (v *logRows) groupRow(g groupRow) widgets.RowState {
 	if groups.per == "" {
 		state.Cells[valueColumn] = v.columns.label(valueColumn, names, groupLabel(g.Group, groups.field))
 	}
-	numbers := g.numbers()
-	copy(state.Cells[statsColumn:], numbers[:])
+	if v.state.showsNumbers() {
+		numbers := g.numbers()
+		copy(state.Cells[statsColumn:], numbers[:])
+	}
 
 	if g.Key == browse.NoValue {
 		state.Colors[valueColumn] = style.ColorMuted
