@@ -86,8 +86,8 @@ func TestRenderersAreGuarded(t *testing.T) {
 				switch n := n.(type) {
 				case *ast.Ident:
 					guarded = guarded || n.Name == "guardRenderer" || n.Name == "newRasterRenderer"
-				case *ast.SelectorExpr: // Fyne's renderer only delegates
-					guarded = guarded || n.Sel.Name == "NewSimpleRenderer"
+				case *ast.SelectorExpr: // Fyne's renderer only delegates, and the focus ring guards
+					guarded = guarded || n.Sel.Name == "NewSimpleRenderer" || n.Sel.Name == "WrapRenderer"
 				}
 				return true
 			})

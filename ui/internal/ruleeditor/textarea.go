@@ -5,14 +5,13 @@ import (
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/driver/desktop"
-	"fyne.io/fyne/v2/widget"
 
 	"hearth/ui/internal/widgets"
 )
 
 // textArea is a multi-line text field that wraps long lines.
 type textArea struct {
-	widget.Entry
+	widgets.BaseEntry
 }
 
 func newTextArea() *textArea {

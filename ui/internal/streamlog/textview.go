@@ -33,6 +33,7 @@ type textView struct {
 	lines  []textLine
 	match  int // the index of the current match
 	onMenu textMenuFunc
+	ring   widgets.FocusRing
 
 	anchor, caret int // the ends of the selection, as offsets in Text
 	dragging      bool
@@ -49,6 +50,17 @@ func newTextView(onMenu textMenuFunc) *textView {
 	t.UpdateItem = func(i int, o fyne.CanvasObject) { update(i, o.(*textRow).row) }
 	t.ExtendBaseWidget(t)
 	return t
+}
+
+// FocusGained shows the ring around all lines, because no line is selected.
+func (t *textView) FocusGained() { t.ring.SetFocused(true) }
+
+// FocusLost implements fyne.Focusable.
+func (t *textView) FocusLost() { t.ring.SetFocused(false) }
+
+// CreateRenderer implements fyne.Widget.
+func (t *textView) CreateRenderer() fyne.WidgetRenderer {
+	return t.ring.WrapRenderer(t.RowList.CreateRenderer())
 }
 
 func textWidth(text string) float32 {
@@ -161,8 +173,7 @@ func (t *textView) Row(i int) widgets.RowState {
 		segments = slices.Insert(segments, 0, widgets.Segment{Text: strings.Repeat(" ", line.indent), Color: style.ColorNone})
 	}
 
-	focusMark := widgets.GroupLine{Above: t.HasFocus(), Results: t.HasFocus()}
-	return widgets.RowState{Segments: segments, GroupLine: focusMark}
+	return widgets.RowState{Segments: segments}
 }
 
 // nameLen returns the length of the member name that starts a line of indented JSON, or 0.

@@ -5,6 +5,7 @@ const (
 	Gap            = 16 // between cards, and their padding
 	SmallGap       = 8  // between related items
 	CornerRadius   = 8  // of cards
+	ControlRadius  = 6  // of buttons, fields and the focus ring
 	RowHeight      = 36 // without the separator
 	DenseRowHeight = 31 // 32 with the separator; see widgets.MaxRows
 )

@@ -56,7 +56,7 @@ var palette = map[fyne.ThemeColorName]colorPair{
 	theme.ColorNamePrimary:             {0xC2541BFF, 0xF08A4BFF},
 	theme.ColorNameForegroundOnPrimary: {0xFFFFFFFF, 0x24150CFF},
 	theme.ColorNameHyperlink:           {0xC2541BFF, 0xF08A4BFF},
-	theme.ColorNameFocus:               {0x26221D66, 0x7E614E83}, // visible on any button, and unlike the accent
+	theme.ColorNameFocus:               {0xC2541B73, 0xF08A4B59}, // for radio buttons and links, which cannot have widgets.FocusRing
 	theme.ColorNameSelection:           {0xC2541B38, 0xF08A4B4D},
 	theme.ColorNameHover:               {0x26221D0D, 0xECE6DF12},
 	theme.ColorNamePressed:             {0x26221D1F, 0xECE6DF24},
@@ -92,8 +92,8 @@ var sizes = map[fyne.ThemeSizeName]float32{
 	theme.SizeNameSeparatorThickness: 1,
 	theme.SizeNameInlineIcon:         16,
 	theme.SizeNameInputBorder:        1,
-	theme.SizeNameInputRadius:        6,
-	theme.SizeNameButtonRadius:       6,
+	theme.SizeNameInputRadius:        ControlRadius,
+	theme.SizeNameButtonRadius:       ControlRadius,
 	theme.SizeNameSelectionRadius:    0,
 	theme.SizeNameDialogRadius:       CornerRadius,
 	theme.SizeNamePopupRadius:        CornerRadius,

@@ -5,28 +5,28 @@ import (
 	"fyne.io/fyne/v2/canvas"
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
+
+	"hearth/ui/internal/style"
 )
 
-// ringWidth is the thickness of the focus ring.
-const ringWidth = 2
-
-// Button shows the keyboard focus as a ring. Fyne's button tints itself, and then looks disabled.
+// Button is a button with the focus ring.
 type Button struct {
 	widget.Button
-	focused bool
+	ring FocusRing
 }
 
 // FocusGained implements fyne.Focusable.
-func (b *Button) FocusGained() { b.focused = true; b.Refresh() }
+func (b *Button) FocusGained() { b.ring.SetFocused(true); b.Refresh() }
 
 // FocusLost implements fyne.Focusable.
-func (b *Button) FocusLost() { b.focused = false; b.Refresh() }
+func (b *Button) FocusLost() { b.ring.SetFocused(false); b.Refresh() }
 
 // CreateRenderer implements fyne.Widget.
 func (b *Button) CreateRenderer() fyne.WidgetRenderer {
-	return guardRenderer(&buttonRenderer{WidgetRenderer: b.Button.CreateRenderer(), button: b})
+	return b.ring.WrapRenderer(&buttonRenderer{WidgetRenderer: b.Button.CreateRenderer(), button: b})
 }
 
+// buttonRenderer leaves a gap inside the ring, which has the color of a primary button.
 type buttonRenderer struct {
 	fyne.WidgetRenderer
 	button *Button
@@ -34,10 +34,10 @@ type buttonRenderer struct {
 
 func (r *buttonRenderer) Refresh() {
 	if background, ok := r.Objects()[0].(*canvas.Rectangle); ok {
-		background.StrokeColor = theme.ColorForWidget(theme.ColorNameForeground, r.button)
+		background.StrokeColor = theme.Color(style.ColorSurface)
 		background.StrokeWidth = 0
-		if r.button.focused {
-			background.StrokeWidth = ringWidth
+		if r.button.ring.focused {
+			background.StrokeWidth = 2 * ringWidth
 		}
 	}
 	r.WidgetRenderer.Refresh()

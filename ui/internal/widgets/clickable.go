@@ -12,9 +12,10 @@ import (
 // Clickable is a container that can be tapped, focused and marked as selected.
 type Clickable struct {
 	widget.BaseWidget
-	onTap                      func()
-	selected, hovered, focused bool
-	background                 *Panel
+	onTap             func()
+	selected, hovered bool
+	ring              FocusRing
+	background        *Panel
 }
 
 // NewClickable wraps content and calls onTap when it is activated.
@@ -27,7 +28,7 @@ func NewClickable(content fyne.CanvasObject, onTap func()) *Clickable {
 
 func (c *Clickable) configure(content fyne.CanvasObject, onTap func()) {
 	c.onTap = Guard(onTap)
-	c.background = NewPanel(style.ColorNone, style.ColorNone, 6, content)
+	c.background = NewPanel(style.ColorNone, style.ColorNone, style.ControlRadius, content)
 }
 
 // SetSelected turns the selection highlight on or off.
@@ -37,20 +38,14 @@ func (c *Clickable) SetSelected(selected bool) {
 }
 
 func (c *Clickable) restyle() {
-	fill, border := style.ColorNone, style.ColorNone
+	fill := style.ColorNone
 	switch {
 	case c.selected:
 		fill = style.ColorTint
 	case c.hovered:
 		fill = theme.ColorNameHover
 	}
-	if c.focused {
-		border = theme.ColorNamePrimary
-	}
-	if c.background.fill != fill || c.background.border != border {
-		c.background.fill, c.background.border = fill, border
-		c.background.Refresh()
-	}
+	c.background.SetFill(fill)
 }
 
 // Tapped implements fyne.Tappable.
@@ -69,10 +64,10 @@ func (c *Clickable) MouseMoved(*desktop.MouseEvent) {}
 func (c *Clickable) MouseOut() { c.hovered = false; c.restyle() }
 
 // FocusGained implements fyne.Focusable.
-func (c *Clickable) FocusGained() { c.focused = true; c.restyle() }
+func (c *Clickable) FocusGained() { c.ring.SetFocused(true) }
 
 // FocusLost implements fyne.Focusable.
-func (c *Clickable) FocusLost() { c.focused = false; c.restyle() }
+func (c *Clickable) FocusLost() { c.ring.SetFocused(false) }
 
 // TypedKey activates the widget on Space or Enter and forwards other keys.
 func (c *Clickable) TypedKey(e *fyne.KeyEvent) {
@@ -89,5 +84,5 @@ func (c *Clickable) TypedRune(r rune) { ForwardRune(c, r) }
 
 // CreateRenderer implements fyne.Widget.
 func (c *Clickable) CreateRenderer() fyne.WidgetRenderer {
-	return widget.NewSimpleRenderer(c.background)
+	return c.ring.WrapRenderer(widget.NewSimpleRenderer(c.background))
 }

@@ -2,25 +2,21 @@ package widgets
 
 import (
 	"cmp"
-	"image/color"
-	"slices"
 
 	"fyne.io/fyne/v2"
-	"fyne.io/fyne/v2/canvas"
 	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 )
 
-// DropDown is a drop-down list with a border and a focus ring. Fyne's Select shows focus
-// with a gray fill, which looks disabled.
+// DropDown is a drop-down list with a border and a focus ring.
 type DropDown struct {
 	widget.Select
 
 	// Current is the selected option, if Selected is only its short form.
 	Current string
 
-	focused bool
-	menu    *widget.PopUp // nil until opened
+	Ring FocusRing
+	menu *widget.PopUp // nil until opened
 }
 
 // NewDropDown returns a drop-down list with a guarded callback.
@@ -33,10 +29,10 @@ func NewDropDown(options []string, onChange func(string)) *DropDown {
 }
 
 // FocusGained implements fyne.Focusable.
-func (d *DropDown) FocusGained() { d.focused = true; d.Refresh() }
+func (d *DropDown) FocusGained() { d.Ring.SetFocused(true) }
 
 // FocusLost implements fyne.Focusable.
-func (d *DropDown) FocusLost() { d.focused = false; d.Refresh() }
+func (d *DropDown) FocusLost() { d.Ring.SetFocused(false) }
 
 // Tapped opens the list.
 func (d *DropDown) Tapped(*fyne.PointEvent) {
@@ -76,36 +72,6 @@ func (d *DropDown) TypedKey(e *fyne.KeyEvent) {
 
 // CreateRenderer implements fyne.Widget.
 func (d *DropDown) CreateRenderer() fyne.WidgetRenderer {
-	r := &dropDownRenderer{WidgetRenderer: d.Select.CreateRenderer(), list: d, border: canvas.NewRectangle(color.Transparent)}
-	r.objects = append(slices.Clone(r.WidgetRenderer.Objects()), r.border)
-	r.paintBorder()
-	return guardRenderer(r)
-}
-
-type dropDownRenderer struct {
-	fyne.WidgetRenderer
-	list    *DropDown
-	border  *canvas.Rectangle
-	objects []fyne.CanvasObject
-}
-
-func (r *dropDownRenderer) Objects() []fyne.CanvasObject { return r.objects }
-
-func (r *dropDownRenderer) Layout(size fyne.Size) {
-	r.WidgetRenderer.Layout(size)
-	r.border.Resize(size)
-}
-
-func (r *dropDownRenderer) Refresh() {
-	r.WidgetRenderer.Refresh()
-	r.paintBorder()
-}
-
-func (r *dropDownRenderer) paintBorder() {
-	r.border.StrokeColor, r.border.StrokeWidth = theme.Color(theme.ColorNameInputBorder), 1
-	if r.list.focused {
-		r.border.StrokeColor, r.border.StrokeWidth = theme.Color(theme.ColorNamePrimary), 2
-	}
-	r.border.CornerRadius = theme.Size(theme.SizeNameInputRadius)
-	r.border.Refresh()
+	d.Ring.Border = cmp.Or(d.Ring.Border, theme.ColorNameInputBorder)
+	return d.Ring.WrapRenderer(d.Select.CreateRenderer())
 }

@@ -1,8 +1,11 @@
 package widgets
 
 import (
+	"cmp"
+
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/driver/desktop"
+	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 )
 
@@ -23,9 +26,30 @@ func ForwardRune(o fyne.CanvasObject, r rune) {
 	}
 }
 
+// BaseEntry is a text field with the focus ring. Every other text field embeds it.
+type BaseEntry struct {
+	widget.Entry
+	Ring FocusRing
+}
+
+// FocusGained implements fyne.Focusable.
+func (e *BaseEntry) FocusGained() { e.Entry.FocusGained(); e.Ring.SetFocused(true) }
+
+// FocusLost implements fyne.Focusable.
+func (e *BaseEntry) FocusLost() { e.Entry.FocusLost(); e.Ring.SetFocused(false) }
+
+// CreateRenderer implements fyne.Widget.
+func (e *BaseEntry) CreateRenderer() fyne.WidgetRenderer {
+	r := e.Entry.CreateRenderer()
+	r.Objects()[1].Hide() // Fyne's border
+
+	e.Ring.Border = cmp.Or(e.Ring.Border, theme.ColorNameInputBorder)
+	return e.Ring.WrapRenderer(r)
+}
+
 // Entry is a text field that forwards the window's shortcuts.
 type Entry struct {
-	widget.Entry
+	BaseEntry
 	OnLeave func() // called when the field loses the focus; may be nil
 
 	keyed bool // the field has received a key since it got the focus
@@ -41,7 +65,7 @@ func NewEntry() *Entry {
 // FocusLost implements fyne.Focusable.
 func (e *Entry) FocusLost() {
 	e.keyed = false
-	e.Entry.FocusLost()
+	e.BaseEntry.FocusLost()
 	if e.OnLeave != nil {
 		Guard(e.OnLeave)()
 	}

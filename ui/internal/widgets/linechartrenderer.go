@@ -39,7 +39,7 @@ type lineChartRenderer struct {
 func newLineChartRenderer(c *LineChart) *lineChartRenderer {
 	r := &lineChartRenderer{
 		chart:         c,
-		frame:         &canvas.Rectangle{FillColor: color.Transparent, StrokeWidth: 1, CornerRadius: 4},
+		frame:         canvas.NewRectangle(color.Transparent),
 		dragSelection: new(canvas.Rectangle),
 		mark:          new(canvas.Rectangle),
 		dot:           &canvas.Rectangle{CornerRadius: plotDotSize / 2.0},
@@ -86,10 +86,7 @@ func (r *lineChartRenderer) refreshOverlay() {
 	origin := r.plot.Position()
 	area := r.plot.Size()
 
-	r.frame.StrokeColor = color.Transparent
-	if c.focused {
-		r.frame.StrokeColor = r.color(theme.ColorNamePrimary)
-	}
+	paintRing(r.frame, c.focused)
 
 	r.dragSelection.FillColor = color.Transparent
 	if first, last, ok := c.draggedRange(); ok {

@@ -74,8 +74,8 @@ func (r *Row) Set(s RowState) {
 // CreateRenderer implements fyne.Widget.
 func (r *Row) CreateRenderer() fyne.WidgetRenderer {
 	hidden := func() *canvas.Rectangle { return canvas.NewRectangle(color.Transparent) }
-	v := &rowRenderer{row: r, background: hidden(), bar: hidden(), groupLine: hidden()}
-	v.objects = []fyne.CanvasObject{v.background, v.bar, v.groupLine}
+	v := &rowRenderer{row: r, background: hidden(), ring: hidden(), groupLine: hidden()}
+	v.objects = []fyne.CanvasObject{v.background, v.ring, v.groupLine}
 	v.columns = r.columns.all()
 	for _, col := range v.columns {
 		t := canvas.NewText("", color.Transparent)
@@ -93,21 +93,18 @@ func (r *Row) CreateRenderer() fyne.WidgetRenderer {
 }
 
 type rowRenderer struct {
-	row                        *Row
-	columns                    []Column
-	background, bar, groupLine *canvas.Rectangle
-	texts                      []*canvas.Text
-	chart                      *BarChart // nil without a chart column
-	segments                   segmentLine
-	mark                       markIcon
-	objects                    []fyne.CanvasObject
-	fixed                      int // the number of objects before those of segments
+	row                         *Row
+	columns                     []Column
+	background, ring, groupLine *canvas.Rectangle
+	texts                       []*canvas.Text
+	chart                       *BarChart // nil without a chart column
+	segments                    segmentLine
+	mark                        markIcon
+	objects                     []fyne.CanvasObject
+	fixed                       int // the number of objects before those of segments
 }
 
 const (
-	// focusBarWidth is the thickness of the keyboard focus marker.
-	focusBarWidth = 3
-
 	// Thickness of the group line, and the margin at its ends.
 	groupLineWidth = 2
 	groupLineInset = 7
@@ -121,15 +118,13 @@ const (
 
 func (v *rowRenderer) Layout(size fyne.Size) {
 	v.background.Resize(size)
-	v.bar.Move(fyne.Position{})
-	v.bar.Resize(fyne.NewSize(focusBarWidth, size.Height))
+	setBounds(v.ring, fyne.Position{}, size)
 	v.layoutGroupLine(size.Height)
 	v.objects = v.mark.layout(v.objects[:v.fixed], v.row.State.Mark, size.Height)
 	spans := v.row.columns.spans(size.Width)
 	for i, s := range spans {
 		if i == v.row.focusedColumn {
-			v.bar.Move(fyne.NewPos(s.x, size.Height-focusBarWidth))
-			v.bar.Resize(fyne.NewSize(s.width, focusBarWidth))
+			setBounds(v.ring, fyne.NewPos(s.x-style.SmallGap, 0), fyne.NewSize(s.width+2*style.SmallGap, size.Height))
 		}
 		if v.chart != nil && v.columns[i].Chart {
 			v.chart.Hidden = s.width == 0
@@ -198,13 +193,11 @@ func (v *rowRenderer) MinSize() fyne.Size {
 func (v *rowRenderer) Refresh() {
 	th, variant := fyne.CurrentApp().Settings().Theme(), fyne.CurrentApp().Settings().ThemeVariant()
 	paint := func(name fyne.ThemeColorName) color.Color { return th.Color(name, variant) }
-	v.background.FillColor, v.bar.FillColor, v.groupLine.FillColor = color.Transparent, color.Transparent, color.Transparent
+	v.background.FillColor, v.groupLine.FillColor = color.Transparent, color.Transparent
 	if v.row.State.selected {
 		v.background.FillColor = paint(style.ColorTint)
 	}
-	if v.row.State.focused || v.row.focusedColumn != noColumn {
-		v.bar.FillColor = paint(theme.ColorNamePrimary)
-	}
+	paintRing(v.ring, v.row.State.focused || v.row.focusedColumn != noColumn)
 	if v.row.State.GroupLine != (GroupLine{}) && v.row.State.Mark == nil {
 		v.groupLine.FillColor = paint(theme.ColorNameInputBorder)
 	}

@@ -188,9 +188,6 @@ func (l *RowList) firstVisible() int {
 	return min(int((l.GetScrollOffset()+l.Height)/(l.Height+1)), l.Length()-1)
 }
 
-// HasFocus reports whether the list has the keyboard focus.
-func (l *RowList) HasFocus() bool { return l.focused }
-
 // FocusLost removes the focus marker.
 func (l *RowList) FocusLost() {
 	l.focused = false

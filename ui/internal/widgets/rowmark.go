@@ -32,6 +32,6 @@ func (m *markIcon) layout(objects []fyne.CanvasObject, mark RowMark, height floa
 	}
 
 	m.image.Resource = mark
-	setBounds(m.image, fyne.NewPos(focusBarWidth, (height-markSize)/2), fyne.NewSquareSize(markSize))
+	setBounds(m.image, fyne.NewPos(ringWidth+1, (height-markSize)/2), fyne.NewSquareSize(markSize))
 	return append(objects, m.image)
 }

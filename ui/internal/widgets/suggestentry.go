@@ -14,7 +14,7 @@ import (
 
 // SuggestEntry is a text field with a drop-down list of suggestions. Typing filters the open list.
 type SuggestEntry struct {
-	widget.Entry
+	BaseEntry
 
 	// Split, if set, splits the text at its commas. The suggestions are then a tick list.
 	Split func(string) []string
