@@ -95,7 +95,7 @@ func TestDeclineUncoveredFolders(t *testing.T) {
 	uitest.WantText(t, s.window.content, "The recovery file does not cover “Photos”, “Notes”.", "on a computer that has the folder")
 
 	// A folder that appears during the question is not declined.
-	uitest.TapText(t, s.window.content, "No, thanks…")
+	uitest.TapText(t, s.window.content, "Rely on passphrases…")
 	relay.folders = append(relay.folders, admin.UncoveredFolder{Folder: "Taxes"})
 	s.Reload()
 	s.TapDialog("Don't cover")

@@ -50,6 +50,7 @@ func (v *mainWindow) shortcuts() []shortcut {
 		shortcut{withModifier("plus, minus, 0"), "Enlarge, reduce or reset the text size", "", nil},
 		shortcut{"Tab, Shift+Tab", "Go to the next or previous control", "", nil},
 		shortcut{"Space", "Press a button or toggle a checkbox", "", nil},
+		shortcut{"Enter", "Press a button, or else a dialog's main button", "", nil},
 		shortcut{"↑ ↓, Page up, Page down", "Select a row", "", nil},
 		shortcut{"Home, End", "Select the first or last row", "", nil},
 		shortcut{"Shift+F10, " + withModifier("C"), "Open the selected row's menu, or copy the entry", "", nil},
@@ -125,7 +126,7 @@ func (v *mainWindow) showHelp() {
 		return
 	}
 	c.Unfocus() // so that Esc and F1 reach the window
-	lines := widgets.VBox(4)
+	lines := widgets.VBox(2)
 	for _, s := range v.shortcuts() {
 		lines.Add(widgets.HBox(style.Gap,
 			widgets.FixedWidth(170, widgets.Mono(s.keys)),

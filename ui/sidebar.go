@@ -23,8 +23,7 @@ type sidebar struct {
 // newSidebar lists the screens in their order, with Settings and Quit at the foot.
 func newSidebar(screens []shell.Screen, onSelect func(shell.Screen), onQuit func()) *sidebar {
 	s := &sidebar{items: make(map[string]*sidebarItem)}
-	name := widgets.Bold("Hearth")
-	name.SizeName = theme.SizeNameSubHeadingText
+	name := widgets.Title("Hearth")
 	top := widgets.VBox(4, widgets.NewContainer(brandLayout{}, newLogo(24), name))
 	foot := widgets.VBox(0)
 

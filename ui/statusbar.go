@@ -49,7 +49,7 @@ func newStatusBar(showIssues, addDevice func(), navigate func(shell.Link), servi
 	b := &statusBar{
 		navigate:    navigate,
 		serviceHint: serviceHint,
-		name:        widgets.Bold(""),
+		name:        widgets.Title(""),
 		dot:         widgets.NewDot(),
 		state:       widgets.Bold("Starting"),
 		access:      widgets.NewLabel("", style.ColorMuted),
@@ -57,7 +57,6 @@ func newStatusBar(showIssues, addDevice func(), navigate func(shell.Link), servi
 		addDevice:   widgets.PrimaryButton("Add device…", addDevice),
 		problem:     widgets.NewParagraph("", theme.ColorNameError),
 	}
-	b.name.SizeName = theme.SizeNameSubHeadingText
 	b.name.TruncateMiddle = true
 	b.address.Color = style.ColorMuted
 	b.addDevice.Hidden = addDevice == nil

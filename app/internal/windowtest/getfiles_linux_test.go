@@ -43,7 +43,7 @@ func TestRecoveryFileReplacesPassphrases(t *testing.T) {
 	}
 	chooseRecoveryFile := func(d *desktop, button string) {
 		d.clickLast(button)
-		d.waitForText("Open the recovery file")
+		d.waitForText("Choose the recovery file")
 		d.submitText(recoveryFile)
 	}
 

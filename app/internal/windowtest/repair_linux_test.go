@@ -116,7 +116,7 @@ func (d *desktop) giveRecoveryFile(text string) {
 	d.t.Helper()
 	d.waitForText(text)
 	d.press("space")
-	d.waitForText("Open the recovery file")
+	d.waitForText("Choose the recovery file")
 	d.submitText("recovery.txt")
 }
 

@@ -30,7 +30,7 @@ func TestBackUpAndRestore(t *testing.T) {
 	restore := func() {
 		d.waitForText("This backup is encrypted")
 		d.press("space")
-		enterPath("Open the recovery file", "my key.txt")
+		enterPath("Choose the recovery file", "my key.txt")
 		d.waitForText("is intact")
 		d.press("space") // nothing is lost, so Restore has the focus
 		d.waitForText("Backup restored")

@@ -43,13 +43,13 @@ type ruleDetail struct {
 func newRuleDetail(env *shell.Env, onDone func(error), edit func(admin.Rule), onResize func()) *ruleDetail {
 	d := &ruleDetail{
 		env:       env,
-		name:      widgets.Bold(""),
+		name:      widgets.Title(""),
 		version:   widgets.Caption(""),
 		summary:   widgets.NewParagraph("", theme.ColorNameForeground),
 		status:    widgets.NewMessage(style.ColorMuted),
 		errorText: widgets.NewMessage(theme.ColorNameError),
 	}
-	d.name.Truncate, d.name.TruncateMiddle, d.name.SizeName = true, true, theme.SizeNameSubHeadingText
+	d.name.Truncate, d.name.TruncateMiddle = true, true
 	d.on = widgets.NewCheck("Enabled", d.onSwitch)
 	change := widgets.NewButton("Edit", func() { edit(d.rule) })
 	archive := widgets.NewButton("Archive…", d.confirmArchive)

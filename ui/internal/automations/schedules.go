@@ -47,7 +47,7 @@ var scheduleColumns = widgets.Columns{MinFlexWidth: 120, List: []widgets.Column{
 func newScheduleList(env *shell.Env, onDone func(error), edit func(admin.Schedule), create func()) *scheduleList {
 	v := &scheduleList{
 		env:       env,
-		name:      widgets.Bold(""),
+		name:      widgets.Title(""),
 		next:      widgets.NewLabel("", theme.ColorNameForeground),
 		last:      widgets.NewLabel("", theme.ColorNameForeground),
 		streams:   widgets.NewLabel("", theme.ColorNameForeground),
@@ -59,7 +59,7 @@ func newScheduleList(env *shell.Env, onDone func(error), edit func(admin.Schedul
 	for _, w := range []*widgets.Label{v.name, v.next, v.last, v.streams} {
 		w.Truncate = true
 	}
-	v.name.TruncateMiddle, v.name.SizeName = true, theme.SizeNameSubHeadingText
+	v.name.TruncateMiddle = true
 	change := widgets.NewIconButton("Edit", theme.DocumentCreateIcon(), func() {
 		if i := (*scheduleRows)(v).SelectedRow(); i >= 0 {
 			edit(v.all[i])

@@ -18,6 +18,7 @@ import (
 func OpenCopyDialog(env *shell.Env, w fyne.Window, only admin.RecoveryCopy) {
 	d := &keyDialog{env: env, window: w}
 	d.start(func() { d.askForCopy(only) })
+	d.SetTitle("Keep a copy of the recovery file")
 }
 
 func (d *keyDialog) askForCopy(only admin.RecoveryCopy) {

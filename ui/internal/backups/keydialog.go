@@ -221,7 +221,7 @@ func (d *keyDialog) askNewPath(publicKey string, onPath func(string)) {
 }
 
 func (d *keyDialog) choose() {
-	widgets.FileDialog{Title: "Open the recovery file"}.Open(d.window, func(path string) {
+	widgets.FileDialog{Title: "Choose the recovery file"}.Open(d.window, func(path string) {
 		d.env.RunAsync(func(context.Context) (func(), error) {
 			file, err := recovery.Read(path)
 			return func() { d.review(keyChoice{publicKey: file.PublicKey(d.state.recipient), path: path}, d.showChoose) }, err

@@ -70,7 +70,7 @@ func (d *readDialog) askRecoveryFile(reason fyne.CanvasObject) {
 func (d *readDialog) cancelButton() *widgets.Button { return widgets.NewButton("Cancel", d.Close) }
 
 func (d *readDialog) chooseRecoveryFile() {
-	widgets.FileDialog{Title: "Open the recovery file", Path: d.request.RecoveryFile}.Open(d.window, func(path string) {
+	widgets.FileDialog{Title: "Choose the recovery file", Path: d.request.RecoveryFile}.Open(d.window, func(path string) {
 		d.request.RecoveryFile = path
 		d.start()
 	})

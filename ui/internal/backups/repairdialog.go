@@ -80,7 +80,7 @@ func (r *repair) introduce(command string) {
 
 func (r *repair) recoveryButton() *widgets.Button {
 	return widgets.PrimaryButton("Choose recovery file…", func() {
-		widgets.FileDialog{Title: "Open the recovery file"}.Open(r.Window, func(path string) {
+		widgets.FileDialog{Title: "Choose the recovery file"}.Open(r.Window, func(path string) {
 			r.recoveryFile = path
 			r.start()
 		})

@@ -101,7 +101,7 @@ func (d *RestoreDialog) askBucket(problem error) {
 		file.Set(oneLine(filepath.Base(d.request.RecoveryFile)))
 	}
 	choose := widgets.NewButton("Choose recovery file…", func() {
-		widgets.FileDialog{Title: "Open the recovery file"}.Open(d.window, func(path string) {
+		widgets.FileDialog{Title: "Choose the recovery file"}.Open(d.window, func(path string) {
 			d.request.Bucket, _ = form.read() // submit reports the error
 			d.readRecoveryFile(path, func() {
 				d.fillBucket()

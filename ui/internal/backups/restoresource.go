@@ -18,6 +18,7 @@ import (
 // OpenRecoveryFile is like Open without a path, but asks for the recovery file at once.
 func (d *RestoreDialog) OpenRecoveryFile() {
 	if d.open() {
+		d.dialog.SetTitle(RecoverLabel)
 		d.askSource(nil)
 		d.chooseRecoveryFile()
 	}
@@ -29,6 +30,7 @@ func (d *RestoreDialog) OpenLost(relay string) {
 		return
 	}
 
+	d.dialog.SetTitle("The relay is lost")
 	d.linkedRelay = quote(relay)
 	cancel := widgets.NewButton("Cancel", d.dialog.Close)
 	d.dialog.Show(widgets.Page(
@@ -98,7 +100,7 @@ func (d *RestoreDialog) useBackup(path string) {
 }
 
 func (d *RestoreDialog) chooseRecoveryFile() {
-	widgets.FileDialog{Title: "Open the recovery file"}.Open(d.window, func(path string) {
+	widgets.FileDialog{Title: "Choose the recovery file"}.Open(d.window, func(path string) {
 		isBackup := strings.HasSuffix(path, ".backup") || strings.HasSuffix(path, ".backup.age")
 		switch {
 		case !d.usesPlaces():

@@ -64,8 +64,7 @@ func startupExplanation(message, hint string) fyne.CanvasObject {
 	logo := canvas.NewImageFromResource(theme.NewErrorThemedResource(style.AppIcon))
 	logo.FillMode = canvas.ImageFillContain
 	logo.SetMinSize(fyne.NewSquareSize(32))
-	title := widgets.Bold("Hearth cannot start")
-	title.SizeName = theme.SizeNameSubHeadingText
+	title := widgets.Title("Hearth cannot start")
 	advice := widgets.NewMessage(style.ColorMuted)
 	advice.SetOrHide(wording.Sentence(hint))
 	return widgets.Page(
@@ -116,7 +115,7 @@ func (p *startupPage) remedies(problem computer.StartupProblem) (fyne.CanvasObje
 		port.OnSubmitted = widgets.GuardArg(p.usePort)
 		return widgets.HBoxLeft(widgets.FixedWidth(90, port), widgets.PrimaryButton("Use another port", func() { p.usePort(port.Text) })), port
 	case computer.CauseSettings:
-		reset := widgets.PrimaryButton("Use default settings…", p.confirmation(computer.Remedy{ResetSettings: true}, "Reset the settings?", "Reset",
+		reset := widgets.PrimaryButton("Use default settings…", p.confirmation(computer.Remedy{ResetSettings: true}, "Use the default settings?", "Reset",
 			"The file is kept under a new name. Sharing, automatic backups, encryption and key requirements are off until you set them again."))
 		return widgets.HBoxLeft(reset), reset
 	case computer.CauseMissingDatabase:

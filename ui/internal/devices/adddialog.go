@@ -17,6 +17,8 @@ import (
 // codeFrameHeight is the room for the title, the buttons and the margins around the code page.
 const codeFrameHeight = 130
 
+const addTitle = "Add device"
+
 // codePageHeight has room for the result of the network test, which arrives seconds after the code.
 // The page scrolls instead of growing, so that no control moves under the pointer.
 const codePageHeight = 440
@@ -54,7 +56,7 @@ const (
 // the code stays valid.
 func NewAddDialog(env *shell.Env, w fyne.Window, testNetwork func()) *AddDialog {
 	d := &AddDialog{env: env, window: w, testNetwork: testNetwork, phone: newPhoneDialog(env, w)}
-	d.dialog = widgets.NewPagedDialog(w, "Add device", 560, func() { d.setStep(stepClosed) })
+	d.dialog = widgets.NewPagedDialog(w, addTitle, 560, func() { d.setStep(stepClosed) })
 	d.source = newCodeSource(env, d.showPairing)
 	d.obstacles = newObstacleList(env, d.showPairing)
 	return d
@@ -101,6 +103,7 @@ func (d *AddDialog) setStep(s step) {
 
 // start shows a new code, or asks to turn on sharing first.
 func (d *AddDialog) start() {
+	d.dialog.SetTitle(addTitle)
 	if !d.onNetwork() {
 		d.askToShare()
 		return

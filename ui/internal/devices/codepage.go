@@ -50,7 +50,6 @@ func newCodePage(permissions, obstacles fyne.CanvasObject, renew, redraw func())
 		keyless:  widgets.NewParagraph("Access without a key is on, so anyone on this network can also connect without a code.", theme.ColorNameError),
 		failure:  widgets.NewMessage(theme.ColorNameError),
 	}
-	p.code.SizeName = theme.SizeNameHeadingText
 	p.panel = widgets.VBox(4, container.NewCenter(p.code), container.NewCenter(p.relay))
 	p.copy = widgets.NewCopyButton("Copy code", func() string { return p.code.Text }).Button
 	p.toggle = widgets.NewButton("", func() {
@@ -118,6 +117,7 @@ func (p *codePage) showCode(pairing admin.Pairing) {
 
 	code, toggle := pairing.Code, "Show digits"
 	note := ""
+	p.code.SizeName = theme.SizeNameHeadingText
 	switch {
 	case pairing.ShortCodeEnd == admin.ShortCodeExhausted:
 		note = "The eight digits no longer work, after too many attempts. If the attempts were not yours, someone on this network is guessing. This long code still works."
@@ -125,6 +125,7 @@ func (p *codePage) showCode(pairing admin.Pairing) {
 		note = "The eight digits no longer work, because a newer code was created. This long code still works."
 	case pairing.ShortCode != "" && !p.wantLong:
 		code, toggle = pairing.ShortCode, "Show long code"
+		p.code.SizeName = style.SizeCode
 	}
 
 	p.code.Set(code)

@@ -64,6 +64,9 @@ func (d *ConnectDialog) Open(relayInUse bool, announced []AnnouncedRelay, chosen
 		return
 	}
 	d.confirm = relayInUse
+	if d.link.State().Status != computer.LinkOff {
+		d.dialog.SetTitle("Pair again")
+	}
 
 	d.code = d.newEntry("Eight digits, or the long code")
 	d.code.TextStyle.Monospace = true

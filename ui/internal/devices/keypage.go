@@ -19,6 +19,11 @@ import (
 // showKeyForm asks for the details of a key for an app that cannot use a pairing code.
 func (d *AddDialog) showKeyForm() {
 	d.setStep(stepKey)
+	d.dialog.SetTitle("Key for a local app")
+	if d.onNetwork() {
+		d.dialog.SetTitle("Other apps")
+	}
+
 	name, failure := widgets.NewEntry(), widgets.NewMessage(theme.ColorNameError)
 	name.SetPlaceHolder("Such as Notes app")
 	page := widgets.Page(

@@ -63,7 +63,7 @@ func (d *phoneDialog) add() {
 }
 
 func (d *phoneDialog) change(r computer.PhoneRequest) {
-	if d.open("Change phone") {
+	if d.open("Change phone or get a new code") {
 		d.showForm(r)
 	}
 }
@@ -174,7 +174,7 @@ func (d *phoneDialog) awaitChange(ctx context.Context, name string, expires time
 
 // newPassword creates a password for apps, and shows it.
 func (d *phoneDialog) newPassword(p computer.Phone) {
-	if d.open("Password for apps") {
+	if d.open("New password for apps") {
 		d.run(func(context.Context) (func(), error) {
 			login, err := d.phones.NewPhonePassword(p.Name)
 			return func() { d.showLogin(login, p.HTTP) }, err

@@ -40,7 +40,7 @@ type uncoveredFolder struct {
 // newCoverageNotice returns a hidden notice.
 func newCoverageNotice(v *Screen) *coverageNotice {
 	n := &coverageNotice{screen: v, title: widgets.NewParagraph("", theme.ColorNameForeground), about: widgets.SmallPrint("")}
-	buttons := widgets.HBoxLeft(widgets.NewButton("Use the recovery file…", n.choose), widgets.NewButton("No, thanks…", n.confirmDecline))
+	buttons := widgets.HBoxLeft(widgets.NewButton("Use the recovery file…", n.choose), widgets.NewButton("Rely on passphrases…", n.confirmDecline))
 	n.content = widgets.VBox(0, widgets.Card(widgets.Padded(widgets.VBox(style.SmallGap, widgets.VBox(3, n.title, n.about), buttons), style.Gap, 12)))
 	n.content.Hidden = true
 	return n
@@ -141,7 +141,7 @@ func (n *coverageNotice) confirmDecline() {
 	text := "Hearth stops asking about " + n.names() + ". Write each passphrase down, and keep it away from home: " +
 		"without it, the backups of that folder are useless. To change your mind, choose More > Use the recovery file."
 
-	shell.Confirm(v.window, "Rely on the passphrase?", text, "Do not ask again", func() {
+	shell.Confirm(v.window, "Rely on passphrases?", text, "Do not ask again", func() {
 		var onRelay []admin.UncoveredFolder
 		for _, f := range declined {
 			v.env.State.RecoveryDeclined = append(v.env.State.RecoveryDeclined, f.Dir)

@@ -98,7 +98,7 @@ func (r *decliningRelay) DeclineRecovery(_ context.Context, folders []admin.Unco
 
 func TestDeclineLasts(t *testing.T) {
 	s, _ := openWrapping(t, computer.CoverageUnchosen)
-	s.tap("No, thanks…")
+	s.tap("Rely on passphrases…")
 	s.TapDialog("Do not ask again")
 	uitest.WantNoText(t, s.View.content, "does not cover")
 	s.poll()
@@ -114,7 +114,7 @@ func TestAdministratorDeclinesOnRelay(t *testing.T) {
 	relay := &decliningRelay{uncovered: []admin.UncoveredFolder{other, {Name: "photos"}}}
 	s.Env.Owner = relay
 	s.poll()
-	s.tap("No, thanks…")
+	s.tap("Rely on passphrases…")
 	s.TapDialog("Do not ask again")
 	if !slices.Equal(relay.uncovered, []admin.UncoveredFolder{other}) {
 		t.Errorf("uncovered = %v, want only the other computer's folder", relay.uncovered)

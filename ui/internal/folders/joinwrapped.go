@@ -24,7 +24,7 @@ var (
 // chooseRecoveryFile starts to join without the passphrase.
 func (d *addDialog) chooseRecoveryFile() {
 	if !d.job.Running() {
-		widgets.FileDialog{Title: "Open the recovery file"}.Open(d.screen.window, d.findWrapped)
+		widgets.FileDialog{Title: "Choose the recovery file"}.Open(d.screen.window, d.findWrapped)
 	}
 }
 

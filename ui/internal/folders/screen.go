@@ -239,7 +239,7 @@ func (v *Screen) confirmRelay(f computer.Folder) {
 func (v *Screen) confirmUploadPurged(f computer.Folder) {
 	paths := purgedPaths(f)
 	text := "Deleted on another computer or removed from the relay for good, but still on this computer: " + listPaths(paths) + "."
-	shell.Confirm(v.window, "Upload to all computers again?", text, "Upload again", func() {
+	shell.Confirm(v.window, "Upload removed files again, to all computers?", text, "Upload again", func() {
 		v.run("Cannot upload the files", func(context.Context) error { return v.env.Folders.UploadPurged(f.Dir, paths) })
 	})
 }

@@ -155,7 +155,7 @@ func (h Health) issueOf(p admin.Problem) shell.Issue {
 		return issue
 	}
 
-	issue.OtherButton = "No, thanks…"
+	issue.OtherButton = "Rely on passphrases…"
 	issue.OtherLink.To = shell.DeclineRecovery
 	if h.Protection != nil && h.Protection.HasRecoveryKey {
 		issue.Advice += " To cover it, choose “Use the recovery file” in Folders, on a computer that has the folder."

@@ -6,14 +6,13 @@ import (
 	"sync"
 
 	"fyne.io/fyne/v2"
-	"fyne.io/fyne/v2/widget"
 	"github.com/go-gl/glfw/v3.4/glfw"
 
 	"hearth/ui/internal/widgets"
 )
 
-// HandleDialogKeys makes Enter press a focused button, and sends Esc from a focused button
-// or checkbox to the window. It also scrolls for the page keys, and to a control that a key
+// HandleDialogKeys passes Enter and Esc to [widgets.HandleDialogKey], but not while they
+// repeat. It also scrolls for the page keys, and to a control that a key
 // has focused. Fyne drops these keys and has no window-wide hook for keys or the focus.
 func HandleDialogKeys(w fyne.Window) {
 	native, ok := w.(interface{ RunWithContext(f func()) })
@@ -45,17 +44,14 @@ func HandleDialogKeys(w fyne.Window) {
 }
 
 func handleKey(c fyne.Canvas, key glfw.Key) bool {
-	button, isButton := c.Focused().(*widgets.Button)
-	_, isCheck := c.Focused().(*widget.Check)
-	switch {
-	case isButton && (key == glfw.KeyEnter || key == glfw.KeyKPEnter):
-		button.Tapped(nil)
-	case (isButton || isCheck) && key == glfw.KeyEscape && c.OnTypedKey() != nil:
-		c.OnTypedKey()(&fyne.KeyEvent{Name: fyne.KeyEscape})
+	switch key {
+	case glfw.KeyEnter, glfw.KeyKPEnter:
+		return widgets.HandleDialogKey(c, fyne.KeyReturn)
+	case glfw.KeyEscape:
+		return widgets.HandleDialogKey(c, fyne.KeyEscape)
 	default:
 		return false
 	}
-	return true
 }
 
 var pageKeys = map[glfw.Key]fyne.KeyName{

@@ -80,10 +80,10 @@ type editor[D definition] struct {
 }
 
 func newEditor[D definition](env *shell.Env, list Callbacks, kind editorKind[D]) *editor[D] {
-	e := &editor[D]{env: env, kind: kind, list: list, title: widgets.Bold(""), source: newTextArea()}
+	e := &editor[D]{env: env, kind: kind, list: list, title: widgets.Title(""), source: newTextArea()}
 	e.preview = livePreview{env: env, onResult: e.showResult}
 	e.saveCheck.env = env
-	e.title.Truncate, e.title.TruncateMiddle, e.title.SizeName = true, true, theme.SizeNameSubHeadingText
+	e.title.Truncate, e.title.TruncateMiddle = true, true
 	e.templates = widgets.NewIconButton("Templates", theme.MenuDropDownIcon(), func() {
 		widgets.ShowMenu(e.templates, e.templateMenu...)
 	})

@@ -112,7 +112,7 @@ func (s *periodSelect) control() control {
 }
 
 func (s *periodSelect) askTimes() {
-	d := widgets.NewPagedDialog(widgets.WindowOf(s.menu), "Choose a period", periodDialogWidth, func() {})
+	d := widgets.NewPagedDialog(widgets.WindowOf(s.menu), "From and to", periodDialogWidth, func() {})
 	if !d.Open() {
 		return
 	}

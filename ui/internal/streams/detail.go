@@ -41,14 +41,13 @@ type detail struct {
 func newDetail(v *Screen) *detail {
 	d := &detail{
 		env:        v.env,
-		name:       widgets.Bold(""),
+		name:       widgets.Title(""),
 		facts:      widgets.NewLabel("", style.ColorMuted),
 		behind:     widgets.NewLabel("", theme.ColorNamePrimary),
 		refused:    widgets.NewLabel("", theme.ColorNameWarning),
 		properties: newProperties(v.env),
 	}
 	d.name.TruncateMiddle = true
-	d.name.SizeName = theme.SizeNameSubHeadingText
 
 	d.fetches = shell.Reloader{RunAsync: v.env.RunAsync, Prepare: d.prepareFetches, OnDone: d.onFetchesDone}
 	d.log = streamlog.New(v.env, d.render)

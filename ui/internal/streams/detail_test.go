@@ -140,7 +140,7 @@ func TestEpochs(t *testing.T) {
 	}
 	test.Tap(d.properties.epochs.all)
 	s.Drain()
-	uitest.WantText(t, s.Canvas.Overlays().Top(), "Epochs of notes", "First position")
+	uitest.WantText(t, s.Canvas.Overlays().Top(), "All epochs of notes", "First position")
 	widgets.CloseTopDialog(s.Canvas)
 	if s.Canvas.Overlays().Top() != nil {
 		t.Error("Esc did not close the dialog")

@@ -110,7 +110,7 @@ func (e *epochs) showAll() {
 			note = widgets.SmallPrint(fmt.Sprintf("Showing the newest %s.", format.Number(maxEpochs)))
 		}
 		size := fyne.NewSize(460, epochDialogPadding+float32(len(starts))*(style.DenseRowHeight+1))
-		title := "Epochs of " + format.ShortenMiddle(format.StreamName(e.stream.StreamRef), format.MaxTitleLen)
+		title := "All epochs of " + format.ShortenMiddle(format.StreamName(e.stream.StreamRef), format.MaxTitleLen)
 		table := container.NewBorder(nil, note, nil, nil, list.WithHeader(widgets.NewHeader(&epochColumns)))
 		widgets.ShowDialog(widgets.WindowOf(o), title, size.Min(widgets.DialogSize(o)), table, widgets.CloseButton())
 	}, func(err error) { e.line.Set("unknown: " + format.ErrorClause(err)) })

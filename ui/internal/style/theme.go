@@ -18,8 +18,12 @@ const (
 	ColorErrorTint fyne.ThemeColorName = "hearthAlarm"   // background of an error
 	ColorMatch     fyne.ThemeColorName = "hearthMatch"   // background of a word that a search found
 	ColorCurrent   fyne.ThemeColorName = "hearthCurrent" // background of the match that F3 has reached
+	ColorOutline   fyne.ThemeColorName = "hearthOutline" // border of a dialog, and of a control in a toolbar
 	ColorNone      fyne.ThemeColorName = "hearthNone"    // transparent
 )
+
+// SizeCode is the text size of a pairing code, which is read from another desk.
+const SizeCode fyne.ThemeSizeName = "hearthCode"
 
 // LineColors tell the lines of a chart apart. The first is the accent color.
 var LineColors = [...]fyne.ThemeColorName{
@@ -42,6 +46,7 @@ var palette = map[fyne.ThemeColorName]colorPair{
 	ColorErrorTint: {0xFCEAE8FF, 0x44211DFF},
 	ColorMatch:     {0xFFE49CFF, 0x5E4712FF},
 	ColorCurrent:   {0xFFAE42FF, 0x8F4E00FF},
+	ColorOutline:   {0xDAD4CCFF, 0x4D463EFF},
 	ColorNone:      {0, 0},
 
 	"hearthBlue":   {0x1F5FC4FF, 0x6C9EFFFF},
@@ -84,8 +89,9 @@ var palette = map[fyne.ThemeColorName]colorPair{
 var sizes = map[fyne.ThemeSizeName]float32{
 	theme.SizeNameText:               13,
 	theme.SizeNameCaptionText:        11,
-	theme.SizeNameSubHeadingText:     15,
+	theme.SizeNameSubHeadingText:     16,
 	theme.SizeNameHeadingText:        18,
+	SizeCode:                         32,
 	theme.SizeNamePadding:            4,
 	theme.SizeNameInnerPadding:       8,
 	theme.SizeNameLineSpacing:        3,

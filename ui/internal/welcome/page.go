@@ -133,8 +133,7 @@ func (p *Page) ShowSearch(network admin.Neighbourhood, now time.Time) {
 // newHeading returns the part of a choice that makes it.
 func newHeading(icon fyne.Resource, title, text string, onTap func()) fyne.CanvasObject {
 	tile := widgets.NewPanel(style.ColorTint, style.ColorNone, 8, widgets.Padded(widget.NewIcon(theme.NewPrimaryThemedResource(icon)), 12, 12))
-	name := widgets.Bold(title)
-	name.SizeName = theme.SizeNameSubHeadingText
+	name := widgets.Title(title)
 	lines := widgets.VBox(4, name, widgets.NewLabel(text, style.ColorMuted))
 	row := widgets.HBoxGrow(style.Gap, 1, tile, lines, widget.NewIcon(theme.NavigateNextIcon()))
 	return widgets.NewClickable(widgets.Padded(row, 20, 12), onTap)

@@ -17,6 +17,7 @@ const messageWidth = 440
 type Dialog struct {
 	OnEscape func() // Hide by default
 
+	title   *Label
 	popUp   *widget.PopUp
 	overlay fyne.CanvasObject
 }
@@ -27,7 +28,9 @@ var openDialogs = map[fyne.CanvasObject]*Dialog{}
 // ShowDialog opens a modal dialog of at least the given size. Each button closes it before it acts.
 // The content scrolls if the window is too short for it.
 func ShowDialog(w fyne.Window, title string, size fyne.Size, content fyne.CanvasObject, buttons ...*Button) *Dialog {
-	d := &Dialog{}
+	d := &Dialog{title: Title(title)}
+	d.title.Truncate = true
+	d.title.TruncateMiddle = true
 	d.OnEscape = d.Hide
 	row := HBox(style.SmallGap)
 	for _, b := range buttons {
@@ -37,9 +40,10 @@ func ShowDialog(w fyne.Window, title string, size fyne.Size, content fyne.Canvas
 	}
 	foot := NewContainer(TopMargin(12), ButtonRow(row))
 	foot.Hidden = len(buttons) == 0
-	frame := container.NewBorder(Bold(title), foot, nil, nil, NewContainer(TopMargin(style.SmallGap), scrolledIfShort(content)))
+	frame := container.NewBorder(d.title, foot, nil, nil, NewContainer(TopMargin(style.SmallGap), scrolledIfShort(content)))
 
-	d.popUp = widget.NewModalPopUp(Padded(frame, style.Gap, style.Gap), w.Canvas())
+	bordered := NewPanel(style.ColorNone, style.ColorOutline, style.CornerRadius, Padded(frame, style.Gap, style.Gap))
+	d.popUp = widget.NewModalPopUp(bordered, w.Canvas())
 	d.resize(size)
 	d.popUp.Show()
 	d.overlay = w.Canvas().Overlays().Top()
@@ -48,6 +52,9 @@ func ShowDialog(w fyne.Window, title string, size fyne.Size, content fyne.Canvas
 }
 
 func (d *Dialog) resize(size fyne.Size) {
+	titleWidth := d.title.measure(d.title.Text).Width + 2*style.Gap + 1 // a rounding error would cut the title
+	size.Width = max(size.Width, min(titleWidth, d.popUp.Canvas.Size().Width-2*style.Gap))
+
 	// The height of wrapped text is known only after a layout at the final width.
 	for range 2 {
 		d.popUp.Resize(size.Max(d.popUp.MinSize()))
@@ -71,6 +78,44 @@ func CloseTopDialog(c fyne.Canvas) bool {
 		d.OnEscape()
 	}
 	return ok
+}
+
+// HandleDialogKey handles Enter and Esc where Fyne drops them, and reports whether it used the key.
+// Enter presses the focused button, or else the top dialog's primary button.
+func HandleDialogKey(c fyne.Canvas, key fyne.KeyName) bool {
+	button, isButton := c.Focused().(*Button)
+	_, isCheck := c.Focused().(*widget.Check)
+	if c.Focused() == nil || isCheck {
+		button = primaryButton(c)
+	}
+
+	switch {
+	case key == fyne.KeyReturn && button != nil:
+		button.Tapped(nil)
+	case key == fyne.KeyEscape && (isButton || isCheck) && c.OnTypedKey() != nil:
+		c.OnTypedKey()(&fyne.KeyEvent{Name: key})
+	default:
+		return false
+	}
+	return true
+}
+
+// primaryButton returns the top dialog's primary button, or nil unless there is exactly one.
+func primaryButton(c fyne.Canvas) (primary *Button) {
+	d, ok := openDialogs[c.Overlays().Top()]
+	if !ok {
+		return nil
+	}
+
+	for _, o := range visibleObjects(d.popUp) {
+		if b, ok := o.(*Button); ok && b.Importance == widget.HighImportance {
+			if primary != nil {
+				return nil
+			}
+			primary = b
+		}
+	}
+	return primary
 }
 
 // CloseButton returns a button for ShowDialog that does nothing else.

@@ -47,6 +47,13 @@ func (d *PagedDialog) Open() bool {
 	return true
 }
 
+// SetTitle replaces the title of the open dialog, so that it can repeat the button that led to a page.
+func (d *PagedDialog) SetTitle(title string) {
+	if d.IsOpen() {
+		d.dialog.title.Set(title)
+	}
+}
+
 // IsOpen reports whether the dialog is shown.
 func (d *PagedDialog) IsOpen() bool { return d.dialog != nil }
 

@@ -19,6 +19,9 @@ var (
 
 const markSize = 11
 
+// markInset keeps the mark clear of the focus ring.
+const markInset = ringWidth + 1
+
 // markIcon draws a RowMark. Most rows never have one, and so create no image.
 type markIcon struct{ image *canvas.Image }
 
@@ -32,6 +35,6 @@ func (m *markIcon) layout(objects []fyne.CanvasObject, mark RowMark, height floa
 	}
 
 	m.image.Resource = mark
-	setBounds(m.image, fyne.NewPos(ringWidth+1, (height-markSize)/2), fyne.NewSquareSize(markSize))
+	setBounds(m.image, fyne.NewPos(markInset, (height-markSize)/2), fyne.NewSquareSize(markSize))
 	return append(objects, m.image)
 }

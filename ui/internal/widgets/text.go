@@ -47,6 +47,13 @@ func Bold(text string) *Label {
 	return l
 }
 
+// Title returns the heading of a dialog, a pane or an empty state.
+func Title(text string) *Label {
+	l := Bold(text)
+	l.SizeName = theme.SizeNameSubHeadingText
+	return l
+}
+
 // Mono returns a monospace label for identities, links and addresses.
 func Mono(text string) *Label {
 	l := NewLabel(text, theme.ColorNameForeground)

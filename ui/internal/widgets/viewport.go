@@ -20,20 +20,30 @@ type viewport interface {
 // viewports returns the visible viewports of the top overlay, or else of the window. Each
 // viewport precedes the viewports inside it.
 func viewports(c fyne.Canvas) []viewport {
-	overlay := c.Overlays().Top()
-	if overlay == nil {
-		return findViewports(c.Content())
+	root := c.Content()
+	if overlay := c.Overlays().Top(); overlay != nil {
+		// Fyne wraps each pop-up in a type that it does not export.
+		root = reflect.ValueOf(overlay).Elem().FieldByName("Content").Interface().(fyne.CanvasObject)
 	}
 
-	// Fyne wraps each pop-up in a type that it does not export.
-	popUp := reflect.ValueOf(overlay).Elem().FieldByName("Content")
-	return findViewports(popUp.Interface().(fyne.CanvasObject))
+	var found []viewport
+	for _, o := range visibleObjects(root) {
+		switch o := o.(type) {
+		case *container.Scroll:
+			found = append(found, scrollViewport{o})
+		case *widget.List:
+			found = append(found, listViewport{List: o})
+		case embeddedList:
+			found = append(found, listViewport{List: &o.list().List, rows: o.list()})
+		}
+	}
+	return found
 }
 
-// findViewports searches objects and their children. Fyne does not export a widget's children,
-// so each widget that can hold a viewport needs a case here.
-func findViewports(objects ...fyne.CanvasObject) []viewport {
-	var found []viewport
+// visibleObjects returns the visible objects, each followed by its children. Fyne does not export a
+// widget's children, so each widget that can hold a viewport or a button needs a case here.
+func visibleObjects(objects ...fyne.CanvasObject) []fyne.CanvasObject {
+	var found []fyne.CanvasObject
 	for _, o := range objects {
 		if !o.Visible() {
 			continue
@@ -42,12 +52,7 @@ func findViewports(objects ...fyne.CanvasObject) []viewport {
 		var children []fyne.CanvasObject
 		switch o := o.(type) {
 		case *container.Scroll:
-			found = append(found, scrollViewport{o})
 			children = append(children, o.Content)
-		case *widget.List:
-			found = append(found, listViewport{List: o})
-		case embeddedList:
-			found = append(found, listViewport{List: &o.list().List, rows: o.list()})
 		case *fyne.Container:
 			children = o.Objects
 		case *container.Split:
@@ -59,7 +64,8 @@ func findViewports(objects ...fyne.CanvasObject) []viewport {
 		case *Panel:
 			children = append(children, o.content)
 		}
-		found = append(found, findViewports(children...)...)
+		found = append(found, o)
+		found = append(found, visibleObjects(children...)...)
 	}
 	return found
 }
