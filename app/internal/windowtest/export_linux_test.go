@@ -14,6 +14,7 @@ func TestExportAndImport(t *testing.T) {
 	sourceNet, targetNet := apptest.NewNamespaces(t)
 	source := startDesktop(t, sourceNet, "Shelf")
 	source.press("ctrl+2")
+	source.click("More")
 	source.click("Send test event")
 	source.waitForText("This is a real event")
 	source.typeText("door.opened\t" + `{"door": "garden"}`)
@@ -37,7 +38,9 @@ func TestExportAndImport(t *testing.T) {
 	target.open()
 	target.waitForText("Running as a service")
 	target.press("ctrl+2")
-	target.clickLast("Import") // the sample command shows a path with the name of this test
+	target.click("More")
+	target.waitForText("Send test event")
+	target.press("Down", "Down", "Return") // Import; the sample command's path also has that word
 	target.waitForText("Import streams")
 	target.typeText(filepath.Join(source.home, "test.hearth"))
 	target.press("Return")

@@ -58,10 +58,9 @@ var allRunColumns = widgets.Columns{MinFlexWidth: 110, List: []widgets.Column{
 }}
 
 func newAllRuns(env *shell.Env, onDone func(error)) *allRuns {
-	v := &allRuns{failed: newDeadLetters(env, onDone)}
-	empty := widgets.EmptyState("No run selected",
-		widgets.NewParagraph("Select a run to see its attempts and their results.", style.ColorMuted),
-	)
+	v := new(allRuns)
+	v.failed = newDeadLetters(env, onDone, func() { v.filter.SetSelectedIndex(0) })
+	empty := widgets.EmptyState(theme.MediaPlayIcon(), "No run selected", "Select a run to see its attempts and their results.", nil)
 	var detail *fyne.Container
 	v.pane = newRunPane(env, func() {
 		empty.Hidden = !v.pane.Content.Hidden

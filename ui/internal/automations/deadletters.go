@@ -57,7 +57,7 @@ type deadLetters struct {
 	body        *fyne.Container
 }
 
-func newDeadLetters(env *shell.Env, onDone func(error)) *deadLetters {
+func newDeadLetters(env *shell.Env, onDone func(error), showAll func()) *deadLetters {
 	v := &deadLetters{
 		env:       env,
 		summary:   widgets.Caption(""),
@@ -84,9 +84,7 @@ func newDeadLetters(env *shell.Env, onDone func(error)) *deadLetters {
 			style.ColorMuted,
 		)), style.Gap, 12))
 	v.event.Hide()
-	v.placeholder = widgets.EmptyState("No dead letter selected",
-		widgets.NewParagraph("Select a dead letter to see its error, then retry or skip it.", style.ColorMuted),
-	)
+	v.placeholder = widgets.EmptyState(theme.ErrorIcon(), "No dead letter selected", "Select a dead letter to see its error, then retry or skip it.", nil)
 	v.detail = container.NewStack(v.placeholder, v.event, v.pane.Content)
 	v.createFooter()
 	v.listView = widgets.MasterDetail(
@@ -94,8 +92,9 @@ func newDeadLetters(env *shell.Env, onDone func(error)) *deadLetters {
 		widgets.Card(container.NewBorder(nil, v.footer, nil, nil, v.list.Content())),
 		widgets.Card(v.detail),
 	)
-	v.emptyView = container.NewVBox(widgets.Card(widgets.EmptyState("No dead letters",
-		widgets.NewParagraph("Actions that fail on every attempt appear here until you retry or skip them.", style.ColorMuted),
+	v.emptyView = container.NewVBox(widgets.Card(widgets.EmptyState(theme.ErrorIcon(), "No dead letters",
+		"Actions that fail on every attempt appear here until you retry or skip them.",
+		widgets.NewButton("Show all runs", showAll),
 	)))
 	v.slot = container.NewStack(widgets.Loading("dead letters"))
 	v.outcome = widgets.NewContainer(layout.NewCustomPaddedLayout(0, style.SmallGap, 0, 0), v.message)

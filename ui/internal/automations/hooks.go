@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/theme"
 
 	"hearth/relay/admin"
 	"hearth/relay/admin/jobs"
@@ -39,10 +40,9 @@ func newHookList(env *shell.Env, onLoad func(error), createRule func(stream admi
 		return func(ctx context.Context) (func(), error) { return v.load(ctx, limit) }
 	}}
 	v.more = widgets.NewButton("Show more", func() { v.limit += hookPageSize; v.reload() })
-	v.empty = widgets.VBox(0, widgets.Card(widgets.EmptyState("No hooks yet",
-		widgets.NewParagraph("A hook is an incoming webhook: a URL that you paste into a script, a sensor or an app such as Grafana. "+
-			"Each request to it becomes an event for your rules.", style.ColorMuted),
-		widgets.HBoxLeft(widgets.PrimaryButton("New hook…", v.create)),
+	v.empty = widgets.VBox(0, widgets.Card(widgets.EmptyState(theme.DownloadIcon(), "No hooks yet",
+		"A hook is a URL for a script, a sensor or an app such as Grafana, which turns each request into an event for your rules.",
+		widgets.NewButton("New hook…", v.create),
 	)))
 	v.empty.Hidden, v.more.Hidden = true, true
 	v.loading = widgets.Loading("hooks")

@@ -95,17 +95,13 @@ func welcomePage(create func(*ruleeditor.Template), watchJob func()) fyne.Canvas
 	for _, t := range ruleeditor.Templates {
 		lines.Add(templateLine(t.Title, t.Description, func() { create(&t) }))
 	}
-	return widgets.Scrolled(container.NewVBox(widgets.Card(widgets.EmptyState("No rules yet",
-		widgets.NewContainer(
-			widgets.MaxWidth(style.ReadableWidth),
-			widgets.NewParagraph(
-				"A rule watches a stream. When an event occurs, repeats or fails to arrive in time, or a condition holds, the rule notifies you, calls a webhook or publishes another event.",
-				style.ColorMuted,
-			),
-		),
-		widgets.NewParagraph("Start from a template:", theme.ColorNameForeground),
-		widgets.Padded(lines, -style.SmallGap, 0),
-	))))
+
+	empty := widgets.EmptyState(theme.MediaPlayIcon(), "No rules yet",
+		"A rule watches a stream for an event or its absence, and then notifies you, calls a webhook or publishes another event.",
+		widgets.NewButton("New rule…", func() { create(nil) }),
+	)
+	templates := widgets.Section("Start from a template", widgets.Padded(lines, -style.SmallGap, 0))
+	return widgets.Scrolled(widgets.VBox(style.Gap, widgets.Card(empty), templates))
 }
 
 func templateLine(name, description string, start func()) fyne.CanvasObject {

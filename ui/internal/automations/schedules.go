@@ -68,24 +68,16 @@ func newScheduleList(env *shell.Env, onDone func(error), edit func(admin.Schedul
 	v.detailView = container.NewVBox(widgets.Padded(widgets.NewContainer(widgets.FixedHeight(32), v.name), style.Gap, 8), widget.NewSeparator(), widgets.Padded(widgets.VBox(style.SmallGap, v.summary, widgets.VBox(0,
 		widgets.InfoRow("Next tick", 0, v.next), widgets.InfoRow("Last tick", 0, v.last), widgets.InfoRow("Stream", 0, v.streams)),
 		widgets.HBoxLeft(change, widgets.NewButton("Delete…", v.confirmDelete)), v.errorText), style.Gap, 10))
-	v.placeholder = widgets.EmptyState("No schedule selected",
-		widgets.NewParagraph("Select a schedule to see when it ticks.", style.ColorMuted),
-	)
+	v.placeholder = widgets.EmptyState(theme.CalendarIcon(), "No schedule selected", "Select a schedule to see when it ticks.", nil)
 	v.detail = container.NewStack(v.placeholder)
 	v.listView = widgets.MasterDetail(
 		widgets.DetailShare,
 		widgets.Card(v.list.WithHeader(widgets.NewHeader(&scheduleColumns))),
 		widgets.Card(v.detail),
 	)
-	v.emptyView = container.NewVBox(widgets.Card(widgets.EmptyState("No schedules yet",
-		widgets.NewContainer(
-			widgets.MaxWidth(style.ReadableWidth),
-			widgets.NewParagraph(
-				"A schedule publishes a tick event to a stream at set times. To run an action, create a rule and choose “At a set time”.",
-				style.ColorMuted,
-			),
-		),
-		widgets.HBoxLeft(widgets.NewButton("New schedule…", create)),
+	v.emptyView = container.NewVBox(widgets.Card(widgets.EmptyState(theme.CalendarIcon(), "No schedules yet",
+		"A schedule publishes a tick event at set times, and a rule “At a set time” also runs an action.",
+		widgets.NewButton("New schedule…", create),
 	)))
 	v.body = container.NewStack(widgets.Loading("schedules"))
 	return v

@@ -75,8 +75,9 @@ func New(env *shell.Env, w fyne.Window) *Screen {
 	}
 	v.more = widgets.NewButton("Show more", func() { v.limit += pageSize; v.render() })
 	v.table = widgets.VBox(style.SmallGap, widgets.Card(widgets.VBox(0, newHeader(), v.lines)), v.more, v.fetchNote, v.adminNote)
-	v.empty = widgets.VBox(0, widgets.Card(widgets.EmptyState("No computers or apps yet",
-		widgets.NewParagraph("Choose “Add device” to connect a computer or an app. Each gets its own access key, which you can revoke here.", style.ColorMuted),
+	v.empty = widgets.VBox(0, widgets.Card(widgets.EmptyState(theme.ComputerIcon(), "No computers or apps yet",
+		"Each computer or app that you add gets its own access key, which you can revoke here.",
+		widgets.NewButton("Add device…", func() { env.AddDevice() }),
 	)))
 	v.table.Hidden, v.empty.Hidden = true, true
 

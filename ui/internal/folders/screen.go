@@ -48,10 +48,9 @@ func New(env *shell.Env, w fyne.Window) *Screen {
 	v.add = widgets.PrimaryButton("Add folder…", v.openAddDialog)
 	v.coverage = newCoverageNotice(v)
 	v.onRelay.Hide()
-	v.empty = widgets.VBox(0, widgets.Card(widgets.EmptyState("No synced folders yet",
-		widgets.NewParagraph("Keep documents, photos and videos equal on your computers, with their earlier versions. "+
-			"Names and contents are encrypted before they leave the computer.", style.ColorMuted),
-		widgets.NewParagraph("Add a folder on one computer, then join it on the others.", style.ColorMuted),
+	v.empty = widgets.VBox(0, widgets.Card(widgets.EmptyState(theme.FolderIcon(), "No synced folders yet",
+		"Add a folder here and join it on your other computers to keep its files equal, encrypted and with their earlier versions.",
+		widgets.NewButton("Add folder…", v.openAddDialog),
 	)))
 	v.invite = widgets.VBox(0, widgets.Card(widgets.Padded(widgets.Notice("Sync with another computer", theme.ColorNameForeground,
 		"Add it as a device. It can then join your folders.", widgets.PrimaryButton("Add device…", func() { env.AddDevice() })), style.Gap, 12)))

@@ -8,6 +8,7 @@ import (
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/container"
+	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/relay/admin"
@@ -65,8 +66,9 @@ func New(env *shell.Env, navigate func(shell.Link), onUnseenChange func(int)) *S
 		filterBarLayout{},
 		append(line, widgets.NewContainer(widgets.FixedHeight(v.mark.MinSize().Height), v.summary))...,
 	)
-	v.emptyView = container.NewVBox(widgets.Card(widgets.EmptyState("No refused requests",
-		widgets.NewParagraph("Recently refused requests appear here, with the reason and what to do.", style.ColorMuted),
+	v.emptyView = container.NewVBox(widgets.Card(widgets.EmptyState(theme.WarningIcon(), "No refused requests",
+		"Requests that reach the relay and are refused appear here, with the reason and what to do.",
+		widgets.NewButton("Network settings", func() { navigate(shell.Link{To: shell.ToNetwork}) }),
 	)))
 	v.body = container.NewStack(widgets.Loading("refusals"))
 	return v

@@ -70,9 +70,7 @@ func newDetail(v *Screen) *detail {
 
 	top := widgets.Padded(widgets.VBox(4, d.title, d.refusedLink, d.verify.ProgressRow, d.verify.Message), style.Gap, 4)
 	d.view = widgets.NewContainer(detailLayout{}, top, d.properties.content, d.log.Content)
-	d.placeholder = widgets.EmptyState("No stream selected",
-		widgets.NewParagraph("Select a stream to see its entries.", style.ColorMuted),
-	)
+	d.placeholder = widgets.EmptyState(theme.ListIcon(), "No stream selected", "Select a stream to see its entries.", nil)
 	d.content = container.NewStack(d.placeholder)
 	return d
 }

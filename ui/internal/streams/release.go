@@ -11,15 +11,6 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
-// showErased offers to release the blocked names.
-func (v *Screen) showErased(erased []admin.ErasedStream) {
-	v.erased = erased
-	if hidden := len(erased) == 0; v.releaseButton.Hidden != hidden {
-		v.releaseButton.Hidden = hidden
-		v.emptyView.Refresh()
-	}
-}
-
 // releaseActions returns a menu item for each blocked name.
 func (v *Screen) releaseActions() (items []*fyne.MenuItem) {
 	for _, s := range v.erased {

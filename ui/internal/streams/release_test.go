@@ -27,7 +27,7 @@ func TestReleaseErasedNames(t *testing.T) {
 	s := screentest.Open(h, New(h.Env))
 	s.Reload()
 
-	test.Tap(uitest.FindButton(t, s.View.content, "Release an erased name…"))
+	test.Tap(uitest.FindButton(t, s.View.content, "More"))
 	s.TapMenu("Release the name “diary”…")
 	s.TapDialog("Release name")
 	s.Write("diary", "one")

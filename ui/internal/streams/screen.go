@@ -37,7 +37,6 @@ type Screen struct {
 	shown         []*admin.Stream // filtered and sorted
 	more          bool            // the list is truncated
 	loaded        bool
-	url           string
 	selected      admin.StreamRef // zero for none
 	index         int             // of the selection in shown, or -1
 	scrollPending bool            // scroll to the selection once it is listed
@@ -48,28 +47,26 @@ type Screen struct {
 
 	lastTestEvent testEvent
 
-	erased        []admin.ErasedStream
-	releaseButton *widgets.Button // in emptyView
+	erased []admin.ErasedStream
 
 	activity              *activityPage
 	onActivity            atomic.Bool // the Activity tab is selected
 	listTab, activityTab  *widgets.Tab
 	content, activityView *fyne.Container
 
-	listPane     *fyne.Container
-	columns      widgets.Columns
-	showHidden   *widget.Check
-	filter       *widgets.Entry
-	summary      *widgets.Label
-	header       *widgets.SortHeader
-	list         *widgets.RowList
-	detail       *detail
-	body         *fyne.Container
-	listCard     *widgets.Panel
-	listView     *fyne.Container
-	emptyView    fyne.CanvasObject
-	urlLabel     *widgets.Label
-	systemButton *widgets.Button // opens the system stream while it is the only one
+	listPane   *fyne.Container
+	columns    widgets.Columns
+	showHidden *widget.Check
+	filter     *widgets.Entry
+	summary    *widgets.Label
+	header     *widgets.SortHeader
+	list       *widgets.RowList
+	detail     *detail
+	body       *fyne.Container
+	listCard   *widgets.Panel
+	listView   *fyne.Container
+	emptyView  fyne.CanvasObject
+	urlLabel   *widgets.Label
 }
 
 // streamColumns gives the name its room first. A narrow list adds only the head, or the column
@@ -114,21 +111,7 @@ func New(env *shell.Env) *Screen {
 	v.listView = widgets.KeptMasterDetail(share, v.keepShare, v.listCard, widgets.Card(v.detail.content))
 
 	v.urlLabel = widgets.Mono("")
-	v.systemButton = widgets.NewButton(format.SystemStreamTitle, func() { v.Open(v.All[0].StreamRef, 0) })
-	v.systemButton.Importance = widget.LowImportance
-	v.releaseButton = widgets.NewButton("Release an erased name…", func() { widgets.ShowMenu(v.releaseButton, v.releaseActions()...) })
-	v.releaseButton.Hidden = true
-	v.emptyView = widgets.VBox(0, tabs(1), widgets.Card(widgets.EmptyState("No streams yet",
-		widgets.NewParagraph(
-			"An app creates a stream by writing to it. Enter this address in an app on this computer:",
-			style.ColorMuted,
-		),
-		widgets.HBox(style.SmallGap, v.urlLabel, widgets.NewCopyButton("Copy address", func() string { return v.url }).Button),
-		widgets.NewParagraph("An app on another device needs an access key, which “Add device…” creates. The stream appears here after the first write.", style.ColorMuted),
-		newSampleCommand(env.SampleCommand),
-		widgets.HBox(style.SmallGap, v.newButtons(), v.systemButton),
-		widgets.HBox(0, v.releaseButton),
-	)))
+	v.emptyView = widgets.HeaderBody(widgets.HBoxGrow(0, 0, tabs(1), v.newMoreButton()), v.newEmptyPage())
 	v.body = container.NewStack(widgets.VBox(0, tabs(1), widgets.NewLabel("Loading streams…", style.ColorMuted)))
 	v.activity = newActivityPage(env)
 	v.activityView = widgets.HeaderBody(tabs(1), v.activity.content)
@@ -154,13 +137,6 @@ func (v *Screen) renderTabs() {
 	v.activityTab.SetSelected(on)
 	v.body.Hidden, v.activityView.Hidden = on, !on
 	v.content.Refresh()
-}
-
-// newButtons returns the actions that need no selected stream.
-func (v *Screen) newButtons() fyne.CanvasObject {
-	send, load := widgets.NewButton("Send test event…", v.sendTestEvent), widgets.NewButton("Import…", v.importStreams)
-	guide := widgets.NewButton("Guide for apps", func() { v.env.Navigate(shell.Link{To: shell.ToAppGuide}) })
-	return widgets.HBox(style.SmallGap, guide, send, load)
 }
 
 // listActions returns the menu of the list.
@@ -225,7 +201,7 @@ func (v *Screen) Load(ctx context.Context) (func(), error) {
 
 	erased, _ := v.env.Owner.ErasedStreams(ctx) // the list of streams does not need it
 	return func() {
-		v.showErased(erased)
+		v.erased = erased
 		v.detail.refreshTimes() // also names the writers, whose keys may have arrived after the log
 	}, nil
 }
@@ -283,10 +259,6 @@ func (v *Screen) updateLayout() {
 	if v.hasUserStreams() || v.selected != (admin.StreamRef{}) {
 		content = v.listView
 	}
-	if hasSystem := len(v.All) > 0; v.systemButton.Visible() != hasSystem {
-		v.systemButton.Hidden = !hasSystem
-		v.emptyView.Refresh()
-	}
 	v.renderFold()
 	widgets.Swap(v.body, content)
 }
@@ -302,10 +274,7 @@ func (v *Screen) Escape() {
 func (v *Screen) StepMatch(step int) { v.detail.log.StepMatch(step) }
 
 // SetURL sets the relay address shown in the instructions.
-func (v *Screen) SetURL(url string) {
-	v.url = url
-	v.urlLabel.Set(url)
-}
+func (v *Screen) SetURL(url string) { v.urlLabel.Set(url) }
 
 // MarkRefused marks the streams in which a device is refused or stuck.
 func (v *Screen) MarkRefused(fetches []admin.Fetch) {

@@ -269,7 +269,7 @@ func TestSortByHiddenColumn(t *testing.T) {
 func choose(s *fixture, o fyne.CanvasObject, label string) {
 	s.T.Helper()
 	for _, b := range uitest.FindAll[*widgets.Button](o) {
-		if b.Icon == theme.MoreHorizontalIcon() {
+		if b.Icon == theme.MoreHorizontalIcon() || b.Text == "More" {
 			test.Tap(b)
 			s.TapMenu(label)
 			return

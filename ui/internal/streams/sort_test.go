@@ -116,8 +116,8 @@ func TestSystemStream(t *testing.T) {
 	own := admin.StreamRef{Space: format.DefaultSpace, Name: admin.RelayStream}
 	v := s.View
 	v.show([]admin.Stream{{StreamRef: own, Kind: admin.KindEvents, Head: 1}}, false)
-	uitest.WantText(t, v.body, "No streams yet", format.SystemStreamTitle)
-	test.Tap(v.systemButton)
+	uitest.WantText(t, v.body, "No streams yet")
+	choose(s, v.body, format.SystemStreamTitle)
 	uitest.WantNoText(t, v.body, "No streams yet")
 	if v.selected != own || !v.detail.shown {
 		t.Errorf("selected %v, want the system stream", v.selected)

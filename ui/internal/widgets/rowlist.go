@@ -5,7 +5,6 @@ import (
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/container"
-	"fyne.io/fyne/v2/theme"
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/base/wording"
@@ -244,16 +243,3 @@ func (l *RowList) TypedKey(e *fyne.KeyEvent) {
 
 // TypedRune forwards the character to the window.
 func (l *RowList) TypedRune(r rune) { ForwardRune(l, r) }
-
-// EmptyState returns the placeholder for an empty list or pane.
-func EmptyState(title string, rest ...fyne.CanvasObject) *fyne.Container {
-	head := Bold(title)
-	head.SizeName = theme.SizeNameSubHeadingText
-	lines := VBox(10, append([]fyne.CanvasObject{head}, rest...)...)
-	return container.NewVBox(Padded(lines, style.Gap+8, style.Gap+8))
-}
-
-// Loading returns the placeholder for something that has not loaded yet, such as "backups".
-func Loading(what string) *fyne.Container {
-	return VBox(0, NewLabel("Loading "+what+"…", style.ColorMuted))
-}
