@@ -70,7 +70,7 @@ func TestChartKeepsItsLinesAndColors(t *testing.T) {
 	s.tap("Clear")
 	s.wantColors("defghijc")
 
-	s.choose("By type", "By c")
+	s.choose("Group by: type", "By c")
 	s.wantColors("20.......")
 }
 

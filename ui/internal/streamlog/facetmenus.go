@@ -77,11 +77,11 @@ func (f *filter) typesTitle() string {
 	switch {
 	case len(f.state.Types) == 1:
 		_, names := f.knownTypes()
-		return names.Shorten(nameLabel(f.state.Types[0]), maxShortLabel)
+		return "Type: " + names.Shorten(nameLabel(f.state.Types[0]), maxShortLabel)
 	case len(f.state.Types) > 1:
-		return format.Number(len(f.state.Types)) + " types"
+		return "Types: " + format.Number(len(f.state.Types))
 	case f.state.HideRelayEvents:
-		return "No relay events"
+		return "Types: no relay events"
 	default:
 		return allTypes
 	}
@@ -134,5 +134,10 @@ func (f *filter) chooseWriter(writer string) {
 
 func (f *filter) showFacets() {
 	f.typeMenu.render(f.typesTitle())
-	f.writerMenu.render(f.writerLabels()[f.state.Writer])
+
+	title := allWriters
+	if f.state.Writer != "" {
+		title = "Writer: " + f.writerLabels()[f.state.Writer]
+	}
+	f.writerMenu.render(title)
 }

@@ -10,7 +10,7 @@ import (
 type fieldSelect struct {
 	*pickerButton // the window holds this widget, which locates its picker by itself
 
-	title  string // while no field is chosen
+	title  string // of the button, before the chosen field
 	none   string // the choice for no field
 	prefix string // of the other choices
 	choose func(field string)
@@ -44,7 +44,7 @@ func (s *fieldSelect) set(field string) {
 	if field == "" {
 		s.render(s.title)
 	} else {
-		s.render(s.prefix + shortLabel(fieldTitle(field, s.fields)))
+		s.render(s.title + ": " + shortLabel(fieldTitle(field, s.fields)))
 	}
 }
 

@@ -134,8 +134,8 @@ func TestQuestionsByMouse(t *testing.T) {
 	s.tap("Clear")
 
 	// How often was each door open yesterday?
-	s.choose("celsius", noChart)
-	s.choose("By room", "By door")
+	s.choose("Chart: celsius", noChart)
+	s.choose("Group by: room", "By door")
 	s.rightClick("true", "Only this value ›", "open: true")
 	s.choose(allTime, yesterday)
 	want, _ = summarize(doors, func(r report) bool { return r.open && r.at.Day() == 14 })
@@ -170,9 +170,9 @@ func TestGroupsFollowAndPause(t *testing.T) {
 	s.switchTo("notes")
 	s.wantRows(1)
 	s.switchTo("house")
-	uitest.WantText(t, s.Content, "By room", "3 values of room in 7 matches")
+	uitest.WantText(t, s.Content, "Group by: room", "3 values of room in 7 matches")
 
-	s.choose("By room", noGroups)
+	s.choose("Group by: room", noGroups)
 	s.wantRows(7, 6, 5, 4, 3, 2, 1)
 }
 

@@ -109,7 +109,7 @@ func TestTableOfLatestReadings(t *testing.T) {
 		}
 
 		uitest.WantText(t, s.columns.header, "Newest temperature battery")
-		uitest.WantText(t, s.toolbar, "temperature By type Columns")
+		uitest.WantText(t, s.toolbar, "Chart: temperature Group by: type Columns")
 		uitest.WantText(t, s.chart.content, "…/Bedroom sensor", "…/Guest bedroom sensor")
 		uitest.WantText(t, s.list, "…/Attic sensor")
 		s = s.restarted(dir)
@@ -156,7 +156,7 @@ func TestCSVFollowsTheView(t *testing.T) {
 	s.tick("Columns", "data.temperature", "data.battery")
 	s.search("door")
 	s.tap("Clear")
-	uitest.WantText(t, s.toolbar, "No relay events")
+	uitest.WantText(t, s.toolbar, "Types: no relay events")
 
 	s.choose("Save matches…", "CSV, for a spreadsheet")
 	rows, err := csv.NewReader(strings.NewReader(s.saveAs("mqtt.csv"))).ReadAll()

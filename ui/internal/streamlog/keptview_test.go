@@ -55,7 +55,7 @@ func TestStreamKeepsItsSearch(t *testing.T) {
 	}
 
 	s.tap("Clear")
-	s.choose("celsius", noChart)
+	s.choose("Chart: celsius", noChart)
 	s.switchTo("notes")
 	s.switchTo("house")
 	s.wantRows(4, 3, 2, 1)
@@ -130,7 +130,7 @@ func TestViewIsKeptAndReset(t *testing.T) {
 	s.wantRows(1)
 	s.tap("‹ Groups")
 	s.wantGroups("hall 1: [20] ", "attic 1: [12] ")
-	uitest.WantText(t, s.Content, "No relay events", "c ↓")
+	uitest.WantText(t, s.Content, "Types: no relay events", "c ↓")
 	uitest.WantNoText(t, s.columns.header, "Content")
 
 	s.ResetView()

@@ -57,7 +57,7 @@ func TestLastValueEndsWithTheChart(t *testing.T) {
 	s.choose("Group by", "By type")
 	s.choose("Chart", "apower")
 	s.wantGroups("kettle 2: [~2000] total 3")
-	s.choose("apower", noChart)
+	s.choose("Chart: apower", noChart)
 	s.wantGroups("kettle 2: [] total 3")
 }
 

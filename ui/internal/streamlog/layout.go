@@ -75,14 +75,16 @@ func (l viewLayout) Layout(_ []fyne.CanvasObject, size fyne.Size) {
 
 	height := max(0, bottom-y)
 	if paneOpen {
-		wanted := height * v.env.State.Views.EntryShare
-		if wanted == 0 {
-			readable := min(minPane-minPaneBody+defaultPaneBody, height-minRowsHeight)
-			wanted = max(height*defaultPaneShare, readable)
+		wanted := max(minPane, height*v.env.State.Views.EntryShare)
+		if v.env.State.Views.EntryShare == 0 {
+			paneTop := minPane - minPaneBody
+			wanted = max(height*defaultPaneShare, paneTop+defaultPaneBody)
+			wanted = min(wanted, height-minRowsHeight)
+			wanted = max(wanted, paneTop+lineHeight) // below a banner, the entry gives way to the rows
 		}
 
 		pitch := v.list.Height + 1
-		wholeRows := int((height - max(minPane, wanted)) / pitch)
+		wholeRows := int((height - wanted) / pitch)
 		wholeRows = min(wholeRows, v.list.Length()) // the entry gets the room that a short log leaves
 		height = float32(max(1, wholeRows)) * pitch
 	}

@@ -46,7 +46,7 @@ func TestOnePassFeedsRowsAndChart(t *testing.T) {
 		s.search("hall")
 		uitest.WantText(t, s.chart.line, "4,000 500 1,000")
 		s.tick("Columns", "ts")
-		s.choose("c", noChart)
+		s.choose("Chart: c", noChart)
 		uitest.WantText(t, s.Content, summary, "1798828727")
 
 		var scanned uint64
@@ -190,7 +190,7 @@ func TestWayBackScansOnlyNewEntries(t *testing.T) {
 	}
 
 	s.click(0)
-	s.choose("c", "ts")
+	s.choose("Chart: c", "ts")
 	s.tap("‹ Groups")
 	s.wantLines(map[string]int{"attic": 2000, "hall": 2000})
 }

@@ -3,6 +3,7 @@ package streamlog
 import (
 	"fyne.io/fyne/v2"
 
+	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
 )
 
@@ -15,6 +16,7 @@ type pickerButton struct {
 
 func newPickerButton(p widgets.Picker, onOpen func()) *pickerButton {
 	b := &pickerButton{Picker: p, onOpen: onOpen}
+	b.Ring.Border = style.ColorOutline
 	b.ExtendBaseWidget(b)
 	return b
 }

@@ -117,7 +117,7 @@ func TestReleasedViewOfGroups(t *testing.T) {
 func TestReleasedViewOfOneGroup(t *testing.T) {
 	s := openReleased(t, "group")
 	s.wantRows(1)
-	uitest.WantText(t, s.toolbar, "No relay events")
+	uitest.WantText(t, s.toolbar, "Types: no relay events")
 	for _, hidden := range []string{"Position", "Type", "Content"} {
 		uitest.WantNoText(t, s.columns.header, hidden)
 	}

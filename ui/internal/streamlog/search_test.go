@@ -47,7 +47,7 @@ func TestEventsAreFiltered(t *testing.T) {
 	choose("All types", "c")
 	s.search("")
 	s.wantRows(3)
-	choose("c", "b")
+	choose("Type: c", "b")
 	s.wantRows(3, 2)
 	choose("All writers", "this computer (apps)")
 	s.wantRows(2)
@@ -359,8 +359,8 @@ func TestTypeSelectByKeyboard(t *testing.T) {
 	e.press(fyne.KeyPageDown)
 	s.Canvas.Focused().TypedKey(&fyne.KeyEvent{Name: fyne.KeySpace})
 	s.Drain()
-	if diff := cmp.Diff([]string{"b"}, e.state.Types); diff != "" || types.Selected != "b" || e.rows().Count() != 1 {
-		t.Errorf("field = %q, want b; %s", types.Selected, diff)
+	if diff := cmp.Diff([]string{"b"}, e.state.Types); diff != "" || types.Selected != "Type: b" || e.rows().Count() != 1 {
+		t.Errorf("field = %q, want Type: b; %s", types.Selected, diff)
 	}
 	s.Canvas.Focused().TypedKey(&fyne.KeyEvent{Name: fyne.KeyEscape})
 	if s.Canvas.Overlays().Top() != nil {

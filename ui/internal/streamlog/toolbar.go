@@ -43,9 +43,13 @@ type toolbarLayout struct {
 }
 
 func newToolbar(v *View) *fyne.Container {
+	v.filter.text.Ring.Border = style.ColorOutline
+	v.goTo.text.Ring.Border = style.ColorOutline
+	v.filter.period.menu.Ring.Border = style.ColorOutline
+
 	l := &toolbarLayout{v: v}
 	var objects []fyne.CanvasObject
-	for _, c := range slices.Concat(l.lines(0)...) {
+	for _, c := range slices.Concat(l.lines(oneLineWidth)...) {
 		objects = append(objects, c.CanvasObject)
 	}
 	return widgets.NewContainer(l, objects...)
@@ -70,8 +74,8 @@ func (l *toolbarLayout) lines(width float32) [][]control {
 		return [][]control{slices.Concat(fields, period, facets, shape)}
 	case width >= twoLineWidth:
 		return [][]control{slices.Concat(fields, period), slices.Concat(facets, shape)}
-	default:
-		return [][]control{fields, slices.Concat(period, facets), shape}
+	default: // Chart and Group by need a line for their names and fields
+		return [][]control{slices.Concat(fields, shape[2:]), slices.Concat(period, facets), shape[:2]}
 	}
 }
 

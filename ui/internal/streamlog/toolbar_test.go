@@ -84,3 +84,14 @@ func TestFieldMenusNeedFields(t *testing.T) {
 	h.Reload()
 	wantMenus(true)
 }
+
+func TestMenusKeepTheirNames(t *testing.T) {
+	s, _ := openClimate(t)
+	s.resize(oneLineWidth - 1)
+	s.filter.toggleType("door")
+	s.filter.chooseWriter("key:gone")
+	s.state.chooseChart("today")
+	s.state.chooseGroup("room")
+	s.Drain()
+	uitest.WantText(t, s.toolbar, "Type: door", "Writer: ", "Chart: today", "Group by: room")
+}
