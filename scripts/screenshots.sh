@@ -231,7 +231,7 @@ for theme in light dark; do
 	xdotool key ctrl+3
 	sleep 2
 	xdotool mousemove --window "$window" 1090 107 click 1 mousemove --window "$window" 90 380 # Mark all as seen
-	xdotool key ctrl+1 windowsize "$window" 1180 500
+	xdotool key ctrl+1 windowsize "$window" 1180 600
 	sleep 4 # the list of active streams lags
 	shot "overview$suffix"
 	xdotool windowsize "$window" 1180 760

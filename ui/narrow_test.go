@@ -14,6 +14,7 @@ import (
 	"hearth/ui/internal/ruleeditor"
 	"hearth/ui/internal/settings"
 	"hearth/ui/internal/shell"
+	"hearth/ui/internal/style"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 	"hearth/ui/internal/widgets"
@@ -328,5 +329,35 @@ func TestFoldedListLeavesRowsBelowAChart(t *testing.T) {
 	uitest.WantText(t, s.window.slot, "2 other values are not drawn")
 	if lists := uitest.FindAll[*widgets.RowList](s.window.slot); len(lists) != 1 || lists[0].Size().Height < 3*(lists[0].Height+1) {
 		t.Errorf("the first of %d lists has the size %v", len(lists), lists[0].Size())
+	}
+}
+
+func TestOpenEntryLeavesThreeRowsInTheSmallestWindow(t *testing.T) {
+	h := newBusyHarness(t)
+	h.Publish(screentest.NumberedEvents("door", 10)...)
+	s := openWindow(t, h, Options{})
+	s.window.streams.Open(admin.StreamRef{Space: "default", Name: "house"}, 5)
+	s.fits("an entry")
+
+	for _, banner := range []string{"", "Cannot load the streams."} {
+		s.window.showError(banner)
+		s.fitsSize("an entry", s.window.content.MinSize())
+		log := uitest.FindAll[*widgets.RowList](s.window.slot)[1]
+		if rows := log.Size().Height / (log.Height + 1); rows < 3 {
+			t.Errorf("below the banner %q, the log has %v rows", banner, rows)
+		}
+	}
+}
+
+func TestSettingsFillTheWidth(t *testing.T) {
+	s := newFixture(t)
+	for _, tab := range []string{settings.GeneralTab, settings.NetworkTab, settings.AlertsTab, settings.AdvancedTab} {
+		s.window.navigate(shell.Link{To: shell.ToSettings, Tab: tab})
+		s.Reload()
+		uitest.WantText(t, s.window.content, tab) // lays the page out
+		card := uitest.FindAll[*widgets.Panel](s.window.slot)[0]
+		if got, want := card.Size().Width, s.window.slot.Size().Width; got < want-style.Gap {
+			t.Errorf("%s: the card has %v of %v", tab, got, want)
+		}
 	}
 }

@@ -53,7 +53,7 @@ func TestNextSteps(t *testing.T) {
 	}
 
 	take("Connect an app")
-	uitest.WantText(t, s.window.content, "Enter this address in an app")
+	uitest.WantText(t, s.window.content, "Connect an app", "On this computer")
 
 	take("Add a device")
 	uitest.WantText(t, s.Dialog(), "Add device")

@@ -35,7 +35,7 @@ func TestPhonesNeedNoRelay(t *testing.T) {
 		prepare(h)
 
 		s := openWindow(t, h, Options{})
-		uitest.TapText(t, s.window.content, devicesTitle)
+		uitest.TapText(t, s.window.sidebar.content, devicesTitle)
 		s.Reload()
 		uitest.WantText(t, s.window.content, want, "Add phone…", "Anna")
 

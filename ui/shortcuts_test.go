@@ -2,6 +2,7 @@ package ui
 
 import (
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 
@@ -158,6 +159,18 @@ func TestShortcutsDoNotActBehindADialog(t *testing.T) {
 		s.window.runShortcut(key)
 		if s.window.currentScreen() != screen || s.Dialog() != dialog {
 			t.Fatalf("%s acted", key.keys)
+		}
+	}
+}
+
+func TestTabAfterANumberKeyEntersTheScreen(t *testing.T) {
+	s := openWindow(t, newBusyHarness(t), Options{})
+	for _, key := range s.window.shortcuts()[:len(s.window.screens)] {
+		key.run()
+		s.Reload()
+		s.Canvas.FocusNext()
+		if !slices.Contains(uitest.FindAll[fyne.Focusable](s.window.slot), s.Canvas.Focused()) {
+			t.Errorf("after %s, Tab goes to a %T outside the screen", key.keys, s.Canvas.Focused())
 		}
 	}
 }

@@ -12,7 +12,8 @@ const (
 	// window does not grow when the user opens another screen.
 	minWindowWidth = 680
 
-	// minWindowHeight is enough for every screen. A monitor must have room for it at the window's scale.
+	// minWindowHeight fits every screen, and an open entry below three rows of the log.
+	// A monitor must have room for it at the window's scale.
 	minWindowHeight = 600
 
 	sidebarWidth = 176
@@ -24,11 +25,12 @@ func isRail(width float32) bool { return width <= railWidth }
 
 // sidebarLayout arranges the sidebar, a separator and the content without gaps. The sidebar
 // becomes a rail if it would leave the content less room than the smallest window does.
+// The content is the first object, so that Tab starts there when nothing has the focus.
 type sidebarLayout struct{}
 
 func (sidebarLayout) MinSize(objects []fyne.CanvasObject) fyne.Size {
-	sidebar, separator, content := objects[0].MinSize(), objects[1].MinSize(), objects[2].MinSize()
-	return fyne.NewSize(max(minWindowWidth, railWidth+separator.Width+content.Width), max(sidebar.Height, content.Height))
+	content, separator, sidebar := objects[0].MinSize(), objects[1].MinSize(), objects[2].MinSize()
+	return fyne.NewSize(max(minWindowWidth, railWidth+separator.Width+content.Width), max(minWindowHeight, sidebar.Height, content.Height))
 }
 
 func (l sidebarLayout) Layout(objects []fyne.CanvasObject, size fyne.Size) {
@@ -40,8 +42,9 @@ func (l sidebarLayout) Layout(objects []fyne.CanvasObject, size fyne.Size) {
 
 	x := float32(0)
 	for i, width := range []float32{sidebar, separator, size.Width - sidebar - separator} {
-		objects[i].Move(fyne.NewPos(x, 0))
-		objects[i].Resize(fyne.NewSize(width, size.Height))
+		o := objects[len(objects)-1-i]
+		o.Move(fyne.NewPos(x, 0))
+		o.Resize(fyne.NewSize(width, size.Height))
 		x += width
 	}
 }

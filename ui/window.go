@@ -112,7 +112,7 @@ func newMainWindow(env *shell.Env, a *shell.TaskRunner, w fyne.Window, o Options
 	v.slot = container.NewStack(v.offlinePlaceholder)
 	v.body = container.NewBorder(v.errorBanner, nil, nil, nil, v.slot)
 	right := container.NewBorder(v.statusBar.content, nil, nil, nil, widgets.Padded(v.body, style.Gap, style.Gap))
-	v.frame = widgets.NewContainer(sidebarLayout{}, v.sidebar.content, widget.NewSeparator(), right)
+	v.frame = widgets.NewContainer(sidebarLayout{}, right, widget.NewSeparator(), v.sidebar.content)
 	v.content = container.NewStack(v.frame)
 
 	v.displayScreen(v.overview)

@@ -83,7 +83,7 @@ func New(env *shell.Env, w fyne.Window) *Screen {
 	saved := container.NewVScroll(widgets.Padded(overview, 1, 1)) // widgets.Scrolled would keep the wheel from the list
 
 	cards := widgets.VBox(style.Gap, v.form.plan, v.offsiteForm.offer, v.offsiteForm.plan, v.form.encryptionCard)
-	settings := widgets.Scrolled(container.NewVBox(widgets.NewContainer(widgets.MaxWidth(style.ReadableWidth+style.Gap), cards)))
+	settings := widgets.Scrolled(container.NewVBox(cards))
 	v.pages = container.NewStack(saved, settings)
 	v.pages.Hide()
 	v.loading = widgets.Loading("backups")

@@ -5,6 +5,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -174,8 +175,12 @@ func TestBothCodes(t *testing.T) {
 	}
 
 	wantCode(p.ShortCode)
+	digits := d.codePage.code.MinSize().Height
 	h.TapDialog("Show long code")
 	wantCode(p.Code)
+	if long := d.codePage.code.MinSize().Height; digits < 1.5*long {
+		t.Errorf("the digits are %v high, and the long code %v", digits, long)
+	}
 	h.TapDialog("Show digits")
 	h.TapDialog("Test the network")
 	wantCode(p.ShortCode)
@@ -231,6 +236,17 @@ func TestKeyForApp(t *testing.T) {
 	h.Write("notes", "one")
 	if keys, err := h.Relay.Owner().Keys(t.Context()); err != nil || len(keys) != 2 || keys[1].LastSeen.IsZero() {
 		t.Errorf("keys %+v, %v; want the second one used", keys, err)
+	}
+}
+
+func TestTitleRepeatsTheButton(t *testing.T) {
+	h, _ := openDialog(t, shared)
+	h.Drain()
+	for _, step := range [][2]string{{"Other apps…", "Other apps"}, {"Back", "Add device"}} {
+		h.TapDialog(step[0])
+		if got := uitest.FindAll[*widgets.Label](h.Dialog()); !slices.ContainsFunc(got, func(l *widgets.Label) bool { return l.Text == step[1] }) {
+			t.Errorf("after %s, the title is not %q", step[0], step[1])
+		}
 	}
 }
 

@@ -190,7 +190,7 @@ func (d *addDialog) showForm(p computer.FolderPreview) {
 		d.form.Add(widgets.HBoxGrow(style.SmallGap, 0, reason, widgets.NewButton("Merge instead", func() { d.measure(d.taken) })))
 	}
 	if d.listed > 0 {
-		text := size(d.listed) + " on the relay, with earlier versions."
+		text := "Encrypted, and with its earlier versions, it takes " + size(d.listed) + " on the relay."
 		d.form.Add(widgets.VBox(2, widgets.NewParagraph(text, style.ColorMuted), d.selective))
 	}
 

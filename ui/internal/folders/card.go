@@ -55,9 +55,7 @@ func newCard(v *Screen) *card {
 		bar: widget.NewProgressBar(), message: widgets.NewMessage(theme.ColorNameForeground), files: widgets.VBox(6),
 	}
 
-	var more *widgets.Button
-	more = widgets.NewIconButton("More", theme.MenuDropDownIcon(), func() { widgets.ShowMenu(more, c.menu()...) })
-	more.IconPlacement = widget.ButtonIconTrailingText
+	more := widgets.NewMoreButton(c.menu)
 	c.header = widgets.HBoxGrow(style.SmallGap, 0,
 		widgets.VBox(2, widgets.HBoxGrow(style.SmallGap, 1, c.name, c.path), widgets.HBoxGrow(5, 2, c.dot, c.state, c.facts)),
 		widgets.NewButton("Open", c.open), widgets.NewButton("History", func() { v.openHistory(c.folder) }), more,

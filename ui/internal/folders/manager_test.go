@@ -101,9 +101,10 @@ func TestJoinProposesUnusedDirectory(t *testing.T) {
 	m.OnRelay = []computer.RelayFolder{{Name: "Notes", Stream: "notes--2", Size: 9e9}}
 	m.Folders[0].FolderSummary = computer.FolderSummary{Size: 48e6, Current: 40e6, Earlier: 5e6, Changed: s.Now.Add(-5 * time.Minute), Computer: "Laptop"}
 	s.Reload()
-	uitest.WantText(t, s.View.content, filepath.Join("~", "Photos"), "48 MB · Last change 5 min ago on Laptop", "Not on this computer · 9.0 GB")
+	uitest.WantText(t, s.View.content, filepath.Join("~", "Photos"), "48 MB · Last change 5 min ago on Laptop", "Not on this computer")
+	uitest.WantNoText(t, s.View.content, "9.0 GB") // the size on the relay is not that of the files
 
-	want := []Row{{"Photos", 48e6, "Up to date", theme.ColorNameSuccess}, {"Notes", 9e9, "Not on this computer", style.ColorMuted}}
+	want := []Row{{"Photos", 48e6, "Up to date", theme.ColorNameSuccess}, {"Notes", 0, "Not on this computer", style.ColorMuted}}
 	if got := Rows(m); !slices.Equal(got, want) {
 		t.Errorf("rows = %v, want %v", got, want)
 	}

@@ -55,12 +55,12 @@ func New(env *shell.Env, w fyne.Window) *Screen {
 	v.invite = widgets.VBox(0, widgets.Card(widgets.Padded(widgets.Notice("Sync with another computer", theme.ColorNameForeground,
 		"Add it as a device. It can then join your folders.", widgets.PrimaryButton("Add device…", func() { env.AddDevice() })), style.Gap, 12)))
 
-	byName := widgets.NewClickable(widgets.Padded(widgets.Caption("Join by name…"), style.SmallGap, 4), v.askName)
-	v.traffic = widgets.Caption("")
-	traffic := widgets.NewClickable(widgets.Padded(v.traffic, style.SmallGap, 4), v.openTrafficDialog)
+	v.traffic = mutedLine("")
+	actions := widgets.HBoxGrow(style.SmallGap, 0, v.traffic,
+		widgets.NewButton(trafficTitle+"…", v.openTrafficDialog), widgets.NewButton("Join by name…", v.askName))
 	v.loading = widgets.Loading("folders")
 	v.loading.Hide()
-	v.content = widgets.Scrolled(widgets.VBox(style.Gap, v.loading, v.empty, v.list, v.coverage.content, v.invite, v.onRelay, widgets.ButtonRow(traffic, byName)))
+	v.content = widgets.Scrolled(widgets.VBox(style.Gap, v.loading, v.empty, v.list, v.coverage.content, v.invite, v.onRelay, actions))
 	v.slot = container.NewStack(v.content)
 	return v
 }
@@ -156,7 +156,7 @@ func (v *Screen) listJoinable(list []computer.RelayFolder) {
 	for _, f := range list {
 		name := widgets.Bold(printable(f.Name))
 		name.Truncate = true
-		row := widgets.HBoxGrow(style.SmallGap, 0, widgets.VBox(2, name, mutedLine(describeUnjoined(f)+" · "+size(f.Size))),
+		row := widgets.HBoxGrow(style.SmallGap, 0, widgets.VBox(2, name, mutedLine(describeUnjoined(f))),
 			widgets.NewButton("Join…", func() { v.openJoinDialog(f, f.Dir) }))
 		v.onRelay.Objects = append(v.onRelay.Objects, folderCard(theme.NewDisabledResource(theme.FolderIcon()), row))
 	}

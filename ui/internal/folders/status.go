@@ -40,7 +40,7 @@ func Problems(source computer.Folders) (list problem.List) {
 // Row describes a folder in one line.
 type Row struct {
 	Name   string
-	Size   int64 // bytes
+	Size   int64 // bytes of its files; 0 until it is joined, because the relay cannot read them
 	Status string
 	Color  fyne.ThemeColorName
 }
@@ -57,7 +57,7 @@ func Rows(source computer.Folders) (rows []Row) {
 		rows = append(rows, Row{Name: printable(filepath.Base(f.Dir)), Size: f.Size, Status: status, Color: color})
 	}
 	for _, f := range joinable(source) {
-		rows = append(rows, Row{Name: printable(f.Name), Size: f.Size, Status: describeUnjoined(f), Color: style.ColorMuted})
+		rows = append(rows, Row{Name: printable(f.Name), Status: describeUnjoined(f), Color: style.ColorMuted})
 	}
 	return rows
 }

@@ -1,7 +1,6 @@
 package folders
 
 import (
-	"cmp"
 	"context"
 	"strings"
 
@@ -15,7 +14,7 @@ const trafficTitle = "Limit traffic"
 // speedLimits are the choices, in bytes per second.
 var speedLimits = []int64{0, 50e3, 100e3, 250e3, 500e3, 1e6, 2e6, 5e6, 10e6}
 
-// describeTraffic returns the label that opens the dialog. It names the restrictions that are on.
+// describeTraffic names the restrictions that are on.
 func describeTraffic(t computer.Traffic, away bool) string {
 	var parts []string
 	if t.Limit > 0 {
@@ -27,7 +26,7 @@ func describeTraffic(t computer.Traffic, away bool) string {
 	case t.HoldLarge:
 		parts = append(parts, "Large files only at home")
 	}
-	return cmp.Or(strings.Join(parts, " · "), trafficTitle) + "…"
+	return strings.Join(parts, " · ")
 }
 
 func describePlace(link computer.LinkStatus, away bool) string {

@@ -24,14 +24,16 @@ func TestTrafficDialog(t *testing.T) {
 	// A limit from the file that the list lacks is kept.
 	m.Settings.Limit = 70e3
 	s.Reload()
-	s.tap("Limited to 70 kB/s · Large files only at home…")
+	uitest.WantText(t, s.View.content, "Limited to 70 kB/s · Large files only at home")
+	s.tap("Limit traffic…")
 	s.TapDialog("Save")
 	if m.Settings.Limit != 70e3 {
 		t.Errorf("the limit became %d", m.Settings.Limit)
 	}
 
 	m.Err = errors.New("the disk is full")
-	s.tap("Limited to 70 kB/s · Large files only at home…")
+	uitest.WantText(t, s.View.content, "Limited to 70 kB/s · Large files only at home")
+	s.tap("Limit traffic…")
 	s.TapDialog("Save")
 	uitest.WantText(t, s.Dialog(), "The disk is full.")
 }

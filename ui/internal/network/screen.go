@@ -48,7 +48,7 @@ func New(env *shell.Env) *Screen {
 	v.test = newSelfTest(env, func() { v.body.Refresh() }, func() { v.scrollToTest() })
 	v.probe = newAddressProbe(env, func() { v.body.Refresh() })
 	v.testSection = widgets.Section("Network test", widgets.Unpadded(v.test.content))
-	v.scroll = widgets.NewScroll(widgets.NewContainer(widgets.MaxWidth(style.ReadableWidth+style.Gap), widgets.VBox(style.Gap,
+	v.scroll = widgets.NewScroll(widgets.VBox(style.Gap,
 		v.errorText,
 		widgets.Section("Addresses", v.addresses),
 		v.form,
@@ -57,7 +57,7 @@ func New(env *shell.Env) *Screen {
 		widgets.Section("Relays on this network",
 			widgets.Unpadded(widgets.VBox(0, v.probe.content, widget.NewSeparator(), v.found.content)), // the list grows, so it is last
 		),
-	)))
+	))
 	v.body = widgets.WithGutter(v.scroll)
 	return v
 }

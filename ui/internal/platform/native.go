@@ -12,8 +12,8 @@ import (
 )
 
 // HandleDialogKeys passes Enter and Esc to [widgets.HandleDialogKey], but not while they
-// repeat. It also scrolls for the page keys, and to a control that a key
-// has focused. Fyne drops these keys and has no window-wide hook for keys or the focus.
+// repeat. It also scrolls for the page keys, and to a control that a key has focused. Fyne drops
+// these keys and has no window-wide hook for keys or the focus.
 func HandleDialogKeys(w fyne.Window) {
 	native, ok := w.(interface{ RunWithContext(f func()) })
 	if !ok {

@@ -7,7 +7,6 @@ import (
 	"fyne.io/fyne/v2/container"
 	"fyne.io/fyne/v2/widget"
 
-	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
 )
 
@@ -69,7 +68,7 @@ func (v *Screen) renderTabs() {
 }
 
 func scrollingPage(content fyne.CanvasObject) fyne.CanvasObject {
-	return widgets.Scrolled(container.NewVBox(widgets.NewContainer(widgets.MaxWidth(style.ReadableWidth+style.Gap), content)))
+	return widgets.Scrolled(container.NewVBox(content))
 }
 
 // formPage returns a page with one card of rows.

@@ -26,17 +26,13 @@ func (v *Screen) newEmptyPage() fyne.CanvasObject {
 	return widgets.Scrolled(widgets.VBox(style.Gap, widgets.Card(empty), widgets.Section("Connect an app", widgets.Padded(steps, 0, 6))))
 }
 
-// newMoreButton stands in for the list and its menu. The only stream can be the system stream.
-func (v *Screen) newMoreButton() *widgets.Button {
-	var more *widgets.Button
-	more = widgets.NewIconButton("More", theme.MenuDropDownIcon(), func() {
-		items := v.listActions()
-		for _, s := range v.All {
-			items = append(items, widgets.NewMenuItem(format.SystemStreamTitle, func() { v.Open(s.StreamRef, 0) }))
-		}
-		widgets.ShowMenu(more, items...)
-	})
-	return more
+// emptyActions returns the menu that stands in for the list. Its only stream can be the system stream.
+func (v *Screen) emptyActions() []*fyne.MenuItem {
+	items := v.listActions()
+	for _, s := range v.All {
+		items = append(items, widgets.NewMenuItem(format.SystemStreamTitle, func() { v.Open(s.StreamRef, 0) }))
+	}
+	return items
 }
 
 // newSampleCommand shows a command with a button that copies it. It hides an empty command.

@@ -111,7 +111,7 @@ func New(env *shell.Env) *Screen {
 	v.listView = widgets.KeptMasterDetail(share, v.keepShare, v.listCard, widgets.Card(v.detail.content))
 
 	v.urlLabel = widgets.Mono("")
-	v.emptyView = widgets.HeaderBody(widgets.HBoxGrow(0, 0, tabs(1), v.newMoreButton()), v.newEmptyPage())
+	v.emptyView = widgets.HeaderBody(widgets.HBoxGrow(0, 0, tabs(1), widgets.NewMoreButton(v.emptyActions)), v.newEmptyPage())
 	v.body = container.NewStack(widgets.VBox(0, tabs(1), widgets.NewLabel("Loading streams…", style.ColorMuted)))
 	v.activity = newActivityPage(env)
 	v.activityView = widgets.HeaderBody(tabs(1), v.activity.content)

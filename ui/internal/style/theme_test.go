@@ -55,35 +55,21 @@ func TestLineColors(t *testing.T) {
 	}
 }
 
-// A focused control differs by 1.5:1 from an unfocused one, and its text stays readable.
+// The focus ring has a contrast of 3:1 (WCAG 2.2, 1.4.11). The halo of a radio button differs by
+// 1.5:1 from a dialog, and keeps the text of a field's menu readable.
 func TestFocusContrast(t *testing.T) {
-	for background, text := range map[fyne.ThemeColorName]fyne.ThemeColorName{
-		theme.ColorNameButton:  theme.ColorNameForeground,
-		ColorSurface:           theme.ColorNameForeground,
-		theme.ColorNamePrimary: theme.ColorNameForegroundOnPrimary,
-		theme.ColorNameError:   theme.ColorNameForegroundOnError,
-	} {
-		for _, variant := range []fyne.ThemeVariant{theme.VariantLight, theme.VariantDark} {
-			th := Theme{}
-			normal := th.Color(background, variant)
-			focused := blend(th.Color(theme.ColorNameFocus, variant), normal)
-			if got := contrast(focused, normal); got < 1.5 {
-				t.Errorf("%s: focus contrast %.2f in variant %d, want 1.5", background, got, variant)
-			}
-			if got := contrast(th.Color(text, variant), focused); got < 4.5 {
-				t.Errorf("%s on focused %s: contrast %.1f in variant %d, want 4.5", text, background, got, variant)
+	for _, variant := range []fyne.ThemeVariant{theme.VariantLight, theme.VariantDark} {
+		paint := func(name fyne.ThemeColorName) color.Color { return Theme{}.Color(name, variant) }
+		for _, background := range []fyne.ThemeColorName{theme.ColorNameBackground, theme.ColorNameOverlayBackground, ColorSurface, ColorTint} {
+			if got := contrast(paint(theme.ColorNamePrimary), paint(background)); got < 3 {
+				t.Errorf("the ring on %s: contrast %.1f in variant %d, want 3", background, got, variant)
 			}
 		}
-	}
-}
 
-// A focused Cancel button must not look like a primary one.
-func TestFocusedButtonStaysNeutral(t *testing.T) {
-	for _, variant := range []fyne.ThemeVariant{theme.VariantLight, theme.VariantDark} {
-		th := Theme{}
-		c := blend(th.Color(theme.ColorNameFocus, variant), th.Color(theme.ColorNameButton, variant))
-		if chroma := max(c.R, c.G, c.B) - min(c.R, c.G, c.B); chroma > 32 {
-			t.Errorf("chroma %d in variant %d, want at most 32", chroma, variant)
+		dialog := paint(theme.ColorNameOverlayBackground)
+		halo := blend(paint(theme.ColorNameFocus), dialog)
+		if shape, text := contrast(halo, dialog), contrast(paint(theme.ColorNameForeground), halo); shape < 1.5 || text < 4.5 {
+			t.Errorf("the halo has the contrast %.2f, and its text %.1f, in variant %d", shape, text, variant)
 		}
 	}
 }

@@ -100,19 +100,13 @@ func HandleDialogKey(c fyne.Canvas, key fyne.KeyName) bool {
 	return true
 }
 
-// primaryButton returns the top dialog's primary button, or nil unless there is exactly one.
+// primaryButton returns the top dialog's last primary button, or nil.
 func primaryButton(c fyne.Canvas) (primary *Button) {
-	d, ok := openDialogs[c.Overlays().Top()]
-	if !ok {
-		return nil
-	}
-
-	for _, o := range visibleObjects(d.popUp) {
-		if b, ok := o.(*Button); ok && b.Importance == widget.HighImportance {
-			if primary != nil {
-				return nil
+	if d, ok := openDialogs[c.Overlays().Top()]; ok {
+		for _, o := range visibleObjects(d.popUp) {
+			if b, ok := o.(*Button); ok && b.Importance == widget.HighImportance {
+				primary = b
 			}
-			primary = b
 		}
 	}
 	return primary

@@ -73,6 +73,15 @@ func NewMenuButton(items func() []*fyne.MenuItem) *Button {
 	return b
 }
 
+// NewMoreButton is like NewMenuButton with the label "More".
+func NewMoreButton(items func() []*fyne.MenuItem) *Button {
+	b := NewMenuButton(items)
+	b.Text = "More"
+	b.Icon = theme.MenuDropDownIcon()
+	b.IconPlacement = widget.ButtonIconTrailingText
+	return b
+}
+
 // activate highlights item i, if it exists, and scrolls to it.
 func (m *menu) activate(i int) {
 	if i < 0 || i >= len(m.items) {

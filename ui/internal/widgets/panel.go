@@ -100,6 +100,23 @@ func Notice(title string, color fyne.ThemeColorName, text string, buttons ...fyn
 	return container.NewBorder(nil, nil, nil, right, NewContainer(MaxWidth(style.ReadableWidth), VBox(3, head, body)))
 }
 
+// EmptyState returns the placeholder for an empty list or pane: an icon, a title, one sentence, and
+// the action that leads on. The action is a plain button, or nil in a pane that waits for a selection.
+func EmptyState(icon fyne.Resource, title, sentence string, action fyne.CanvasObject) *fyne.Container {
+	lines := VBox(6, Title(title), NewParagraph(sentence, style.ColorMuted))
+	if b, ok := action.(*Button); ok {
+		action = HBoxLeft(b)
+	}
+	if action != nil {
+		lines.Add(NewContainer(TopMargin(6), action))
+	}
+
+	muted := widget.NewIcon(theme.NewColoredResource(icon, style.ColorMuted))
+	left := VBox(0, container.NewGridWrap(fyne.NewSquareSize(32), muted))
+	row := container.NewBorder(nil, nil, left, nil, NewContainer(LeftMargin(12), lines))
+	return VBox(0, Padded(row, style.Gap+style.SmallGap, style.Gap+style.SmallGap))
+}
+
 // Unpadded cancels the padding of a Section for rows that have their own.
 func Unpadded(o fyne.CanvasObject) fyne.CanvasObject { return Padded(o, -style.Gap, -6) }
 

@@ -243,3 +243,8 @@ func (l *RowList) TypedKey(e *fyne.KeyEvent) {
 
 // TypedRune forwards the character to the window.
 func (l *RowList) TypedRune(r rune) { ForwardRune(l, r) }
+
+// Loading returns the placeholder for something that has not loaded yet, such as "backups".
+func Loading(what string) *fyne.Container {
+	return VBox(0, NewLabel("Loading "+what+"…", style.ColorMuted))
+}
