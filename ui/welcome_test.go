@@ -7,12 +7,11 @@ import (
 	"testing"
 	"time"
 
-	"fyne.io/fyne/v2/widget"
-
 	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
+	"hearth/ui/internal/widgets"
 )
 
 // The first choice shares and starts at login. One change that fails does not prevent the other.
@@ -113,10 +112,10 @@ func TestSettingsShowWhatClosingDoes(t *testing.T) {
 	}
 }
 
-func findCheck(t *testing.T, h *screentest.Harness, label string) *widget.Check {
+func findCheck(t *testing.T, h *screentest.Harness, label string) *widgets.Check {
 	t.Helper()
-	checks := uitest.FindAll[*widget.Check](h.Frame.Content())
-	i := slices.IndexFunc(checks, func(c *widget.Check) bool { return c.Text == label })
+	checks := uitest.FindAll[*widgets.Check](h.Frame.Content())
+	i := slices.IndexFunc(checks, func(c *widgets.Check) bool { return c.Text == label })
 	if i < 0 {
 		t.Fatalf("no checkbox %q", label)
 	}

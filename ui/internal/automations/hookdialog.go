@@ -11,7 +11,6 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/container"
 	"fyne.io/fyne/v2/theme"
-	"fyne.io/fyne/v2/widget"
 
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
@@ -33,7 +32,7 @@ type hookDialog struct {
 
 	name, stream, eventType, space, rate     *widgets.Entry
 	typeField, typeHeader, idField, idHeader *widgets.Entry
-	allowHTTP                                *widget.Check
+	allowHTTP                                *widgets.Check
 	failure                                  *widgets.Paragraph
 	form                                     *fyne.Container
 }

@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"fyne.io/fyne/v2"
-	"fyne.io/fyne/v2/widget"
 
 	"hearth/relay/admin"
 	"hearth/ui/internal/uitest"
@@ -68,7 +67,7 @@ func TestHookOptions(t *testing.T) {
 	h, v := openHooks(t, nil)
 	h.Env.Keys = []admin.Key{{Space: "sp"}}
 	v.create()
-	for _, check := range uitest.FindAll[*widget.Check](h.Dialog()) {
+	for _, check := range uitest.FindAll[*widgets.Check](h.Dialog()) {
 		check.SetChecked(true)
 	}
 	entries := uitest.FindAll[*widgets.Entry](h.Dialog())

@@ -89,7 +89,7 @@ func (f *jobFixture) open() {
 }
 
 func (f *jobFixture) addPhone(server string) {
-	test.Tap(uitest.FindAll[*widget.Check](f.Dialog())[0])
+	test.Tap(uitest.FindAll[*widgets.Check](f.Dialog())[0])
 	uitest.FindAll[*widgets.Entry](f.Dialog())[1].SetText(server)
 }
 

@@ -32,7 +32,7 @@ type ruleDetail struct {
 	summary       *widgets.Paragraph
 	status        *widgets.Paragraph
 	errorText     *widgets.Paragraph
-	on            *widget.Check
+	on            *widgets.Check
 	updating      bool // suppresses callbacks during programmatic changes
 	runs          *runList
 	pane          *runPane

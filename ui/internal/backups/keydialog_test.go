@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"fyne.io/fyne/v2"
-	"fyne.io/fyne/v2/widget"
 
 	"hearth/relay/admin"
 	"hearth/relay/admin/computer"
@@ -118,7 +117,7 @@ func TestCreateRecoveryFile(t *testing.T) {
 func TestDeclineCoverage(t *testing.T) {
 	s := newKeyFixture(t)
 	s.open()
-	uitest.FindAll[*widget.Check](s.Dialog())[0].SetChecked(false)
+	uitest.FindAll[*widgets.Check](s.Dialog())[0].SetChecked(false)
 	s.TapDialog("Save recovery file…")
 	s.Submit(s.path)
 	uitest.WantText(t, s.Dialog(), "New backups are encrypted.", "still needs the passphrase of “Notes”, “Photos”.")

@@ -3,8 +3,6 @@ package backups
 import (
 	"context"
 
-	"fyne.io/fyne/v2/widget"
-
 	"hearth/relay/admin"
 	"hearth/relay/admin/computer"
 	"hearth/ui/internal/shell"
@@ -26,7 +24,7 @@ func offersLogin(env *shell.Env, settings admin.Values) bool {
 }
 
 // newLoginCheck returns a takeover's checkbox. It is checked if offered, and otherwise hidden.
-func newLoginCheck(offered bool) *widget.Check {
+func newLoginCheck(offered bool) *widgets.Check {
 	check := widgets.NewCheck("Start Hearth when I log in", func(bool) {})
 	check.Checked = offered
 	check.Hidden = !offered

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"fyne.io/fyne/v2"
-	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/base/wake"
 	"hearth/internal/bucket"
@@ -30,7 +29,7 @@ type takeoverStep struct {
 	env    *shell.Env
 	dialog *widgets.PagedDialog
 	job    *shell.Job
-	login  *widget.Check // hidden and unchecked unless start at login is off
+	login  *widgets.Check // hidden and unchecked unless start at login is off
 
 	blobsForeign bool       // the relay's content is in a bucket that it cannot use yet
 	onHold       bool       // rules call no device by themselves until the takeover

@@ -8,12 +8,11 @@ import (
 	"strings"
 	"testing"
 
-	"fyne.io/fyne/v2/widget"
-
 	"hearth/relay/admin"
 	"hearth/relay/admin/computer"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
+	"hearth/ui/internal/widgets"
 )
 
 // restoredOwner has read the owner of its bucket by the third call of Offsite.
@@ -96,7 +95,7 @@ func TestTakeoverStartsAtLogin(t *testing.T) {
 			uitest.WantNoText(t, h.Dialog(), label)
 		}
 		if c.untick {
-			uitest.FindAll[*widget.Check](h.Dialog())[0].SetChecked(false)
+			uitest.FindAll[*widgets.Check](h.Dialog())[0].SetChecked(false)
 		}
 
 		h.TapDialog(c.button)
@@ -203,7 +202,7 @@ func TestLaterTakeoverStartsAtLogin(t *testing.T) {
 				t.Fatalf("offered = %t", offered)
 			}
 			if c.untick {
-				uitest.FindAll[*widget.Check](s.Dialog())[0].SetChecked(false)
+				uitest.FindAll[*widgets.Check](s.Dialog())[0].SetChecked(false)
 			}
 
 			s.TapDialog("Take over")

@@ -7,7 +7,6 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/container"
 	"fyne.io/fyne/v2/theme"
-	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/connect/netkit"
 	"hearth/relay/admin"
@@ -29,7 +28,7 @@ type codePage struct {
 	copy, renew           *widgets.Button
 	toggle                *widgets.Button // switches between the two forms
 	wantLong              bool
-	admin                 *widget.Check
+	admin                 *widgets.Check
 	steps                 *widgets.Paragraph
 	note                  *widgets.Paragraph // why the long code is shown
 	keyless, failure      *widgets.Paragraph

@@ -9,7 +9,6 @@ import (
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/test"
-	"fyne.io/fyne/v2/widget"
 
 	"hearth/relay/admin"
 	"hearth/relay/admin/computer"
@@ -250,7 +249,7 @@ func TestAddDeviceLeadsToPhone(t *testing.T) {
 		h.Drain()
 
 		h.TapDialog(addPhoneLabel)
-		if !uitest.FindAll[*widget.Check](h.Dialog())[0].Checked {
+		if !uitest.FindAll[*widgets.Check](h.Dialog())[0].Checked {
 			t.Error("the only folder is not chosen")
 		}
 		if _, ok := h.Canvas.Focused().(*widgets.Entry); !ok {

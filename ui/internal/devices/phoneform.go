@@ -37,8 +37,8 @@ const (
 type phoneForm struct {
 	name             *widgets.Entry
 	dirs             []string
-	checks           []*widget.Check // for each of dirs
-	readOnly         *widget.Check
+	checks           []*widgets.Check // for each of dirs
+	readOnly         *widgets.Check
 	encrypted, plain *widget.RadioGroup // separate, because each has a note
 }
 

@@ -45,7 +45,7 @@ var expiredColors = slices.Repeat([]fyne.ThemeColorName{style.ColorMuted}, len(c
 type deviceRow struct {
 	key               admin.Key
 	cells             *widgets.Row
-	admin             *widget.Check
+	admin             *widgets.Check
 	facts, fetches    *widgets.Label
 	dot               *widgets.Panel
 	state             *widgets.Label

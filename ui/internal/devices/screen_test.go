@@ -13,7 +13,6 @@ import (
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/test"
-	"fyne.io/fyne/v2/widget"
 
 	"hearth/relay/admin"
 	"hearth/relay/admin/computer"
@@ -180,7 +179,7 @@ func TestSyncAlertSwitch(t *testing.T) {
 
 	s.View.rows[1].key.SyncAlert = admin.SyncAlertRaised
 	edit(1)
-	uitest.FindAll[*widget.Check](s.Dialog())[0].SetChecked(false)
+	uitest.FindAll[*widgets.Check](s.Dialog())[0].SetChecked(false)
 	s.TapDialog("Save")
 	s.Reload()
 	if got := s.View.keys[1].SyncAlert; got != admin.SyncAlertOff {

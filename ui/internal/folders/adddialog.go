@@ -34,7 +34,7 @@ type addDialog struct {
 
 	renamed, taken string // the proposed directory with a number, and the one without; or empty
 
-	selective, login     *widget.Check
+	selective, login     *widgets.Check
 	passphrase, repeated *widgets.Entry
 	failure              *widgets.Paragraph
 	start                *widgets.Button

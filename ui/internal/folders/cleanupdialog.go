@@ -48,7 +48,7 @@ type cleanupDialog struct {
 	deleted                *deletedList
 	purge                  *fyne.Container
 
-	weekly, unfinished, marked, giveUp *widget.Check
+	weekly, unfinished, marked, giveUp *widgets.Check
 }
 
 func (v *Screen) openCleanupDialog(f computer.Folder) {

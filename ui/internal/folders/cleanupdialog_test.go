@@ -7,8 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"fyne.io/fyne/v2/widget"
-
 	"hearth/relay/admin/computer"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/uitest"
@@ -71,8 +69,8 @@ func (s fixture) choosePeriod(name string) {
 }
 
 // checks returns the dialog's checkboxes with a label. Those of the deleted files have none.
-func (s fixture) checks(label string) []*widget.Check {
-	return slices.DeleteFunc(uitest.FindAll[*widget.Check](s.Dialog()), func(c *widget.Check) bool { return c.Text != label })
+func (s fixture) checks(label string) []*widgets.Check {
+	return slices.DeleteFunc(uitest.FindAll[*widgets.Check](s.Dialog()), func(c *widgets.Check) bool { return c.Text != label })
 }
 
 func (s fixture) tick(label string) {

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"fyne.io/fyne/v2/test"
-	"fyne.io/fyne/v2/widget"
 
 	"hearth/relay/admin"
 	"hearth/relay/admin/computer"
@@ -166,7 +165,7 @@ func TestMoveAsksAboutRecoveryFile(t *testing.T) {
 	for _, entry := range uitest.FindAll[*widgets.Entry](s.Dialog()) {
 		entry.SetText("new passphrase")
 	}
-	test.Tap(uitest.FindAll[*widget.Check](s.Dialog())[0])
+	test.Tap(uitest.FindAll[*widgets.Check](s.Dialog())[0])
 
 	m.Err = errors.New("the relay is full")
 	s.TapDialog("Move folder")

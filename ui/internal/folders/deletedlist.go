@@ -8,7 +8,6 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/layout"
 	"fyne.io/fyne/v2/theme"
-	"fyne.io/fyne/v2/widget"
 
 	"hearth/relay/admin/computer"
 	"hearth/ui/internal/format"
@@ -26,7 +25,7 @@ type deletedList struct {
 	locked   map[string]bool        // removed whether or not they are selected
 	onChange func()
 
-	all     *widget.Check
+	all     *widgets.Check
 	filter  *widgets.Entry
 	rows    *fyne.Container
 	content fyne.CanvasObject

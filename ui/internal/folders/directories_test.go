@@ -10,7 +10,6 @@ import (
 	"testing"
 
 	"fyne.io/fyne/v2"
-	"fyne.io/fyne/v2/widget"
 
 	"hearth/relay/admin/computer"
 	"hearth/ui/internal/uitest"
@@ -299,7 +298,7 @@ func TestJoinThatDoesNotFit(t *testing.T) {
 func TestJoinListsDirectoriesOnRequest(t *testing.T) {
 	s, _ := openSmallDisk(t, 40e9, familyDirectories...)
 	s.tap("Join…")
-	uitest.FindAll[*widget.Check](s.Dialog())[0].SetChecked(true)
+	uitest.FindAll[*widgets.Check](s.Dialog())[0].SetChecked(true)
 	s.Submit("secret")
 	s.press(fyne.KeyDown)
 	s.TapDialog("Leave off")

@@ -108,7 +108,7 @@ func TestHistoryOfDeletedFiles(t *testing.T) {
 	}
 	page := s.View.Content()
 	s.tap("History")
-	uitest.FindAll[*widget.Check](page)[0].SetChecked(true)
+	uitest.FindAll[*widgets.Check](page)[0].SetChecked(true)
 	s.Drain()
 	uitest.WantText(t, page, "Version 3 · deleted", "· expired")
 	for _, text := range []string{"a.md", "Restore folder"} {

@@ -7,7 +7,6 @@ import (
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
-	"fyne.io/fyne/v2/widget"
 
 	"hearth/relay/admin/computer"
 	"hearth/ui/internal/format"
@@ -37,7 +36,7 @@ type historyPage struct {
 	file          string // the path of the selected row of a search
 
 	search   *widgets.Entry
-	deleted  *widget.Check
+	deleted  *widgets.Check
 	rows     *widgets.RowList
 	versions *versionList
 	content  fyne.CanvasObject

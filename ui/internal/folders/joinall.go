@@ -37,7 +37,7 @@ type joinAllDialog struct {
 	choices []*joinChoice // the folders that are not yet joined
 	locked  int           // folders that the file does not open
 	listErr error         // why choices may be incomplete
-	login   *widget.Check
+	login   *widgets.Check
 }
 
 // joinChoice is a folder and its place on this computer.

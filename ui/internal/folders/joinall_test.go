@@ -8,14 +8,13 @@ import (
 	"slices"
 	"testing"
 
-	"fyne.io/fyne/v2/widget"
-
 	"hearth/relay/admin"
 	"hearth/relay/admin/computer"
 	"hearth/relay/backup/recovery"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
+	"hearth/ui/internal/widgets"
 )
 
 // restoredFolders is the folders of a restored relay. It measures real directories.
@@ -88,7 +87,7 @@ func TestJoinRestored(t *testing.T) {
 	s.View.JoinRestored("key.txt", backupFolders("here", "notes", "notes 2", "photos", "unknown", "uncovered"))
 	s.Drain()
 	uitest.WantText(t, s.Dialog(), "Created by “desktop”. 3.0 MB", "The name is taken", "does not cover 1 more folder")
-	checks := uitest.FindAll[*widget.Check](s.Dialog())
+	checks := uitest.FindAll[*widgets.Check](s.Dialog())
 	checks[len(checks)-1].SetChecked(false)
 
 	fillDir(t, filepath.Join(home, "photos"))

@@ -3,8 +3,6 @@ package folders
 import (
 	"context"
 
-	"fyne.io/fyne/v2/widget"
-
 	"hearth/relay/admin"
 	"hearth/ui/internal/widgets"
 )
@@ -24,7 +22,7 @@ func (v *Screen) offersLogin(ctx context.Context) bool {
 	return err == nil && values.Login == admin.Value[bool]{Origin: admin.OriginDefault}
 }
 
-func newLoginCheck() *widget.Check {
+func newLoginCheck() *widgets.Check {
 	check := widgets.NewCheck("Start Hearth when I log in", func(bool) {})
 	check.Checked = true
 	return check
@@ -32,7 +30,7 @@ func newLoginCheck() *widget.Check {
 
 // applyLogin turns on start at login if check is visible and checked, and then hides check. It
 // works in the background, and shows a failure in a dialog.
-func (v *Screen) applyLogin(check *widget.Check) {
+func (v *Screen) applyLogin(check *widgets.Check) {
 	if check.Hidden || !check.Checked {
 		return
 	}

@@ -5,8 +5,6 @@ import (
 	"slices"
 	"testing"
 
-	"fyne.io/fyne/v2/widget"
-
 	"hearth/relay/admin"
 	"hearth/relay/admin/computer"
 	"hearth/ui/internal/uitest"
@@ -63,7 +61,7 @@ func TestJoinOffersLogin(t *testing.T) {
 
 			s.View.openJoinDialog(computer.RelayFolder{Name: "Photos", Stream: "photos"}, "")
 			s.Drain()
-			checks := uitest.FindAll[*widget.Check](s.Dialog())
+			checks := uitest.FindAll[*widgets.Check](s.Dialog())
 			if offered := slices.ContainsFunc(checks, isLogin); offered != test.offered {
 				t.Fatalf("offered: %t", offered)
 			}
@@ -82,7 +80,7 @@ func TestJoinOffersLogin(t *testing.T) {
 	}
 }
 
-func isLogin(c *widget.Check) bool { return c.Text == loginLabel && c.Checked }
+func isLogin(c *widgets.Check) bool { return c.Text == loginLabel && c.Checked }
 
 func TestJoinExplainsANumber(t *testing.T) {
 	useHome(t, "Documents/a")

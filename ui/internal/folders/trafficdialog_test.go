@@ -4,8 +4,6 @@ import (
 	"errors"
 	"testing"
 
-	"fyne.io/fyne/v2/widget"
-
 	"hearth/relay/admin/computer"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/widgets"
@@ -15,7 +13,7 @@ func TestTrafficDialog(t *testing.T) {
 	s, m := openManaged(t, computer.Folder{Dir: "/photos", State: computer.FolderUpToDate})
 	s.tap("Limit traffic…")
 	uitest.FindAll[*widgets.DropDown](s.Dialog())[0].SetSelected("500 kB/s")
-	uitest.FindAll[*widget.Check](s.Dialog())[0].SetChecked(true)
+	uitest.FindAll[*widgets.Check](s.Dialog())[0].SetChecked(true)
 	s.TapDialog("Save")
 	if want := (computer.Traffic{Limit: 500e3, HoldLarge: true}); m.Settings != want {
 		t.Errorf("saved %+v, want %+v", m.Settings, want)

@@ -70,7 +70,7 @@ type editor[D definition] struct {
 	title        *widgets.Label
 	templates    *widgets.Button
 	templateMenu []*fyne.MenuItem
-	asText       *widget.Check
+	asText       *widgets.Check
 	save         *widgets.Button
 	source       *textArea
 	slot         *fyne.Container // holds the form or the source

@@ -8,8 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	"fyne.io/fyne/v2/widget"
-
 	"hearth/relay/admin"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/widgets"
@@ -153,7 +151,7 @@ func TestAddedPhoneIsSelected(t *testing.T) {
 		uitest.FindAll[*widgets.Entry](s.Dialog())[0].SetText(url)
 		s.TapDialog("Save")
 	}
-	checks := uitest.FindAll[*widget.Check](s.row("Also send to"))
+	checks := uitest.FindAll[*widgets.Check](s.row("Also send to"))
 	if len(checks) != 2 || !checks[0].Checked || !checks[1].Checked {
 		t.Fatalf("got %+v, want two ticked channels", checks)
 	}

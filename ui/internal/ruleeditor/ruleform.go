@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"fyne.io/fyne/v2/theme"
-	"fyne.io/fyne/v2/widget"
 
 	"hearth/relay/admin"
 	"hearth/relay/automation/sender"
@@ -47,7 +46,7 @@ type ruleForm struct {
 	conditions                           []conditionRow
 	onlyIf                               *row // the conditions follow it
 	cooldown, groupByRow                 *row
-	fromSave                             *widget.Check
+	fromSave                             *widgets.Check
 	groupOffer                           *groupOffer
 	state                                *stateForm
 	action                               *actionForm

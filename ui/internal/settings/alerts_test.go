@@ -5,8 +5,6 @@ import (
 	"net/http/httptest"
 	"testing"
 
-	"fyne.io/fyne/v2/widget"
-
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 	"hearth/ui/internal/widgets"
@@ -62,7 +60,7 @@ func TestChannel(t *testing.T) {
 	f.enter("Save", "phone", server.URL, "hidden")
 
 	f.tap("Edit…")
-	uitest.FindAll[*widget.Check](f.Dialog())[0].SetChecked(true)
+	uitest.FindAll[*widgets.Check](f.Dialog())[0].SetChecked(true)
 	f.enter("Save")
 	f.tap("Send test")
 	uitest.WantText(t, f.tab.content, "Test sent.", "Gotify at "+server.URL, "own problems")

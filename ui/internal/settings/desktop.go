@@ -6,7 +6,6 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/container"
 	"fyne.io/fyne/v2/theme"
-	"fyne.io/fyne/v2/widget"
 
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
@@ -20,7 +19,7 @@ const listWidth = 204
 
 // desktopSettings edits autostart, the tray, the theme and the log level.
 type desktopSettings struct {
-	login, tray  *widget.Check
+	login, tray  *widgets.Check
 	trayHint     *widgets.Paragraph
 	theme, level *widgets.DropDown
 	levelFixed   *widgets.Label

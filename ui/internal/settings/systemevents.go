@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"fyne.io/fyne/v2"
-	"fyne.io/fyne/v2/widget"
 
 	"hearth/relay/admin"
 	"hearth/ui/internal/shell"
@@ -23,7 +22,7 @@ var systemEventOptions = []widgets.Option[admin.SystemEventKind]{
 
 // systemEventSettings selects the system events that the relay publishes.
 type systemEventSettings struct {
-	checks  map[admin.SystemEventKind]*widget.Check
+	checks  map[admin.SystemEventKind]*widgets.Check
 	muted   []admin.SystemEventKind // as displayed
 	content fyne.CanvasObject
 
@@ -33,7 +32,7 @@ type systemEventSettings struct {
 
 func newSystemEventSettings(onChange func(muted []admin.SystemEventKind)) *systemEventSettings {
 	v := &systemEventSettings{
-		checks: make(map[admin.SystemEventKind]*widget.Check), onChange: onChange,
+		checks: make(map[admin.SystemEventKind]*widgets.Check), onChange: onChange,
 	}
 	kinds := widgets.VBox(0)
 	for _, kind := range systemEventOptions {

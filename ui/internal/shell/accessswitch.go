@@ -3,7 +3,6 @@ package shell
 import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
-	"fyne.io/fyne/v2/widget"
 
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
@@ -23,7 +22,7 @@ const keysRequiredNote = "Every client needs an access key while “" + requireK
 
 // AccessSwitch is a checkbox for a network access setting. It takes effect immediately.
 type AccessSwitch struct {
-	Check   *widget.Check
+	Check   *widgets.Check
 	Note    *widgets.Paragraph // explains the current state
 	Content *fyne.Container
 

@@ -12,7 +12,6 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/container"
 	"fyne.io/fyne/v2/theme"
-	"fyne.io/fyne/v2/widget"
 	"github.com/dustin/go-humanize"
 
 	"hearth/relay/admin"
@@ -56,7 +55,7 @@ type Screen struct {
 
 	listPane   *fyne.Container
 	columns    widgets.Columns
-	showHidden *widget.Check
+	showHidden *widgets.Check
 	filter     *widgets.Entry
 	summary    *widgets.Label
 	header     *widgets.SortHeader

@@ -10,7 +10,6 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/layout"
 	"fyne.io/fyne/v2/test"
-	"fyne.io/fyne/v2/widget"
 
 	"hearth/relay/admin"
 	"hearth/ui/internal/devices"
@@ -59,7 +58,7 @@ func TestTicks(t *testing.T) {
 				}
 			}})
 			uitest.WantText(t, p.Content, c.text)
-			for _, check := range uitest.FindAll[*widget.Check](p.run) {
+			for _, check := range uitest.FindAll[*widgets.Check](p.run) {
 				if c.tap {
 					test.Tap(check)
 				}

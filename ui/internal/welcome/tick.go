@@ -3,7 +3,6 @@ package welcome
 import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/layout"
-	"fyne.io/fyne/v2/widget"
 
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
@@ -25,7 +24,7 @@ func indentTicks(ticks ...fyne.CanvasObject) fyne.CanvasObject {
 
 // tick is a checkbox for a setting, which only the choice applies.
 type tick struct {
-	check   *widget.Check
+	check   *widgets.Check
 	current bool
 	content fyne.CanvasObject
 }

@@ -42,3 +42,20 @@ func (r *buttonRenderer) Refresh() {
 	}
 	r.WidgetRenderer.Refresh()
 }
+
+// Check is a checkbox with the focus ring.
+type Check struct {
+	widget.Check
+	ring FocusRing
+}
+
+// FocusGained implements fyne.Focusable.
+func (c *Check) FocusGained() { c.ring.SetFocused(true) }
+
+// FocusLost implements fyne.Focusable.
+func (c *Check) FocusLost() { c.ring.SetFocused(false) }
+
+// CreateRenderer implements fyne.Widget.
+func (c *Check) CreateRenderer() fyne.WidgetRenderer {
+	return c.ring.WrapRenderer(c.Check.CreateRenderer())
+}

@@ -84,7 +84,7 @@ func CloseTopDialog(c fyne.Canvas) bool {
 // Enter presses the focused button, or else the top dialog's primary button.
 func HandleDialogKey(c fyne.Canvas, key fyne.KeyName) bool {
 	button, isButton := c.Focused().(*Button)
-	_, isCheck := c.Focused().(*widget.Check)
+	_, isCheck := c.Focused().(*Check)
 	if c.Focused() == nil || isCheck {
 		button = primaryButton(c)
 	}

@@ -19,6 +19,7 @@ func TestEveryControlHasTheRing(t *testing.T) {
 
 	for _, control := range []fyne.CanvasObject{
 		NewButton("Quit", func() {}),
+		NewCheck("Quit", func(bool) {}),
 		NewClickable(Bold("Quit"), func() {}),
 		NewDropDown(nil, func(string) {}),
 		NewEntry(),

@@ -8,7 +8,6 @@ import (
 	"runtime/debug"
 
 	"fyne.io/fyne/v2"
-	"fyne.io/fyne/v2/widget"
 
 	"hearth/ui/internal/format"
 )
@@ -88,8 +87,10 @@ func NewIconButton(label string, icon fyne.Resource, onTap func()) *Button {
 }
 
 // NewCheck returns a checkbox with a guarded callback.
-func NewCheck(label string, onChange func(bool)) *widget.Check {
-	return widget.NewCheck(label, GuardArg(onChange))
+func NewCheck(label string, onChange func(bool)) *Check {
+	c := &Check{Text: label, OnChanged: GuardArg(onChange)}
+	c.ExtendBaseWidget(c)
+	return c
 }
 
 // NewMenuItem returns a menu item with a guarded callback.

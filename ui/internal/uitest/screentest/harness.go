@@ -198,7 +198,7 @@ func (h *Harness) SetSource(text string) {
 		fyne.Tabbable
 		SetText(string)
 	}
-	uitest.FindAll[*widget.Check](h.Frame.Content())[0].SetChecked(true) // Edit as text
+	uitest.FindAll[*widgets.Check](h.Frame.Content())[0].SetChecked(true) // Edit as text
 	uitest.FindAll[textField](h.Frame.Content())[0].SetText(text)
 	h.Drain()
 }
