@@ -19,7 +19,7 @@ const (
 
 // Widths of the controls in the toolbar.
 const (
-	minSearchWidth  = 108
+	minSearchWidth  = 108 // unless its line is full
 	fullSearchWidth = 170 // fits the hint
 	fullGoToWidth   = 156
 	minGoToWidth    = 60
@@ -62,7 +62,7 @@ func (l *toolbarLayout) lines(width float32) [][]control {
 	searchWidth := labelWidth(format.Shorten(v.filter.text.Text, format.MaxNotificationLen)) + 2*style.Gap
 	fields := []control{
 		{v.backButton, v.backButton.MinSize().Width, 0},
-		{v.filter.text, minSearchWidth, max(0, searchWidth-minSearchWidth)},
+		{v.filter.text, minGoToWidth, max(minSearchWidth, searchWidth) - minGoToWidth},
 		{v.goTo.text, minGoToWidth, 0},
 	}
 	period := []control{v.filter.period.control()}
