@@ -137,9 +137,6 @@ func TestReadmeEndsRunningNormally(t *testing.T) {
 		t.Errorf("issues remain: %+v", list)
 	}
 
-	uitest.TapText(t, s.window.content, "Dismiss") // the doorbell
-	s.Drain()
-	s.Reload()
 	uitest.WantText(t, s.window.content, "Running normally", "Protected: the last backup")
 
 	laptop := screentest.New(t)

@@ -106,7 +106,7 @@ func newMainWindow(env *shell.Env, a *shell.TaskRunner, w fyne.Window, o Options
 	v.errorBanner = container.NewBorder(nil, widgets.Padded(widget.NewSeparator(), 0, style.SmallGap), nil, retry, v.errorText)
 	v.errorBanner.Hide()
 	v.offlineHelp = shell.NewReachHelp(env, shell.NewRelayLostButton(env))
-	v.offlinePlaceholder = widgets.EmptyState("This screen needs the relay", v.offlineHelp.Content)
+	v.offlinePlaceholder = widgets.EmptyState(theme.ComputerIcon(), "This screen needs the relay", "It returns as soon as the relay can be reached.", v.offlineHelp.Content)
 	v.blank = widgets.VBox(0)
 	v.connecting = widgets.Loading("this screen")
 	v.slot = container.NewStack(v.offlinePlaceholder)

@@ -169,7 +169,7 @@ func (r *Reducer) onlyCountsTypes(d *Digest) bool {
 	q, scan := r.query, r.query.Scan
 	counting := admin.ReduceQuery{
 		Scan:    admin.ScanQuery{Stream: scan.Stream, After: scan.After, Before: scan.Before, Types: scan.Types, Since: scan.Since, Until: scan.Until},
-		GroupBy: "type", UserData: q.UserData, Known: q.Known, Lines: q.Lines,
+		GroupBy: "type", UserData: q.UserData, ShortNames: q.ShortNames, Known: q.Known, Lines: q.Lines,
 	}
 
 	inPeriod := r.filter.inPeriod(d.oldest) && r.filter.inPeriod(d.newest)

@@ -136,7 +136,8 @@ func newBackupList(env *shell.Env, w fyne.Window) *backupList {
 	spacer := widgets.NewContainer(widgets.FixedHeight(4*style.DenseRowHeight), widgets.VBox(0))
 	l.table = container.NewBorder(nil, l.footer, nil, nil, spacer, l.rows.WithHeader(widgets.NewHeader(backupColumns)))
 	l.table.Hide()
-	l.empty = widgets.EmptyState(theme.HistoryIcon(), "No backups yet", "Backups at home and off-site appear here.", nil)
+	setUp := widgets.NewButton(setUpLabel, func() { env.Navigate(shell.Link{To: shell.SetUpBackups}) })
+	l.empty = widgets.EmptyState(theme.HistoryIcon(), "No backups yet", "Backups at home and off-site appear here.", setUp)
 	l.empty.Hide() // until the backups have loaded
 	l.content = widgets.Card(container.NewStack(l.empty, l.table))
 	return l

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"fyne.io/fyne/v2/test"
-	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/retention"
 	"hearth/relay/admin"
@@ -104,7 +103,7 @@ func TestSetUp(t *testing.T) {
 func TestSetUpWithoutScheduleOrCoverage(t *testing.T) {
 	s := newSetUpFixture(t)
 	s.fillIn()
-	for _, check := range uitest.FindAll[*widget.Check](s.Dialog()) {
+	for _, check := range uitest.FindAll[*widgets.Check](s.Dialog()) {
 		check.SetChecked(false)
 	}
 	uitest.WantText(t, s.Dialog(), "Without a schedule")
