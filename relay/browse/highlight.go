@@ -5,10 +5,14 @@ import "slices"
 // Row returns the record's text or fields, or else a description with its size. It starts with the
 // fields that match a [Query.Search], and marks the words and the fields that pass a test. The row
 // leaves out the fields with the whole paths in omit, which have their own columns.
-func (r Record) Row(search string, omit ...string) Row {
+func (r Record) Row(search string, omit ...string) Row { return r.ChartedRow("", search, omit...) }
+
+// ChartedRow is like [Record.Row], and puts the field with the whole path charted right after the matches.
+func (r Record) ChartedRow(charted, search string, omit ...string) Row {
 	r = r.preview()
 	d := r.document()
 	m := newMarker(search, d)
+	m.charted = charted
 
 	leads, complete := r.leadFields(d, m.words)
 	row := r.format(d, leads, m, omit)

@@ -36,6 +36,14 @@ func TestHighlighted(t *testing.T) {
 	}
 }
 
+func TestRowStartsWithTheSearchedAndTheChartedField(t *testing.T) {
+	record := event(`{"type":"hall","data":{"battery":90,"illuminance":7,"name":"a","occupancy":true}}`)
+	const want = "illuminance 7 · occupancy true · name a · battery 90"
+	if got := record.ChartedRow("data.occupancy", "illuminance<9").String(); got != want {
+		t.Errorf("got %s", got)
+	}
+}
+
 func TestRowShowsALateMatch(t *testing.T) {
 	sensors := strings.Repeat(`{"id":"fine","battery":80},`, 100)
 	got := highlighted(event(`{"type":"t","room":"hall","s":[`+sensors+`{"id":"low","battery":4}]}`), "battery<10")

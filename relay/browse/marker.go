@@ -21,6 +21,8 @@ type Range struct{ Start, End int }
 type marker struct {
 	words  []word // and phrases; a space stands for any white space
 	passed []int  // the sorted indexes of the fields that pass a test
+
+	charted string // the whole path of a field that a row shows early, or ""
 }
 
 func newMarker(search string, d document) marker {

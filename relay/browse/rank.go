@@ -20,11 +20,15 @@ const messageCount = 8
 // minIDDigits is the length of a long hexadecimal ID. A shorter one, such as a sensor's address, names a device.
 const minIDDigits = 20
 
-// Ranks of fields, in the order of a row. The rank of a headline is its index.
+// Ranks of the fields that come before the headlines.
 const (
-	passedRank = -1 // the field has passed a test of the search
+	passedRank  = -2 // the field has passed a test of the search
+	chartedRank = -1
+)
 
-	dataRank = len(headlines) + messageCount + iota // the payload of a bridge or a hook
+// Ranks of the later fields, in the order of a row. The rank of a headline is its index.
+const (
+	dataRank = len(headlines) + messageCount + 1 + iota // the payload of a bridge or a hook
 	otherRank
 	relayIDRank // the ID of a firing or a run
 	dateRank    // the row has a time of its own

@@ -162,7 +162,8 @@ func (r Record) rowFields(d document, leads []rowField, m marker) []rowField {
 		}
 
 		limit, length := maxRowFields, maxValueLen
-		if isPassed || r.headline(f) >= 0 {
+		isCharted := m.charted != "" && string(f.path) == m.charted
+		if isPassed || isCharted || r.headline(f) >= 0 {
 			limit, length = 2*maxRowFields, maxHeadlineLen
 		}
 		beforeMatch := len(m.passed) > 0 && index <= m.passed[0]
@@ -171,6 +172,9 @@ func (r Record) rowFields(d document, leads []rowField, m marker) []rowField {
 		}
 
 		shown := r.newRowField(f, length)
+		if isCharted {
+			shown.rank = chartedRank
+		}
 		if isPassed {
 			shown.passed = true
 			shown.value = f.label(maxValueLen)

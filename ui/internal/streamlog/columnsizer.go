@@ -107,7 +107,7 @@ func (s *columnSizer) sampleTypes(l *listing) {
 	}
 
 	s.sampleJob = s.env.StartJob(func(ctx context.Context) (func(), error) {
-		rows, err := readRows(ctx, l.reader, browse.Query{Backward: true, Preview: true, Limit: pageRows}, nil, 0)
+		rows, err := readRows(ctx, l.reader, browse.Query{Backward: true, Preview: true, Limit: pageRows}, nil, "", 0)
 		return func() {
 			s.sample.addValues(nil, rows)
 			l.onChange()

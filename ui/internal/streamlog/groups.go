@@ -143,7 +143,7 @@ func (t *groupTable) formatRows(ctx context.Context, summary *browse.Summary, co
 			return nil, err
 		}
 
-		r := newRow(record, t.query, columns, t.field)
+		r := newRow(record, t.query, columns, t.field, "")
 		if len(added) >= pageRows {
 			r.fields = fieldNames{}
 		}

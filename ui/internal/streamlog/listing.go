@@ -36,6 +36,7 @@ type listing struct {
 	selection browse.Query // of the matches and their groups
 	query     browse.Query // of the rows
 	fields    []string     // each has a cell in each row
+	charted   string       // comes first in the content, unless it has a cell
 	groups    *groupTable  // nil unless the matches are grouped
 	onRows    func([]row)  // receives each loaded row
 	onChange  func()
@@ -96,6 +97,7 @@ func (l *listing) newMatchConsumer(round *browse.Round, backward bool) consumer 
 	var rows []row
 	lasted := map[uint64]time.Duration{}
 	fields := l.fields
+	charted := l.charted
 	round.List = !backward || !l.truncated()
 	round.Rows = max(0, min(pageRows, cachedRows-l.total()))
 
@@ -104,7 +106,7 @@ func (l *listing) newMatchConsumer(round *browse.Round, backward bool) consumer 
 		repeats = append(repeats, found.Repeats...)
 		maps.Copy(lasted, found.Lasted)
 		for _, r := range found.Rows[:min(len(found.Rows), round.Rows)] {
-			rows = append(rows, newRow(r, l.query, fields, ""))
+			rows = append(rows, newRow(r, l.query, fields, "", charted))
 			round.Rows--
 		}
 	}
@@ -116,7 +118,7 @@ func (l *listing) newMatchConsumer(round *browse.Round, backward bool) consumer 
 		}
 		maps.Copy(l.lasted, lasted)
 		l.drop(repeats)
-		if slices.Equal(fields, l.fields) {
+		if slices.Equal(fields, l.fields) && charted == l.charted {
 			l.store(rows)
 		}
 		if l.total() >= maxMatches && !l.truncated() && !l.search.complete() {
@@ -160,13 +162,14 @@ func (l *listing) explainEmpty() {
 }
 
 // setFields has the rows formatted again, with other cells.
-func (l *listing) setFields(fields []string) {
-	if slices.Equal(fields, l.fields) {
+func (l *listing) setFields(fields []string, charted string) {
+	if slices.Equal(fields, l.fields) && charted == l.charted {
 		return
 	}
 
 	l.job.Cancel()
 	l.fields = fields
+	l.charted = charted
 	l.rows = map[uint64]row{}
 	l.previous = nil
 
@@ -332,13 +335,14 @@ func (l *listing) load(position uint64) {
 	}
 
 	fields := l.fields
+	charted := l.charted
 	q := l.query
 	q.After, q.Before = l.match(last)-1, l.match(first)+1
 	for n := last; n >= first && l.selection.Changes != ""; n-- {
 		q.Only = append(q.Only, l.match(n))
 	}
 	l.job = l.env.StartJob(func(ctx context.Context) (func(), error) {
-		rows, err := readRows(ctx, l.reader, q, fields, last-first+1)
+		rows, err := readRows(ctx, l.reader, q, fields, charted, last-first+1)
 		return func() {
 			l.store(rows)
 			l.onChange()
@@ -349,13 +353,13 @@ func (l *listing) load(position uint64) {
 	})
 }
 
-func readRows(ctx context.Context, reader *browse.Reader, q browse.Query, fields []string, want int) ([]row, error) {
+func readRows(ctx context.Context, reader *browse.Reader, q browse.Query, fields []string, charted string, want int) ([]row, error) {
 	var rows []row
 	for r, err := range reader.Records(ctx, q, nil) {
 		if err != nil {
 			return nil, err
 		}
-		rows = append(rows, newRow(r, q, fields, ""))
+		rows = append(rows, newRow(r, q, fields, "", charted))
 	}
 
 	if len(rows) < want {

@@ -96,7 +96,7 @@ func TestColumnsChangeDuringAPass(t *testing.T) {
 	s.choose("Chart", "c")
 	s.groupBy.choose("room")
 	s.afterFirstStep(func() {
-		s.listing.setFields([]string{"ts", "c"})
+		s.listing.setFields([]string{"ts", "c"}, "")
 		s.wantGroups("attic 500: [] [3999] ts 1798828727", "hall 500: [] [4000] ts 1798828727")
 	})
 	s.wantGroups("attic 2,000: [1798828727] [3999] ", "hall 2,000: [1798828727] [4000] ")

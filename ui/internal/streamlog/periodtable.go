@@ -16,7 +16,7 @@ func (t *groupTable) newPeriodConsumer(round *browse.Round, backward bool) consu
 
 	visit := func(found browse.Found) {
 		for _, r := range found.Rows {
-			sample = append(sample, newRow(r, t.query, nil, ""))
+			sample = append(sample, newRow(r, t.query, nil, "", ""))
 			round.List = false
 		}
 	}

@@ -32,11 +32,11 @@ var severityMarks = map[browse.Severity]widgets.RowMark{browse.Warning: widgets.
 
 // newRow formats a match of q, and highlights what the search found. The content omits the fields
 // that are columns, and the group field, if any. It parses the record, so call it in the background.
-func newRow(r browse.Record, q browse.Query, columns []string, group string) row {
+func newRow(r browse.Record, q browse.Query, columns []string, group, charted string) row {
 	r = r.WithJournalText()
 
 	var content []widgets.Segment
-	for i, span := range r.Row(q.Search, append(slices.Clip(columns), group)...) {
+	for i, span := range r.ChartedRow(charted, q.Search, append(slices.Clip(columns), group)...) {
 		segment := widgets.Segment{Text: span.Text, Color: theme.ColorNameForeground, StartsField: i == 0 || span.StartsField}
 		switch {
 		case span.Match:

@@ -23,7 +23,7 @@ func (v *View) update() {
 	if replaced {
 		v.replaceListing()
 	} else {
-		v.listing.setFields(s.fields())
+		v.listing.setFields(s.fields(), s.Chart)
 	}
 	if s.Chart != v.chart.field() || replaced {
 		v.chart.attach(v.chartPass())
@@ -97,7 +97,7 @@ func (v *View) newListing(p period) *listing {
 	query.Per = ""
 	query.Preview = true
 	l := &listing{
-		env: v.env, reader: v.reader, selection: selection, query: query, fields: v.state.fields(),
+		env: v.env, reader: v.reader, selection: selection, query: query, fields: v.state.fields(), charted: v.state.Chart,
 		onRows: v.onRows, onChange: v.render,
 		head: v.stream.Head, top: v.stream.Head, rows: map[uint64]row{}, lasted: map[uint64]time.Duration{},
 	}

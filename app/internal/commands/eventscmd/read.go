@@ -74,9 +74,7 @@ With --cursor-file, each run continues where the previous run ended. --last, --s
 
 Input: a time is 15:00, yesterday 15:00, 2026-12-28, RFC 3339, an age such as 2h, @1798603335, or the English output of date. --since and --until include their own time.
 
-Output: --json marks an entry that it cannot show with the "state" encrypted, stream key or unreadable, and gives binary content in "base64". --csv writes UTF-8 with a byte order mark and a header, so give each run its own file. Text is in the column "value", binary content in "base64", and an entry with a field that has no column in "whole content". --columns takes up to 100 fields, named as in a search. If a name fits several fields of an entry, the column has the first, and the command warns. A missing value is blank.
-
-Numbers: --stats counts false, off and closed as 0, and true, on and open as 1. It skips other words. With --json or --csv, each row has group, period, count, min, max and the mean of the reports. --changes also takes words, and compares within each group, or else within each type. It prints the time, the duration and the content. With --json or --csv, "lasted" holds the seconds until the next change, if there is one. Both flags name a field as in a search.
+Output: --json marks an entry that it cannot show with the "state" encrypted, stream key or unreadable, and gives binary content in "base64". --csv writes UTF-8 with a byte order mark and a header, so give each run its own file. Text is in the column "value", binary content in "base64", and an entry with a field that has no column in "whole content". --columns takes up to 100 fields, named as in a search. If a name fits several fields of an entry, the column has the first, and the command warns. A missing value is blank. With --stats, a row has group, period, count, min, max and the mean of the reports. With --changes, "lasted" holds the seconds until the next change, if there is one.
 
 Warning: the cursor passes an entry as soon as a pipe has taken it. If the next program stops, the next run skips the entries that it had not processed. The manual shows a job that skips nothing, also for live entries.
 
