@@ -16,6 +16,13 @@ import (
 // hintRecords is the number of large numbers among which a hint looks for a Unix time.
 const hintRecords = 10
 
+// After a name, these tests hold if the field has a value, a date or a number.
+const (
+	anyValue  = `!="\u0000"`
+	anyDate   = ">=0000-01-01"
+	anyNumber = ">=-1e300"
+)
+
 // Hint returns advice for a query without matches, or "". Beyond [SearchHint], it searches the stream
 // for the values that each term could test. The advice is safe to display.
 func (r *Reader) Hint(ctx context.Context, q Query) string {
@@ -50,11 +57,14 @@ func (r *Reader) fieldHint(ctx context.Context, q Query, c *condition) string {
 
 	name := `"` + c.name + `"`
 	switch {
-	case r.lacks(ctx, q, name+`!="\u0000"`):
+	case r.lacks(ctx, q, name+anyValue):
+		if c.typed != q.Search && !r.lacks(ctx, q, c.typed) { // it holds as a phrase, so the cause lies elsewhere
+			return ""
+		}
 		return fmt.Sprintf("The search found no entry with the field %s.", c.name)
-	case c.isDate && r.lacks(ctx, q, name+">=0000-01-01"):
+	case c.isDate && r.lacks(ctx, q, name+anyDate):
 		return fmt.Sprintf("The search found no entry with a date such as 2027-01-31 in the field %s.", c.name)
-	case c.numeric && c.orders() && r.lacks(ctx, q, name+">=-1e300"):
+	case c.numeric && c.orders() && r.lacks(ctx, q, name+anyNumber):
 		return fmt.Sprintf("The search found no entry with a number in the field %s; a value with a unit, such as 15ms, is text.", c.name)
 	default:
 		return ""
@@ -63,7 +73,22 @@ func (r *Reader) fieldHint(ctx context.Context, q Query, c *condition) string {
 
 // lacks reports whether q has no match with another search. After an error, it reports false.
 func (r *Reader) lacks(ctx context.Context, q Query, search string) bool {
-	for range r.Records(ctx, q.probe(search, 1), nil) {
+	return r.isEmpty(ctx, q.probe(search, 1))
+}
+
+// LacksMatches reports whether q has no match, before any grouping or comparing. With a field, it
+// reports whether no match has that field. After an error, it reports false.
+func (r *Reader) LacksMatches(ctx context.Context, q Query, field string) bool {
+	probe := q.probe(q.Search, 1)
+	probe.Text = q.Text
+	if field != "" {
+		probe.Search = JoinSearches([]string{q.Search, quote(field) + anyValue})
+	}
+	return r.isEmpty(ctx, probe)
+}
+
+func (r *Reader) isEmpty(ctx context.Context, q Query) bool {
+	for range r.Records(ctx, q, nil) {
 		return false
 	}
 	return true

@@ -200,6 +200,9 @@ func (c Read) read(ctx context.Context, relay *attach.Client, p *printer, q brow
 	if err != nil {
 		return err
 	}
+	if c.GroupBy != nil && p.records > 0 && reader.LacksMatches(ctx, q, q.LatestBy) {
+		p.warnf("no match has the field %s, so all matches form one group", escape.Quote(q.LatestBy))
+	}
 	c.explainEmpty(ctx, p, reader, q)
 	return nil
 }
@@ -213,6 +216,11 @@ func (c Read) explainEmpty(ctx context.Context, p *printer, r *browse.Reader, q 
 	}
 
 	hint := r.Hint(ctx, q)
+	needsField := c.Stats != nil || q.Changes+q.LatestBy != ""
+	if hint != "" && needsField && !r.LacksMatches(ctx, q, "") { // the search is not the cause
+		hint = ""
+	}
+
 	switch {
 	case hint != "" && hint != browse.SearchWarning(q.Search):
 		p.warnf("nothing matches. %s", hint)
