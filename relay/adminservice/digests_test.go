@@ -14,6 +14,7 @@ import (
 	"github.com/fxamacker/cbor/v2"
 
 	"hearth/internal/data/seal"
+	"hearth/internal/series"
 	"hearth/relay"
 	"hearth/relay/admin"
 	"hearth/relay/adminservice"
@@ -48,7 +49,8 @@ func addRandom(t *testing.T, dir string, random *rand.Rand, count int) {
 		var decoded any
 		_ = json.Unmarshal(object, &decoded) // 1e400 does not fit
 		encoded, _ := cbor.Marshal(decoded)
-		entries = append(entries, pick(random, object, object, object, encoded, encoded, []byte("wifi c=41"), []byte("küche\x00")))
+		line := []byte(pick(random, "wifi c=41", "(c=21), data.c=-3", `room="K\u00fcche" c="30"`, "\x1b[36mc\x1b[0m=2\x1b[1m5", "c=21,5 c>25"))
+		entries = append(entries, pick(random, object, object, object, encoded, encoded, line, line, []byte("küche\x00")))
 	}
 
 	srv := relaytest.Start(t, dir)
@@ -75,7 +77,7 @@ func randomQuery(random *rand.Rand, all []browse.Record) browse.Query {
 	}
 }
 
-// answers returns the matches of a query, and its summary without and with a list and a chart.
+// answers returns the matches of a query, its hint, changes and numbers, and its summary without and with a list and a chart.
 func answers(t *testing.T, r *browse.Reader, q browse.Query, head uint64) []any {
 	t.Helper()
 	all := []any{readRecords(t, r, q)}
@@ -86,6 +88,20 @@ func answers(t *testing.T, r *browse.Reader, q browse.Query, head uint64) []any 
 			t.Fatalf("%+v: the summary starts at %d: %v", q, oldest, err)
 		}
 		all = append(all, found, s.Groups())
+	}
+
+	q.ShortNames = true
+	changes := q
+	changes.Changes = "c"
+	all = append(all, r.Hint(t.Context(), q), readChanges(t, r, changes))
+
+	for _, per := range []series.Unit{"", series.Month} {
+		q.Per = per
+		rows, err := r.Stats(t.Context(), q, "c", func(_, _ uint64) {})
+		if err != nil {
+			t.Fatal(err)
+		}
+		all = append(all, rows)
 	}
 	return all
 }

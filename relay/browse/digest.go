@@ -165,11 +165,8 @@ func (b *DigestBuilder) addEntry(r *store.Record) {
 	switch content.syntax {
 	case syntaxCBOR: // a word also finds a tag, which the walker skips
 		b.addText(content.source)
-	case syntaxText: // a term also tests name=value, where a value in quotes can have escapes
-		b.digest.lacksRanges = true
-		if bytes.Contains(content.source, []byte(`\u`)) {
-			b.addText([]byte(jsonEscapes().ReplaceAllStringFunc(string(content.source), unescape)))
-		}
+	case syntaxText:
+		b.walker.walkPairs(content.source, func(f field, _ []byte) bool { return b.addField(f) })
 	}
 }
 
@@ -234,6 +231,9 @@ func (b *DigestBuilder) Digest() *Digest {
 	}
 
 	d := b.digest
+	if d.lacksRanges {
+		d.ranges = nil
+	}
 	d.ranges = slices.Clone(d.ranges) // drops the spare capacity
 	d.types = slices.Clone(d.types)
 	slices.SortFunc(d.types, func(a, b typeCount) int { return cmp.Compare(a.newest, b.newest) })

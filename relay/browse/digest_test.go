@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 
@@ -91,6 +92,46 @@ func TestDigestKeepsMatchesOfPieces(t *testing.T) {
 	})
 }
 
+// drawPairs returns a log line whose values can have two readings or escapes, with color codes anywhere.
+func drawPairs(t *rapid.T) string {
+	names := rapid.SampledFrom([]string{"n", "N", "http.n", "--n", "größe", "e\u0301", "value"})
+	pieces := rapid.SampledFrom([]string{
+		"1", "25", "-1.50", "e3", "wifi", "2027-01-02", ",", ".", ";", ")", "&n=7", " ", "\u0301",
+		`\u0032`, `\u00f6`, `\u0301`, `\u001b[0m`, `\\`, `\n`, `\/`, `\"`, `\U`,
+	})
+
+	var line []rune
+	for range rapid.IntRange(1, 3).Draw(t, "pairs") {
+		format := rapid.SampledFrom([]string{"%s=%s ", "%s=%s,", `%s="%s" `, `%s="%s`, "(%s=%s)", "%s=[%s] "}).Draw(t, "format")
+		value := strings.Join(rapid.SliceOfN(pieces, 0, 3).Draw(t, "value"), "")
+		line = append(line, []rune(fmt.Sprintf(format, names.Draw(t, "name"), value))...)
+	}
+	for range rapid.IntRange(0, 3).Draw(t, "colors") {
+		line = slices.Insert(line, rapid.IntRange(0, len(line)).Draw(t, "color"), []rune("\x1b[31m")...)
+	}
+	return string(line)
+}
+
+// Each reading of each pair is tried with all operators, and with the probes of a hint.
+func TestDigestKeepsMatchesOfPairs(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		record := entry(drawPairs(t))
+		new(walker).walkPairs(record.Content, func(f field, written []byte) bool {
+			wantNoHiddenMatch(t, record, string(written))
+			for _, name := range []string{string(f.path), string(lastName(f.path))} {
+				for _, test := range []string{anyValue, anyDate, anyNumber, ">2", "<2"} {
+					wantNoHiddenMatch(t, record, name+test)
+				}
+				for _, operator := range []string{"=", "!=", "<=", ">="} {
+					wantNoHiddenMatch(t, record, name+operator+string(f.value))
+					wantNoHiddenMatch(t, record, name+operator+quote(string(f.value)))
+				}
+			}
+			return true
+		})
+	})
+}
+
 func TestDigestRulesOut(t *testing.T) {
 	for _, test := range []struct {
 		block       []Record
@@ -115,8 +156,13 @@ func TestDigestRulesOut(t *testing.T) {
 		{[]Record{entry("\xa1\x61c\xd9\x03\xec\x15")}, []string{"c=21", "1004("}, []string{"c>21", "attic"}},
 		{
 			[]Record{entry(`{"took":1}`), entry(`took=1500 city="K\u00f6ln"`)},
-			[]string{"took>2000", "city=köln"},
-			[]string{"level=error"},
+			[]string{"took>1000", "city=köln"},
+			[]string{"level=error", "took>2000", "city>0"},
+		},
+		{
+			[]Record{entry("(n=5), a=1,b=\x1b[1m2 if c>30 d=\"\\u00\x1b[0m37\" e=\"K\\\x1b[0mu00f6ln\""), entry("21.5\n")},
+			[]string{"n=5", "a=1,b=2", "b>1", "c>30", "d=7", "e=köln", "value>21"},
+			[]string{"n>5", "a>1", "b<2", "d>7", "value>22"},
 		},
 		{[]Record{entry(`{"` + strings.Repeat("a", maxPathLen) + `":{"c":5}}`)}, []string{"c>4"}, nil},
 	} {

@@ -305,7 +305,7 @@ func FuzzEventFilters(f *testing.F) {
 	})
 }
 
-// Any search is valid and has a safe hint, and the prefilter never changes its result.
+// Any search is valid and has a safe hint, and neither the prefilter nor a digest changes its result.
 func FuzzSearch(f *testing.F) {
 	for _, test := range searchTests {
 		data := string(test.record.Data[:min(len(test.record.Data), 400)])
@@ -341,6 +341,7 @@ func FuzzSearch(f *testing.F) {
 			m.matchEvent(e, []byte(data))
 		}
 
+		wantNoHiddenMatch(t, record, search)
 		filtered := m.matchEntry([]byte(data))
 		m.prefilter = prefilter{}
 		if m.matchEntry([]byte(data)) != filtered {
