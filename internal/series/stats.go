@@ -20,6 +20,10 @@ type Stats struct {
 
 // Add adds a finite value.
 func (s *Stats) Add(value float64) {
+	if value == 0 {
+		value = 0 // some sensors report -0.0
+	}
+
 	one := Stats{Count: 1, Min: value, Max: value, Sum: value}
 	if math.Abs(value) > hugeValue {
 		one.Sum = 0

@@ -9,6 +9,14 @@ import (
 	"time"
 )
 
+func TestZeroHasNoSign(t *testing.T) {
+	var s Stats
+	s.Add(math.Copysign(0, -1))
+	if math.Signbit(s.Min) || math.Signbit(s.Max) || math.Signbit(s.Mean()) {
+		t.Errorf("got %+v", s)
+	}
+}
+
 func TestMeanNeitherOverflowsNorLosesSmallValues(t *testing.T) {
 	const tiny = math.SmallestNonzeroFloat64
 	for _, c := range []struct {
