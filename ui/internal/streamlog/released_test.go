@@ -26,6 +26,10 @@ const (
 	// released011 has the members that are new in 0.11: the chart's share and an unticked line, "b" of
 	// the letters "abc". Its window.json has every member, of which the text size is new.
 	released011 = "testdata/0.11"
+
+	// released012 has no new member. It charts the groups of openClimate, and sorts them by their
+	// content, before which 0.13 has put the numbers.
+	released012 = "testdata/0.12"
 )
 
 // openReleased shows the events of openClimate with the view that release 0.9 saved for a stream.
@@ -74,7 +78,7 @@ func wantReleasedJSON(t *testing.T, file, saved string) {
 
 func TestReleasedViewsLoseNoMember(t *testing.T) {
 	s, dir := openClimate(t)
-	for _, folder := range []string{released09, released010, released011} {
+	for _, folder := range []string{released09, released010, released011, released012} {
 		s.Env.State.Views = shell.LoadState(folder).Views
 		s.Env.SaveViews()
 		wantReleasedJSON(t, folder+"/views.json", s.savedViews(dir))
@@ -177,4 +181,24 @@ func TestReleasedChartChoices(t *testing.T) {
 	if share < 0.49 || share > 0.51 {
 		t.Errorf("the chart has %v of the log's height, want half", share)
 	}
+}
+
+func TestReleasedChartedGroupsGainNumbers(t *testing.T) {
+	s, dir := openClimate(t)
+	views := shell.LoadState(released012).Views
+	views.Streams[0].StreamID = shell.IDOf(s.stream)
+	s.Env.State.Views = views
+	s.Env.SaveViews()
+	s = s.restarted(dir)
+
+	want := views.Streams[0]
+	want.StreamID = shell.StreamID{}
+	if diff := cmp.Diff(want, s.state.StreamView); diff != "" {
+		t.Errorf("the view (-saved +shown):\n%s", diff)
+	}
+	if got := s.state.sortColumn(); got != contentColumn {
+		t.Errorf("the groups are sorted by column %d, want %d", got, contentColumn)
+	}
+	s.wantLines(map[string]int{"attic": 1, "hall": 1})
+	s.wantCells("attic 1 12 12 12.00", "hall 1 20 20 20.00")
 }
