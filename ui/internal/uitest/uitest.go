@@ -118,6 +118,18 @@ func FindButton(t testing.TB, o fyne.CanvasObject, label string) *widget.Button 
 	return nil
 }
 
+// TextLeft returns the distance from the window's left edge to the first text in o that begins with prefix.
+func TextLeft(t testing.TB, o fyne.CanvasObject, prefix string) float32 {
+	t.Helper()
+	for _, text := range FindAll[*canvas.Text](o) {
+		if strings.HasPrefix(text.Text, prefix) {
+			return fyne.CurrentApp().Driver().AbsolutePositionForObject(text).X
+		}
+	}
+	t.Fatalf("no text begins with %q in:\n%s", prefix, VisibleText(o))
+	return 0
+}
+
 // FindAll returns the visible objects of type T in o, parents before their children.
 func FindAll[T any](o fyne.CanvasObject) []T {
 	if !o.Visible() {

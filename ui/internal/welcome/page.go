@@ -26,7 +26,7 @@ const (
 	searchTime = 5 * time.Second
 
 	choiceWidth = 600
-	textIndent  = 80 // aligns a row with the title of its choice
+	textIndent  = 76 // aligns a row with the title of its choice
 )
 
 // Actions are the results of the choices.

@@ -116,3 +116,13 @@ func TestSearch(t *testing.T) {
 		}
 	}
 }
+
+func TestAlignment(t *testing.T) {
+	p := open(t, admin.Values{}, Actions{})
+	for text, above := range map[string]string{"Searching": "Connect to my", "The relay's name": "Let the devices"} {
+		got := uitest.TextLeft(t, p.Content, text)
+		if want := uitest.TextLeft(t, p.Content, above); got != want {
+			t.Errorf("%q starts at %v, want %v as %q", text, got, want, above)
+		}
+	}
+}

@@ -12,8 +12,8 @@ import (
 
 // Widths that align a checkbox with the title of its choice, and a note with the checkbox's label.
 const (
-	checkIndent = textIndent - 6
-	noteIndent  = 32
+	checkIndent = textIndent - 7
+	noteIndent  = 26
 )
 
 // indentTicks lays out the ticks of a choice.
