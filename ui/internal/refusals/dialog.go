@@ -11,6 +11,7 @@ import (
 	"hearth/relay/protocol"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
+	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
 )
 
@@ -45,7 +46,7 @@ func readFetches(ctx context.Context, env *shell.Env, stream admin.StreamRef) ([
 func showDialog(env *shell.Env, w fyne.Window, list []admin.Fetch) {
 	var dialog *widgets.Dialog
 	var ids []admin.FetchID
-	rows := widgets.VBox(0)
+	rows := widgets.VBox(2 * style.Gap)
 	for _, f := range list[:min(len(list), pageSize)] {
 		row := newRefusalRow(env, func(l shell.Link) {
 			dialog.Hide()
@@ -60,7 +61,7 @@ func showDialog(env *shell.Env, w fyne.Window, list []admin.Fetch) {
 			row.cause.Set(refusal.Explain(withoutMessage).What)
 			row.advice.Hidden = true
 		}
-		rows.Add(row.content)
+		rows.Add(row.body)
 		ids = append(ids, f.ID())
 	}
 

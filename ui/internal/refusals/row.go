@@ -31,7 +31,8 @@ type refusalRow struct {
 	chip                       *widgets.Panel
 	fixButton                  *widgets.Button
 	copyButton                 *widgets.CopyButton
-	content                    fyne.CanvasObject
+	body                       fyne.CanvasObject
+	content                    fyne.CanvasObject // body with the margins of a list
 }
 
 func newRefusalRow(env *shell.Env, navigate func(shell.Link)) *refusalRow {
@@ -57,9 +58,10 @@ func newRefusalRow(env *shell.Env, navigate func(shell.Link)) *refusalRow {
 	label := widgets.VBox(5, container.NewHBox(r.chip), r.status, r.newMark)
 	text := widgets.VBox(4, r.title, r.cause, r.advice, r.meta)
 	buttons := container.NewVBox(r.fixButton, r.copyButton.Button)
-	r.content = widgets.Padded(container.NewBorder(nil, nil,
+	r.body = container.NewBorder(nil, nil,
 		widgets.NewContainer(widgets.TopMargin(1), widgets.FixedWidth(150, label)), widgets.NewContainer(widgets.LeftMargin(style.Gap), buttons),
-		widgets.NewContainer(widgets.MaxWidth(style.ReadableWidth), text)), style.Gap, 12)
+		widgets.NewContainer(widgets.MaxWidth(style.ReadableWidth), text))
+	r.content = widgets.Padded(r.body, style.Gap, 12)
 	return r
 }
 

@@ -26,6 +26,7 @@ import (
 	"hearth/relay/protocol"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
+	"hearth/ui/internal/style"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 )
@@ -165,6 +166,11 @@ func TestDialogLeadsWithDeviceAndAction(t *testing.T) {
 	text := strings.ToLower(uitest.VisibleText(s.Dialog()))
 	if strings.Count(text, "update the app") != 1 || strings.Count(text, "epoch_behind") != 1 {
 		t.Errorf("got %q, want the action and the code once", text)
+	}
+
+	indent := uitest.TextLeft(t, s.Dialog(), "epoch_behind") - uitest.TextLeft(t, s.Dialog(), "Update the app")
+	if indent >= style.Gap {
+		t.Errorf("the code starts %v right of the title, want only the margin of its chip", indent)
 	}
 }
 
