@@ -85,6 +85,7 @@ func New(env *shell.Env) *Screen {
 	v.lastTestEvent.eventType = "test"
 	v.detail = newDetail(v)
 	v.filter.SetPlaceHolder("Filter streams")
+	v.filter.Ring.Border = style.ColorOutline // as in the log's toolbar beside it
 	v.filter.OnChanged = widgets.GuardArg(func(string) { v.applyFilter() })
 	v.columns = columnsSortedBy(byName)
 	v.list = widgets.NewRowList(&v.columns, style.DenseRowHeight, (*streamRows)(v))

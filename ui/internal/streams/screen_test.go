@@ -16,6 +16,7 @@ import (
 	"hearth/relay/admin"
 	"hearth/relay/protocol"
 	"hearth/ui/internal/format"
+	"hearth/ui/internal/style"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 	"hearth/ui/internal/widgets"
@@ -281,3 +282,10 @@ func choose(s *fixture, o fyne.CanvasObject, label string) {
 
 // logOf returns the rows of the log.
 func logOf(d *detail) *widgets.RowList { return uitest.FindAll[*widgets.RowList](d.log.Content)[0] }
+
+func TestFilterIsAsLightAsTheToolbar(t *testing.T) {
+	s := newFixture(t)
+	if got := s.View.filter.Ring.Border; got != style.ColorOutline {
+		t.Errorf("the filter's border is %q, want %q", got, style.ColorOutline)
+	}
+}
