@@ -8,6 +8,7 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
 
+	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/relay/browse"
 	"hearth/ui/internal/format"
@@ -151,7 +152,7 @@ func (s *columnSizer) wantedColumns(l *listing, columns []widgets.Column, width 
 	timeWidth := labelWidth(widestTime.Format(s.timeLayout))
 	switch {
 	case groups != nil && groups.per != "":
-		show(valueColumn, string(groups.per), labelWidth(groups.shown.longestValue))
+		show(valueColumn, wording.Capitalize(string(groups.per)), labelWidth(groups.shown.longestValue))
 		show(numberColumn, "Matches", numberWidth).Hidden = s.state.Chart != ""
 	case groups != nil:
 		f.name = show(valueColumn, fieldTitle(groups.field, *s.known), groups.valueWidth)

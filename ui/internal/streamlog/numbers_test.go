@@ -64,7 +64,7 @@ func TestGroupByDay(t *testing.T) {
 	h.Publish(`{"type":"washer","kwh":5}`)
 	h.Reload()
 	s.wantCells(second+" 1 5 5 5.00", first+" 2 1 2 1.50")
-	uitest.WantText(t, s.Content, "Group by: day", "2 days in 5 matches")
+	uitest.WantText(t, s.Content, "Group by: day", "Day", "2 days in 5 matches")
 
 	s.openGroup(1)
 	s.Drain()
