@@ -133,7 +133,11 @@ open_window() {
 	FYNE_THEME=$theme "$hearth" --data "$data" --share --name "Desktop" 2>"$scratch/log" &
 	program=$!
 	started+=("$program")
-	window=$(xdotool search --sync --onlyvisible --name '^Hearth$' | head -1)
+	# The search also fails if another window disappears while it runs.
+	until window=$(xdotool search --limit 1 --onlyvisible --name '^Hearth$' 2>/dev/null); do
+		kill -0 "$program"
+		sleep 0.2
+	done
 	until url=$(grep -o 'http://[^"]*' "$data/run.json" 2>/dev/null | head -1) && [[ -n $url ]]; do sleep 0.1; done
 }
 
@@ -231,7 +235,7 @@ for theme in light dark; do
 	xdotool key ctrl+3
 	sleep 2
 	xdotool mousemove --window "$window" 1090 107 click 1 mousemove --window "$window" 90 380 # Mark all as seen
-	xdotool key ctrl+1 windowsize "$window" 1180 600
+	xdotool key ctrl+1 windowsize "$window" 1180 660 # fits the third row of cards
 	sleep 4 # the list of active streams lags
 	shot "overview$suffix"
 	xdotool windowsize "$window" 1180 760
