@@ -43,16 +43,20 @@ func (r reader) check(err error) {
 	}
 }
 
+// isolate gives the window its own host name and mounts, which the shell commands set up.
+func (r reader) isolate(commands string) {
+	const format = `#!/bin/sh
+exec unshare --uts --mount sh -ec '%s; exec "$@"' sh %q "$@"
+`
+	script := fmt.Sprintf(format, commands, r.session.path)
+	r.session.path = filepath.Join(r.t.TempDir(), "hearth")
+	r.check(os.WriteFile(r.session.path, []byte(script), 0o700))
+}
+
 // openAs opens a small window that has a host name, /srv as its home folder and disk as /mnt, so
 // that pictures show nothing of the computer that takes them.
 func (r reader) openAs(host, disk string) {
-	const format = `#!/bin/sh
-exec unshare --uts --mount sh -ec 'hostname %s; mount --bind %q /srv; mount --bind %q /mnt; HOME=/srv exec "$@"' sh %q "$@"
-`
-	script := fmt.Sprintf(format, host, r.home, disk, r.session.path)
-	r.session.path = filepath.Join(r.t.TempDir(), "hearth")
-	r.check(os.WriteFile(r.session.path, []byte(script), 0o700))
-
+	r.isolate(fmt.Sprintf("hostname %s; mount --bind %q /srv; mount --bind %q /mnt; export HOME=/srv", host, r.home, disk))
 	r.open()
 	r.waitForText("Welcome to Hearth") // the window sets its own size first
 	r.screen.run(r.t, "wmctrl", "-r", "Hearth", "-e", "0,40,40,900,600")
@@ -100,7 +104,7 @@ func TestAppGuide(t *testing.T) {
 	r := newReader(t, network, "apps/go.md")
 	r.open("--name", "Shelf")
 	r.choose("Run the relay on this computer")
-	r.screen.run(t, "wmctrl", "-r", "Hearth", "-e", "0,40,40,1100,520")
+	r.screen.run(t, "wmctrl", "-r", "Hearth", "-e", "0,40,40,1100,600")
 
 	repository, err := filepath.Abs("../../..")
 	r.check(err)

@@ -1,6 +1,7 @@
 package windowtest
 
 import (
+	"fmt"
 	"os"
 	"regexp"
 	"strings"
@@ -14,7 +15,8 @@ import (
 var pageCommand = regexp.MustCompile(`(?m)^(?:\$ |\$ bin/|bin/)hearth (.*)`)
 
 // A newcomer follows the README in its order: a second computer finds the relay by name and pairs,
-// the window shows what the commands cause, and both computers sync a folder.
+// the window shows what the commands cause, and both computers sync a folder. After the dialog for
+// backups, neither has an issue.
 func TestReadme(t *testing.T) {
 	t.Parallel()
 	homeNet, guestNet := apptest.NewNamespaces(t)
@@ -25,6 +27,8 @@ func TestReadme(t *testing.T) {
 	f.check(os.Mkdir(f.home, 0o700))
 	f.write(f.home, "list.txt", "milk")
 
+	disk, stick := mounttest.OtherDisk(t), mounttest.OtherDisk(t)
+	home.isolate(fmt.Sprintf("mount --bind %q /mnt; mount --bind %q /media", disk, stick))
 	home.open("--name", "Shelf")
 	home.choose("Run the relay on this computer")
 	home.waitForText("Running normally")
@@ -62,13 +66,17 @@ func TestReadme(t *testing.T) {
 	guest.submitText(passphrase)
 	f.waitUntilEqual("joining")
 
-	home.typeCommands(homeNet, home.blocks("sh")[0])
+	guest.press("ctrl+1") // Overview
+	guest.waitForText("has no backup")
 	home.choose("Overview")
-	home.waitForText("Ding dong")
+	home.waitForText("has no backup")
+	home.choose("Set up backups")
+	home.setUpBackups("/mnt", "/media/recovery.txt")
+	home.waitForText("Protected: the last backup")
+	home.Run(0, "intact", "restore", disk, "--recovery-file", stick+"/recovery.txt", "--dry-run")
 
-	home.click("Set up backups")
-	home.setUpBackups(mounttest.OtherDisk(t), "recovery.txt")
-	home.Run(0, "Confirmed", "recovery", "confirm") // the reader has a stick
+	home.typeCommands(homeNet, home.blocks("sh")[0])
+	home.waitForText("Ding dong")
 	home.waitForText("Running normally")
 	guest.waitForText("Running normally")
 }
