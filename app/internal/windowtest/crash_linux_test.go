@@ -236,8 +236,10 @@ func TestSessionBusRestarts(t *testing.T) {
 	}
 	p.desktop.run(t, p.path, "rules", "apply", rule, "--data", p.data)
 	p.desktop.run(t, p.path, "publish", "house", `{"type":"bell"}`, "--data", p.data)
+	p.desktop.run(t, p.path, "append", "notes", strings.Repeat("x", 100_000), "--data", p.data) // an alert alone is no issue
 	p.startAgain(t)
 	p.desktop.findText(t, "Dismiss")
+	p.desktop.findText(t, "has no backup")
 
 	_ = os.Remove(socket)
 	startBus(t, p.bus)
@@ -245,7 +247,7 @@ func TestSessionBusRestarts(t *testing.T) {
 	apptest.Eventually(t, "the icon warns", func() bool { icon := item.icon(); return icon != nil && !slices.Equal(icon, calm) })
 	p.closeWindow(t)
 	p.wantVisible(t, false, "closing hides the window")
-	item.click("Someone is at the door")
+	item.click("View alerts")
 	p.wantVisible(t, true, "the menu works")
 
 	p.desktop.quit(t)

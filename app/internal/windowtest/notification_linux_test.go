@@ -36,7 +36,7 @@ func clickNotifications(t *testing.T, conn *dbus.Conn) {
 	}
 }
 
-// A click on a notification, or on its line in the tray, shows the alert. The window stays maximized.
+// A click on a notification, or on the tray's line for alerts, shows the alert. The window stays maximized.
 func TestAlertOpensMaximizedWindow(t *testing.T) {
 	needTools(t, "tesseract", "convert")
 	p := newGUISession(t, `{"port": 0, "tray": true}`)
@@ -62,7 +62,7 @@ func TestAlertOpensMaximizedWindow(t *testing.T) {
 
 	for _, open := range []func(){
 		func() { p.desktop.run(t, p.path, "publish", "house", `{"type":"bell"}`, "--data", p.data) },
-		func() { item.click("Someone is at the door") },
+		func() { item.click("View alerts") },
 	} {
 		p.desktop.press(t, "ctrl+6")
 		p.desktop.findText(t, "Schedules")
