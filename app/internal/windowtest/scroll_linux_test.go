@@ -7,16 +7,17 @@ import (
 	"hearth/app/internal/apptest"
 )
 
-// The keyboard reaches both ends of a page that is higher than a laptop's window.
+// The keyboard reaches both ends of a page that is higher than the window.
 func TestScrollByKeyboard(t *testing.T) {
 	t.Parallel()
 	const top, bottom = "picks a free port", "Check address"
 	network, _ := apptest.NewNamespaces(t)
 	d := startDesktop(t, network, "Shelf")
-	d.screen.run(t, "wmctrl", "-r", "Hearth", "-e", "0,0,0,1366,768")
+	d.screen.run(t, "wmctrl", "-r", "Hearth", "-e", "0,0,0,1000,600")
 	d.click("Settings")
 	d.click("Network")
 	d.waitForText(top)
+	d.waitForNoText(bottom)
 
 	d.press("End")
 	d.waitForText(bottom)
