@@ -11,6 +11,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 
 	"hearth/app/internal/apptest"
@@ -40,12 +41,19 @@ func startXServer(t *testing.T) xServer {
 	return startXServerIn(t, "")
 }
 
+// xStart lets one server start at a time. Servers with the same display number compile their
+// keymap into the same file, and then delete it.
+var xStart sync.Mutex
+
 // startXServerIn is like startXServer in a network namespace. The server has only an
 // abstract socket, because display numbers repeat across namespaces and their socket files
 // would replace each other. The options for Xvfb override the usual ones.
 func startXServerIn(t *testing.T, namespace string, options ...string) xServer {
 	t.Helper()
 	needTools(t, "Xvfb", "openbox", "xdotool", "wmctrl", "import")
+	xStart.Lock()
+	defer xStart.Unlock()
+
 	d := xServer{namespace: namespace}
 	ready, w, err := os.Pipe()
 	if err != nil {
