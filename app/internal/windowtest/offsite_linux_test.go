@@ -40,7 +40,7 @@ func TestOffsiteBackup(t *testing.T) {
 	d.Run(0, "", "publish", "diary", `{"type":"precious"}`)
 	d.press("ctrl+7")
 	d.click("Backup settings")
-	d.click("Set up")
+	d.clickLast("Set up") // the bucket, below the backups at home
 	d.waitForText("Endpoint")
 	d.fill(b.URL, b.Endpoint, "", b.KeyID, b.Secret)
 	d.click("Test connection")
