@@ -106,7 +106,7 @@ func TestRestoreFromMovedDisk(t *testing.T) {
 	d.waitForText("Choose the backup folder")
 	d.submitText(after)
 	d.waitForText("is intact")
-	d.clickLast("Restore")
+	d.press("space") // Restore, a word that the welcome behind the dialog has too
 	d.waitForText("If the earlier relay still runs")
 	d.clickLast("Take over")
 	apptest.Eventually(t, "the relay backs up to the new path as its owner", func() bool {
