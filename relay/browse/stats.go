@@ -21,10 +21,10 @@ import (
 	"hearth/relay/admin"
 )
 
-// maxPeriods limits the periods of all groups. It fits each hour of a year for 28 devices.
-const maxPeriods = 250_000
+// maxPeriods limits the periods of all groups. It fits each hour of a year for 34 devices.
+const maxPeriods = 300_000
 
-var errTooManyPeriods = cause.WithHint(errors.New("the numbers have more than 250,000 rows"), "choose a shorter period, or days or months")
+var errTooManyPeriods = cause.WithHint(errors.New("the numbers have more than 300,000 rows"), "choose a shorter period, or days or months")
 
 // StatsTitles holds the headings of [StatsTexts].
 var StatsTitles = [...]string{"Count", "Lowest", "Highest", "Mean of reports"}

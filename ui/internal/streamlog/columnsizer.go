@@ -194,6 +194,9 @@ func (s *columnSizer) wantedColumns(l *listing, columns []widgets.Column, width 
 	}
 	if groups != nil && s.state.showsNumbers() {
 		for i, title := range browse.StatsTitles {
+			if i == 0 && len(l.fields) > 0 && l.fields[len(l.fields)-1] != s.state.Chart { // they follow another field
+				title += " of " + fieldTitle(s.state.Chart, known)
+			}
 			text := groups.shown.longestNumbers[i] + "." // an equally long number can have a digit instead of a point
 			show(statsColumn+i, title, labelWidth(text)).Align = fyne.TextAlignTrailing
 		}

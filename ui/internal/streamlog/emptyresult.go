@@ -78,7 +78,7 @@ func (v *View) emptyReason() string {
 	case !search.complete():
 		return ""
 	case v.listing.selection.Changes != "":
-		return "No match has a value in " + nameLabel(v.state.Chart) + "."
+		return "Nothing matches, or no match has a value in " + nameLabel(v.state.Chart) + "."
 	case v.state.bounds != period{}:
 		return "Nothing matches in this period."
 	default:

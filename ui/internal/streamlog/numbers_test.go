@@ -41,6 +41,11 @@ func TestNumbersOfGroups(t *testing.T) {
 	if got := s.saveAs("rooms.csv"); !strings.HasSuffix(got, "\n\"attic\",,2,-2.5,12,4.75\r\n\"hall\",,1,20,20,20\r\n") {
 		t.Errorf("saved %q", got)
 	}
+
+	s.state.Columns = []string{"type"}
+	s.state.changed()
+	s.Reload()
+	uitest.WantText(t, s.columns.header, "type Count of c Lowest")
 }
 
 func TestGroupByDay(t *testing.T) {
