@@ -38,7 +38,7 @@ func (s RestoreSummary) Consequences(list func(names []string, limit int) string
 	add(len(s.Ahead) > 0, "ahead", "These devices are ahead of the backup: "+every(s.Ahead)+". Do not reset their apps before they have sent their changes again.")
 
 	// Access.
-	add(s.PairAgain, "devices", "All devices must pair again or install the new CA, because only encrypted backups keep the relay's identity.")
+	add(s.PairAgain, "devices", "All devices must pair again or install the new CA, because this backup lacks the relay's identity. An unencrypted backup never has it.")
 	add(len(s.LostKeys) > 0, "lost keys", "These devices lose their access keys, and must pair again: "+some(s.LostKeys)+".")
 	add(len(s.ActivatedKeys) > 0, "activated keys", "The backup gives access to "+some(s.ActivatedKeys)+". If you revoked a device since, revoke it again.")
 	addStep(len(s.DemotedKeys) > 0, "administrators", "Administrators must be chosen again; the backup had "+some(s.DemotedKeys)+".",
