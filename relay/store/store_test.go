@@ -89,7 +89,7 @@ func TestErrors(t *testing.T) {
 	}{
 		{&store.NotFoundError{Ref: ref}, []string{`stream "notes" not found`}},
 		{&store.NotFoundError{Ref: ref, Seq: 7}, []string{"notes", "no entry 7"}},
-		{&store.ReplacedError{Ref: ref, Now: protocol.Identity{0xab}}, []string{"notes", "ab000000", "from the start"}},
+		{&store.ReplacedError{Ref: ref, Now: protocol.Identity{0xab}}, []string{"notes", "ab000000", "instead of 00000000"}},
 		{&store.AheadError{Ref: ref, Seq: 9, Head: 3}, []string{"notes", "9", "3"}},
 		{&store.DivergedError{Ref: ref, Seq: 9}, []string{"notes", "9"}},
 		{&store.EpochBehindError{Ref: ref, Batch: 1, Epoch: 2}, []string{"notes", "epoch 1", "2", "update"}},
