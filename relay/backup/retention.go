@@ -2,6 +2,7 @@ package backup
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"runtime"
 	"slices"
@@ -80,7 +81,7 @@ func (mgr *Manager) explainFull(ctx context.Context, r *run, err error) error {
 	}
 
 	onlyOthers := len(others) > 0 && len(own) <= 1 // the last backup always stays
-	if !r.chosen && !onlyOthers {
+	if !r.chosen && !onlyOthers && fewerMayFit(err, own) {
 		err = fmt.Errorf("%w%s", err, mgr.prunePlan(r).keepFewerAdvice())
 	}
 	if len(others) == 0 {
@@ -95,6 +96,24 @@ func (mgr *Manager) explainFull(ctx context.Context, r *run, err error) error {
 		command += " --endpoint " + escape.ShellWord(runtime.GOOS, r.plan.Bucket.Endpoint)
 	}
 	return cause.WithHint(err, `the backups with data that this relay lacks stay until you run "`+command+`"`)
+}
+
+// fewerMayFit reports whether deleting all but the last of the backups may make the room that err asks for.
+// Otherwise the owner would lose them for nothing. If in doubt, it reports true.
+func fewerMayFit(err error, oldestFirst []Kept) bool {
+	noSpace, ok := errors.AsType[*NoSpaceError](err)
+	if !ok || len(oldestFirst) == 0 {
+		return true
+	}
+
+	room := noSpace.Free
+	for _, k := range oldestFirst[:len(oldestFirst)-1] {
+		room += uint64(k.Bytes)
+		if k.Incremental {
+			room += k.BlobBytes
+		}
+	}
+	return room >= noSpace.Need
 }
 
 // keepFewerAdvice continues the error of a full destination.

@@ -14,6 +14,27 @@ import (
 	"hearth/relay/backup"
 )
 
+// The advice must not cost the older backups if the next backup cannot fit anyway.
+func TestKeepFewerOnlyIfItMayFit(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l := newLibrary(t, backup.Plan{Keep: 3})
+		l.put(10_000)
+		for range 3 {
+			l.backUp()
+		}
+
+		l.free = 0
+		for _, want := range []bool{true, false} {
+			_, err := l.mgr.BackUp(t.Context(), "", nil)
+			wantError[*backup.NoSpaceError](t, err)
+			if strings.Contains(err.Error(), "keep fewer") != want {
+				t.Errorf("got %v, want advice to keep fewer backups: %t", err, want)
+			}
+			l.put(100_000)
+		}
+	})
+}
+
 // The first backup of a month keeps its blobs through later backups and a full disk.
 func TestMonthlyBackupStays(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
