@@ -33,7 +33,7 @@ var accessTemplates = []template{
 		when:  causedBy(cause.ReadOnly),
 		title: "A device may only read.",
 		cause: "Its key does not allow it to {action}.",
-		hint:  "To allow this, give the device a key with write access. Otherwise no action is needed.",
+		hint:  "To allow this, give the device a key with write access to the same space. Otherwise no action is needed.",
 	},
 	{
 		code:  "forbidden",
@@ -104,7 +104,7 @@ var accessTemplates = []template{
 		when:  func(r admin.Refusal) bool { return r.Key != "" },
 		title: "A device's key was refused.",
 		cause: "It tried to {action}.{reason}",
-		hint:  "If the device should have access, give it a new key on the Devices screen, or with “hearth pair” or “hearth keys add”. Otherwise no action is needed.",
+		hint:  "If the device should have access, give it a new key for the same space, on the Devices screen, or with “hearth pair” or “hearth keys add”. Otherwise no action is needed.",
 	},
 	{
 		code:  "unauthorized",

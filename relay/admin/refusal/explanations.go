@@ -16,7 +16,7 @@ const (
 	hintReplaced = hintResend + " If you did not restore or wipe the relay, first check that the app uses the right relay and key."
 	hintAhead    = hintResend + " A newer backup, or the data that the restore replaced, may also have it; see Backups."
 	hintDiverged = hintResend
-	hintCopy     = "Stop any app that writes to the stream, then start the copy again. It resumes where it stopped."
+	hintPlace    = "No action needed if the app reads the new entries and tries again. If it copies the stream from another relay, first stop the other writers."
 	hintMissing  = "No action needed if it was removed on purpose. Otherwise check the app's settings."
 	hintUnknown  = "Update Hearth for an explanation."
 	hintNone     = "No action needed."
@@ -228,21 +228,21 @@ var requestTemplates = []template{
 	{
 		code:  "out_of_place",
 		when:  func(r admin.Refusal) bool { return r.Head > 0 },
-		title: "A copy of {stream} arrived out of order.",
+		title: "A write to {stream} arrived out of order.",
 		cause: "The stream ends at position {head}, and the batch does not start right after it.",
-		hint:  hintCopy,
+		hint:  hintPlace,
 	},
 	{
 		code:  "out_of_place",
-		title: "A copy of {stream} arrived out of order.",
+		title: "A write to {stream} arrived out of order.",
 		cause: "The batch does not start at the end of the stream.",
-		hint:  hintCopy,
+		hint:  hintPlace,
 	},
 	{
 		code:  "rate_limited",
 		title: "A device is sending too many requests.",
 		cause: "It was asked to retry later. Other devices are not affected.",
-		hint:  "No action needed after a short burst. If it continues, slow its apps down, or give it a new key with a higher rate.",
+		hint:  "No action needed after a short burst. If it continues, slow its apps down, or give it a new key for the same space with a higher rate.",
 	},
 	{
 		code:    "busy",
