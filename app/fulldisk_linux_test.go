@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -103,7 +104,11 @@ func TestEventsFillDisk(t *testing.T) {
 	defer stop()
 	event := []string{"publish", "house", `{"type":"reading"}`}
 	elsewhere := apptest.NewComputer(t, headlessBinary(t), c.Namespace)
-	elsewhere.Run(0, "Released", commands(c.Run(1, "was erased", event...))[0]...)
+	release := commands(c.Run(1, "was erased", event...))[0]
+	if advised := commands(status)[2]; !slices.Equal(advised, release) {
+		t.Errorf("the status advises %q, want %q", advised, release)
+	}
+	elsewhere.Run(0, "Released", release...)
 	c.Run(0, "", event...)
 }
 

@@ -23,12 +23,12 @@ var (
 	ErrUnreachable = errors.New("the server is unreachable or failing: check the network, the endpoint and the provider's status")
 	ErrFull        = errors.New("the bucket is full: raise its quota or the account's cap, or keep less in it")
 	ErrLocked      = errors.New("a retention lock refuses to change or delete the object")
+	ErrWrongKey    = errors.New("the key is wrong or has expired: check the key ID and the secret")
 	ErrDenied      = errors.New("access is denied: check the key, and allow it to list, read, write and delete under this prefix")
 )
 
 var (
 	errNoKey       = errors.New("the credentials are missing")
-	errWrongKey    = errors.New("the key is wrong or has expired: check the key ID and the secret")
 	errNoBucket    = errors.New("the bucket does not exist: check its name and the endpoint, or create it")
 	errWrongRegion = errors.New("the region is wrong")
 	errRedirected  = errors.New("the bucket is at another endpoint: use the provider's endpoint for its region")
@@ -51,8 +51,8 @@ var causes = []struct {
 	{lazyregexp.New(`^NoSuchKey:`), ErrNotFound},
 	{lazyregexp.New(`^NoSuchBucket:`), errNoBucket},
 	{lazyregexp.New(`^(RequestTimeTooSkewed|ExpiredRequest):|Date is too old|Timestamp .* in the (past|future)`), errClockSkew},
-	{lazyregexp.New(`(?i)^(InvalidAccessKeyId|SignatureDoesNotMatch|ExpiredToken|InvalidToken|Unauthorized):|Forbidden: (Invalid signature|No such key)|access key .*has (length|expired)`), errWrongKey},
-	{lazyregexp.New(`Credential is mal-formed|unexpected scope: \S*/\d{8}/`), errWrongKey}, // a secret with a slash as the key ID
+	{lazyregexp.New(`(?i)^(InvalidAccessKeyId|SignatureDoesNotMatch|ExpiredToken|InvalidToken|Unauthorized):|Forbidden: (Invalid signature|No such key)|access key .*has (length|expired)`), ErrWrongKey},
+	{lazyregexp.New(`Credential is mal-formed|unexpected scope: \S*/\d{8}/`), ErrWrongKey}, // a secret with a slash as the key ID
 	{lazyregexp.New(`^(AuthorizationHeaderMalformed|InvalidRegion|InvalidRegionName|PermanentRedirect|TemporaryRedirect|IllegalLocationConstraintException):`), errWrongRegion},
 	{lazyregexp.New(`^\w*(QuotaExceeded|StorageFull|InsufficientStorage):|^507 |quota is reached|storage cap exceeded`), ErrFull},
 	{lazyregexp.New(`cap exceeded`), errCapped},
@@ -117,7 +117,7 @@ func (c *Client) classify(err error) (detail string, cause error) {
 		return r.Code, errRedirected
 	case errors.Is(cause, errWrongRegion) && hasRegion:
 		return r.Code, fmt.Errorf("%w: use %s", cause, r.Region)
-	case errors.Is(cause, errWrongKey): // the message may quote a part of the key
+	case errors.Is(cause, ErrWrongKey): // the message may quote a part of the key
 		return r.Code, cause
 	case r.StatusCode >= http.StatusInternalServerError, r.StatusCode == http.StatusTooManyRequests, r.StatusCode == http.StatusRequestTimeout:
 		return detail, cmp.Or(cause, ErrUnreachable)

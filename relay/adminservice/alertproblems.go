@@ -69,31 +69,31 @@ func (svc *Service) deadRuns(ctx context.Context) (all []store.RuleRun, capped b
 
 // undeliveredProblems reports each channel that dead-lettered alerts did not reach.
 func (svc *Service) undeliveredProblems(ctx context.Context) (list problem.List) {
-	counts := make(map[string]int)
+	rules := make(map[string][]problem.Rule) // of each alert, by channel
 	causes := make(map[string]string)
 	runs, capped := svc.deadRuns(ctx)
 	for i := range runs {
 		d := outbox.DeliveryOf(&runs[i])
 		for _, name := range d.Undelivered() {
-			counts[name]++
+			rules[name] = append(rules[name], problem.Rule{Space: runs[i].Space, Name: runs[i].Rule})
 			if cause := d.Channels[name].Error; cause != "" {
-				causes[name] = "Last error: " + cause + ". "
+				causes[name] = cause
 			}
 		}
 	}
 
-	for _, name := range slices.Sorted(maps.Keys(counts)) {
-		count := strconv.Itoa(counts[name]) + " alerts were"
+	for _, name := range slices.Sorted(maps.Keys(rules)) {
+		n := len(rules[name])
+		count := strconv.Itoa(n) + " alerts were"
 		switch {
 		case capped:
-			count = strconv.Itoa(counts[name]) + " or more alerts were"
-		case counts[name] == 1:
+			count = strconv.Itoa(n) + " or more alerts were"
+		case n == 1:
 			count = "1 alert was"
 		}
 
 		title := fmt.Sprintf("%s not delivered to “%s”.", count, name)
-		advice := causes[name] + "Retry or skip the dead letters, in the window or with hearth runs retry --all or skip --all."
-		list = append(list, problem.New(problem.AlertsUndelivered, title, advice))
+		list = append(list, problem.OfUndelivered(title, causes[name], rules[name]))
 	}
 	return list
 }

@@ -104,8 +104,8 @@ func backupProblem(s backup.State) string {
 	case len(s.Kept) > 0 && s.Kept[0].LostBlobs > 0:
 		return fmt.Sprintf("The latest backup lacks stored files that are missing or corrupt on the relay (blobs affected: %d). "+
 			"Any backup from just before the loss is being kept. Run hearth verify --repair, and then back up again. "+admin.CleanupAdvice, s.Kept[0].LostBlobs)
-	case len(s.Kept) > 0:
-		return bucket.Risk(s.Kept[0].Risk).Advice()
+	case len(s.Kept) > 0 && s.Kept[0].Risk != "":
+		return bucket.Risk(s.Kept[0].Risk).Advice() + " Then back up again."
 	default:
 		return ""
 	}

@@ -146,7 +146,7 @@ func clockProblem(names []string, newest, now time.Time) admin.Problem {
 	title := fmt.Sprintf("Events in %s are dated up to %s in the future.", listNames(names), lead)
 	advice := "If the relay's clock is wrong, set it. Otherwise it was ahead earlier. Event times never go back, so new " +
 		"events stay ahead too, by 14 minutes less each day. Rules still wait for the right durations, but see these dates in ts. " +
-		"For correct dates at once, publish under a new name."
+		"For correct dates at once, use a new stream, also in your rules and hooks. This problem lasts until the clock has caught up."
 	return problem.New(problem.Clock, title, advice)
 }
 

@@ -8,9 +8,9 @@ import (
 
 // endProblems reports the rules whose ends keep failing, in one problem.
 func (svc *Service) endProblems(ctx context.Context) problem.List {
-	var rules []string
+	var rules []problem.Rule
 	for _, end := range svc.relay.Runs.OverdueEnds(ctx) {
-		rules = append(rules, end.Rule)
+		rules = append(rules, problem.Rule{Space: end.Space, Name: end.Rule})
 	}
 	if len(rules) == 0 {
 		return nil

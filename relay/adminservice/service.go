@@ -162,7 +162,8 @@ func (svc *Service) Overview(ctx context.Context) (admin.Overview, error) {
 var forwarderProblem = problem.New(problem.Forwarded, "Other computers may be able to read and write without a key.",
 	"A program on the relay's computer, such as Tailscale, a container or an SSH tunnel, seems to forward connections to Hearth. "+
 		"Its clients can pose as local apps, which need no key. "+
-		`Require a key from every client in Settings, Advanced, or set "require_keys": true in settings.json and restart Hearth.`)
+		`Require a key from every client in Settings, Advanced, or set "require_keys": true in settings.json and restart Hearth. `+
+		"Your own apps on that computer then need a key too.")
 
 // diskProblem returns a warning if disk space is low, or "".
 func diskProblem(o admin.Overview) string {

@@ -34,8 +34,9 @@ const (
 
 const copyAdvice = "Both have the same ID, so a device may write to either, and their data drifts apart. " +
 	"Stop Hearth on the computer that you no longer use, and turn off its service or start at login. " +
+	"Then restart the remaining relay, so that the other's devices switch to it. " +
 	"To keep both, give one of them a new data folder and pair its devices again. " +
-	"Either way, keep the old data folder, and let the devices send their changes again."
+	"Either way, keep the old data folder, which may have the only copy of some entries and events."
 
 // copies describes the other computers that have this relay's identity, as after its data
 // folder was copied.

@@ -51,17 +51,13 @@ func (l *List) addHeldRuns(f Facts) {
 		return
 	}
 
-	var rules []string
-	otherSpace := ""
+	var rules []Rule
 	for _, run := range f.held {
-		rules = append(rules, run.Rule)
-		if run.Space != "default" {
-			otherSpace = " Add --space for the runs in " + quote(run.Space) + "."
-		}
+		rules = append(rules, Rule{run.Space, run.Rule})
 	}
 
 	p := l.add(HeldRuns, DescribeHeld(f.HeldRuns), "Check the devices of "+ruleNames(rules)+".")
-	p.Hint = "Use hearth runs retry --held or hearth runs skip --held." + otherSpace
+	p.Hint = "Use hearth runs retry --held or hearth runs skip --held." + spaceHint(rules)
 }
 
 func (l *List) addJobs(list []jobs.Job) {
@@ -77,12 +73,12 @@ func (l *List) addJobs(list []jobs.Job) {
 // addDeadLetters adds one problem for failed runs and one for failed events, whose cures differ.
 // They name the rules, but not the errors, which can quote events.
 func (l *List) addDeadLetters(letters []admin.DeadLetter) {
-	var runs, events []string // the rule of each
+	var runs, events []Rule // the rule of each
 	for _, d := range letters {
 		if d.Run == "" {
-			events = append(events, d.Rule)
+			events = append(events, Rule{d.Space, d.Rule})
 		} else {
-			runs = append(runs, d.Rule)
+			runs = append(runs, Rule{d.Space, d.Rule})
 		}
 	}
 	atLeast := ""
@@ -93,7 +89,7 @@ func (l *List) addDeadLetters(letters []admin.DeadLetter) {
 	// An undelivered alert is a dead letter too.
 	if n := len(runs); n > 1 || n == 1 && !l.Has(AlertsUndelivered) {
 		p := l.add(DeadLetters, atLeast+english.Plural(n, "action", "actions")+" of "+ruleNames(runs)+" failed.", "")
-		p.Hint = "See hearth rules dead-letters, then use hearth runs retry --all or skip --all."
+		p.Hint = "See hearth rules dead-letters, then use hearth runs retry --all or skip --all." + spaceHint(runs)
 		if slices.ContainsFunc(letters, func(d admin.DeadLetter) bool { return d.Unanswered }) {
 			p.Advice = "A request got no response, but may have been carried out. Check its device before you retry or skip the run."
 		}
@@ -101,23 +97,49 @@ func (l *List) addDeadLetters(letters []admin.DeadLetter) {
 	if n := len(events); n > 0 {
 		title := atLeast + english.Plural(n, "event", "events") + " could not be evaluated by " + ruleNames(events) + "."
 		p := l.add(DeadLetters, title, "Correct the rule or the sender. Such events are kept as dead letters until you acknowledge them.")
-		p.Hint = "See hearth rules dead-letters, then use hearth rules acknowledge --all."
+		p.Hint = "See hearth rules dead-letters, then use hearth rules acknowledge --all." + spaceHint(events)
 	}
 }
 
 // OfOverdueEnds returns the problem of the rules whose ends keep failing. It does not name the
 // errors, which can quote parameters.
-func OfOverdueEnds(rules []string) admin.Problem {
+func OfOverdueEnds(rules []Rule) admin.Problem {
 	p := New(EndWaiting, "The action of "+ruleNames(rules)+" keeps failing at the end of a state, so a device may still be on.", "")
-	p.Hint = "If you have switched it off yourself, use hearth runs cancel --all --rule NAME."
+	p.Hint = "If you have switched it off yourself, use hearth runs cancel --all --rule NAME." + spaceHint(rules)
 	return p
 }
 
+// OfUndelivered returns the problem of the alerts that the rules could not deliver. Its command takes
+// a rule, because a retry of all dead letters would also call the devices of other rules.
+func OfUndelivered(title, lastError string, rules []Rule) admin.Problem {
+	advice := "Correct the channel, and then retry or skip the dead letters of " + ruleNames(rules) + "."
+	if lastError != "" {
+		advice = "Last error: " + lastError + ". " + advice
+	}
+
+	p := New(AlertsUndelivered, title, advice)
+	p.Hint = "Use hearth runs retry --all --rule NAME, or skip instead of retry." + spaceHint(rules)
+	return p
+}
+
+// Rule identifies a rule.
+type Rule struct{ Space, Name string }
+
+// spaceHint continues a hint if a rule is outside the default space. The commands reach one space at a time.
+func spaceHint(rules []Rule) string {
+	for _, rule := range rules {
+		if rule.Space != "default" {
+			return " For " + quote(rule.Name) + ", add --space " + rule.Space + "."
+		}
+	}
+	return ""
+}
+
 // ruleNames quotes the first distinct names.
-func ruleNames(all []string) string {
+func ruleNames(all []Rule) string {
 	var rules []string
 	for _, rule := range all {
-		if name := quote(rule); !slices.Contains(rules, name) {
+		if name := quote(rule.Name); !slices.Contains(rules, name) {
 			rules = append(rules, name)
 		}
 	}

@@ -94,7 +94,7 @@ var (
 	NoBackup        = declare("no_backup", admin.SeverityWarning, Devices, "no backup", "The relay's data has no backup.", "Schedule backups to another disk or to a bucket.")
 	Unscheduled     = declare("backup_unscheduled", admin.SeverityWarning, Devices, "backups not set up", "No recent, scheduled backup protects the relay's data.", "")
 	Unprotected     = declare("unprotected", admin.SeverityWarning, Devices|ChannelsLater, "backup unusable", "A backup is missing, incomplete or not available.", "")
-	SameDisk        = declare("backup_same_disk", admin.SeverityWarning, Devices, "backups on the same disk", "The relay's backups are on the same disk as its data.", "If that disk fails, you lose both. Back up to another disk or to a bucket. If the disk is mirrored, you can dismiss this.")
+	SameDisk        = declare("backup_same_disk", admin.SeverityWarning, Devices, "backups on the same disk", "The relay's backups are on the same disk as its data.", "If that disk fails, you lose both. Schedule backups to another disk or to a bucket. If the disk is mirrored, you can dismiss this.")
 	RecoveryOnRelay = declare("recovery_on_relay", admin.SeverityWarning, Devices, "recovery file needs a copy", "The relay's recovery file needs a copy.", "")
 	Uncovered       = declare("uncovered", admin.SeverityWarning, 0, "folders not covered", "No recovery file covers some folders.", "A backup brings such a folder back only with its passphrase.")
 	BlobsLeft       = declare("blobs_left", admin.SeverityWarning, Devices, "unused files", "A restore left unused files on the relay.", "")

@@ -11,6 +11,9 @@ import (
 	"hearth/relay/admin"
 )
 
+// restartStreamHint takes a stream's arguments and the data flag. Until the release, the relay refuses new events.
+const restartStreamHint = `Stop the relay, run "hearth export %[1]s FILE%[2]s", "hearth erase %[1]s%[2]s" and "hearth erase --release %[1]s%[2]s", and start it again.`
+
 // minNamedStream returns the size in bytes from which a warning about the disk names a stream.
 // Erasing a smaller stream would destroy its events and hardly change the free space.
 func minNamedStream(free uint64) uint64 { return max(10_000_000, free/4) }
@@ -42,8 +45,8 @@ func (l *List) addDisk(o admin.Overview, largest admin.Stream, dataFlag string) 
 
 	p.Stream = largest.StreamRef
 	p.Advice += " The largest stream of events is " + quote(largest.Name) + ", with " + humanize.Bytes(largest.Bytes) +
-		". You can export it to another disk, and then erase it."
-	p.Hint = fmt.Sprintf(`Stop the relay, and run "hearth export %[1]s FILE%[2]s" and "hearth erase %[1]s%[2]s".`, cause.StreamArgs(largest.Space, largest.Name), dataFlag)
+		". You can export it to another disk, erase it, and release its name for new events. Its rules then lose their states, so check their devices."
+	p.Hint = fmt.Sprintf(restartStreamHint, cause.StreamArgs(largest.Space, largest.Name), dataFlag)
 }
 
 // diskCode returns the code for a disk, or "" if it has no problem. Both values are 0 if they are unknown.
