@@ -15,6 +15,7 @@ import (
 	"hearth/relay/admin"
 	"hearth/relay/automation"
 	"hearth/relay/client"
+	"hearth/relay/protocol"
 	"hearth/relay/relaytest"
 )
 
@@ -230,6 +231,37 @@ func TestGoClientPresentsItsCursor(t *testing.T) {
 		return nil
 	}
 	a.step("reading the first new entry again", 2, "new", reread, nil, upToDate)
+}
+
+func TestOldReaderOfANewStreamIsStuck(t *testing.T) {
+	const stuck = "stuck at position 1, before epoch 2 in diary"
+	a := &appTest{fetchTest: newFetchTest(t)}
+	readAll := func(s *client.Stream) error {
+		for _, err := range s.Read(t.Context(), client.Cursor{}, 0) {
+			if err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+
+	a.step("a new app creates the stream", 2, "", a.push, nil, "")
+	for name, read := range map[string]func(*client.Stream) error{"pull": a.pull, "read": readAll} {
+		a.step("an old app's "+name, 1, name, read, client.ErrNewerEpoch, stuck)
+		a.step("its next "+name, 1, name, read, client.ErrNewerEpoch, stuck)
+		a.step("the updated app's "+name, 2, name, read, nil, upToDate)
+	}
+}
+
+func TestInvalidStuckReportsAreIgnored(t *testing.T) {
+	f := newFetchTest(t)
+	_, within := f.raiseEpoch()
+	for _, epoch := range []string{"0", "3", "-1", "two", "4294967298"} {
+		header := f.header()
+		header.Set(protocol.StuckHeader, epoch)
+		f.get(header, "/v1/streams/notes/entries?after="+within)
+		f.wantState("a report of epoch "+epoch, upToDate)
+	}
 }
 
 func TestJoiningEndsNoRefusal(t *testing.T) {

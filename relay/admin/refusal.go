@@ -57,7 +57,7 @@ type Refusal struct {
 	Times int       `json:"times"`          // number of occurrences
 }
 
-// Stuck reports whether r describes an outdated app that keeps reading from Position, directly before
-// the first entry of Epoch. The relay has served those reads, so r has no status and no message, and
-// occurs only in a [Fetch].
+// Stuck reports whether r describes an outdated app that has stopped at Position, because it does not
+// support Epoch. The relay has served its reads, so r has no status and no message, and occurs only
+// in a [Fetch].
 func (r Refusal) Stuck() bool { return r.Code == "epoch_behind" && r.Action == ActionRead }

@@ -6,18 +6,18 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"strconv"
 	"time"
 
 	"hearth/relay/client/internal/state"
 	"hearth/relay/protocol"
 )
 
-// reportStuck repeats the read from the cursor before a newer epoch. The relay has served that
-// epoch, and would otherwise show its owner that the app is up to date.
-func (s *Stream) reportStuck(ctx context.Context, c Cursor) {
-	for range protocol.StuckReads {
-		s.report(ctx, fmt.Sprint(s.remote.entriesPath(), "?limit=1&after=", c))
-	}
+// reportStuck tells the relay that the app has stopped before e. The relay has served that
+// entry, and would otherwise show its owner that the app is up to date.
+func (s *Stream) reportStuck(ctx context.Context, e Entry) {
+	header := http.Header{protocol.StuckHeader: {strconv.FormatUint(uint64(e.Epoch), 10)}}
+	s.report(ctx, fmt.Sprint(s.remote.entriesPath(), "?limit=1&after=", e.Previous), header)
 }
 
 // reportProgress presents the cursor of the last entry that a read has delivered, so that the relay
@@ -31,15 +31,19 @@ func (s *Stream) reportProgress(ctx context.Context, from Cursor, last Entry) {
 	repeated := s.lastReadFrom.Swap(from.Seq) == from.Seq
 	newer := s.reportedEpoch.Swap(last.Epoch) < last.Epoch
 	if repeated || newer {
-		s.report(ctx, fmt.Sprintf("/v1/wait?timeout=0&watch=%s:%s", s.remote.stream, last.Cursor))
+		s.report(ctx, fmt.Sprintf("/v1/wait?timeout=0&watch=%s:%s", s.remote.stream, last.Cursor), make(http.Header))
 	}
 }
 
 // report sends a request that only informs the relay. It gives up soon, because it delays the app.
-func (s *Stream) report(ctx context.Context, path string) {
+func (s *Stream) report(ctx context.Context, path string, header http.Header) {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
-	_ = s.remote.call(ctx, http.MethodGet, path, nil, nil) // later reads present the cursor too
+
+	_ = s.remote.send(ctx, http.MethodGet, path, header, nil, func(resp *http.Response) error { // later reads inform the relay too
+		_, err := readResponse(resp)
+		return err
+	})
 }
 
 // reportOutdated sends the queue if a pull has stopped at a newer epoch before Sync could do so. The

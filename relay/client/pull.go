@@ -73,7 +73,7 @@ func (s *Stream) deliver(ctx context.Context, entries iter.Seq2[Entry, error], o
 			return err
 		}
 		if e.Epoch > s.options.Epoch && !s.options.SkipForeign {
-			s.reportStuck(ctx, e.Previous)
+			s.reportStuck(ctx, e)
 			return fmt.Errorf("%w: entry %d has epoch %d, and this app supports %d", ErrNewerEpoch, e.Cursor.Seq, e.Epoch, s.options.Epoch)
 		}
 

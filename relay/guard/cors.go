@@ -17,11 +17,11 @@ var (
 	// listedPolicy covers v1, blobs, reflexr.v1 and MCP Streamable HTTP.
 	listedPolicy = corsPolicy{
 		methods: "GET, HEAD, POST, PUT, DELETE",
-		headers: "Authorization, Content-Type, Range, Hearth-Space, Hearth-Run, Mcp-Session-Id, Mcp-Protocol-Version, Last-Event-ID",
+		headers: "Authorization, Content-Type, Range, Hearth-Stuck, Hearth-Space, Hearth-Run, Mcp-Session-Id, Mcp-Protocol-Version, Last-Event-ID",
 	}
 
 	// foreignPolicy covers v1 and blobs.
-	foreignPolicy = corsPolicy{methods: "GET, HEAD, POST, PUT", headers: "Authorization, Content-Type, Range"}
+	foreignPolicy = corsPolicy{methods: "GET, HEAD, POST, PUT", headers: "Authorization, Content-Type, Range, Hearth-Stuck"}
 )
 
 const (

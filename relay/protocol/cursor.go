@@ -79,3 +79,7 @@ func ParseWatch(text string) (Watch, error) {
 // StuckReads is the number of consecutive reads from a cursor directly before a newer epoch after
 // which Hearth takes the app for outdated. It allows for one retry.
 const StuckReads = 3
+
+// StuckHeader marks a read with a cursor at which the app has stopped. Its value is the epoch that
+// the app does not support. It is a header because relays refuse unknown query parameters.
+const StuckHeader = "Hearth-Stuck"

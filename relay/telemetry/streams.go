@@ -4,6 +4,7 @@ import (
 	"context"
 	"log/slog"
 	"net/http"
+	"strconv"
 	"time"
 
 	"hearth/internal/data/seal"
@@ -76,14 +77,29 @@ func (o *Observer) Read(r *http.Request, v access.Client, q store.Read, p store.
 	isFetch := isDevice(r, v) && !joining && !keyLookup
 	if isFetch && err == nil {
 		o.fetches.Note(v.Key, q.Ref, p.Stream, p.Last)
-		if q.After != nil {
-			asks := p.Count > 0 && !isFolderSync(r) // folder sync reads every epoch
-			o.fetches.NoteCursor(context.WithoutCancel(r.Context()), v.Key, q.Ref, *q.After, asks)
-		}
+		o.noteCursor(r, v, q, p)
 	}
 	if q.After != nil && isFolderSync(r) {
 		o.synced(v, q.Ref)
 	}
+}
+
+// noteCursor records the cursor of a read, if it has one. It ignores a report of an epoch that the stream has not reached.
+func (o *Observer) noteCursor(r *http.Request, v access.Client, q store.Read, p store.Page) {
+	if q.After == nil {
+		return
+	}
+
+	if report := r.Header.Get(protocol.StuckHeader); report != "" {
+		epoch, err := strconv.ParseUint(report, 10, 32)
+		if err == nil && epoch > 0 && uint32(epoch) <= p.Epoch {
+			o.fetches.NoteStuck(v.Key, *q.After, uint32(epoch))
+			return
+		}
+	}
+
+	asks := p.Count > 0 && !isFolderSync(r) // folder sync reads every epoch
+	o.fetches.NoteCursor(context.WithoutCancel(r.Context()), v.Key, q.Ref, *q.After, asks)
 }
 
 // Polled implements [streamhttp.Observer].

@@ -109,7 +109,7 @@ func TestForeignOriginHeaders(t *testing.T) {
 	blob := " /blobs/v1/streams/" + f.seedBlob() + "/" + privateBlob
 
 	preflight := f.want(page.do("", "OPTIONS"+blob, "", "Access-Control-Request-Method", "GET"), 204, "")
-	if got := preflight.header.Get("Access-Control-Allow-Headers"); got != "Authorization, Content-Type, Range" {
+	if got := preflight.header.Get("Access-Control-Allow-Headers"); got != "Authorization, Content-Type, Range, Hearth-Stuck" {
 		t.Errorf("allowed headers: %q", got)
 	}
 	part := f.want(page.do(key, "GET"+blob, "", "Range", "bytes=-4"), 206, "tial")

@@ -79,14 +79,35 @@ func (t *Table) checkStuck(ctx context.Context, key string, ref store.Ref, c pro
 	defer t.mu.Unlock()
 
 	row := t.rows[rowID{c.Stream, key}]
-	if row == nil || row.Cursor != c.Seq { // the key has moved on meanwhile
+	if row != nil && row.Cursor == c.Seq { // the key may have moved on meanwhile
+		t.stop(row, c.Seq, next.Epoch, protocol.StuckReads)
+	}
+}
+
+// NoteStuck records the report of a key's app that it has stopped at c, because it does not support
+// an epoch. Cursors cannot show that if the stream was created in that epoch, or if the app has
+// stopped at a snapshot.
+func (t *Table) NoteStuck(key string, c protocol.Cursor, epoch uint32) {
+	if key == "" {
 		return
 	}
-	row.Stop = c.Seq
+
+	defer t.changed()
+	t.mu.Lock()
+	defer t.mu.Unlock()
+
+	if row := t.rows[rowID{c.Stream, key}]; row != nil {
+		t.stop(row, max(c.Seq, 1), epoch, 1) // an app of any epoch passes the first key entry
+	}
+}
+
+// stop records that a number of reads have shown a row's key to be stuck. The caller holds t.mu.
+func (t *Table) stop(row *Row, position uint64, epoch uint32, reads int) {
+	row.Stop = position
 
 	now := clock.Now()
 	t.addRefusal(admin.Refusal{
-		Code: string(protocol.EpochBehind), Action: admin.ActionRead, Space: row.Space, Stream: row.Name, Key: key,
-		HasCursor: true, Position: c.Seq, Epoch: next.Epoch, First: now, Last: now, Times: protocol.StuckReads,
+		Code: string(protocol.EpochBehind), Action: admin.ActionRead, Space: row.Space, Stream: row.Name, Key: row.Key,
+		HasCursor: true, Position: position, Epoch: epoch, First: now, Last: now, Times: reads,
 	})
 }

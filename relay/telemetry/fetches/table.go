@@ -8,9 +8,9 @@
 // itself. It is kept by the stream's name and apart from the row, because after a restore the
 // stream may be shorter than the row says, have another identity, or be missing.
 //
-// An outdated app that only reads is never refused, and is served up to the head. Only its cursors
-// show that it is stuck: it keeps reading from the entry before a newer epoch. The table then adds
-// a lasting refusal of its own, which a later cursor ends.
+// An outdated app that only reads is never refused, and is served up to the head. It is stuck if it
+// says so, or if it keeps reading from the entry before a newer epoch. The table then adds a lasting
+// refusal of its own, which a later cursor ends.
 package fetches
 
 import (

@@ -71,6 +71,12 @@ export class Remote {
     return { ...page, end: verify(start, page.entries) }
   }
 
+  /** Reports that the app has stopped at a cursor, because it does not support an epoch. */
+  async reportStuck(cursor: Cursor, epoch: number, signal: AbortSignal): Promise<void> {
+    const headers = { 'Hearth-Stuck': String(epoch) }
+    await this.#call(`/v1/streams/${this.stream}/entries?limit=1&after=${formatCursor(cursor)}`, signal, { headers })
+  }
+
   /** Appends a batch to the stream with an identity, or without one creates the stream. It returns the last position. */
   async append(identity: Uint8Array | undefined, epoch: number, entries: Uint8Array[], signal: AbortSignal): Promise<number> {
     const batch = new Map<number, unknown>([[0, epoch], [1, entries], identity ? [2, identity] : [3, 1]])

@@ -20,8 +20,6 @@ const QUOTA_PAUSE = 30_000
 const MAX_CURSOR_AGE = 100
 /** `Handler.missing` recovers in any order, so its limit also covers the pauses in typing. */
 const MAX_CURSOR_AGE_WITH_MISSING = 2000
-/** After this many reads from a cursor directly before a newer epoch, the relay shows its owner that the app is out of date. */
-const STUCK_READS = 3
 
 /** What a session needs of its stream. */
 export interface Context {
@@ -62,8 +60,14 @@ export class Session {
   async start(): Promise<void> {
     const { state, key, handler, epoch } = this.#replica
     if (state.cursor.position === 1 && handler?.load) {
-      const { head } = await this.#remote.read(state.cursor, this.#signal, 1)
-      const history = await skipToSnapshot(this.#remote, { key, history: state, head }, epoch, this.#signal)
+      const page = await this.#remote.read(state.cursor, this.#signal, 1)
+      const joined = { key, history: state, head: page.head }
+      const history = await skipToSnapshot(this.#remote, joined, epoch, this.#signal).catch(async (error: unknown) => {
+        if (hasCode(error, 'newer_epoch')) {
+          await this.#reportStuck(page.epoch)
+        }
+        throw error
+      })
 
       await this.#replica.update((current) => {
         if (!history.snapshot || current.cursor !== state.cursor) {
@@ -252,23 +256,23 @@ export class Session {
     const before = lastEpoch(this.#replica.state)
     await this.#store(after, newer ? entries.slice(0, entries.indexOf(newer)) : entries)
 
-    if (newer || lastEpoch(this.#replica.state) > before) {
-      await this.#presentCursor(newer !== undefined).catch(() => {}) // this only informs the relay
+    if (newer) {
+      await this.#reportStuck(newer.epoch)
+    } else if (lastEpoch(this.#replica.state) > before) {
+      await this.#reportProgress()
     }
     checkEpoch(newer?.epoch ?? 0, this.#replica.epoch)
   }
 
-  /** Shows the relay whether the app has stopped before a newer epoch, or has passed into it. The relay knows only what it has served. */
-  async #presentCursor(stuck: boolean): Promise<void> {
-    const { cursor } = this.#replica.state
-    if (!stuck) {
-      await this.#remote.poll(new Map([[this.#remote.stream, formatCursor(cursor)]]), 0, this.#signal)
-      return
-    }
+  /** Tells the relay that the app has stopped before an epoch, because the relay knows only what it has served. It ignores a failure. */
+  async #reportStuck(epoch: number): Promise<void> {
+    await this.#remote.reportStuck(this.#replica.state.cursor, epoch, this.#signal).catch(() => {})
+  }
 
-    for (let i = 0; i < STUCK_READS; i++) {
-      await this.#remote.read(cursor, this.#signal, 1)
-    }
+  /** Shows the relay that the app has passed into a newer epoch. It ignores a failure. */
+  async #reportProgress(): Promise<void> {
+    const cursors = new Map([[this.#remote.stream, formatCursor(this.#replica.state.cursor)]])
+    await this.#remote.poll(cursors, 0, this.#signal).catch(() => {})
   }
 
   /** Applies and stores the entries after a cursor, without those that another tab or task has stored. */

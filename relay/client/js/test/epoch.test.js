@@ -23,6 +23,9 @@ const text = (data) => Buffer.from(data).toString()
 const upgrade = (epoch, item) => utf8(`${text(item)} from ${epoch}`)
 const stopped = (app, code = 'newer_epoch') => until(() => app.stream.status.error?.code === code)
 
+/** Returns the epochs before which apps have reported to stop. */
+const stuckReports = (fetches) => fetches.mock.calls.map((call) => call.arguments[1]?.headers?.['Hearth-Stuck']).filter(Boolean)
+
 /** Returns the relay's items as "EPOCH:ITEM". */
 async function stored(stream) {
   const { entries } = await new Remote({ url: relay.url, stream }).read(undefined, signal)
@@ -56,7 +59,7 @@ test('open refuses a missing or invalid epoch, and an invalid upgrade', async ()
   }
 })
 
-test('an app presents its cursor three times when it stops before a newer epoch, and once when it passes', async (t) => {
+test('an app reports when it stops before a newer epoch, and presents its cursor once when it passes', async (t) => {
   await write('present', { epoch: 1 }, 'old')
   await write('present', { epoch: 2 }, 'new')
 
@@ -66,7 +69,8 @@ test('an app presents its cursor three times when it stops before a newer epoch,
   const old = await device(relay, 'present', { epoch: 1 })
   await assert.rejects(old.synced, { code: 'newer_epoch' })
   await old.stream.close()
-  assert.equal(count(/present\/entries\?limit=1&after=2\./), 3)
+  assert.equal(count(/present\/entries\?limit=1&after=2\./), 1)
+  assert.deepEqual(stuckReports(fetches), ['2'])
 
   const updated = await device(relay, 'present', { epoch: 2, dir: old.dir })
   await updated.synced
@@ -253,17 +257,19 @@ test('a snapshot authenticates its epoch', () => {
   }
 })
 
-test('a newer snapshot stops an old app, from the relay and from the store', async () => {
+test('a newer snapshot stops an old app, from the relay and from the store', async (t) => {
   await write('snapshot', { epoch: 2 }, ...numbered('line', 1000))
   const updated = await device(relay, 'snapshot', { epoch: 3 })
   await updated.synced
   assert.deepEqual([updated.loads, updated.epochs], [1, [2]])
 
+  const fetches = t.mock.method(globalThis, 'fetch')
   for (const dir of [undefined, updated.dir]) {
     const old = await device(relay, 'snapshot', { epoch: 1, dir })
     await assert.rejects(old.synced, { code: 'newer_epoch' })
     assert.equal(old.lines.size, 0)
   }
+  assert.deepEqual(stuckReports(fetches), ['2']) // the device with the store has the update
 })
 
 test('a snapshot without an epoch loads, unless it may hold newer data', async () => {
