@@ -147,6 +147,53 @@ func TestUnreachableRelay(t *testing.T) {
 	uitest.WantNoText(t, s.window.overview.Content(), "Online")
 }
 
+func TestDevicesOfUnreachableRelay(t *testing.T) {
+	s := newFixture(t)
+	s.AddKey("Laptop")
+	s.window.showScreen(s.window.devices)
+	s.Reload()
+	uitest.WantText(t, s.window.devices.Content(), "Laptop")
+
+	owner := s.Env.Owner
+	s.Env.Owner = stoppedRelay{owner}
+	s.Reload()
+	uitest.WantNoText(t, s.window.devices.Content(), "Laptop")
+	uitest.WantText(t, s.window.devices.Content(), "as soon as the relay can be reached")
+
+	s.Env.Owner = owner
+	s.Reload()
+	uitest.WantText(t, s.window.devices.Content(), "Laptop")
+}
+
+// stoppedRelay fails the first request of each load.
+type stoppedRelay struct{ admin.Owner }
+
+func (stoppedRelay) Overview(context.Context) (admin.Overview, error) {
+	return admin.Overview{}, errors.New("it has stopped")
+}
+
+func (stoppedRelay) Keys(context.Context) ([]admin.Key, error) {
+	return nil, errors.New("it has stopped")
+}
+
+type relayWithoutDeadLetters struct{ admin.Owner }
+
+func (relayWithoutDeadLetters) DeadLetters(context.Context, uint64, int) ([]admin.DeadLetter, error) {
+	return nil, errors.New("disk error")
+}
+
+type relayWithoutHooks struct{ admin.Owner }
+
+func (relayWithoutHooks) ListHooks(context.Context) ([]admin.Hook, error) {
+	return nil, errors.New("disk error")
+}
+
+type relayWithoutChannels struct{ admin.Owner }
+
+func (relayWithoutChannels) Resources(context.Context) (admin.Resources, error) {
+	return admin.Resources{}, errors.New("disk error")
+}
+
 // relayWithoutFetches cannot say which device is refused.
 type relayWithoutFetches struct{ admin.Owner }
 
@@ -156,9 +203,14 @@ func (relayWithoutFetches) Fetches(context.Context, admin.StreamRef) ([]admin.Fe
 
 func TestRunningNormallyNeedsEvidence(t *testing.T) {
 	s := newFixture(t)
-	s.Env.Owner = relayWithoutFetches{s.Env.Owner}
-	s.Reload()
-	uitest.WantText(t, s.window.statusBar.content, "State unknown")
+	owner := s.Env.Owner
+	for _, failing := range []admin.Owner{
+		relayWithoutFetches{owner}, relayWithoutDeadLetters{owner}, relayWithoutHooks{owner}, relayWithoutChannels{owner},
+	} {
+		s.Env.Owner = failing
+		s.Reload()
+		uitest.WantText(t, s.window.statusBar.content, "State unknown")
+	}
 
 	h := screentest.New(t)
 	link := h.Link(false)

@@ -203,6 +203,7 @@ func (v *mainWindow) showUnreachable(err error) {
 		v.statusBar.showUnreachable(err)
 		v.sidebar.setBadge(overviewTitle, 0)
 		v.overview.ShowUnreachable()
+		v.devices.ShowUnreachable()
 	}
 }
 

@@ -57,6 +57,12 @@ type DeviceStatus struct {
 	ServesPages bool `json:"serves_pages,omitempty"` // the relay confines a foreign origin to its key
 }
 
+// Stale reports whether the report is missing, or too old to describe the present.
+func (s DeviceStatus) Stale(now time.Time) bool {
+	const maxAge = 15 * time.Minute
+	return now.Sub(s.Time) > maxAge
+}
+
 // OwnRefusals returns the streams in which this device is refused or stuck.
 func (s DeviceStatus) OwnRefusals() []Fetch {
 	if s.Refused == nil {

@@ -1,6 +1,7 @@
 package problem
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -12,13 +13,29 @@ import (
 )
 
 // readJobs returns the watched jobs. Most relays have none, so it does not read their rules.
-func readJobs(ctx context.Context, r jobs.Relay, hooks []admin.Hook) []jobs.Job {
+func readJobs(ctx context.Context, r jobs.Relay, hooks []admin.Hook) ([]jobs.Job, error) {
 	if !slices.ContainsFunc(hooks, jobs.Is) {
-		return nil
+		return nil, nil
 	}
+	return jobs.List(ctx, r)
+}
 
-	list, _ := jobs.List(ctx, r)
-	return list
+// readAutomations reads as much as it can, and returns the first error.
+func (f *Facts) readAutomations(ctx context.Context, owner admin.Owner) error {
+	held, heldErr := owner.RuleRuns(ctx, HeldQuery(maxHeld))
+	f.HeldRuns = len(held.Runs)
+	f.held = held.Runs
+
+	resources, channelsErr := owner.Resources(ctx)
+	f.Channels = resources.Channels
+
+	hooks, hooksErr := owner.ListHooks(ctx)
+
+	var lettersErr, jobsErr, brokenErr error
+	f.DeadLetters, lettersErr = owner.DeadLetters(ctx, 0, maxCounted)
+	f.Jobs, jobsErr = readJobs(ctx, owner, hooks)
+	f.brokenHooks, brokenErr = readBrokenHooks(ctx, owner, hooks)
+	return cmp.Or(heldErr, channelsErr, hooksErr, lettersErr, jobsErr, brokenErr)
 }
 
 func (l *List) addAutomations(f Facts) {

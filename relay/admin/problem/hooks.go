@@ -1,7 +1,9 @@
 package problem
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"slices"
 
 	"hearth/internal/base/cause"
@@ -15,17 +17,20 @@ type brokenHook struct {
 }
 
 // readBrokenHooks returns up to maxNamed hooks that cannot publish.
-func readBrokenHooks(ctx context.Context, owner admin.Owner, hooks []admin.Hook) (broken []brokenHook) {
+func readBrokenHooks(ctx context.Context, owner admin.Owner, hooks []admin.Hook) (broken []brokenHook, err error) {
 	if len(hooks) == 0 {
-		return nil
+		return nil, nil
 	}
 
-	blocked, _ := owner.ErasedStreams(ctx)
+	blocked, err := owner.ErasedStreams(ctx)
 	kinds := make(map[admin.StreamRef]admin.Kind)
 	for _, h := range hooks {
 		ref := h.Ref()
 		if _, known := kinds[ref]; !known {
-			stream, _ := owner.Stream(ctx, ref) // the first event creates a missing stream
+			stream, streamErr := owner.Stream(ctx, ref)
+			if !errors.Is(streamErr, admin.ErrNotFound) { // the first event creates a missing stream
+				err = cmp.Or(err, streamErr)
+			}
 			kinds[ref] = stream.Kind
 		}
 
@@ -34,7 +39,7 @@ func readBrokenHooks(ctx context.Context, owner admin.Owner, hooks []admin.Hook)
 			broken = append(broken, brokenHook{h.HookSpec, erased})
 		}
 	}
-	return broken[:min(len(broken), maxNamed)]
+	return broken[:min(len(broken), maxNamed)], err
 }
 
 func (l *List) addHooks(broken []brokenHook, dataFlag string) {

@@ -34,7 +34,7 @@ type Facts struct {
 	brokenHooks []brokenHook
 	largest     admin.Stream // of events; read only if the disk is low
 
-	// ReadErr is set if the relay runs, but cannot read its totals or its runs.
+	// ReadErr is set if the relay runs, but some facts cannot be read, so that problems may be missing.
 	ReadErr error
 
 	// DataFlag ends the commands in hints that must not reach another relay.
@@ -58,26 +58,16 @@ func Read(ctx context.Context, owner admin.Owner, o admin.Overview, q admin.Prot
 	}
 	f.Protection = &protection
 
-	f.DeadLetters, _ = owner.DeadLetters(ctx, 0, maxCounted)
-	held, err := owner.RuleRuns(ctx, HeldQuery(maxHeld))
-	f.HeldRuns = len(held.Runs)
-	f.held = held.Runs
+	err = f.readAutomations(ctx, owner)
 	if o.Incomplete {
 		f.ReadErr = errors.New("the relay cannot read its database: check the disk and the log, then run hearth verify --repair")
-	} else if !o.Started.IsZero() {
+	} else if !o.Started.IsZero() { // a stopped relay lacks some operations
 		f.ReadErr = err
 	}
 
 	if diskCode(o.DiskFree, o.DiskSize) != "" {
 		f.largest = largestEventStream(ctx, owner)
 	}
-
-	resources, _ := owner.Resources(ctx)
-	f.Channels = resources.Channels
-
-	hooks, _ := owner.ListHooks(ctx)
-	f.Jobs = readJobs(ctx, owner, hooks)
-	f.brokenHooks = readBrokenHooks(ctx, owner, hooks)
 	return f
 }
 

@@ -147,6 +147,9 @@ func (v *Screen) Load(ctx context.Context) (func(), error) {
 	}, nil
 }
 
+// ShowUnreachable hides the devices of the last load, because the relay no longer answers.
+func (v *Screen) ShowUnreachable() { v.setRelayNote(offlineNote) }
+
 // loadFetches returns the fetches by key ID, or a note. A failure must not keep the owner from revoking a device.
 func (v *Screen) loadFetches(ctx context.Context) (byKey map[string][]admin.Fetch, note string) {
 	fetches, err := v.env.Owner.Fetches(ctx, admin.StreamRef{})

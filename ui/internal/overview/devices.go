@@ -90,7 +90,7 @@ func withState(l line, k admin.Key, fetches []admin.Fetch) line {
 }
 
 // linkLines describes a linked computer and its relay. "Online" rests on the link's last probe, which repeats
-// every few seconds. "Healthy" also needs a report without problems that is younger than maxReportAge.
+// every few seconds. "Healthy" also needs a report without problems that is not stale.
 func (v *Screen) linkLines() []line {
 	s, report := v.env.Link.State(), v.env.Link.DeviceStatus()
 	own, relay, color := "Online", "Online", theme.ColorNameSuccess

@@ -112,7 +112,7 @@ func (h Health) Unknown(now time.Time) string {
 		return ""
 	case report == nil, report.Time.IsZero(), report.Admin && report.RefusesDevice:
 		return "State unknown"
-	case now.Sub(report.Time) > maxReportAge:
+	case report.Stale(now):
 		return "State unknown since " + format.DateTime(report.Time)
 	}
 	return ""

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"slices"
 	"sync/atomic"
-	"time"
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
@@ -25,9 +24,6 @@ import (
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
 )
-
-// maxReportAge is the age from which a relay's report no longer describes the present.
-const maxReportAge = 15 * time.Minute
 
 // Screen shows what needs attention and the state of the relay and the household.
 type Screen struct {
@@ -139,7 +135,7 @@ func (v *Screen) Load(ctx context.Context) (func(), error) {
 }
 
 func (v *Screen) stale(report admin.DeviceStatus) bool {
-	return !v.env.Connected() || v.env.Now().Sub(report.Time) > maxReportAge
+	return !v.env.Connected() || report.Stale(v.env.Now())
 }
 
 // ShowUnreachable stops describing the devices as of the last load, because the relay no longer answers.

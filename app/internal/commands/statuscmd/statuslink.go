@@ -16,9 +16,6 @@ import (
 	"hearth/relay/admin/problem"
 )
 
-// maxReportAge is the age from which a relay's report no longer describes the present.
-const maxReportAge = 15 * time.Minute
-
 // printLink prints the status of a running link, and on an administrator also that of the relay.
 // It returns their problems with this computer's own.
 func (c Status) printLink(ctx context.Context, out io.Writer, folder string, linked *attach.LinkedError, own problem.List) (problem.List, error) {
@@ -84,7 +81,7 @@ func (c Status) printLink(ctx context.Context, out io.Writer, folder string, lin
 		health := "ok" // by the report, which each probe of the link renews unless the relay is busy
 		if list.Check() != nil || len(refused) > 0 {
 			health = "needs attention"
-		} else if relay == nil && time.Since(r.Time) > maxReportAge {
+		} else if relay == nil && r.Stale(time.Now()) {
 			health = "unknown since " + terminal.FormatTime(r.Time)
 		}
 		if relay == nil { // the relay's status has the line
