@@ -68,7 +68,7 @@ func (o Restore) View(ctx context.Context, dir string) (_ *BackupView, err error
 	}()
 
 	b := maintenance.Backup{File: o.Source, Identities: o.Identities, Progress: o.Progress}
-	if v.download, err = o.download(bucket.Patient(ctx), dir); err != nil {
+	if v.download, err = o.download(bucket.Patient(ctx), false, dir); err != nil {
 		return nil, err
 	}
 	if v.download == nil {

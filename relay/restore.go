@@ -215,8 +215,8 @@ func (o Restore) Run(ctx context.Context, dir string) (done Restored, err error)
 		return Restored{}, err
 	}
 
-	// Otherwise the relay would call this backup sound, and reuse its damaged copies.
-	if lost := job.SkippedBlobs(); len(lost) > 0 {
+	// Otherwise the relay would call this backup sound, and reuse its damaged copies. Replaced data has no copies.
+	if lost := job.SkippedBlobs(); len(lost) > 0 && o.Aside == "" {
 		_ = backup.SaveDamage(dir, done.URL != "", lost) // the restore is committed, and the relay reports its lost blobs
 	}
 
@@ -277,7 +277,7 @@ func (o Restore) prepare(ctx context.Context, dir string, progress func(done, to
 	}
 
 	// The system's temporary folder is often small.
-	job.download, err = o.download(ctx, dir, filepath.Dir(dir), os.TempDir())
+	job.download, err = o.download(ctx, true, dir, filepath.Dir(dir), os.TempDir())
 	if err != nil {
 		return job, err
 	}
@@ -297,7 +297,8 @@ func (o Restore) prepare(ctx context.Context, dir string, progress func(done, to
 }
 
 // download returns a temporary backup in the first writable of dirs, or nil if the source is a file.
-func (o Restore) download(ctx context.Context, dirs ...string) (*backup.Download, error) {
+// withKeys is as in [backup.Manager.Snapshot].
+func (o Restore) download(ctx context.Context, withKeys bool, dirs ...string) (*backup.Download, error) {
 	if o.Bucket.URL != "" {
 		return backup.NewDownload(ctx, bucket.Config(o.Bucket), dirs...)
 	}
@@ -312,7 +313,7 @@ func (o Restore) download(ctx context.Context, dirs ...string) (*backup.Download
 	defer old.Close() //nolint:errcheck // it was only read
 
 	replaced, _ := maintenance.AsideTime(o.Aside)
-	return old.backups.Snapshot(ctx, replaced, maintenance.OpenBlobs(o.Aside, nil).Store, dirs...)
+	return old.backups.Snapshot(ctx, replaced, maintenance.OpenBlobs(o.Aside, nil).Store, withKeys, dirs...)
 }
 
 func (o Restore) previewProgress(done, total uint64) {

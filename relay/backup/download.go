@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"hearth/internal/bucket"
+	"hearth/relay/store"
 	"hearth/relay/store/archive"
 	"hearth/relay/store/blobstore"
 )
@@ -82,8 +83,9 @@ func NewDownload(ctx context.Context, c bucket.Config, dirs ...string) (_ *Downl
 }
 
 // Snapshot is like [NewDownload] for the manager's own data, which must not change. The backup is dated
-// made, has the private keys, and is not encrypted. The result takes over blobs, the store of the data's blobs.
-func (mgr *Manager) Snapshot(ctx context.Context, made time.Time, blobs blobstore.Store, dirs ...string) (_ *Download, err error) {
+// made, omits corrupt streams, and is not encrypted. It has the private keys and the secrets only if withKeys
+// is set. The result takes over blobs, the store of the data's blobs.
+func (mgr *Manager) Snapshot(ctx context.Context, made time.Time, blobs blobstore.Store, withKeys bool, dirs ...string) (_ *Download, err error) {
 	d := &Download{Blobs: blobs}
 	defer func() {
 		if err != nil {
@@ -91,9 +93,14 @@ func (mgr *Manager) Snapshot(ctx context.Context, made time.Time, blobs blobstor
 		}
 	}()
 
+	// The data that a repair has replaced is corrupt, and the source omits only what it has found.
+	if _, err := mgr.maker.Source.Verify(ctx, store.Verify{}); err != nil {
+		return nil, err
+	}
+
 	j := &job{Maker: mgr.maker, createdAt: made, compressed: true, heads: make(map[string]uint64)}
 	j.Free = nil
-	j.Files = func(bool) ([]archive.File, error) { return mgr.maker.Files(true) }
+	j.Files = func(bool) ([]archive.File, error) { return mgr.maker.Files(withKeys) }
 	if _, err := j.plan(ctx, nil); err != nil {
 		return nil, err
 	}
@@ -111,10 +118,11 @@ func (mgr *Manager) Snapshot(ctx context.Context, made time.Time, blobs blobstor
 	return d, nil
 }
 
+// createFile creates d.File with mode 0600 in the first of dirs that is writable.
 func (d *Download) createFile(dirs []string) (err error) {
 	for _, dir := range dirs {
 		if d.File, err = os.CreateTemp(dir, partPrefix+"*"+partSuffix); err == nil {
-			_ = os.Remove(d.File.Name()) // so that a kill leaves nothing; on Windows, Close does it
+			d.File, err = removeOnClose(d.File)
 			break
 		}
 	}

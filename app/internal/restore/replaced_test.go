@@ -1,18 +1,24 @@
 package restore
 
 import (
+	"bytes"
 	"context"
+	"io/fs"
+	"os"
+	"path/filepath"
 	"slices"
 	"testing"
 	"time"
 
 	"hearth/app/internal/folders/foldersync"
+	"hearth/internal/testutil/rottest"
 	"hearth/internal/testutil/waittest"
 	"hearth/relay"
 	"hearth/relay/admin"
 	"hearth/relay/admin/computer"
 	"hearth/relay/backup"
 	"hearth/relay/client"
+	"hearth/relay/datafolder"
 )
 
 // restore stops the relay, restores a source with force, and starts the relay without a listener.
@@ -39,11 +45,7 @@ func TestReplacedDataWorksLikeBackup(t *testing.T) {
 	h.change(notes, want)
 	h.restore(early)
 
-	backups, err := h.relay.Owner().Backups(t.Context())
-	if err != nil || len(backups.Replaced) != 1 {
-		t.Fatalf("got %+v, %v; want the replaced data", backups.Replaced, err)
-	}
-	replaced := computer.RestoreRequest{File: backups.Replaced[0].Folder}
+	replaced := h.replaced()
 	selection := computer.BackupSelection{Stream: stream("notes"), Passphrase: passphrase}
 
 	rescued := t.TempDir()
@@ -97,5 +99,65 @@ func TestRestoreNamesDevicesAhead(t *testing.T) {
 
 	if got := h.restore(request).Ahead; !slices.Equal(got, want) {
 		t.Errorf("the restore names %q, want %q", got, want)
+	}
+}
+
+// replaced returns the data that the only restore has replaced.
+func (h *home) replaced() computer.RestoreRequest {
+	h.Helper()
+	backups, err := h.relay.Owner().Backups(h.Context())
+	if err != nil || len(backups.Replaced) != 1 {
+		h.Fatalf("got %+v, %v; want the replaced data", backups.Replaced, err)
+	}
+	return computer.RestoreRequest{File: backups.Replaced[0].Folder}
+}
+
+func TestReplacedDataWithCorruptStream(t *testing.T) {
+	h := newHome(t)
+	early := h.backUp(backup.Plan{})
+	want := files{"late": "only here"}
+	h.sync(foldersync.Options{Stream: "notes"}, want)
+	h.sync(foldersync.Options{Stream: "photos"}, files{"cat": "1"})
+	h.restore(early)
+
+	replaced := h.replaced()
+	h.must(rottest.FlipSegment(filepath.Join(replaced.File, datafolder.DatabaseFile), "photos", 2))
+
+	rescued := t.TempDir()
+	h.get(replaced, computer.BackupSelection{Stream: stream("notes"), Passphrase: passphrase}, rescued)
+	h.wantFiles(rescued, want)
+
+	if got := h.restore(replaced).Lacking; !slices.Equal(got, []string{"photos"}) {
+		t.Errorf("the restore lacks %q, want the corrupt stream", got)
+	}
+}
+
+// The replaced data shares the relay's blobs, so a damaged blob is the last copy of its intact pieces.
+func TestReplacedDataWithDamagedBlob(t *testing.T) {
+	h := newHome(t)
+	early := h.backUp(backup.Plan{})
+	h.sync(foldersync.Options{Stream: "notes"}, files{"late": random(1, 100_000)})
+	h.restore(early)
+
+	var blob string
+	var damaged []byte
+	h.must(filepath.WalkDir(filepath.Join(h.data, datafolder.BlobsDir), func(path string, _ fs.DirEntry, err error) error {
+		if data, _ := os.ReadFile(path); len(data) > len(damaged) {
+			blob, damaged = path, data
+		}
+		return err
+	}))
+	damaged[len(damaged)/2]++
+	h.must(os.Remove(blob)) // it may be read-only
+	h.must(os.WriteFile(blob, damaged, 0o600))
+
+	if got := h.restore(h.replaced()).LackingBlobs; len(got) != 1 {
+		t.Errorf("the restore lacks blobs of %v, want one stream", got)
+	}
+	if left, err := os.ReadFile(blob); !bytes.Equal(left, damaged) {
+		t.Errorf("the damaged blob has changed: %v", err)
+	}
+	if _, err := os.Stat(filepath.Join(h.data, "backup-damage.json")); err == nil {
+		t.Error("the restore has reported damage to the backups, which it has not read")
 	}
 }
