@@ -10,6 +10,7 @@ if [[ -z ${PRIVATE_MOUNTS-} ]]; then
 	PRIVATE_MOUNTS=1 exec unshare --map-root-user --mount --net "$0" "$@"
 fi
 mount -t tmpfs samples /srv
+touch /srv/.hearth-test-disk # so that its backups count as protection
 ip link add lan0 type veth peer name veth0
 ip address add 192.168.1.20/24 dev lan0
 for interface in lo lan0 veth0; do ip link set "$interface" up; done

@@ -127,6 +127,7 @@ const (
 	ProtectionIncomplete  = "incomplete"
 	ProtectionTakeover    = "takeover" // the schedule waits for a takeover
 	ProtectionInsideData  = "inside_data"
+	ProtectionInMemory    = "in_memory"
 	ProtectionUnscheduled = "unscheduled"
 	ProtectionNoBackup    = "no_backup"
 )

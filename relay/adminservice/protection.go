@@ -34,7 +34,7 @@ var protectionRanks = []string{
 	admin.ProtectionOK, admin.ProtectionKeyPending, admin.ProtectionPending,
 	admin.ProtectionSameDisk, admin.ProtectionFirstBackup, admin.ProtectionTakeover,
 	admin.ProtectionUnavailable, admin.ProtectionOverdue, admin.ProtectionIncomplete, admin.ProtectionFailed,
-	admin.ProtectionInsideData, admin.ProtectionUnscheduled, admin.ProtectionNoBackup,
+	admin.ProtectionInsideData, admin.ProtectionInMemory, admin.ProtectionUnscheduled, admin.ProtectionNoBackup,
 }
 
 // Protection implements [admin.Reader].
@@ -211,6 +211,8 @@ func judge(s backup.State, awake time.Duration) verdict {
 		return unprotected(admin.ProtectionNoBackup, "no backup is scheduled", "Schedule backups to another disk or to a bucket.")
 	case s.InsideData:
 		return unprotected(admin.ProtectionInsideData, "the backups are inside the data folder", "Schedule backups to another disk or to a bucket.")
+	case s.InMemory:
+		return unprotected(admin.ProtectionInMemory, s.Folder+" is in memory, so a restart deletes its backups", "Schedule backups to another disk or to a bucket.")
 	case errors.Is(s.Failed, bucket.ErrOtherCopy):
 		return unprotected(admin.ProtectionTakeover, "backups to "+s.Folder+" wait for a takeover", problem.KindOf(problem.Takeover).Advice)
 	case s.Every == 0:

@@ -75,6 +75,7 @@ func TestSameDisk(t *testing.T) {
 	folder := backup.State{Folder: "/home/backups", Every: day, Listed: true, SameDisk: true, Kept: []backup.Kept{{Made: time.Now()}}}
 	accepted := folder
 	accepted.AcceptSameDisk = true
+	memory := backup.State{Folder: "/dev/shm", Every: day, Listed: true, InMemory: true, AcceptSameDisk: true, Kept: folder.Kept}
 	bucket := backup.State{Folder: "s3://b", Every: day, Listed: true, Kept: folder.Kept}
 
 	for name, c := range map[string]struct {
@@ -86,6 +87,7 @@ func TestSameDisk(t *testing.T) {
 		"dismissed":       {[]backup.State{accepted, {}}, "", false},
 		"beside a bucket": {[]backup.State{folder, bucket}, "s3://b", false},
 		"after a start":   {[]backup.State{folder, {Folder: "s3://b", Every: day}}, "", false},
+		"in memory":       {[]backup.State{memory, {}}, "", true},
 	} {
 		p := bestProtection(c.states, day)
 		if p.Protected != (c.protectedBy != "") || strings.Join(p.ProtectedBy, " ") != c.protectedBy || p.NeedsAttention() != c.needsAttention || p.Gap != "" {

@@ -46,8 +46,8 @@ func streamBackup(stream store.Stream, folder, bucket backup.State) *protocol.St
 	return b
 }
 
-// isOutside reports whether s has a destination outside the data folder.
-func isOutside(s backup.State) bool { return s.Folder != "" && !s.InsideData }
+// isOutside reports whether s has a destination that is neither inside the data folder nor in memory.
+func isOutside(s backup.State) bool { return s.Folder != "" && !s.InsideData && !s.InMemory }
 
 // backedUpHead returns the last position of a stream that a destination's newest backup can bring back.
 func backedUpHead(s backup.State, stream store.Stream) (head uint64, known bool) {

@@ -32,6 +32,7 @@ type Listing struct {
 	// These describe a folder, after resolving links.
 	InsideData bool // it is a part of the data folder
 	SameDisk   bool // it shares a disk with the database or the blobs
+	InMemory   bool // a restart empties it, and it is not beside the data
 
 	periods periods // of the marker
 	newest  entry   // zero if there is no intact backup
@@ -154,6 +155,7 @@ func readSnapshot(ctx context.Context, d destination) (found snapshot, err error
 	found.InsideData = contains(f.maker.Dir, path)
 	found.SameDisk = diskspace.SameDisk(filepath.Join(f.maker.Dir, databaseName), path) ||
 		diskspace.SameDisk(filepath.Join(f.maker.Dir, datafolder.BlobsDir), path)
+	found.InMemory = !found.SameDisk && diskspace.InMemory(path)
 	return found, err
 }
 

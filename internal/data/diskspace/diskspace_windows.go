@@ -31,6 +31,9 @@ func SameFileSystem(a, b string) bool {
 	return errA == nil && errB == nil && strings.EqualFold(filepath.VolumeName(a), filepath.VolumeName(b))
 }
 
+// InMemory is false, because Hearth recognizes a file system in memory only on Linux.
+func InMemory(string) bool { return false }
+
 // disks names the disk that holds the drive of path, if it is known.
 func disks(path string) []string {
 	const getDeviceNumber = 0x2d1080 // IOCTL_STORAGE_GET_DEVICE_NUMBER

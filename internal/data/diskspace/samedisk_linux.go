@@ -8,7 +8,30 @@ import (
 	"strings"
 
 	"golang.org/x/sys/unix"
+
+	"hearth/internal/base/testhook"
 )
+
+// InMemory reports whether path is on a file system that a restart empties, such as /dev/shm and often /tmp.
+func InMemory(path string) bool {
+	var s unix.Statfs_t
+	if unix.Statfs(path, &s) != nil {
+		return false
+	}
+
+	kind := uint32(s.Type) // its type differs between architectures
+	return (kind == unix.TMPFS_MAGIC || kind == unix.RAMFS_MAGIC) && !isTestDisk(path)
+}
+
+// isTestDisk reports whether dir or a folder above it has a [testhook.DiskMarker].
+func isTestDisk(dir string) bool {
+	if _, err := os.Lstat(filepath.Join(dir, testhook.DiskMarker)); err == nil {
+		return true
+	}
+
+	parent := filepath.Dir(dir)
+	return parent != dir && isTestDisk(parent)
+}
 
 // disks names the disks or the pool that hold path, if they are known.
 func disks(path string) []string {

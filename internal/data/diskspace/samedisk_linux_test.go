@@ -48,3 +48,11 @@ func TestDisksOfMount(t *testing.T) {
 		}
 	}
 }
+
+func TestInMemory(t *testing.T) {
+	for path, want := range map[string]bool{"/dev/shm": true, "/proc": false, "/dev/shm/missing": false} {
+		if got := InMemory(path); got != want {
+			t.Errorf("%s: got %t, want %t", path, got, want)
+		}
+	}
+}

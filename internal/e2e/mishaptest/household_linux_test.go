@@ -12,6 +12,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"hearth/internal/testutil/mounttest"
 )
 
 // Paths within a household's root.
@@ -87,6 +89,7 @@ func newHousehold(t *testing.T, seed uint64) *household {
 		h.check(os.Symlink(h.path("large-disk"), h.path(relayData, "blobs")))
 	}
 
+	mounttest.MarkDisk(t, h.root)
 	h.check(syscall.Mount("disk", h.path(backupDisk), "tmpfs", 0, ""))
 	t.Cleanup(func() {
 		syscall.Unmount(h.path(mountPoint), syscall.MNT_DETACH)

@@ -2,8 +2,10 @@ package mounttest
 
 import (
 	"os"
+	"path/filepath"
 	"testing"
 
+	"hearth/internal/base/testhook"
 	"hearth/internal/data/diskspace"
 	"hearth/internal/testutil/needtest"
 )
@@ -24,5 +26,15 @@ func OtherDisk(t testing.TB) string {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = os.RemoveAll(disk) })
+
+	MarkDisk(t, disk)
 	return disk
+}
+
+// MarkDisk makes dir and the folders below it count as a disk, even if they are in memory.
+func MarkDisk(t testing.TB, dir string) {
+	t.Helper()
+	if err := os.WriteFile(filepath.Join(dir, testhook.DiskMarker), nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
 }

@@ -20,7 +20,7 @@ func (l *List) addBackups(f Facts) {
 	case !p.NeedsAttention(), p.OnlyAbsent(), p.State == admin.ProtectionKeyOnRelay:
 	case p.State == admin.ProtectionNoBackup:
 		l.add(NoBackup, "Your data has no backup.", "")
-	case p.State == admin.ProtectionInsideData, p.State == admin.ProtectionUnscheduled:
+	case p.State == admin.ProtectionInsideData, p.State == admin.ProtectionInMemory, p.State == admin.ProtectionUnscheduled:
 		l.add(Unscheduled, p.Summary, p.Advice).IsProtection = true
 	case p.State == admin.ProtectionSameDisk:
 		l.add(SameDisk, p.Summary, "").IsProtection = true

@@ -80,33 +80,41 @@ func Exposure(path string) string {
 // IsBackupFolder reports whether dir has the marker of a backup folder.
 func IsBackupFolder(dir string) bool { return exists(filepath.Join(dir, backupMarker)) }
 
-// OnThisComputer reports whether path seems to be on the computer's own disk, and not on a
-// memory stick or a share.
+// OnThisComputer reports whether path seems to be in memory, or on the disk of the system or of the
+// home folder. The file need not exist.
 func OnThisComputer(path string) bool {
 	dir := realFolder(path)
-	home, _ := os.UserHomeDir() // without one, every Windows drive counts as another
-	if !strings.EqualFold(filepath.VolumeName(dir), filepath.VolumeName(home)) {
+	if diskspace.InMemory(dir) {
+		return true
+	}
+	if slices.ContainsFunc(MountFolders, func(prefix string) bool { return strings.HasPrefix(dir+"/", prefix) }) {
 		return false
 	}
-	return !slices.ContainsFunc(MountFolders, func(prefix string) bool { return strings.HasPrefix(dir+"/", prefix) })
+
+	home, _ := os.UserHomeDir() // without one, every Windows drive counts as another
+	return diskspace.SameDisk(dir, home) || diskspace.SameDisk(dir, "/")
 }
 
 // OnRelay reports whether the file at path is on a disk of the relay that has its data folder on
-// this computer. The computer's own disk counts too.
+// this computer. The computer's own disk counts too. The file need not exist.
 func OnRelay(path, data string) bool {
-	if target, err := durable.EvalSymlinks(path); err == nil {
-		path = target
+	target, err := durable.EvalSymlinks(path)
+	if err != nil {
+		return diskspace.SameDisk(realFolder(path), data) || OnThisComputer(path)
 	}
-	return diskspace.SameDisk(path, data) || OnThisComputer(path)
+	return diskspace.SameDisk(target, data) || OnThisComputer(target)
 }
 
-// realFolder returns the absolute folder of a file, without symbolic links if it exists.
+// realFolder returns the nearest existing folder above a file, as an absolute path without symbolic links.
 func realFolder(path string) string {
 	dir, _ := filepath.Abs(filepath.Dir(path)) // fails only without a working folder
 	if resolved, err := durable.EvalSymlinks(dir); err == nil {
 		return resolved
 	}
-	return dir
+	if dir == filepath.Dir(dir) {
+		return dir
+	}
+	return realFolder(dir)
 }
 
 func exists(path string) bool {

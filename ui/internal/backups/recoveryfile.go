@@ -30,6 +30,7 @@ type keyState struct {
 	recipient     string // "" if backups are not encrypted
 	values        admin.Values
 	sameDisk      bool // the backup folder shares a disk with the data
+	inMemory      bool // the backups are lost in a restart
 	places        recovery.Places
 	local, remote []admin.Backup // in the folder and in the bucket
 	coverage      computer.Coverage
@@ -73,6 +74,7 @@ func loadKeyState(ctx context.Context, env *shell.Env) (s keyState, err error) {
 
 	protection, _ := env.Owner.Protection(ctx, admin.ProtectionQuery{}) // Overview reports a failure
 	s.onlyCopy = protection.OnlyCopy
+	s.inMemory = protection.State == admin.ProtectionInMemory
 	for _, u := range protection.Uncovered {
 		if slices.ContainsFunc(s.coverage.Folders, func(f computer.FolderCoverage) bool { return f.Stream == u.Name }) {
 			s.uncovered = append(s.uncovered, u)

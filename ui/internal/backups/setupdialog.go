@@ -31,6 +31,7 @@ type setUpDialog struct {
 	keyDialog
 	folder   string
 	sameDisk bool           // folder shares a disk with the data
+	inMemory bool           // a restart empties folder
 	path     string         // of the recovery file, or ""
 	newFile  *recovery.File // to be saved at path; nil for an existing file
 	manual   bool           // the user wants no schedule
@@ -47,6 +48,7 @@ func OpenSetUpDialog(env *shell.Env, w fyne.Window) {
 	d.load(func() {
 		d.folder = d.state.places.Folder
 		d.sameDisk = d.folder != "" && d.state.sameDisk
+		d.inMemory = d.state.inMemory
 		d.showForm(nil)
 	})
 }
@@ -129,6 +131,7 @@ func (d *setUpDialog) setFolder(path string) {
 		data := d.state.values.Folder.Value
 		d.folder = path
 		d.sameDisk = diskspace.SameDisk(path, data) || diskspace.SameDisk(path, filepath.Join(data, "blobs"))
+		d.inMemory = !d.sameDisk && diskspace.InMemory(path)
 	}
 	d.showForm(err)
 }
@@ -166,6 +169,7 @@ func (d *setUpDialog) forecast() string {
 
 	add(!local, "If the folder is on the same disk as the relay's data, Overview will not count it as protection.")
 	add(local && d.sameDisk, "This folder is on the same disk as the data, so Overview will not count it as protection.")
+	add(local && d.inMemory, "This folder is in memory, so a restart deletes its backups.")
 	add(d.manual, "Without a schedule, Overview will not count the backups as protection.")
 	add(onRelay, "Overview will ask for a copy of the recovery file away from the relay's computer, unless you have confirmed one.")
 	add(d.path != "" && filepath.IsLocal(inFolder), "The recovery file is in the backup folder, so anyone who gets that disk can read the backups.")
