@@ -35,8 +35,8 @@ func writeReports(path string) (count int, err error) {
 	return count, w.Flush()
 }
 
-// fill copies the events of mqtt into further streams, and the lines of the large streams into
-// tables of lines.db.
+// fill copies the events of mqtt into further streams, and publishes a million short events. It copies
+// the lines of the large streams into tables of lines.db.
 func fill(ctx context.Context, r *relay) (err error) {
 	r.events, err = writeReports(filepath.Join(r.dir, "reports"))
 	if err != nil {
@@ -50,7 +50,9 @@ func fill(ctx context.Context, r *relay) (err error) {
 		echo correct horse battery >passphrase
 		tail -n "$2" reports >encrypted
 		"$0" append encrypted - --passphrase-file passphrase <encrypted
-		for stream in mqtt batches; do
+		awk 'BEGIN { for (i = 0; i < 1e6; i++) printf "{\"type\":\"plug/%d\",\"data\":{\"watts\":%d,\"volts\":%d}}\n", i % 30, i % 1999, 228 + i % 7 }' |
+			"$0" publish short -
+		for stream in mqtt batches short; do
 			"$0" read $stream --json >lines
 			sqlite3 lines.db "CREATE TABLE $stream(line TEXT)" '.mode ascii' '.separator \t \n' ".import lines $stream"
 		done

@@ -40,7 +40,7 @@ func main() {
 	}
 
 	if !*onlyYear {
-		if err := run(flag.Arg(0), house, fill, memory, search, chart, latency, searchBound, goToTime, searchUnlocked); err != nil {
+		if err := run(flag.Arg(0), house, fill, memory, search, saveShort, chart, latency, searchBound, goToTime, searchUnlocked); err != nil {
 			log.Fatal(err)
 		}
 	}

@@ -73,6 +73,24 @@ func search(ctx context.Context, r *relay) error {
 	return nil
 }
 
+// saveShort times CSV with chosen columns for short events, where the cost of each event counts most.
+func saveShort(ctx context.Context, r *relay) error {
+	const lines = 1_000_001
+	const query = `SELECT json_extract(line, '$.seq'), json_extract(line, '$.ts'), json_extract(line, '$.event.type'),
+		json_extract(line, '$.actor.id'), json_extract(line, '$.event.data.watts'), json_extract(line, '$.event.data.volts') FROM short`
+
+	s, err := medians(rounds,
+		r.restarter(ctx),
+		printing(ctx, r, lines, r.program, "read", "short", "--csv", "--columns=watts,volts"),
+		printing(ctx, r, lines, "sqlite3", "-csv", "-header", "lines.db", query),
+	)
+	if err != nil {
+		return err
+	}
+	fmt.Printf("short, --csv --columns: hearth read %.3f s, sqlite3 %.3f s: %.2f × its speed\n", s[1], s[2], s[2]/s[1])
+	return nil
+}
+
 // searchBound times the work that no search of single events can avoid: starting the command, and
 // stepping through the relay's rows with its SQLite library. A save also checks every link.
 func searchBound(ctx context.Context, r *relay) error {
