@@ -310,7 +310,7 @@ func (o Restore) download(ctx context.Context, withKeys bool, dirs ...string) (*
 	if err != nil {
 		return nil, err
 	}
-	defer old.Close() //nolint:errcheck // it was only read
+	defer old.Close()
 
 	replaced, _ := maintenance.AsideTime(o.Aside)
 	return old.backups.Snapshot(ctx, replaced, maintenance.OpenBlobs(o.Aside, nil).Store, withKeys, dirs...)
