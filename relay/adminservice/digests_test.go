@@ -33,7 +33,7 @@ func randomObject(random *rand.Rand) string {
 	value := pick(random, "21", "21.0", `"21"`, "-3", `" 30 "`, "9007199254740993", "1e400", "[1,40]", "[]", "null",
 		`"K\u00fcche"`, `"KÜCHE"`, `"wifi"`, `"c>25"`, `"2027-01-02"`)
 	member := fmt.Sprintf(pick(random, `"c":%s`, `"C":%s`, `"data":{"c":%s}`, `"room":%s`), value)
-	return fmt.Sprintf(`{"type":"%s",%s}`, kind, member)
+	return `{"type":"` + kind + `",` + member + "}"
 }
 
 // addRandom appends count events to the stream house of a stopped relay, and as many entries to notes.

@@ -12,7 +12,6 @@ import (
 
 	"hearth/internal/data/seal"
 	"hearth/relay/admin"
-	"hearth/relay/protocol"
 	"hearth/relay/store"
 )
 
@@ -24,7 +23,7 @@ func digestOf(records ...Record) *Digest {
 
 	b := NewDigestBuilder(kind, 1)
 	for i, r := range records {
-		b.Add(&store.Record{Entry: protocol.Entry{Seq: uint64(i + 1), Data: r.Data}})
+		b.Add(&store.Record{Seq: uint64(i + 1), Data: r.Data})
 	}
 	return b.Digest()
 }
@@ -77,11 +76,12 @@ func TestDigestKeepsMatchesOfPieces(t *testing.T) {
 
 	rapid.Check(t, func(t *rapid.T) {
 		a, b, c := text.Draw(t, "outer"), text.Draw(t, "inner"), text.Draw(t, "value")
-		object := fmt.Sprintf(`{"type":"t","%s":[{"%s":"%s"},2]}`, a, b, c)
-		line := fmt.Sprintf(`%s %s="%s"`, unescape(a), b, c)
+		object := `{"type":"t","` + a + `":[{"` + b + `":"` + c + `"},2]}`
+		pair := b + `="` + c + `"`
+		line := unescape(a) + " " + pair
 		record := rapid.SampledFrom([]Record{event(object), entry(object), entry(line)}).Draw(t, "record")
 
-		all := []rune(fmt.Sprintf(`%s.%s=%s %s="%s"`, unescape(a), unescape(b), unescape(c), b, c))
+		all := []rune(fmt.Sprintf("%s.%s=%s %s", unescape(a), unescape(b), unescape(c), pair))
 		for range 10 {
 			start := rapid.IntRange(0, len(all)-1).Draw(t, "start")
 			piece := string(all[start:rapid.IntRange(start+1, len(all)).Draw(t, "end")])
@@ -195,7 +195,7 @@ func TestUnreadableBlockHasNoDigest(t *testing.T) {
 func TestDigestSizeCoversItsMemory(t *testing.T) {
 	var block []Record
 	for i := range 100 {
-		block = append(block, event(fmt.Sprintf(`{"type":"%s","n%d":%s}`, strings.Repeat("t", i), i, bytes.Repeat([]byte("1"), i+1))))
+		block = append(block, event(fmt.Sprintf(`{"type":%q,"n%d":%s}`, strings.Repeat("t", i), i, bytes.Repeat([]byte("1"), i+1))))
 	}
 	liveBytes := func() int {
 		var stats runtime.MemStats

@@ -88,8 +88,10 @@ func (r *Reader) LacksMatches(ctx context.Context, q Query, field string) bool {
 }
 
 func (r *Reader) isEmpty(ctx context.Context, q Query) bool {
-	for range r.Records(ctx, q, nil) {
-		return false
+	for page, err := range r.Pages(ctx, q) {
+		if err != nil || len(page.Records) > 0 {
+			return false
+		}
 	}
 	return true
 }

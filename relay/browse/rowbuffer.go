@@ -6,6 +6,8 @@ import (
 	"slices"
 
 	"github.com/klauspost/compress/s2"
+
+	"hearth/internal/data/spill"
 )
 
 const (
@@ -27,8 +29,8 @@ type csvRow struct {
 
 // rowBuffer holds the first rows of a CSV file, until the header is known. The caller must close it.
 type rowBuffer struct {
-	spill      *spillFile // the first blocks; nil until they have filled the memory
-	blocks     [][]byte   // compressed
+	spill      *spill.File // the first blocks; nil until they have filled the memory
+	blocks     [][]byte    // compressed
 	blockBytes int
 	open       []byte // the rows after the blocks
 	scratch    []byte
@@ -61,15 +63,15 @@ func (b *rowBuffer) makeRoom() {
 		return
 	}
 	if b.spill == nil {
-		spill, err := newSpillFile()
+		file, err := spill.New(maxSpilled)
 		if err != nil {
 			return
 		}
-		b.spill = spill
+		b.spill = file
 	}
 
 	for len(b.blocks) > 0 {
-		if b.spill.size >= maxSpilled || b.spill.add(b.blocks[0]) != nil {
+		if b.spill.Add(b.blocks[0]) != nil {
 			b.blockBytes = maxBuffered
 			return
 		}
@@ -80,7 +82,7 @@ func (b *rowBuffer) makeRoom() {
 
 func (b *rowBuffer) close() {
 	if b.spill != nil {
-		b.spill.close()
+		b.spill.Close()
 	}
 }
 
@@ -109,7 +111,7 @@ func (b *rowBuffer) each(visit func(csvRow) error) error {
 	}
 
 	if b.spill != nil {
-		if err := b.spill.each(visitBlock); err != nil {
+		if err := b.spill.Each(visitBlock); err != nil {
 			return err
 		}
 	}

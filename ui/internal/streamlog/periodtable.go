@@ -29,7 +29,7 @@ func (t *groupTable) newPeriodConsumer(round *browse.Round, backward bool) consu
 		for _, p := range summary.StatsRows() {
 			key := admin.GroupKey(p.Period.Unix()) + 1<<63 // sorts by time, also before 1970
 			g := browse.Group{Key: key, Value: t.per.Label(p.Period), Count: p.Count, Newest: p.Newest, Stats: p.Stats}
-			s.add(groupRow{Group: g, newest: &row{Record: browse.Record{Time: p.Period}}})
+			s.add(groupRow{Group: g, newest: &row{Time: p.Period}})
 		}
 		return func() { t.apply(s, sample, backward) }, nil
 	}}

@@ -3,10 +3,10 @@ package browse
 import (
 	"bytes"
 	"crypto/rand"
-	"io"
-	"os"
 	"slices"
 	"testing"
+
+	"hearth/internal/data/spill"
 )
 
 // fillBuffer adds random rows of about size bytes in all, until the buffer refuses a row.
@@ -34,41 +34,26 @@ func wantBuffered(t *testing.T, b *rowBuffer, want [][]byte) {
 	}
 }
 
-func TestRowsWaitInAnEncryptedFile(t *testing.T) {
+func TestRowsBeyondTheMemoryWaitInAFile(t *testing.T) {
 	var b rowBuffer
+	defer b.close()
+
 	rows := fillBuffer(&b, maxBuffered*3/2)
 	if b.isFull() || b.blockBytes > maxBuffered {
 		t.Fatalf("the buffer has %d bytes in memory; full is %v", b.blockBytes, b.isFull())
 	}
 	wantBuffered(t, &b, rows)
-
-	stored, err := io.ReadAll(io.NewSectionReader(b.spill.file, 0, maxSpilled))
-	if err != nil || len(stored) < maxBuffered || bytes.Contains(stored, rows[0][:32]) {
-		t.Errorf("the file of %d bytes must hold the rows, and not show them: %v", len(stored), err)
-	}
-
-	b.close()
-	if _, err := os.Stat(b.spill.file.Name()); !os.IsNotExist(err) {
-		t.Errorf("the file remains: %v", err)
-	}
 }
 
-func TestFailedTemporaryFileLosesNoRow(t *testing.T) {
-	var b rowBuffer
-	defer b.close()
-	rows := fillBuffer(&b, maxBuffered*3/2)
-
-	readOnly, err := os.Open(os.DevNull)
+func TestFullTemporaryFileLosesNoRow(t *testing.T) {
+	small, err := spill.New(maxBuffered / 2)
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer readOnly.Close()
+	b := rowBuffer{spill: small}
+	defer b.close()
 
-	file := b.spill.file
-	b.spill.file = readOnly
-	rows = append(rows, fillBuffer(&b, 2*maxBuffered)...)
-	b.spill.file = file
-
+	rows := fillBuffer(&b, 2*maxBuffered)
 	if !b.isFull() {
 		t.Error("the buffer takes rows that the file refuses")
 	}
