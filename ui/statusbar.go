@@ -159,7 +159,7 @@ func (b *statusBar) showComputer(name, access string, color fyne.ThemeColorName,
 }
 
 // showIssues counts the issues. "Running normally" means that the window has read the relay's problems and
-// lasting refusals within maxLoadAge, and found no issue. On a computer that is no administrator, it
+// lasting refusals within maxLoadAge, and found no issue. On a computer that is not an administrator, it
 // rests on the relay's report instead; see [overview.Health.Unknown].
 func (b *statusBar) showIssues(list []shell.Issue) {
 	n := len(list)

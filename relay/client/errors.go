@@ -14,7 +14,7 @@ import (
 	"hearth/relay/protocol"
 )
 
-// mustResend ends the messages about a lost history. It is no hint, because apps print only the message.
+// mustResend ends the messages about a lost history. It is not a hint, because apps print only the message.
 const mustResend = " (this device may have the only copy of the lost entries, and must send them again)"
 
 // These errors mean that the relay no longer has what this device has read or written. The device may

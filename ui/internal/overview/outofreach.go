@@ -6,7 +6,7 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
-// newOutOfReach returns the card for a linked relay that does not answer. That is no issue,
+// newOutOfReach returns the card for a linked relay that does not answer. That is not an issue,
 // because a laptop is often away from home. The status bar warns of a fault.
 func newOutOfReach(env *shell.Env) *shell.ReachHelp {
 	help := shell.NewReachHelp(env, widgets.NewButton("Connection", func() { env.Navigate(toConnection) }))

@@ -30,7 +30,7 @@ var refusalCauses = []struct {
 	},
 }
 
-// refusedDevices returns one issue for each cause. A computer that is no administrator gets only
+// refusedDevices returns one issue for each cause. A computer that is not an administrator gets only
 // its own refusals, because it cannot mend the others.
 func (h Health) refusedDevices() (list issues) {
 	for _, c := range refusalCauses {

@@ -337,7 +337,7 @@ func (v *Screen) backupLine(name string, b admin.Backups) line {
 		color = theme.ColorNameWarning
 	case b.Last.IsZero():
 		color = style.ColorMuted
-	case v.health.Protection == nil || !slices.Contains(v.health.Protection.ProtectedBy, b.Folder): // a date alone is no reason for green
+	case v.health.Protection == nil || !slices.Contains(v.health.Protection.ProtectedBy, b.Folder): // a date alone does not justify green
 		color = theme.ColorNameForeground
 	}
 	return statusLine(name, "", status, color, shell.Link{To: shell.ToBackups})

@@ -35,7 +35,7 @@ func ShowLasting(env *shell.Env, w fyne.Window, l shell.Link) {
 	}, func(err error) { widgets.ShowError(w, "Cannot read the refusal", err) })
 }
 
-// readFetches returns the states of the devices. A computer that is no administrator knows only its own refusals.
+// readFetches returns the states of the devices. A computer that is not an administrator knows only its own refusals.
 func readFetches(ctx context.Context, env *shell.Env, stream admin.StreamRef) ([]admin.Fetch, error) {
 	if env.Owner == nil {
 		return env.Link.DeviceStatus().OwnRefusals(), nil
