@@ -241,7 +241,8 @@ func TestHouseholdGuide(t *testing.T) {
 	spare.click("recovery.txt")
 	spare.clickLast("Open")
 	spare.picture("restore.png", "Created by")
-	spare.choose("Restore", "Take over")
+	spare.press("space") // Restore, a word that the welcome behind the dialog has too
+	spare.choose("Take over")
 	spare.waitForText("The files are downloaded")
 	spare.choose("Join")
 	f.waitUntilEqual("the restore")
