@@ -35,12 +35,14 @@ type BackupView struct {
 	Streams     int // the number of streams, including those of events
 	Entries     uint64
 	Lacking     []string // corrupt streams that the backup omits
-	DamagedFile bool     // likewise
+	LostStreams []string // those of Lacking that have lost both copies of a pack
+	DamagedFile bool     // see [Restored]
 
 	URL  string            // of the server
 	Keys map[string]string // access keys, by space
 
 	view     *maintenance.View
+	packs    *backup.PackSource
 	download *backup.Download // nil for a file
 	hub      store.Hub
 	server   http.Server
@@ -73,11 +75,14 @@ func (o Restore) View(ctx context.Context, dir string) (_ *BackupView, err error
 	}
 	if v.download == nil {
 		v.Source = o.Source.Name()
+		b.Packs = backup.PacksBeside(ctx, v.Source, nil)
 	} else {
 		v.Source = cmp.Or(v.download.URL, o.Aside)
 		b.File = v.download.File
 		b.Blobs = v.download.Blobs
+		b.Packs = v.download.Packs(bucket.Patient(ctx))
 	}
+	v.packs = b.Packs
 
 	v.view, err = maintenance.OpenView(ctx, dir, b)
 	if v.download != nil {
@@ -94,6 +99,7 @@ func (o Restore) View(ctx context.Context, dir string) (_ *BackupView, err error
 	v.Streams = len(contents.Streams)
 	v.Entries = contents.Entries()
 	v.Lacking = contents.Lacking
+	v.LostStreams = contents.LostStreams
 	v.DamagedFile = v.view.DamagedFile
 	if err := v.serve(ctx); err != nil {
 		return nil, err
@@ -175,11 +181,18 @@ func (v *BackupView) HasOnlySnapshots(ctx context.Context, stream admin.StreamRe
 	return v.view.HasOnlySnapshots(ctx, store.Ref(stream))
 }
 
-// VerifyBlobs reads the blobs beside the backup's file. List then counts the lost ones, and the
-// server no longer lists them.
+// VerifyBlobs reads the blobs beside the backup's file, and the spare copies of its packs. List
+// then counts the lost blobs, and the server no longer lists them.
 func (v *BackupView) VerifyBlobs(ctx context.Context, progress func(done, total uint64)) error {
-	return v.view.VerifyBlobs(bucket.Patient(ctx), progress)
+	ctx = bucket.Patient(ctx)
+	if err := v.packs.VerifySpares(ctx); err != nil {
+		return err
+	}
+	return v.view.VerifyBlobs(ctx, progress)
 }
+
+// DamagedPacks returns the copies of packs that are known to be missing or corrupt.
+func (v *BackupView) DamagedPacks() []protocol.BlobID { return v.packs.Damaged() }
 
 // LostBlobs returns the blobs that are known to be missing or corrupt, up to [backup.MaxDamagedBlobs].
 func (v *BackupView) LostBlobs(ctx context.Context) ([]protocol.BlobID, error) {

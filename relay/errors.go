@@ -8,6 +8,7 @@ import (
 	"hearth/relay/admin"
 	"hearth/relay/backup"
 	"hearth/relay/datafolder"
+	"hearth/relay/protocol"
 )
 
 // InUseError reports that another process has locked the data folder or its database.
@@ -92,15 +93,23 @@ func (e *NewerError) Error() string {
 
 func (e *NewerError) Unwrap() error { return e.Unreadable }
 
-// IncompleteError reports that a backup lacks blobs that the relay does not have either, or
-// that its file is damaged.
+// IncompleteError reports that a backup lacks blobs that the relay does not have either,
+// that a stream has lost both copies of a pack, or that the backup's file is damaged.
 type IncompleteError struct {
 	LackingBlobs []admin.StreamRef
 	Streams      []RestoredStream // all streams, as in [NewerError]
 	DamagedFile  bool             // the backup's file has damaged blobs
+
+	LostStreams  []string          // have lost both copies of a pack
+	DamagedPacks []protocol.BlobID // the copies that are missing or corrupt
 }
 
 func (e *IncompleteError) Error() string {
+	if len(e.LostStreams) > 0 {
+		return fmt.Sprintf("the backup lacks older entries of the streams %q, because both copies of a pack are missing or damaged; "+
+			"an incremental backup needs the folder %s beside it", e.LostStreams, backup.BlobsFolder)
+	}
+
 	const damaged = "stored files in the backup are damaged, so its checksum cannot confirm its settings, keys and rules; its entries are intact"
 	if len(e.LackingBlobs) == 0 {
 		return damaged + ", and the relay has sound copies of those files"

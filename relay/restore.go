@@ -16,6 +16,7 @@ import (
 	"hearth/relay/backup"
 	"hearth/relay/datafolder"
 	"hearth/relay/maintenance"
+	"hearth/relay/protocol"
 	"hearth/relay/store"
 	"hearth/relay/store/archive"
 	"hearth/relay/telemetry/fetches"
@@ -40,7 +41,7 @@ type Restore struct {
 
 	// Force allows replacing data that is not in the backup. The old data is moved aside.
 	// It also allows a backup whose blobs are missing or damaged. What is left of a damaged blob
-	// is restored and marked as corrupt.
+	// is restored and marked as corrupt. A stream that has lost both copies of a pack is left out.
 	Force bool
 
 	// AsCaller, if not nil, wraps each read of the blobs beside an incremental backup, for
@@ -56,7 +57,13 @@ type Restored struct {
 	URL     string    // of a backup from a bucket
 	Made    time.Time // when the backup was made
 	Streams []RestoredStream
-	Lacking []string // streams omitted from the backup because they were corrupt
+	Lacking []string // streams that were corrupt when the backup was made, and LostStreams
+
+	// LostStreams names the streams that have lost both copies of a pack.
+	LostStreams []string
+
+	// DamagedPacks lists the copies of packs that were found missing or corrupt.
+	DamagedPacks []protocol.BlobID
 
 	Encrypted bool // only an encrypted backup has the secrets
 
@@ -191,8 +198,12 @@ func (o Restore) Run(ctx context.Context, dir string) (done Restored, err error)
 	}
 	defer job.close()
 	done = describeRestore(dir, job, fetches.SavedRows(dir))
-	if !o.Force && (len(done.LackingBlobs) > 0 || done.DamagedFile) {
-		return Restored{}, &IncompleteError{LackingBlobs: done.LackingBlobs, Streams: done.Streams, DamagedFile: done.DamagedFile}
+	incomplete := len(done.LackingBlobs)+len(done.LostStreams) > 0 || done.DamagedFile
+	if !o.Force && incomplete {
+		return Restored{}, &IncompleteError{
+			LackingBlobs: done.LackingBlobs, Streams: done.Streams, DamagedFile: done.DamagedFile,
+			LostStreams: done.LostStreams, DamagedPacks: done.DamagedPacks,
+		}
 	}
 	if !o.Force && job.Unreadable != nil {
 		return Restored{}, &NewerError{Dir: dir, Unreadable: job.Unreadable}
@@ -216,7 +227,7 @@ func (o Restore) Run(ctx context.Context, dir string) (done Restored, err error)
 	}
 
 	// Otherwise the relay would call this backup sound, and reuse its damaged copies. Replaced data has no copies.
-	if lost := job.SkippedBlobs(); len(lost) > 0 && o.Aside == "" {
+	if lost := slices.Concat(job.SkippedBlobs(), done.DamagedPacks); len(lost) > 0 && o.Aside == "" {
 		_ = backup.SaveDamage(dir, done.URL != "", lost) // the restore is committed, and the relay reports its lost blobs
 	}
 
@@ -284,6 +295,9 @@ func (o Restore) prepare(ctx context.Context, dir string, progress func(done, to
 	if job.download != nil {
 		b.File = job.download.File
 		b.Blobs = job.download.Blobs
+		b.Packs = job.download.Packs(ctx)
+	} else {
+		b.Packs = backup.PacksBeside(ctx, b.File.Name(), b.AsCaller)
 	}
 
 	job.RestoreJob, err = verify(ctx, dir, b)
@@ -338,6 +352,8 @@ func describeRestore(dir string, job restoreJob, rows []fetches.Row) Restored {
 	r.OmittedSettings = job.OmittedSettings
 	r.UnreadSettings = job.UnreadSettings
 	r.DamagedFile = job.DamagedFile()
+	r.LostStreams = job.Contents.LostStreams
+	r.DamagedPacks = job.DamagedPacks()
 	if job.download != nil {
 		r.URL = job.download.URL
 	}

@@ -79,7 +79,7 @@ func toBackupList(kept []backup.Kept) (list []admin.Backup) {
 func toBackup(k backup.Kept) admin.Backup {
 	b := admin.Backup{
 		Name: k.Name, Made: k.Made, Bytes: uint64(k.Bytes), Streams: k.Streams, Entries: k.Entries, Encrypted: k.Encrypted,
-		BlobBytes: k.BlobBytes, CopiedBytes: k.CopiedBytes, Incremental: k.Incremental, LostBlobs: k.LostBlobs,
+		BlobBytes: k.BlobBytes, CopiedBytes: k.CopiedBytes, Incremental: k.Incremental, LostBlobs: k.LostBlobs, PackBytes: k.PackBytes,
 		Risk: bucket.Risk(k.Risk).Advice(), Guest: k.Guest, Skew: k.Skew, Recipient: k.Recipient, Interim: k.Interim,
 		Damaged: k.Damaged, Unrecorded: k.Unrecorded, Findings: k.Findings,
 	}

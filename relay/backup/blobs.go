@@ -75,6 +75,7 @@ type blobJob struct {
 	inPlace bool // the copies are the source's own blobs, so the backup must not write any
 
 	count, size  uint64 // of all blobs when the backup starts
+	packSize     uint64 // of the known copies of packs, in bytes
 	held, copied uint64 // bytes
 	lost         int
 	lossDigest   uint64 // covers the blobs that the backup lacks
@@ -112,13 +113,18 @@ func (j *job) planBlobs(ctx context.Context, copies *blobstore.Listing) (need ui
 	return need, err
 }
 
-// due reports whether this run rereads the older copy of a blob.
-func (b *blobJob) due(id protocol.BlobID) bool {
+// isDue reports whether this run rereads the older copy of a blob.
+func (b *blobJob) isDue(copies blobstore.Store, id protocol.BlobID) bool {
 	period := uint64(recheckRuns)
-	if blobstore.PropertiesOf(b.copies.Store).MeteredReads {
-		period = max(remoteRecheckRuns, b.size/remoteRecheck)
+	if blobstore.PropertiesOf(copies).MeteredReads {
+		period = max(remoteRecheckRuns, (b.size+b.packSize)/remoteRecheck)
 	}
 	return b.reread || binary.BigEndian.Uint64(id[:])%period == b.runs%period || slices.Contains(b.recheck, id)
+}
+
+// isPackDue reports whether this run rereads both copies of a pack.
+func (b *blobJob) isPackDue(copies blobstore.Store, p archive.Pack) bool {
+	return b.isDue(copies, p.Copies[0]) || slices.Contains(b.recheck, p.Copies[1])
 }
 
 // startStream writes the record of a stream and its blobs. Read s first: a client stores a
@@ -153,7 +159,7 @@ func (j *job) startStream(ctx context.Context, w *archive.Writer, s store.Stream
 	})
 }
 
-// copyBlob copies a blob unless it has a sound copy. It reads back a copy in a folder.
+// copyBlob copies a blob unless it has a sound copy.
 func (j *job) copyBlob(ctx context.Context, dir string, b blobstore.Blob) error {
 	found, err := j.blobs.copies.Has(ctx, dir, b.ID, b.Size)
 	if err != nil {
@@ -162,7 +168,7 @@ func (j *job) copyBlob(ctx context.Context, dir string, b blobstore.Blob) error 
 
 	copies := j.blobs.copies.Store
 	lastCopy := b.State != blobstore.Intact && !blobstore.PropertiesOf(copies).MeteredReads // check it before older backups go
-	if found && (!lastCopy && !j.blobs.due(b.ID) || checkCopy(ctx, copies, dir, b.ID) == nil) {
+	if found && (!lastCopy && !j.blobs.isDue(copies, b.ID) || checkCopy(ctx, copies, dir, b.ID) == nil) {
 		j.advanceBlob(0) // or the next pause would be a multiple of the reread
 		return nil
 	}
@@ -181,11 +187,24 @@ func (j *job) copyBlob(ctx context.Context, dir string, b blobstore.Blob) error 
 		}
 	}
 
-	if err := blobstore.Write(ctx, copies, blobstore.Key{Dir: dir, ID: b.ID}, data); err != nil {
-		if found && bucket.Retained(err) {
-			j.blobs.unrepaired = true
-			return blobstore.ErrLost
-		}
+	err = j.writeCopy(ctx, j.blobs.copies, blobstore.Key{Dir: dir, ID: b.ID}, data)
+	if found && bucket.Retained(err) {
+		j.blobs.unrepaired = true
+		return blobstore.ErrLost
+	}
+	if err != nil {
+		return err
+	}
+
+	j.blobs.copied += uint64(len(data))
+	j.advanceBlob(2 * len(data))
+	return nil
+}
+
+// writeCopy writes the copy of a blob or a pack. It reads back a copy in a folder.
+func (j *job) writeCopy(ctx context.Context, listing *blobstore.Listing, key blobstore.Key, data []byte) error {
+	copies := listing.Store
+	if err := blobstore.Write(ctx, copies, key, data); err != nil {
 		if full, ok := errors.AsType[*store.FullError](err); ok {
 			err = full.Err // its own text is about the relay's disk
 		}
@@ -193,20 +212,23 @@ func (j *job) copyBlob(ctx context.Context, dir string, b blobstore.Blob) error 
 	}
 
 	if !blobstore.PropertiesOf(copies).VerifiesWrites {
-		if err := checkCopy(ctx, copies, dir, b.ID); err != nil {
-			deleteErr := copies.Delete(ctx, dir, b.ID)
-			return &UnreadableError{Folder: j.folder, Err: errors.Join(fmt.Errorf("blob %s: %w", b.ID, err), deleteErr)}
+		if err := checkCopy(ctx, copies, key.Dir, key.ID); err != nil {
+			deleteErr := copies.Delete(ctx, key.Dir, key.ID)
+			return &UnreadableError{Folder: j.folder, Err: errors.Join(fmt.Errorf("blob %s: %w", key.ID, err), deleteErr)}
 		}
 	}
 
-	j.blobs.copies.Add(dir, b.ID, b.Size)
-	j.blobs.copied += uint64(len(data))
-	j.advanceBlob(2 * len(data))
+	listing.Add(key.Dir, key.ID, int64(len(data)))
 	return nil
 }
 
 // checkCopy checks the content of a copy, bypassing the page cache.
 func checkCopy(ctx context.Context, copies blobstore.Store, dir string, id protocol.BlobID) error {
+	return copyTo(ctx, io.Discard, copies, dir, id)
+}
+
+// copyTo is like checkCopy, and writes the content to w.
+func copyTo(ctx context.Context, w io.Writer, copies blobstore.Store, dir string, id protocol.BlobID) error {
 	content, err := copies.Open(ctx, dir, id, 0, -1)
 	if err != nil {
 		return err
@@ -217,7 +239,7 @@ func checkCopy(ctx context.Context, copies blobstore.Store, dir string, id proto
 		dropPageCache(file)
 		defer dropPageCache(file)
 	}
-	_, err = blobstore.Copy(io.Discard, content, id)
+	_, err = blobstore.Copy(w, content, id)
 	return err
 }
 

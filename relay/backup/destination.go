@@ -59,6 +59,9 @@ type destination interface {
 	// that reports its own progress returns a nil rest, which is the progress of the job.
 	upload(ctx context.Context, copies *blobstore.Listing, progress Progress) (size uint64, rest Progress, err error)
 
+	// advance reports that size more bytes of entries are in packs. It is for a destination that reports its own progress.
+	advance(size int)
+
 	// setLimit limits uploads, in bytes per second.
 	setLimit(limit int64)
 

@@ -22,6 +22,7 @@ type Download struct {
 	Blobs blobstore.Store
 
 	client *bucket.Client
+	spool  *os.File // holds the packs that were downloaded; may be nil
 }
 
 // NewDownload copies the newest backup under c's prefix, or the one that c's URL names, into
@@ -121,19 +122,28 @@ func (mgr *Manager) Snapshot(ctx context.Context, made time.Time, blobs blobstor
 // createFile creates d.File with mode 0600 in the first of dirs that is writable.
 func (d *Download) createFile(dirs []string) (err error) {
 	for _, dir := range dirs {
-		if d.File, err = os.CreateTemp(dir, partPrefix+"*"+partSuffix); err == nil {
-			d.File, err = removeOnClose(d.File)
+		if d.File, err = createTemp(dir); err == nil {
 			break
 		}
 	}
 	return err
 }
 
+func createTemp(dir string) (*os.File, error) {
+	file, err := os.CreateTemp(dir, partPrefix+"*"+partSuffix)
+	if err != nil {
+		return nil, err
+	}
+	return removeOnClose(file)
+}
+
 // Close removes the local copy.
 func (d *Download) Close() {
 	blobstore.Close(d.Blobs)
-	if d.File != nil {
-		_ = d.File.Close()
-		_ = os.Remove(d.File.Name())
+	for _, file := range []*os.File{d.File, d.spool} {
+		if file != nil {
+			_ = file.Close()
+			_ = os.Remove(file.Name())
+		}
 	}
 }

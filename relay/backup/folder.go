@@ -244,6 +244,8 @@ func (folder) upload(_ context.Context, _ *blobstore.Listing, progress Progress)
 	return 0, progress, nil
 }
 
+func (folder) advance(int) {}
+
 func (folder) setLimit(int64) {}
 
 func (folder) isFull(err error) bool {

@@ -71,25 +71,21 @@ func (m Maker) lacksEntry(ctx context.Context, text string) (bool, error) {
 		return false, nil //nolint:nilerr // earlier versions record no cursor
 	}
 
-	for after := (store.Ref{}); ; {
-		streams, err := m.Source.Streams(ctx, after, streamPageSize)
-		if err != nil || len(streams) == 0 {
+	for s, err := range allStreams(ctx, m.Source) {
+		if err != nil {
 			return true, err
 		}
+		if s.Identity != cursor.Stream || s.Head < cursor.Seq {
+			continue
+		}
 
-		for _, s := range streams {
-			after = s.Ref
-			if s.Identity != cursor.Stream || s.Head < cursor.Seq {
-				continue
-			}
-
-			// A corrupt stream must not prevent a backup, which then omits it and replaces none.
-			_, err := m.Source.Page(ctx, store.Read{Ref: s.Ref, After: &cursor, Entries: 1, Bytes: 1})
-			if _, diverged := errors.AsType[*store.DivergedError](err); !diverged {
-				return false, ctx.Err()
-			}
+		// A corrupt stream must not prevent a backup, which then omits it and replaces none.
+		_, err := m.Source.Page(ctx, store.Read{Ref: s.Ref, After: &cursor, Entries: 1, Bytes: 1})
+		if _, diverged := errors.AsType[*store.DivergedError](err); !diverged {
+			return false, ctx.Err()
 		}
 	}
+	return true, nil
 }
 
 func writeLineage(w *archive.Writer, lineage store.Lineage) error {

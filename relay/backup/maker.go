@@ -79,6 +79,7 @@ type Maker struct {
 	Idle func() bool
 
 	reread       bool              // checks the files of all earlier backups, and prunes nothing
+	noNewPacks   bool              // room is short, and the file takes half as much as a pack's two copies
 	suspectBlobs []protocol.BlobID // a check has found their copies damaged
 	interim      bool              // the owner has not ordered this backup
 }
@@ -90,8 +91,7 @@ type Progress func(done, total uint64)
 type job struct {
 	Maker
 	dest       destination
-	guest      bool   // another data folder owns dest
-	release    func() // ends the hold on deletions of blobs
+	guest      bool // another data folder owns dest
 	folder     string
 	lineage    store.Lineage
 	throttle   throttle
@@ -112,6 +112,7 @@ type job struct {
 	omitted []Lacking
 	heads   map[string]uint64 // the heads of the synced folders and recovery streams, by headKey
 	blobs   blobJob
+	packs   packJob
 }
 
 // backUp writes, verifies and commits a backup in d. If mayVisit is set, it accepts a
@@ -152,13 +153,6 @@ func (m Maker) backUp(ctx context.Context, d destination, p Plan, mayVisit bool,
 		return Kept{}, err
 	}
 
-	release := func() {}
-	if m.HoldBlobs != nil {
-		release = sync.OnceFunc(m.HoldBlobs())
-	}
-	defer release()
-	context.AfterFunc(ctx, release) // the work may hang on a share
-
 	reread := m.reread || len(m.suspectBlobs) == MaxDamagedBlobs
 	recheck := slices.Concat(marker.last().DamagedCopies, m.suspectBlobs)
 	for {
@@ -166,7 +160,6 @@ func (m Maker) backUp(ctx context.Context, d destination, p Plan, mayVisit bool,
 			Maker:      m,
 			dest:       d,
 			guest:      guest,
-			release:    release,
 			folder:     d.workFolder().path,
 			createdAt:  clock.Now().UTC().Truncate(time.Second),
 			recipients: recipients,
@@ -175,10 +168,12 @@ func (m Maker) backUp(ctx context.Context, d destination, p Plan, mayVisit bool,
 			heads:      make(map[string]uint64),
 			blobs:      blobJob{runs: marker.Runs, copied: uploaded, recheck: recheck, reread: reread},
 		}
+		j.packs.selfContained = marker.needsSelfContained(j.createdAt)
+
 		k, err := j.attempt(ctx, copies)
 		switch {
 		case err == nil && marker.damaged && !guest:
-			k.Findings = []string{"the list of backups was damaged or missing, and is rebuilt; check its disk"}
+			k.Findings = append(k.Findings, "the list of backups was damaged or missing, and is rebuilt; check its disk")
 			return k, nil
 		case err == nil || ctx.Err() != nil:
 			return k, err
@@ -237,6 +232,16 @@ func (j *job) attempt(ctx context.Context, copies *blobstore.Listing) (k Kept, e
 		return Kept{}, errors.Join(err, file.Close())
 	}
 
+	// A guest's backup is never pruned, so it would keep its packs for ever.
+	if copies != nil && !j.guest {
+		if err := j.storePacks(ctx, copies); err != nil {
+			return Kept{}, errors.Join(err, file.Close())
+		}
+	}
+
+	release := j.holdBlobs(ctx)
+	defer release()
+
 	part := &partFile{file: file, budget: j.budget, hash: sha256.New(), incremental: copies != nil}
 	identity, err := j.write(ctx, part)
 	closeErr := file.Close()
@@ -272,6 +277,8 @@ func (j *job) attempt(ctx context.Context, copies *blobstore.Listing) (k Kept, e
 		CopiedBytes: j.blobs.copied,
 		Incremental: j.blobs.copies != nil,
 		LostBlobs:   j.blobs.lost,
+		PackBytes:   j.packs.neededSize(),
+		Findings:    j.packs.findings(),
 	}
 	if k.Encrypted {
 		k.Recipient = fmt.Sprint(j.recipients[0])
@@ -280,7 +287,7 @@ func (j *job) attempt(ctx context.Context, copies *blobstore.Listing) (k Kept, e
 		j.blobs.runs++
 	}
 
-	j.release() // an upload can take hours
+	release() // an upload can take hours
 	e := entry{
 		Kept:          k,
 		SHA256:        hex.EncodeToString(part.hash.Sum(nil)),
@@ -298,6 +305,17 @@ func (j *job) attempt(ctx context.Context, copies *blobstore.Listing) (k Kept, e
 		e.Latest = protocol.Cursor{Stream: j.latest.Identity, Seq: j.latest.Head, Link: j.latest.Link}.String()
 	}
 	return k, j.dest.commit(ctx, file.Name(), e, append(j.blobs.list, listChecksum(j.blobs.list)...), j.blobs.runs)
+}
+
+// holdBlobs postpones the deletion of blobs until release is called, or ctx is done.
+func (m Maker) holdBlobs(ctx context.Context) (release func()) {
+	if m.HoldBlobs == nil {
+		return func() {}
+	}
+
+	release = sync.OnceFunc(m.HoldBlobs())
+	context.AfterFunc(ctx, release) // the work may hang on a share
+	return release
 }
 
 // plan measures the source, and refuses a backup that cannot fit into the work folder.
@@ -382,6 +400,9 @@ func (j *job) verify(ctx context.Context, path string, identity age.Identity) er
 		return err
 	}
 	defer r.Close()
+
+	r.SkipPacks() // each was proved when it was built
+	j.advance(int(j.packs.entryBytes))
 
 	dropPageCache(r.file)
 	c, err := r.Prove(ctx, func(record archive.Record) error {

@@ -116,6 +116,10 @@ type Kept struct {
 	CopiedBytes uint64 `json:"copied_bytes,omitzero"`
 	Incremental bool   `json:"incremental,omitzero"`
 
+	// PackBytes is the size of the packs in backup-blobs that hold its older entries, with both
+	// copies. It is 0 if the file holds all entries.
+	PackBytes uint64 `json:"pack_bytes,omitzero"`
+
 	// LostBlobs counts the blobs that it lacks, because they were missing or corrupt.
 	LostBlobs int `json:"lost_blobs,omitzero"`
 

@@ -22,7 +22,7 @@ const (
 	archiveMagic = "HEARTH-ARCHIVE"
 )
 
-// Reader reads a backup.
+// Reader reads a backup. One with packs also needs a [PackSource].
 type Reader struct {
 	*archive.Reader
 	Encrypted bool
@@ -35,6 +35,9 @@ type Contents struct {
 	archive.Manifest
 	Files   []archive.File
 	Streams []store.Stream
+
+	// LostStreams names those of [archive.Manifest.Lacking] that have lost both copies of a pack.
+	LostStreams []string
 }
 
 // Entries returns the total number of entries.
@@ -137,10 +140,12 @@ func (r *Reader) Close() error {
 // called for every record. The error is an [*archive.CorruptError], an I/O error, or
 // comes from visit or ctx.
 func (r *Reader) Prove(ctx context.Context, visit func(archive.Record) error) (Contents, error) {
-	c := Contents{Manifest: r.Manifest()}
+	var c Contents
 	for {
 		record, err := r.Next()
 		if errors.Is(err, io.EOF) {
+			c.Manifest = r.Manifest()
+			c.LostStreams = r.LostStreams()
 			return c, nil
 		}
 		if err == nil && visit != nil {

@@ -3,6 +3,7 @@ package backup
 import (
 	"context"
 	"io"
+	"iter"
 	"slices"
 
 	"hearth/relay/store"
@@ -29,6 +30,7 @@ func (j *job) writeArchive(ctx context.Context, out io.Writer) error {
 	manifest := archive.Manifest{
 		Made: j.createdAt, Relay: j.Relay, Version: j.Version,
 		Blobs: j.blobs.count, BlobBytes: j.blobs.size, Incremental: j.blobs.copies != nil,
+		Packed: j.packs.neededSize() > 0,
 	}
 	if j.compressed {
 		manifest.Compressed = true
@@ -69,34 +71,47 @@ func (j *job) writeArchive(ctx context.Context, out io.Writer) error {
 		return err
 	}
 
-	for after := (store.Ref{}); ; {
-		streams, err := j.Source.Streams(ctx, after, streamPageSize)
+	for s, err := range allStreams(ctx, j.Source) {
 		if err != nil {
 			return err
 		}
-
-		for _, s := range streams {
-			after = s.Ref
-			if omitted[s.Ref] {
-				continue
-			}
-			if s.Damage != nil {
-				return s.Damage // detected during this attempt
-			}
-			if err := j.writeStream(ctx, w, s.Ref); err != nil {
-				return err
-			}
-		}
-
-		if len(streams) == streamPageSize {
+		if omitted[s.Ref] {
 			continue
 		}
-
-		if err := j.writeRulesAndSchedules(ctx, w); err != nil {
+		if s.Damage != nil {
+			return s.Damage // detected during this attempt
+		}
+		if err := j.writeStream(ctx, w, s.Ref); err != nil {
 			return err
 		}
+	}
 
-		return w.Close()
+	if err := j.writeRulesAndSchedules(ctx, w); err != nil {
+		return err
+	}
+	return w.Close()
+}
+
+// allStreams yields the streams of a source, which it reads in short snapshots.
+func allStreams(ctx context.Context, source Source) iter.Seq2[store.Stream, error] {
+	return func(yield func(store.Stream, error) bool) {
+		for after := (store.Ref{}); ; {
+			streams, err := source.Streams(ctx, after, streamPageSize)
+			if err != nil {
+				yield(store.Stream{}, err)
+				return
+			}
+
+			for _, s := range streams {
+				after = s.Ref
+				if !yield(s, nil) {
+					return
+				}
+			}
+			if len(streams) < streamPageSize {
+				return
+			}
+		}
 	}
 }
 
@@ -182,6 +197,12 @@ func (j *job) writeStream(ctx context.Context, w *archive.Writer, ref store.Ref)
 	s, automation, err := j.Source.AutomationRecords(ctx, ref)
 	if err != nil {
 		return err
+	}
+
+	for _, p := range j.packs.needed(s) {
+		if err := w.Pack(p); err != nil {
+			return err
+		}
 	}
 
 	if err := j.startStream(ctx, w, s); err != nil {

@@ -110,7 +110,7 @@ func fewerMayFit(err error, oldestFirst []Kept) bool {
 	for _, k := range oldestFirst[:len(oldestFirst)-1] {
 		room += uint64(k.Bytes)
 		if k.Incremental {
-			room += k.BlobBytes
+			room += k.BlobBytes + k.PackBytes
 		}
 	}
 	return room >= noSpace.Need

@@ -28,6 +28,7 @@ type run struct {
 
 	requests  int  // that were open when the run began
 	reread    bool // checks the files of all earlier backups, and prunes nothing
+	wasFull   bool // the destination had no room for the first attempt
 	interim   bool // the owner has not ordered this backup
 	scheduled bool // it waits for a takeover, whereas a backup by hand visits a folder as a guest
 	cancel    context.CancelCauseFunc
@@ -181,6 +182,7 @@ func (mgr *Manager) perform(ctx context.Context, r *run, progress Progress) (Kep
 	r.interim = r.isInterim(ctx)
 	created, err := mgr.create(ctx, r, progress)
 	if d.isFull(err) && mgr.makeRoom(ctx, r) {
+		r.wasFull = true
 		created, err = mgr.create(ctx, r, progress)
 	}
 
@@ -237,6 +239,7 @@ func (mgr *Manager) create(ctx context.Context, r *run, progress Progress) (Kept
 	startedAt := time.Now()
 	maker := mgr.maker
 	maker.reread = r.reread
+	maker.noNewPacks = r.wasFull
 	maker.interim = r.interim
 	if r.damage != nil {
 		maker.suspectBlobs = r.damage.Blobs

@@ -207,6 +207,7 @@ func (j *searchJob) readFile(ctx context.Context, path, file string) error {
 	defer r.Close()
 
 	r.Salvage()
+	r.SkipPacks()
 	for r.Manifest().Blobs > 0 && !j.Repair.Done() && ctx.Err() == nil {
 		record, err := r.Next()
 		if errors.Is(err, io.EOF) {

@@ -71,7 +71,7 @@ func (p Places) onDisks(ctx context.Context) []RepairSource {
 		}
 
 		for _, file := range files {
-			found = append(found, newSource(file, func(context.Context) (*Reader, error) { return p.openFile(path, file) }))
+			found = append(found, newSource(file, func(ctx context.Context) (*Reader, error) { return p.openFile(ctx, path, file) }))
 		}
 	}
 
@@ -87,12 +87,17 @@ func newSource(location string, open func(context.Context) (*Reader, error)) Rep
 }
 
 // openFile opens a file that is in path, or is path.
-func (p Places) openFile(path, file string) (*Reader, error) {
+func (p Places) openFile(ctx context.Context, path, file string) (*Reader, error) {
 	r, err := openWithRights(p.WithRights, path, file, nil)
 	if _, encrypted := errors.AsType[*DecryptError](err); encrypted {
-		return openWithRights(p.WithRights, path, file, p.Identities())
+		r, err = openWithRights(p.WithRights, path, file, p.Identities())
 	}
-	return r, err
+	if err != nil {
+		return nil, err
+	}
+
+	r.UsePacks(PacksBeside(ctx, file, func(read func() error) error { return readPath(p.WithRights, path, read) }))
+	return r, nil
 }
 
 func openWithRights(withRights func(string, func() error) error, path, file string, identities []byte) (r *Reader, err error) {
@@ -171,6 +176,7 @@ func (p Places) download(ctx context.Context, url string) (*Reader, error) {
 		return nil, err
 	}
 	r.download = d
+	r.UsePacks(d.Packs(ctx))
 	return r, nil
 }
 

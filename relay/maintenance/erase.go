@@ -16,6 +16,7 @@ import (
 
 	"hearth/internal/base/cause"
 	"hearth/internal/base/durable"
+	"hearth/relay/backup"
 	"hearth/relay/datafolder"
 	"hearth/relay/store"
 	"hearth/relay/store/blobstore"
@@ -109,6 +110,9 @@ func (r *RestoreJob) stageErasure(ctx context.Context, db *sqlite.Store, blobs *
 	}
 	_ = blobs.directory().RemoveTemp(ctx) // it may not exist
 	if err := RemoveSpool(r.dir); err != nil {
+		return nil, err
+	}
+	if err := backup.ForgetPacks(r.dir); err != nil {
 		return nil, err
 	}
 

@@ -51,6 +51,9 @@ func (im *Importer) Import(ctx context.Context, from io.Reader) (_ []admin.Impor
 	if err != nil {
 		return nil, toImportError(err)
 	}
+	if r.Manifest().Packed {
+		return nil, &admin.ImportError{Reason: "cannot import the file, because " + archive.ErrNeedsPacks.Error(), Advice: incrementalAdvice}
+	}
 	from = io.MultiReader(&start, from)
 
 	dir := im.Dir

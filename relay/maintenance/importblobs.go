@@ -12,6 +12,8 @@ import (
 	"hearth/relay/store/blobstore"
 )
 
+const incrementalAdvice = "nothing was changed; restore the backup into an empty data folder (--data), and export the stream from there"
+
 // wantsBlob reports whether the import must store a blob of s. A stream that is ahead of the
 // archive only gets its lost blobs back, because it may have purged the others.
 func (j *importJob) wantsBlob(ctx context.Context, s importedStream, b archive.Blob) (bool, error) {
@@ -36,7 +38,7 @@ func (j *importJob) checkBlob(ctx context.Context, s *importedStream, b archive.
 	if wanted {
 		s.conflict = &admin.ImportError{
 			Reason: fmt.Sprintf("cannot import stream %q: the file is an incremental or incomplete backup, and lacks its blobs", s.Name),
-			Advice: "nothing was changed; restore the backup into an empty data folder (--data), and export the stream from there",
+			Advice: incrementalAdvice,
 		}
 	}
 	return err

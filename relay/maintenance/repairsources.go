@@ -59,6 +59,8 @@ func readSource(ctx context.Context, source backup.RepairSource, visit func(arch
 		return b, err
 	}
 
+	b.Lacking = contents.Lacking // now with the streams that have lost a pack
+
 	keyDiff, err := diffKeys(contents.Files, nil)
 	if err != nil {
 		return b, err

@@ -36,6 +36,9 @@ type Backup struct {
 	// AsCaller calls read with the rights to read the blobs beside the file.
 	AsCaller func(read func() error) error
 
+	// Packs reads the entries beside the file.
+	Packs *backup.PackSource
+
 	// Blobs is set for a backup from a bucket. Force accepts that some turn out to be corrupt.
 	Blobs blobstore.Store
 	Force bool

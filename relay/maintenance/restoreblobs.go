@@ -93,6 +93,7 @@ func (r *RestoreJob) newReader() (*backup.Reader, error) {
 		return nil, err
 	}
 
+	in.UsePacks(r.backup.Packs)
 	if r.blobs.firstPass == nil {
 		r.blobs.firstPass = in
 		in.Salvage()
@@ -107,6 +108,9 @@ func (r *RestoreJob) newReader() (*backup.Reader, error) {
 func (r *RestoreJob) DamagedFile() bool {
 	return r.blobs.firstPass != nil && r.blobs.firstPass.Salvaged()
 }
+
+// DamagedPacks returns the copies of packs that were found missing or corrupt.
+func (r *RestoreJob) DamagedPacks() []protocol.BlobID { return r.backup.Packs.Damaged() }
 
 // checkStore refuses a store that may be the empty mount point of the disk with the current
 // blobs. A missing folder is no mount point.

@@ -37,6 +37,7 @@ func OpenView(ctx context.Context, dir string, b Backup) (*View, error) {
 		return nil, err
 	}
 	in.Salvage()
+	in.UsePacks(b.Packs)
 
 	blobs, err := newViewBlobs(dir, b, in)
 	if err != nil {

@@ -99,6 +99,14 @@ func NewChainVerifier(ref Ref, kind Kind, id protocol.Identity) *ChainVerifier {
 // CheckEnvelopes makes v require strict JSON and valid IDs in each event, for an untrusted stream.
 func (v *ChainVerifier) CheckEnvelopes() { v.envelopes = new(envelopeChecker) }
 
+// Resume moves v past entries that were verified earlier.
+func (v *ChainVerifier) Resume(seq uint64, epoch uint32, link protocol.Link, bytes uint64) {
+	v.seq = seq
+	v.epoch = epoch
+	v.link = link
+	v.bytes = bytes
+}
+
 // Seq returns the position of the last entry consumed.
 func (v *ChainVerifier) Seq() uint64 { return v.seq }
 

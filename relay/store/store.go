@@ -53,9 +53,8 @@ type Store interface {
 	// Record returns one entry, or a *NotFoundError. It checks the entry's link.
 	Record(ctx context.Context, ref Ref, seq uint64) (Record, error)
 
-	// Segments reads about 1 MiB of segments in the range (after, head], in order. after must
-	// be a segment boundary, and head a current or former head. It returns the same
-	// errors as Page.
+	// Segments reads about 1 MiB of segments in the range (after, head], in order. head must
+	// be a current or former head. It returns the same errors as Page.
 	Segments(ctx context.Context, ref Ref, after, head uint64) ([]Segment, error)
 
 	// Totals returns the store's counts and sizes.

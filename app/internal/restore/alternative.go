@@ -101,7 +101,7 @@ func (s Source) candidates(ctx context.Context, folder string) (list []candidate
 	return list
 }
 
-// prove verifies the file of a backup, but not the blobs beside it.
+// prove verifies the file and the packs of a backup, but not the blobs beside it.
 func (s Source) prove(ctx context.Context, folder string, request computer.RestoreRequest) (c backup.Contents, err error) {
 	err = s.readFile(ctx, folder, request, func(r *backup.Reader) (err error) {
 		c, err = r.Prove(ctx, nil)
@@ -120,20 +120,25 @@ func (s Source) readFile(ctx context.Context, folder string, request computer.Re
 	defer job.Source.Close()
 
 	return runas.Caller(func() error {
+		var packs *backup.PackSource
 		file := job.Source
-		if file == nil {
+		if file != nil {
+			packs = backup.PacksBeside(ctx, file.Name(), nil)
+		} else {
 			download, err := backup.NewDownload(ctx, bucket.Config(job.Bucket), tempRoot(), os.TempDir())
 			if err != nil {
 				return err
 			}
 			defer download.Close()
 			file = download.File
+			packs = download.Packs(ctx)
 		}
 
 		r, err := backup.NewReader(file, s.identities)
 		if err != nil {
 			return err
 		}
+		r.UsePacks(packs)
 		return read(r)
 	})
 }

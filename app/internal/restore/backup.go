@@ -76,7 +76,7 @@ func (b *Backup) Describe() computer.BackupContents {
 	return computer.BackupContents{
 		Source: b.view.Source, NewerDamaged: b.source.Damaged, Moved: b.source.Moved, Guests: b.source.Guests,
 		Made: b.view.Made, Encrypted: b.view.Encrypted, Streams: b.view.Streams, Entries: b.view.Entries,
-		Omitted: b.view.Lacking, DamagedFile: b.view.DamagedFile,
+		Omitted: b.view.Lacking, LostStreams: b.view.LostStreams, DamagedFile: b.view.DamagedFile, DamagedPacks: len(b.view.DamagedPacks()),
 	}
 }
 
@@ -145,7 +145,9 @@ func (b *Backup) Check(ctx context.Context, progress func(done, total uint64)) (
 	if err != nil {
 		return c, err
 	}
+
 	c.LostIDs, err = b.view.LostBlobs(ctx)
+	c.LostIDs = append(c.LostIDs, b.view.DamagedPacks()...)
 	return c, err
 }
 

@@ -24,7 +24,7 @@ func (b *Backup) explainAbsence(err error) error {
 	if len(b.view.Lacking) == 0 {
 		return err
 	}
-	return omittedError{fmt.Errorf("%w; the backup omits the corrupt data of %q", err, b.view.Lacking)}
+	return omittedError{fmt.Errorf("%w; the backup has no intact copy of %q", err, b.view.Lacking)}
 }
 
 // IsDamage reports whether err means that a backup is damaged or incomplete, or lies on a bad sector.

@@ -42,8 +42,9 @@ func Describe(r relay.Restored) computer.RestorePreview {
 		Streams:    append(affected, others...),
 		Unreadable: r.Unreadable,
 
-		DamagedFile: r.DamagedFile,
-		UnreadBlobs: r.UnreadBlobs,
+		DamagedFile:  r.DamagedFile,
+		DamagedPacks: len(r.DamagedPacks),
+		UnreadBlobs:  r.UnreadBlobs,
 	}
 }
 

@@ -69,7 +69,7 @@ func (b *Backup) openOne(ctx context.Context, s computer.BackupSelection) (f *fo
 func (b *Backup) findByName(ctx context.Context, s computer.BackupSelection) (*folder, error) {
 	name := s.Stream.Name
 	if slices.Contains(b.view.Lacking, name) {
-		return nil, omittedError{fmt.Errorf("the stream %q was corrupt when this backup was made: choose an earlier backup", name)}
+		return nil, omittedError{fmt.Errorf("this backup has no intact copy of the stream %q: choose an earlier backup", name)}
 	}
 
 	if err := b.openEach(ctx, s.Passphrase); err != nil { // only the logs tell of moves
@@ -134,6 +134,7 @@ func (b *Backup) Extract(ctx context.Context, s computer.BackupSelection, dir st
 		return e, err
 	}
 
+	e.LostIDs = b.view.DamagedPacks()
 	all, err := b.selectFolders(ctx, s)
 	if err != nil {
 		return e, err
@@ -179,9 +180,11 @@ func (b *Backup) Extract(ctx context.Context, s computer.BackupSelection, dir st
 	}
 
 	if slices.ContainsFunc(e.Folders, func(f computer.ExtractedFolder) bool { return f.Damaged }) {
-		e.LostIDs, err = b.view.LostBlobs(ctx)
+		lost, err := b.view.LostBlobs(ctx)
+		e.LostIDs = append(e.LostIDs, lost...)
+		return e, err
 	}
-	return e, err
+	return e, nil
 }
 
 func (b *Backup) selectFolders(ctx context.Context, s computer.BackupSelection) ([]*folder, error) {

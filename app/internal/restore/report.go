@@ -23,7 +23,7 @@ const reportTimeout = 10 * time.Second
 // ReportCheck reports any damage in c, the result of a check of s, to the relay of a data folder.
 // It sets c.Replacing (see [admin.Protector.ReportDamage]) and c.MissingPlaces.
 func (s Source) ReportCheck(ctx context.Context, folder string, c *computer.BackupContents) {
-	if c.LostBlobs > 0 || c.DamagedFile {
+	if c.LostBlobs+c.DamagedPacks > 0 || c.DamagedFile {
 		c.Replacing = s.report(ctx, folder, c.LostIDs)
 	}
 	c.MissingPlaces = s.missingPlaces(ctx, folder)
@@ -62,6 +62,14 @@ func (s Source) ReportRestore(ctx context.Context, folder string, result relay.R
 	if corrupt || damagedBlobs {
 		s.report(ctx, folder, nil)
 	}
+
+	packs := result.DamagedPacks
+	if refused {
+		packs = incomplete.DamagedPacks
+	}
+	if len(packs) > 0 {
+		s.report(ctx, folder, packs)
+	}
 	return err
 }
 
@@ -71,6 +79,7 @@ func (s Source) report(ctx context.Context, folder string, blobs []protocol.Blob
 	ctx, cancel := context.WithTimeout(ctx, reportTimeout)
 	defer cancel()
 
+	blobs = blobs[:min(len(blobs), backup.MaxDamagedBlobs)]
 	damage := admin.BackupDamage{Offsite: s.Request.Bucket.URL != "", Backup: filepath.Base(s.Location()), Blobs: blobs}
 	if damage.Offsite {
 		damage.Place = strings.TrimSuffix(s.Location(), "/"+damage.Backup)

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/dustin/go-humanize/english"
+
 	"hearth/relay/admin"
 	"hearth/relay/protocol"
 )
@@ -53,6 +55,14 @@ const ReplacingAdvice = "The relay's next backup there replaces the damaged copi
 const ExtractionAdvice = "The relay's next backup replaces the damaged content that was found, if the relay still has it. " +
 	"Other files may be damaged too, so check that backup."
 
+// OmittedNote names the streams that were corrupt when a backup was made, or have lost both copies of a pack.
+func OmittedNote(names string) string { return "The backup has no intact copy of " + names + "." }
+
+// DamagedPacksNote describes the missing and corrupt copies of a backup's packs.
+func DamagedPacksNote(count int) string {
+	return "The backup stores its older entries twice, and " + english.Plural(count, "of those files is", "of those files are") + " missing or damaged."
+}
+
 // BackupContents describes a backup.
 type BackupContents struct {
 	Source    string // path or URL of the backup
@@ -63,11 +73,15 @@ type BackupContents struct {
 	Entries uint64
 	Folders []BackupFolder // sorted by name; a folder that has moved appears once
 
-	Omitted     []string // streams that were corrupt when the backup was made
+	Omitted     []string // streams that were corrupt when the backup was made, and LostStreams
+	LostStreams []string // have lost both copies of a pack
 	DamagedFile bool     // the backup's file has damaged blobs, so its checksum confirms nothing
 	LostBlobs   int      // missing or damaged, in all streams
 
-	// LostIDs lists the first of those blobs, after a check.
+	// DamagedPacks counts the copies of packs that are missing or corrupt.
+	DamagedPacks int
+
+	// LostIDs lists the first of those blobs and copies, after a check.
 	LostIDs []protocol.BlobID
 
 	// Replacing reports that the relay has learned of the damage; see [admin.Protector.ReportDamage].
@@ -87,7 +101,10 @@ type BackupContents struct {
 }
 
 // Sound reports whether nothing was found to be damaged or missing.
-func (c BackupContents) Sound() bool {
+func (c BackupContents) Sound() bool { return c.Complete() && c.DamagedPacks == 0 }
+
+// Complete is like Sound, but accepts a pack that has only one sound copy.
+func (c BackupContents) Complete() bool {
 	damaged := func(f BackupFolder) bool { return f.LostBlobs > 0 || len(f.LostFiles) > 0 || f.Problem != "" }
 	return len(c.Omitted)+len(c.NewerDamaged)+c.LostBlobs == 0 && !c.DamagedFile && !slices.ContainsFunc(c.Folders, damaged)
 }
@@ -140,13 +157,13 @@ type Extraction struct {
 	Locked  []BackupFolder // were left out, because they need a passphrase
 	Omitted []string       // see [BackupContents]; empty if a stream was selected
 
-	// See [BackupContents]. LostIDs is empty unless the damage has cost a selected file.
+	// See [BackupContents]. LostIDs is empty unless a pack is damaged, or the damage has cost a selected file.
 	DamagedFile bool
 	LostIDs     []protocol.BlobID
 	Replacing   bool
 }
 
-// FoundDamage reports whether the backup's file or a needed blob is damaged.
+// FoundDamage reports whether the backup's file, a pack or a needed blob is damaged.
 func (e Extraction) FoundDamage() bool { return e.DamagedFile || len(e.LostIDs) > 0 }
 
 // Complete reports whether every selected file is in place.

@@ -70,7 +70,8 @@ func (s RestoreSummary) Consequences(list func(names []string, limit int) string
 		"runs list --held", "The runs are under Automations.")
 
 	// Damage.
-	add(len(s.Lacking) > 0, "MISSING", "The backup omits data that was corrupt: "+some(s.Lacking)+".")
+	add(len(s.Lacking) > 0, "MISSING", OmittedNote(some(s.Lacking)))
+	add(s.DamagedPacks > 0, "DAMAGED", DamagedPacksNote(s.DamagedPacks)+" Check the backup's disk or bucket.")
 	addStep(len(s.LackingBlobs) > 0, "MISSING", "The backup has missing or damaged files in these folders: "+some(s.LackingBlobs)+". "+
 		"Computers that have the files upload them again; then clean up those folders. "+
 		"If no computer has the files, get them from a backup in another place or from an earlier one.",

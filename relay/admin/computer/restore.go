@@ -75,6 +75,9 @@ type RestoreSummary struct {
 	// DamagedFile reports damaged blobs in the backup's file, whose checksum then confirms nothing.
 	DamagedFile bool `json:"damaged_file,omitempty"`
 
+	// DamagedPacks counts the copies of packs that were found missing or corrupt.
+	DamagedPacks int `json:"damaged_packs,omitzero"`
+
 	Newer NewerBackups `json:"newer,omitzero"` // in the same place
 
 	// Affected counts the streams that lose entries, except for system events.
@@ -85,7 +88,7 @@ type RestoreSummary struct {
 	PairAgain     bool     `json:"pair_again"`               // all devices must pair again
 	LostKeys      []string `json:"lost_keys,omitempty"`      // names of keys that stop working
 	ActivatedKeys []string `json:"activated_keys,omitempty"` // names of keys that the replaced data lacks
-	Lacking       []string `json:"lacking,omitempty"`        // corrupt streams that the backup omits
+	Lacking       []string `json:"lacking,omitempty"`        // streams of which the backup has no intact copy
 
 	// DemotedKeys names the backup's administrators that lose these rights.
 	DemotedKeys []string `json:"demoted_keys,omitempty"`

@@ -22,6 +22,9 @@ const magicV3 = "HEARTH-ARCHIVE\x03\n"
 // magicV4 starts a compressed archive, with or without blob records.
 const magicV4 = "HEARTH-ARCHIVE\x04\n"
 
+// magicV5 starts a compressed archive with packs.
+const magicV5 = "HEARTH-ARCHIVE\x05\n"
+
 // magicV1 starts a version 1 archive, which has no type, command or automation records.
 const magicV1 = "HEARTH-ARCHIVE\x01\n"
 
@@ -31,6 +34,7 @@ const (
 	kindFile       = 'F'
 	kindType       = 'T'
 	kindCommand    = 'C'
+	kindPack       = 'P'
 	kindStream     = 'S'
 	kindBlob       = 'B'
 	kindSegment    = 'R'
@@ -68,11 +72,16 @@ type Manifest struct {
 	// EntryBytes is the size of their data when the archive was started.
 	Compressed bool   `json:"compressed,omitzero"`
 	EntryBytes uint64 `json:"entry_bytes,omitzero"`
+
+	// Packed selects version 5, in which a stream may have packs. It needs Compressed.
+	Packed bool `json:"packed,omitzero"`
 }
 
 // magic returns the start of an archive with this manifest: the oldest version that can hold it.
 func (m Manifest) magic() string {
 	switch {
+	case m.Compressed && m.Packed:
+		return magicV5
 	case m.Compressed:
 		return magicV4
 	case m.Blobs > 0:

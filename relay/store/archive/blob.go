@@ -78,7 +78,7 @@ func (r *Reader) Salvage() { r.salvage = true }
 func (r *Reader) Salvaged() bool { return r.salvaged }
 
 func (r *Reader) readBlob(body []byte) (Record, error) {
-	if !r.blobsAllowed || r.verifier.Seq() > 0 || len(body) < blobHeaderLen {
+	if !r.blobsAllowed || r.verifier.Seq() > r.packs.end || len(body) < blobHeaderLen {
 		return Record{}, r.corrupt(nil, "invalid or misplaced blob record")
 	}
 

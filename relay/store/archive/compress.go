@@ -128,8 +128,8 @@ func newDecompressor() (*decompressor, error) {
 	return &decompressor{decoder: decoder}, err
 }
 
-// readBlock expands a block, whose records then precede the rest of the file.
-func (r *Reader) readBlock(body []byte) error {
+// readBlock expands a block into d. Its records then precede the rest of the file.
+func (r *Reader) readBlock(d *decompressor, body []byte) error {
 	if len(body) < blockHeaderLen {
 		return r.corrupt(nil, "invalid block")
 	}
@@ -139,7 +139,6 @@ func (r *Reader) readBlock(body []byte) error {
 		return r.corrupt(nil, "a block of %d bytes cannot expand to %d", len(body), size)
 	}
 
-	d := r.decompressor
 	limit := int(size) + decoderSlack
 	if cap(d.buffer) < limit {
 		d.buffer = make([]byte, max(limit, blockSize+decoderSlack))
@@ -157,9 +156,8 @@ func (r *Reader) readBlock(body []byte) error {
 // inBlock reports whether the next record comes from a block.
 func (r *Reader) inBlock() bool { return r.decompressor != nil && len(r.decompressor.unread) > 0 }
 
-// nextInBlock returns the next record of the current block.
-func (r *Reader) nextInBlock() (kind byte, body []byte, err error) {
-	d := r.decompressor
+// nextInBlock returns the next record of the block in d.
+func (r *Reader) nextInBlock(d *decompressor) (kind byte, body []byte, err error) {
 	if len(d.unread) < recordHeaderLen {
 		return 0, nil, r.corrupt(nil, "a block ends within a record")
 	}

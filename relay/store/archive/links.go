@@ -8,20 +8,21 @@ import (
 // the data, so a bare segment has zeros in their place. The link in the stream's record still
 // proves every entry.
 
-// clearLinks turns the entries of a segment into those of a bare one, and advances chain. It
-// reports false at the first entry that is invalid or does not continue chain.
-func clearLinks(wire []byte, chain *protocol.Chain) bool {
+// clearLinks turns the entries of a segment into those of a bare one, advances chain, and returns the
+// last entry with its link. It reports false at the first entry that is invalid or does not continue chain.
+func clearLinks(wire []byte, chain *protocol.Chain) (last protocol.Entry, ok bool) {
 	for len(wire) > 0 {
 		e, rest, err := protocol.DecodeEntry(wire)
 		if err != nil || chain.Next(e.Epoch, e.Data) != e.Link {
-			return false
+			return last, false
 		}
 
+		last = e
 		e.Link = protocol.Link{}
 		e.Append(wire[:0]) // in place, as an entry has only one encoding
 		wire = rest
 	}
-	return true
+	return last, true
 }
 
 // fillLinks undoes clearLinks. It reports false at the first entry that is invalid or has a link.

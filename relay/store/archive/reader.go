@@ -71,6 +71,7 @@ type Reader struct {
 	records      uint64
 	size         uint64        // the bytes of those records
 	decompressor *decompressor // nil unless the archive is compressed
+	packs        packReader
 	manifest     Manifest
 	buffer       []byte
 	isV1         bool
@@ -114,7 +115,7 @@ func NewReader(in io.Reader) (*Reader, error) {
 	case magicV1:
 		r.isV1 = true
 		start = magic
-	case magic, magicV3, magicV4:
+	case magic, magicV3, magicV4, magicV5:
 	default:
 		reason := "unrecognized header"
 		switch {
@@ -135,7 +136,8 @@ func NewReader(in io.Reader) (*Reader, error) {
 	if err != nil {
 		return nil, err
 	}
-	if kind != kindManifest || json.Unmarshal(body, &r.manifest) != nil || start != r.manifest.magic() {
+	decoded := kind == kindManifest && json.Unmarshal(body, &r.manifest) == nil
+	if !decoded || start != r.manifest.magic() || r.manifest.Packed && start != magicV5 {
 		return nil, r.corrupt(nil, "missing or invalid manifest")
 	}
 	r.count(body)
@@ -153,17 +155,33 @@ func (r *Reader) Manifest() Manifest { return r.manifest }
 func (r *Reader) Size() uint64 { return r.size }
 
 // Next returns the next record, or [io.EOF] once the whole archive is verified. Any other
-// error is a [*CorruptError] or an I/O error.
+// error is a [*CorruptError], [ErrNeedsPacks] or an I/O error.
 func (r *Reader) Next() (Record, error) {
+	if r.manifest.Packed && r.packs.source == nil && !r.packs.skip {
+		return Record{}, ErrNeedsPacks
+	}
+
+	for {
+		record, err := r.next()
+		if err != nil || !r.omits() {
+			return record, err
+		}
+	}
+}
+
+// next is like Next, but omits no record.
+func (r *Reader) next() (Record, error) {
 	if r.ended {
 		return Record{}, io.EOF
 	}
+	if len(r.packs.unread) > 0 {
+		return r.readPacked()
+	}
 
-	kind, body, err := r.readRecord()
+	kind, body, err := r.readAfterPacks()
 	if err != nil {
 		return Record{}, err
 	}
-	r.count(body)
 
 	switch kind {
 	case kindFile:
@@ -185,11 +203,29 @@ func (r *Reader) Next() (Record, error) {
 	}
 }
 
+// readAfterPacks is like readRecord, but notes the records of packs instead of returning them.
+func (r *Reader) readAfterPacks() (kind byte, body []byte, err error) {
+	for {
+		kind, body, err = r.readRecord()
+		if err != nil {
+			return 0, nil, err
+		}
+		r.count(body)
+
+		if kind != kindPack {
+			return kind, body, r.checkPacksEnd(kind)
+		}
+		if err := r.readPack(body); err != nil {
+			return 0, nil, err
+		}
+	}
+}
+
 // readRecord returns the next record of the current block or the file. At the end record, it
 // returns the result of readTrailer.
 func (r *Reader) readRecord() (kind byte, body []byte, err error) {
 	if r.inBlock() {
-		return r.nextInBlock()
+		return r.nextInBlock(r.decompressor)
 	}
 
 	kind, size, err := r.readHeader()
@@ -205,10 +241,10 @@ func (r *Reader) readRecord() (kind byte, body []byte, err error) {
 		return kind, body, err
 	}
 
-	if err := r.readBlock(body); err != nil {
+	if err := r.readBlock(r.decompressor, body); err != nil {
 		return 0, nil, err
 	}
-	return r.nextInBlock()
+	return r.nextInBlock(r.decompressor)
 }
 
 func (r *Reader) count(body []byte) {
@@ -248,11 +284,16 @@ func (r *Reader) readStream(body []byte) (Record, error) {
 	r.seen[stream.Ref] = true
 	r.segmentsDone = false
 	r.stream = stream
-	r.verifier = store.NewChainVerifier(stream.Ref, stream.Kind, stream.Identity)
-	r.verifier.CheckEnvelopes()
+	r.verifier = newVerifier(stream)
 	r.blobsAllowed = s.Blobs && r.manifest.Blobs > 0
 	r.lastBlob = nil
-	return Record{Stream: &stream, BlobsEnabled: s.Blobs}, nil
+	return Record{Stream: &stream, BlobsEnabled: s.Blobs}, r.startPacks()
+}
+
+func newVerifier(s store.Stream) *store.ChainVerifier {
+	v := store.NewChainVerifier(s.Ref, s.Kind, s.Identity)
+	v.CheckEnvelopes()
+	return v
 }
 
 func (r *Reader) readSegment(body []byte, bare bool) (Record, error) {
@@ -291,6 +332,9 @@ func (r *Reader) checkStreamEnd() error {
 
 // readTrailer reads the end record and verifies its checksum of all preceding bytes.
 func (r *Reader) readTrailer(size int) error {
+	if err := r.checkPacksEnd(kindEnd); err != nil {
+		return err
+	}
 	if err := r.checkStreamEnd(); err != nil {
 		return err
 	}

@@ -2,6 +2,7 @@ package archive
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/binary"
@@ -9,27 +10,30 @@ import (
 	"fmt"
 	"hash"
 	"io"
+	"iter"
 
 	"hearth/relay/protocol"
 	"hearth/relay/store"
 )
 
-// Writer writes an archive. Write files, types and commands first, then each stream
-// followed by its blobs and segments.
+// Writer writes an archive. Write files, types and commands first, then each stream,
+// after its packs and before its blobs and segments.
 type Writer struct {
 	out      *bufio.Writer
 	sum      hash.Hash
 	records  uint64
 	buffer   []byte
 	hasBlobs bool
+	hasPacks bool
 
 	compressor *compressor     // nil unless the archive is compressed
 	chain      *protocol.Chain // of the current stream; nil unless its segments are bare
+	packed     Position        // the end of the next stream's packs; zero without any
 }
 
 // NewWriter writes the archive header and manifest to out.
 func NewWriter(out io.Writer, m Manifest) (*Writer, error) {
-	w := &Writer{sum: sha256.New(), hasBlobs: m.Blobs > 0}
+	w := &Writer{sum: sha256.New(), hasBlobs: m.Blobs > 0, hasPacks: m.Packed}
 	w.out = bufio.NewWriterSize(io.MultiWriter(out, w.sum), 256<<10)
 	if _, err := w.out.WriteString(m.magic()); err != nil {
 		return nil, err
@@ -73,7 +77,9 @@ func (w *Writer) Stream(s store.Stream) error { return w.startStream(s, false) }
 
 func (w *Writer) startStream(s store.Stream, blobs bool) error {
 	if w.compressor != nil {
-		w.chain = protocol.NewChain(0, protocol.Genesis(s.Identity))
+		after := cmp.Or(w.packed, Start(s))
+		w.chain = protocol.NewChain(after.Seq, after.Link)
+		w.packed = Position{}
 	}
 
 	record := recordOf(s)
@@ -85,7 +91,7 @@ func (w *Writer) startStream(s store.Stream, blobs bool) error {
 func (w *Writer) Segment(r store.Segment) error {
 	if w.chain != nil {
 		w.buffer = appendSegment(w.buffer[:0], r)
-		if clearLinks(w.buffer[len(w.buffer)-len(r.Wire):], w.chain) {
+		if _, ok := clearLinks(w.buffer[len(w.buffer)-len(r.Wire):], w.chain); ok {
 			return w.writeRecord(kindBare, w.buffer)
 		}
 		w.chain = nil // the stream is corrupt, and a reader must see that
@@ -100,26 +106,46 @@ type Source interface {
 	Segments(ctx context.Context, ref store.Ref, after, head uint64) ([]store.Segment, error)
 }
 
-// Entries writes the segments of the current stream s up to its head, and calls visit before
-// each. Concurrent appends are not included.
+// Entries writes the segments of the current stream s from the end of its packs up to its head, and
+// calls visit before each. Concurrent appends are not included.
 func (w *Writer) Entries(ctx context.Context, from Source, s store.Stream, visit func(store.Segment) error) error {
-	for after := uint64(0); after < s.Head; {
-		segments, err := from.Segments(ctx, s.Ref, after, s.Head)
+	var after uint64
+	if w.chain != nil {
+		after = w.chain.Seq()
+	}
+
+	for segment, err := range segments(ctx, from, s, after) {
 		if err != nil {
 			return err
 		}
-
-		for _, segment := range segments {
-			if err := visit(segment); err != nil {
-				return err
-			}
-			if err := w.Segment(segment); err != nil {
-				return err
-			}
-			after = segment.Last()
+		if err := visit(segment); err != nil {
+			return err
+		}
+		if err := w.Segment(segment); err != nil {
+			return err
 		}
 	}
 	return nil
+}
+
+// segments yields the segments of s after a position, up to its head.
+func segments(ctx context.Context, from Source, s store.Stream, after uint64) iter.Seq2[store.Segment, error] {
+	return func(yield func(store.Segment, error) bool) {
+		for after < s.Head {
+			list, err := from.Segments(ctx, s.Ref, after, s.Head)
+			if err != nil {
+				yield(store.Segment{}, err)
+				return
+			}
+
+			for _, segment := range list {
+				if !yield(segment, nil) {
+					return
+				}
+				after = segment.Last()
+			}
+		}
+	}
 }
 
 // Automation writes an automation record. Per-stream records follow the stream's segments,

@@ -117,6 +117,9 @@ func (r *Reader) Segments(ctx context.Context, ref store.Ref, after, head uint64
 
 		size := min(s.Bytes+s.Head*maxEntryOverhead, readChunkSize) // most streams are far smaller than a chunk
 		list, _, err = readSegments(conn, s.key, after+1, head, readChunkSize, make([]byte, 0, size))
+		if err == nil && (len(list) == 0 || list[0].First > after+1) {
+			list, err = prependRest(conn, s.key, after+1, list)
+		}
 		switch {
 		case err != nil:
 			return r.corruption.readError(ref, after+1, err)
@@ -126,6 +129,25 @@ func (r *Reader) Segments(ctx context.Context, ref store.Ref, after, head uint64
 		return nil
 	})
 	return list, err
+}
+
+// prependRest puts the end of the segment that contains the position first, if any, before list.
+func prependRest(conn *connection, stream int64, first uint64, list []store.Segment) ([]store.Segment, error) {
+	row, found, err := readSegmentAt(conn.Prep(segmentAt), stream, first)
+	if err != nil || !found {
+		return list, err
+	}
+
+	whole, _, err := readSegments(conn, stream, row.first, row.first, 1, nil)
+	if err != nil || len(whole) == 0 {
+		return list, err
+	}
+
+	rest, _ := trimSegment(whole[0], first, whole[0].Last())
+	if rest.Count == 0 {
+		return list, nil
+	}
+	return append([]store.Segment{rest}, list...), nil
 }
 
 // readSegments reads the segments that start in [first, last] until they total size

@@ -34,6 +34,8 @@ func openCheckDialog(env *shell.Env, w fyne.Window, reader computer.BackupReader
 func (d *readDialog) showCheck(c computer.BackupContents) {
 	verdict := widgets.Bold("")
 	switch {
+	case c.Complete() && !c.Sound():
+		verdict.SetColored("The backup from "+format.DateTime(c.Made)+" is damaged, but nothing is lost yet.", theme.ColorNameError)
 	case !c.Sound():
 		verdict.SetColored("The backup from "+format.DateTime(c.Made)+" is damaged or incomplete.", theme.ColorNameError)
 	case c.MissingPlaces != "":
@@ -157,6 +159,9 @@ func describeDamage(c computer.BackupContents) (paragraphs []string) {
 	if c.LostBlobs > 0 {
 		paragraphs = append(paragraphs, format.Plural(c.LostBlobs, "stored file is", "stored files are")+" missing or damaged.")
 	}
+	if c.DamagedPacks > 0 {
+		paragraphs = append(paragraphs, computer.DamagedPacksNote(c.DamagedPacks))
+	}
 	if len(c.Omitted) > 0 {
 		paragraphs = append(paragraphs, omittedNote(c.Omitted))
 	}
@@ -176,12 +181,10 @@ func damageAdvice(c computer.BackupContents) string {
 	switch {
 	case c.Replacing:
 		return computer.ReplacingAdvice
-	case c.LostBlobs > 0:
+	case c.LostBlobs+c.DamagedPacks > 0:
 		return "A new backup may reuse damaged copies. To replace them, run “hearth backup --reread” on the relay, with this folder or bucket."
 	}
 	return "Make a new one."
 }
 
-func omittedNote(streams []string) string {
-	return "The backup omits data that was corrupt: " + nameList(streams) + "."
-}
+func omittedNote(streams []string) string { return computer.OmittedNote(nameList(streams)) }

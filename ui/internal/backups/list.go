@@ -183,7 +183,7 @@ func (l *backupList) Row(i int) widgets.RowState {
 	b := l.backups[i]
 	size := b.Bytes
 	if b.Incremental {
-		size += b.BlobBytes
+		size += b.BlobBytes + b.PackBytes
 	}
 
 	note := encryptionLabel(b.Backup)

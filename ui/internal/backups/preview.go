@@ -114,6 +114,8 @@ func (p preview) verdict() string {
 		verdict = "The backup from " + made + " is incomplete. If you copied it, copy its whole backup folder instead."
 	case len(p.Lacking) > 0:
 		verdict = "The backup from " + made + " is incomplete: it lacks " + nameList(p.Lacking) + "."
+	case p.DamagedPacks > 0:
+		verdict = "The backup from " + made + " is damaged, but its history is complete and verified."
 	case p.UnreadBlobs:
 		verdict = "The history in the backup from " + made + " is verified, and no file is missing. " +
 			"The content of the files is not checked yet: the restore verifies it while it copies them."

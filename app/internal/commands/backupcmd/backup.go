@@ -278,7 +278,10 @@ func printBackup(t io.Writer, path string, b admin.Backup) {
 	fmt.Fprintf(t, "backed up\t%s\n", terminal.Printable(path))
 	fmt.Fprintf(t, "contents\t%s, %s; %s, %s\n", english.Plural(b.Streams, "stream", "streams"),
 		english.Plural(int(b.Entries), "entry", "entries"), humanize.Bytes(b.Bytes), verdict)
-	if b.Incremental {
+	if b.PackBytes > 0 {
+		fmt.Fprintf(t, "packs\t%s of older entries in backup-blobs, which a restore needs\n", humanize.Bytes(b.PackBytes))
+	}
+	if b.Incremental && b.BlobBytes+uint64(b.LostBlobs) > 0 {
 		fmt.Fprintf(t, "blobs\t%s in backup-blobs, which a restore needs; %s copied\n", humanize.Bytes(b.BlobBytes), humanize.Bytes(b.CopiedBytes))
 	}
 	if b.Risk != "" {

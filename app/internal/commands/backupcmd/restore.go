@@ -35,7 +35,7 @@ type Restore struct {
 	bucketFlags
 	readFlags
 	RecoveryFile string `aliases:"identity" help:"Recovery file. It decrypts the backup, opens the folders that it covers, and names where the backups are. Also named --identity." placeholder:"FILE" type:"path"`
-	Force        bool   `help:"Restore even if the current data has entries that the backup lacks, or blobs of the backup are missing or damaged. The current data is moved aside."`
+	Force        bool   `help:"Restore even if the current data has entries that the backup lacks, or blobs or packs of the backup are missing or damaged. The current data is moved aside."`
 	List         bool   `help:"Only list the backups in the source's place, newest first."`
 }
 
@@ -152,7 +152,7 @@ func (c Restore) restore(ctx context.Context, out io.Writer, folder string, sour
 		return err
 	}
 
-	if result.DamagedFile || len(result.LackingBlobs) > 0 {
+	if result.DamagedFile || len(result.LackingBlobs)+len(result.LostStreams) > 0 {
 		c.offerAlternative(ctx, folder, source)
 	}
 	return nil
@@ -253,8 +253,12 @@ func (c Restore) explainError(out io.Writer, folder string, err error) error {
 		if err := printStreamChanges(out, incomplete.Streams); err != nil {
 			return err
 		}
-		return cause.WithHint(err, "copy the whole backup folder, choose another backup, or use --force, "+
-			"which restores everything else and keeps the damaged blobs, marked as corrupt")
+
+		effect := "keeps the damaged blobs, marked as corrupt"
+		if len(incomplete.LostStreams) > 0 {
+			effect = "leaves those streams out"
+		}
+		return cause.WithHint(err, "copy the whole backup folder, choose another backup, or use --force, which restores everything else and "+effect)
 	}
 	return attach.AlreadyRunning(folder, c.explainKey(err))
 }

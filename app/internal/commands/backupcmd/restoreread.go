@@ -233,15 +233,19 @@ func printExtraction(out io.Writer, c computer.BackupContents, e computer.Extrac
 			fmt.Fprintln(t, "\tif it is an app's data and not a folder, it has no files to write")
 		}
 	}
-	printOmitted(t, e.Omitted)
+	printOmitted(t, e.Omitted, c.LostStreams)
 	return t.Flush()
 }
 
 func countFiles(n int) string { return english.Plural(n, "file", "files") }
 
-func printOmitted(t io.Writer, streams []string) {
+func printOmitted(t io.Writer, streams, lost []string) {
 	for _, name := range streams {
-		fmt.Fprintf(t, "MISSING\t%s was corrupt when the backup was created\n", terminal.Printable(name))
+		reason := "was corrupt when the backup was created"
+		if slices.Contains(lost, name) {
+			reason = "has lost both copies of a pack"
+		}
+		fmt.Fprintf(t, "MISSING\t%s %s\n", terminal.Printable(name), reason)
 	}
 }
 
@@ -264,7 +268,7 @@ func (c Restore) printCheck(out io.Writer, b computer.BackupContents, lacksBlobF
 	present := checked
 	present.Omitted = nil
 	switch {
-	case b.LostBlobs > 0 && lacksBlobFolder:
+	case b.LostBlobs+b.DamagedPacks > 0 && lacksBlobFolder:
 		fmt.Fprintln(t, "result\tdamaged: an incremental backup needs the folder backup-blobs beside it, which is missing")
 	case present.Sound() && len(b.Omitted) > 0:
 		fmt.Fprintln(t, "result\tincomplete: the other streams are intact")
@@ -274,7 +278,12 @@ func (c Restore) printCheck(out io.Writer, b computer.BackupContents, lacksBlobF
 		if b.Replacing {
 			advice = computer.ReplacingAdvice
 		}
-		fmt.Fprintln(t, "result\tdamaged: --to still writes the other files")
+
+		result := "--to still writes the other files"
+		if checked.Complete() {
+			result = "a restore still brings everything back"
+		}
+		fmt.Fprintf(t, "result\tdamaged: %s\n", result)
 		fmt.Fprintf(t, "advice\t%s\n", advice)
 		if b.LostBlobs > 0 {
 			fmt.Fprintln(t, "\t"+admin.CleanupAdvice)
@@ -315,12 +324,15 @@ func printDamage(t io.Writer, b computer.BackupContents) {
 	for _, name := range b.NewerDamaged {
 		fmt.Fprintf(t, "DAMAGED\tthe newer backup %s has changed since it was written\n", name)
 	}
-	printOmitted(t, b.Omitted)
+	printOmitted(t, b.Omitted, b.LostStreams)
 	if b.DamagedFile {
 		fmt.Fprintln(t, "DAMAGED\tthe backup's file fails its checksum; the entries are verified, but not the settings, keys and rules")
 	}
 	if b.LostBlobs > 0 {
 		fmt.Fprintf(t, "DAMAGED\t%s missing or corrupt\n", english.Plural(b.LostBlobs, "blob is", "blobs are"))
+	}
+	if b.DamagedPacks > 0 {
+		fmt.Fprintf(t, "DAMAGED\t%s missing or corrupt; each pack has two\n", english.Plural(b.DamagedPacks, "copy of a pack is", "copies of packs are"))
 	}
 
 	for _, f := range b.Folders {
