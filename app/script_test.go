@@ -50,6 +50,8 @@ import (
 //	rot DB STREAM POSITION   flip a bit in an entry's segment
 //	rot DB NAME              zero the root page of a table or an index
 //	findblob STORE TEXT NAME set $NAME to the path of a blob
+//	findcopy BACKUP N NAME   set $NAME to the path in line N of the blob list
+//	fill URL STREAM          append enough for another pack
 //	newest FOLDER NAME       set $NAME to the newest backup in a folder
 //	pushserver NAME          serve as ntfy and Gotify; set $NAME and $NAME_port; write NAME.log
 //	bucket NAME ARG...       serve or change a bucket; see bucketCommand
@@ -97,7 +99,7 @@ func TestScripts(t *testing.T) {
 			"mute": cmdMute, "write": cmdWrite, "blob": cmdBlob, "stall": cmdStall, "poke": cmdPoke, "replace": cmdReplace, "occupy": cmdOccupy,
 			"findblob": cmdFindBlob, "newest": cmdNewest, "await": cmdAwait, "pushserver": cmdPushServer, "bucket": bucketCommand(t),
 			"start": cmdStart, "send": cmdSend, "lines": cmdLines, "eof": cmdEOF, "interrupt": cmdInterrupt, "rot": cmdRot,
-			"capture": cmdCapture, "shape": cmdShape, "keyentry": cmdKeyEntry, "disk": cmdDisk,
+			"capture": cmdCapture, "shape": cmdShape, "keyentry": cmdKeyEntry, "disk": cmdDisk, "fill": cmdFill, "findcopy": cmdFindCopy,
 		},
 	})
 }
@@ -248,6 +250,27 @@ func cmdFindBlob(ts *testscript.TestScript, neg bool, args []string) {
 		ts.Fatalf("%s has %d such blobs", args[0], len(list))
 	}
 	ts.Setenv(args[2], list[0])
+}
+
+// cmdFill appends three entries of 1.5 MB, so that a stream fills another pack.
+func cmdFill(ts *testscript.TestScript, neg bool, args []string) {
+	if neg || len(args) != 2 {
+		ts.Fatalf("usage: fill URL STREAM")
+	}
+	for range 3 {
+		appendEntries(ts, append(args, strings.Repeat("older entries, ", 100_000)))
+	}
+}
+
+// cmdFindCopy sets a variable to the path in a line of a backup's blob list. The list starts with the copies of the packs.
+func cmdFindCopy(ts *testscript.TestScript, neg bool, args []string) {
+	if neg || len(args) != 3 {
+		ts.Fatalf("usage: findcopy BACKUP N NAME")
+	}
+	line, err := strconv.Atoi(args[1])
+	ts.Check(err)
+	path := strings.Fields(ts.ReadFile(args[0] + ".blobs"))[line-1]
+	ts.Setenv(args[2], filepath.Join(filepath.Dir(args[0]), "backup-blobs", filepath.FromSlash(path)))
 }
 
 func cmdOccupy(ts *testscript.TestScript, neg bool, args []string) {

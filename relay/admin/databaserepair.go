@@ -41,6 +41,9 @@ type DatabaseRepair struct {
 	Searched int            `json:"-"` // backups that were read to their end
 	Unread   []UnreadBackup `json:"unread_backups,omitempty"`
 
+	// DamagedBackups lists the backups that have lost a copy of a pack.
+	DamagedBackups []string `json:"damaged_backups,omitempty"`
+
 	// These come from the backups.
 	Filled           []FilledGap      `json:"filled,omitempty"`
 	Blobs            []ReturningBlobs `json:"returning_blobs,omitempty"`

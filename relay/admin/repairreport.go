@@ -81,13 +81,18 @@ func (r DatabaseRepair) Losses(name func(StreamRef) string) (lines Report) {
 
 // Report describes what the repair has done, or what it would lose if it has changed nothing.
 func (r DatabaseRepair) Report(name func(StreamRef) string) Report {
+	var damaged Report
+	for _, location := range r.DamagedBackups {
+		damaged.addf("backups", "%s has missing or damaged packs; check its disk, and run hearth backup --reread after the repair", location)
+	}
+
 	if r.Aside == "" {
-		return slices.Concat(r.Losses(name), r.effects(name), r.search())
+		return slices.Concat(r.Losses(name), r.effects(name), r.search(), damaged)
 	}
 
 	var unread Report
 	unread.addUnread(r.Unread)
-	return slices.Concat(r.repaired(name), r.Losses(name), r.effects(name), unread, r.nextSteps())
+	return slices.Concat(r.repaired(name), r.Losses(name), r.effects(name), unread, damaged, r.nextSteps())
 }
 
 // effects describes what follows from the losses, and from the data that the backups supply.

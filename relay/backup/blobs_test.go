@@ -30,6 +30,7 @@ type library struct {
 	db     *sqlite.Store
 	blobs  *blobstore.Service
 	stream blobstore.Stream
+	path   string // of the database
 	root   string // of the blobs
 	folder string
 	free   uint64 // bytes on the backup disk; 0 if unknown
@@ -39,7 +40,8 @@ type library struct {
 
 func newLibrary(t *testing.T, p backup.Plan) *library {
 	l := &library{T: t, root: t.TempDir(), folder: t.TempDir(), free: math.MaxUint64}
-	l.db = sqlitetest.Open(t, filepath.Join(t.TempDir(), "hearth.db"), sqlite.Options{})
+	l.path = filepath.Join(t.TempDir(), "hearth.db")
+	l.db = sqlitetest.Open(t, l.path, sqlite.Options{})
 	write(t, l.db, "notes", 1, 10)
 	write(t, l.db, "photos", 1, 10)
 	l.stream = blobstore.StreamOf(streamsOf(t, l.db)[1])

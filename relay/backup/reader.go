@@ -12,6 +12,7 @@ import (
 	"filippo.io/age"
 
 	"hearth/relay/backup/recovery"
+	"hearth/relay/protocol"
 	"hearth/relay/store"
 	"hearth/relay/store/archive"
 )
@@ -27,7 +28,8 @@ type Reader struct {
 	*archive.Reader
 	Encrypted bool
 	file      *os.File
-	download  *Download // owns file; nil unless a RepairSource has downloaded it
+	packs     *PackSource // nil unless a RepairSource has opened the backup
+	download  *Download   // owns file; nil unless a RepairSource has downloaded it
 }
 
 // Contents holds the metadata and files of a backup.
@@ -126,6 +128,9 @@ func newReader(file *os.File, identities []age.Identity) (*Reader, error) {
 	r.Reader, err = archive.NewReader(in)
 	return r, err
 }
+
+// DamagedPacks is like [PackSource.Damaged] for the backup of a [RepairSource].
+func (r *Reader) DamagedPacks() []protocol.BlobID { return r.packs.Damaged() }
 
 // Close closes the file.
 func (r *Reader) Close() error {

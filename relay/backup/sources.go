@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"hearth/internal/bucket"
+	"hearth/relay/protocol"
 )
 
 // RepairSource is a backup that a repair may read.
@@ -20,6 +21,13 @@ type RepairSource struct {
 
 	// Open returns a reader that the caller must close.
 	Open func(context.Context) (*Reader, error)
+}
+
+// ReportToStopped is like the function [ReportToStopped] for the source's backup.
+func (s RepairSource) ReportToStopped(dir string, blobs []protocol.BlobID) error {
+	name := filepath.Base(s.Location)
+	place := s.Location[:max(0, len(s.Location)-len(name)-1)] // filepath.Dir would spoil an address
+	return ReportToStopped(dir, place, name, blobs)
 }
 
 // Places says where a repair finds backups. Like a [Search], it ignores the lists of backups.
@@ -96,7 +104,8 @@ func (p Places) openFile(ctx context.Context, path, file string) (*Reader, error
 		return nil, err
 	}
 
-	r.UsePacks(PacksBeside(ctx, file, func(read func() error) error { return readPath(p.WithRights, path, read) }))
+	r.packs = PacksBeside(ctx, file, func(read func() error) error { return readPath(p.WithRights, path, read) })
+	r.UsePacks(r.packs)
 	return r, nil
 }
 
@@ -176,7 +185,8 @@ func (p Places) download(ctx context.Context, url string) (*Reader, error) {
 		return nil, err
 	}
 	r.download = d
-	r.UsePacks(d.Packs(ctx))
+	r.packs = d.Packs(ctx)
+	r.UsePacks(r.packs)
 	return r, nil
 }
 

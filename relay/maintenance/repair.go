@@ -40,7 +40,8 @@ type repairJob struct {
 	request     admin.DatabaseRepairRequest
 	report      admin.DatabaseRepair
 
-	definitions []admin.SavedDefinitions // with the names of their files in the staging folder
+	damagedBackups []string                 // have lost copies of packs
+	definitions    []admin.SavedDefinitions // with the names of their files in the staging folder
 }
 
 // Repair replaces a damaged database in dir with one that is built from its readable rows and the
@@ -164,6 +165,7 @@ func (r *repairJob) stageRepair(ctx context.Context) error {
 		Progress:  r.reportProgress,
 	}.Run(ctx)
 	r.report.Places = r.request.Places
+	r.report.DamagedBackups = r.damagedBackups
 	if cause.Has[*store.NotFoundError](err) {
 		err = admin.ErrNotFound
 	}

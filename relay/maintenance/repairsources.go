@@ -9,6 +9,7 @@ import (
 
 	"hearth/internal/bucket"
 	"hearth/relay/backup"
+	"hearth/relay/protocol"
 	"hearth/relay/store"
 	"hearth/relay/store/archive"
 	"hearth/relay/store/sqlite"
@@ -27,7 +28,7 @@ func (r *repairJob) readers(ctx context.Context) iter.Seq2[string, backupReader]
 
 		for _, source := range slices.SortedStableFunc(r.sources, compareSources) {
 			read := func(visit func(archive.Record) error) (sqlite.RepairBackup, error) {
-				return readSource(ctx, source, visit)
+				return r.readSource(ctx, source, visit)
 			}
 			if !yield(source.Location, read) {
 				return
@@ -43,12 +44,13 @@ func compareSources(a, b backup.RepairSource) int {
 	return b.Made.Compare(a.Made)
 }
 
-func readSource(ctx context.Context, source backup.RepairSource, visit func(archive.Record) error) (b sqlite.RepairBackup, err error) {
+func (r *repairJob) readSource(ctx context.Context, source backup.RepairSource, visit func(archive.Record) error) (b sqlite.RepairBackup, err error) {
 	in, err := source.Open(ctx)
 	if err != nil {
 		return b, err
 	}
 	defer in.Close()
+	defer func() { r.noteDamagedPacks(source, in.DamagedPacks()) }()
 
 	b.Manifest = in.Manifest()
 	b.Undated = source.Made.IsZero()
@@ -76,6 +78,16 @@ func readSource(ctx context.Context, source backup.RepairSource, visit func(arch
 		b.Lineage[len(b.Lineage)-1].End = math.MaxInt64
 	}
 	return b, err
+}
+
+// noteDamagedPacks makes the next backup mend the copies that a source has lost.
+func (r *repairJob) noteDamagedPacks(source backup.RepairSource, copies []protocol.BlobID) {
+	if len(copies) == 0 || slices.Contains(r.damagedBackups, source.Location) {
+		return
+	}
+
+	r.damagedBackups = append(r.damagedBackups, source.Location)
+	_ = source.ReportToStopped(r.dir, copies) // the report advises --reread
 }
 
 // lacksRevocation reports whether the newest backup on a disk has removed a key or a hook that is
