@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"hearth/internal/base/durable"
 	"hearth/internal/bucket"
 	"hearth/relay/store"
 	"hearth/relay/store/archive"
@@ -130,11 +131,7 @@ func (d *Download) createFile(dirs []string) (err error) {
 }
 
 func createTemp(dir string) (*os.File, error) {
-	file, err := os.CreateTemp(dir, partPrefix+"*"+partSuffix)
-	if err != nil {
-		return nil, err
-	}
-	return removeOnClose(file)
+	return durable.CreateScratch(dir, partPrefix+"*"+partSuffix)
 }
 
 // Close removes the local copy.

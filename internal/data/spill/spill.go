@@ -9,6 +9,8 @@ import (
 	"fmt"
 	"io"
 	"os"
+
+	"hearth/internal/base/durable"
 )
 
 // File is a sequence of blocks. They may be decrypted entries, so the file is encrypted with a key
@@ -34,11 +36,10 @@ func New(limit int) (*File, error) {
 		return nil, err
 	}
 
-	file, err := os.CreateTemp("", "hearth-spill-")
+	file, err := durable.CreateScratch("", "hearth-spill-")
 	if err != nil {
 		return nil, err
 	}
-	_ = os.Remove(file.Name()) // so that a kill leaves nothing; Windows refuses, and Close tries again
 	return &File{file: file, aead: aead, limit: limit}, nil
 }
 
