@@ -15,6 +15,10 @@
 // [BlobsFolder], where all backups of the destination share one copy of each blob. The blob
 // list beside an incremental backup names the copies that it needs.
 //
+// A pack holds older entries of one stream for all incremental backups; see [archive.Pack]. Its two
+// copies lie among those of the blobs, and blob lists name them too. A backup is self-contained if its
+// file holds all entries. The pack cache in the data folder has the records of the proved packs.
+//
 // The marker is the file hearth-backups.json, which the manual calls the list of backups. It
 // names the relay and its verified backups, and tells a mounted share from an empty mount point.
 //
@@ -58,5 +62,6 @@
 //
 //   - A backup counts only after it has been read back. An off-site backup is read back before its
 //     upload, and the bucket's server verifies the upload's checksums.
+//     The copies that it shares with earlier backups were read back when they were written.
 //   - A backup folder is accessed only under a watchdog (watch), because a network share can hang.
 package backup

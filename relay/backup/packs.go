@@ -98,6 +98,9 @@ func (j *job) storePacks(ctx context.Context, copies *blobstore.Listing) error {
 		}
 	}
 
+	if j.dest.risk() != "" { // the bucket archives or expires old objects, and the packs are the oldest
+		p.selfContained = true
+	}
 	if len(p.stored) > 0 {
 		j.blobs.copies = copies
 		j.compressed = true
@@ -198,6 +201,7 @@ func (j *job) reusePack(ctx context.Context, s store.Stream, after archive.Posit
 			return err
 		}
 	}
+	j.advanceBlob(0) // or the next pause would be a multiple of the reread
 
 	sound := slices.IndexFunc(sealed[:], func(data []byte) bool { return data != nil })
 	if sound < 0 {

@@ -349,6 +349,18 @@ func TestFirstBackupOfMonthHoldsItsEntries(t *testing.T) {
 	})
 }
 
+// A bucket that archives old objects would take the packs from every later backup.
+func TestBackupAtRiskHoldsItsEntries(t *testing.T) {
+	h := newHistory(t, newProvider(t), 9)
+	h.backUp()
+
+	h.setFault(h.Archive("DEEP_ARCHIVE"))
+	k := h.backUp()
+	if c, _ := h.read(k); c.Packed || k.Risk == "" {
+		t.Errorf("got %+v, want a backup at risk that needs no pack", k)
+	}
+}
+
 func TestPacksThatDoNotFit(t *testing.T) {
 	h := newHistory(t, nil, 1)
 	write(t, h.db, "noise", 3, largeEntry)
