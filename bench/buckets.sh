@@ -131,10 +131,17 @@ measure_backups() {
 # measure_events KIND fills the relay of that name with the events in the file of that name.
 measure_events() {
 	"$hearth" publish events - --data "$1" <"../$1" >/dev/null
-	back_up untimed "$1" --recipient "$recipient"
+	back_up "$1-first" "$1" --recipient "$recipient"
 	"$hearth" publish events '{"type": "bench"}' --data "$1" >/dev/null
 	back_up "$1" "$1"
 	grep --only-matching --perl-regexp '"bytes": ?\K\d+' hearth.out | sed -n 1p >"../times/$1-bytes"
+
+	for program in "${programs[@]}"; do
+		case $program in
+		hearth) timed "$1-restore" hearth "$hearth" restore "s3://bench/hearth-$1" --recovery-file ../key.txt --data "hearth/$1" ;;
+		restic) timed "$1-restore" restic restic restore latest --target restic ;;
+		esac
+	done
 }
 
 # batches groups the events on its input by 100.
@@ -199,7 +206,9 @@ done
 if [[ $only != files ]]; then
 	heading restic Hearth
 	for kind in readings noise; do
-		row "second backup, $((mb / 5)) MB of $kind: $(numfmt --to=si --format='%.1f' --suffix=B <times/$kind-bytes) uploaded" $kind restic hearth
+		row "first backup, $((mb / 5)) MB of $kind" $kind-first restic hearth
+		row "second backup: $(numfmt --to=si --format='%.1f' --suffix=B <times/$kind-bytes) uploaded" $kind restic hearth
+		row "restore" $kind-restore restic hearth
 	done
 fi
 [[ $only != events ]] || exit 0

@@ -36,7 +36,7 @@ type Backup struct {
 	KeepWeekly     *int              `help:"Also keep the first backup of this many weeks, such as 4." placeholder:"NUMBER"`
 	KeepMonthly    *int              `help:"Also keep the first backup of this many months, such as 12." placeholder:"NUMBER"`
 	Recipient      *string           `help:"Encrypt backups to this age public key; an empty value disables encryption." placeholder:"age1…"`
-	Incremental    *bool             `help:"Copy the content of synced folders once, into backup-blobs, instead of into every backup." negatable:""`
+	Incremental    *bool             `help:"Copy the content of synced folders and the older entries once, into backup-blobs, instead of into every backup." negatable:""`
 	AcceptSameDisk *bool             `help:"Dismiss the problem of backups on the data's disk, for example because that disk is mirrored." negatable:""`
 	bucketFlags
 	Limit        *config.Rate `help:"Limit uploads to a bucket to this many bytes per second, such as 2MB; 0 lifts the limit." placeholder:"SIZE" type:"size"`

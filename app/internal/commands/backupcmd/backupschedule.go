@@ -61,7 +61,7 @@ func printFullCost(ctx context.Context, t io.Writer, o admin.Owner, created admi
 	if err != nil || settings.BackupIncremental.Value {
 		return
 	}
-	fmt.Fprintf(t, "space\teach backup copies all synced files again, and now takes %s; add --incremental to store each file once\n", humanize.Bytes(created.Bytes))
+	fmt.Fprintf(t, "space\teach backup copies all synced files and entries again, and now takes %s; add --incremental to copy only what is new\n", humanize.Bytes(created.Bytes))
 }
 
 // countReasons returns text such as "6 daily, 3 weekly, 12 monthly".
