@@ -41,6 +41,10 @@ func (r restorer) PreviewRestore(ctx context.Context, request computer.RestoreRe
 		return computer.RestorePreview{}, err
 	}
 
+	if err := source.CheckPlace(); err != nil {
+		return computer.RestorePreview{}, err
+	}
+
 	job, err := restore.Open(r.folder, source, progress)
 	if err != nil {
 		return computer.RestorePreview{}, err

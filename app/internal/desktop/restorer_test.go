@@ -215,3 +215,30 @@ func TestDamagedBackupNamesOtherPlace(t *testing.T) {
 		t.Errorf("restore: got %v, want the damaged file's name", err)
 	}
 }
+
+func TestMovedBackupsNeedChosenPlace(t *testing.T) {
+	r := startRestorer(t)
+	wantAppendAt(t, r.backend, 1)
+	path, recipient := newRecoveryFile(t)
+	former, current := t.TempDir(), t.TempDir()
+	for _, folder := range []string{former, current} {
+		_, err := r.owner().Change(t.Context(), admin.Change{BackupFolder: &folder, BackupRecipient: &recipient})
+		check(t, err)
+		_, err = r.owner().BackUp(t.Context(), "", nil)
+		check(t, err)
+	}
+	_, err := recovery.Update(path, recovery.Places{Folder: former})
+	check(t, err)
+
+	_, err = r.PreviewRestore(t.Context(), computer.RestoreRequest{RecoveryFile: path}, nil)
+	if err == nil || !strings.Contains(err.Error(), "later backups are in") {
+		t.Errorf("got %v, want the note of the move", err)
+	}
+
+	for _, folder := range []string{former, current} {
+		p, err := r.PreviewRestore(t.Context(), computer.RestoreRequest{File: folder, RecoveryFile: path}, nil)
+		if err != nil || filepath.Dir(p.Request.File) != folder {
+			t.Errorf("got %q and %v, want a backup in %s", p.Request.File, err, folder)
+		}
+	}
+}

@@ -52,6 +52,7 @@ type Source struct {
 	// Other is the newest backup in the recovery file's other place, or nil.
 	Other *Source
 
+	outdated   bool          // the request names no place, and a place of the recovery file has moved
 	record     backup.Kept   // zero if the place does not list the backup
 	choice     backup.Choice // zero if the request has named the backup
 	identities []byte        // the content of the recovery file
@@ -70,6 +71,17 @@ func (s Source) Notes() []string {
 		notes = append(notes, fmt.Sprintf("the newer backup %s is damaged: its file has changed", name))
 	}
 	return notes
+}
+
+// CheckPlace fails if Hearth has chosen s from the places of a recovery file, and the backups have
+// left one of them. Only the owner can tell whether that note is true, and must name a place.
+func (s Source) CheckPlace() error {
+	if !s.outdated {
+		return nil
+	}
+
+	err := errors.New("the recovery file seems outdated: " + strings.Join(s.Notes(), "; "))
+	return cause.WithHint(err, "choose the backup folder or the bucket yourself")
 }
 
 // Locate finds the backup of a request: the one that it names, the newest in its folder or bucket,
@@ -188,11 +200,17 @@ func locateInPlaces(ctx context.Context, folder string, r computer.RestoreReques
 		return Source{}, failure
 	case len(found) == 0:
 		return Source{}, fmt.Errorf("no backup is reachable in the places that %s names:\n%w", r.RecoveryFile, failure)
-	case len(found) == 2:
-		return newer(found[0], found[1])
 	}
 
 	s := found[0]
+	if len(found) == 2 {
+		var err error
+		if s, err = newer(s, found[1]); err != nil {
+			return Source{}, err
+		}
+	}
+
+	s.outdated = slices.ContainsFunc(all, func(place Source) bool { return len(place.Moved) > 0 })
 	for _, err := range failures {
 		s.Unreachable = append(s.Unreachable, cause.Text(err))
 		s.LacksKey = errors.Is(err, computer.ErrNoBucketKey)

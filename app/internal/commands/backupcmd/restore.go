@@ -115,7 +115,7 @@ func (c Restore) run(ctx context.Context, out io.Writer) error {
 
 	bar := terminal.NewProgressBar(os.Stderr)
 	ctx = warnOfOutages(ctx, bar)
-	source, err := locateBackup(ctx, folder, request)
+	source, err := c.locateBackup(ctx, folder, request)
 	if err != nil {
 		return err
 	}

@@ -27,13 +27,20 @@ import (
 const recoveryFileWord = "RECOVERY_FILE"
 
 // locateBackup is like [restore.Locate], and warns of the places and backups that it passes over.
-func locateBackup(ctx context.Context, folder string, request computer.RestoreRequest) (restore.Source, error) {
+// After the backups have moved, only --list and --dry-run work without a source.
+func (c Restore) locateBackup(ctx context.Context, folder string, request computer.RestoreRequest) (restore.Source, error) {
 	const setKey = "set the bucket's key in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"
 	source, err := restore.Locate(ctx, folder, request)
 	if errors.Is(err, computer.ErrNoBucketKey) {
 		return source, cause.WithHint(err, setKey)
 	}
 	if err != nil {
+		return source, err
+	}
+
+	if err := source.CheckPlace(); err != nil && !c.List && !c.DryRun {
+		fmt.Fprintf(os.Stderr, "The newest backup in the recovery file's places was created %s. To use it anyway:\n    %s\n",
+			terminal.FormatTime(source.Made()), terminal.Printable(c.commandFor(folder, source.Request)))
 		return source, err
 	}
 
