@@ -219,7 +219,8 @@ func verifyCopy(ctx context.Context, path string, entries uint64) error {
 	return nil
 }
 
-// finishErasure deletes what an erasure has replaced, once its database is in place. It does
+// finishErasure deletes what an erasure has replaced, once its database is in place. It makes
+// a backup due, because a restore of the newest backup would bring the stream back. It does
 // nothing for a restore, and can be repeated.
 func finishErasure(dir, ready, aside string) error {
 	if !strings.HasSuffix(ready, eraseSuffix) {
@@ -255,6 +256,11 @@ func finishErasure(dir, ready, aside string) error {
 
 	if err := robustio.RemoveAll(aside); err != nil {
 		return err
+	}
+
+	// This comes last, because a full disk has room only now.
+	if err := backup.RequestStopped(dir); err != nil {
+		return fmt.Errorf("making a backup due after an erasure: %w", err)
 	}
 	return durable.SyncFolder(dir)
 }

@@ -16,12 +16,15 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"hearth/internal/base/cause"
 	"hearth/internal/testutil/needtest"
+	"hearth/internal/testutil/waittest"
 	"hearth/relay"
 	"hearth/relay/admin"
 	"hearth/relay/admin/refusal"
+	"hearth/relay/backup"
 	"hearth/relay/protocol"
 	"hearth/relay/relaytest"
 	"hearth/relay/store"
@@ -103,6 +106,10 @@ func checkAllOrNothing(t *testing.T, root, dir string) (erased bool) {
 	}
 	srv.Stop(t)
 
+	if due, _ := filepath.Glob(filepath.Join(dir, "*-due")); erased != (len(due) == 2) {
+		t.Errorf("erased = %v, and the requests for backups are %q", erased, due)
+	}
+
 	left := filesWith(t, root, erasedText)
 	if erased && len(left) != 0 || !erased && len(left) != 2 {
 		t.Errorf("erased = %v, and the text is in %q", erased, left)
@@ -168,6 +175,35 @@ func TestKilledAtEachStepOfErase(t *testing.T) {
 			}
 			t.Logf("%d kills before the commit point, %d after it", outcomes[false], outcomes[true])
 		})
+	}
+}
+
+// After the next start, the newest backup no longer brings the stream back.
+func TestErasureReachesBackup(t *testing.T) {
+	dir := newDiaryAndNotes(t)
+	o := relay.Options{Backups: backup.Plan{Every: 24 * time.Hour, Keep: 1}}
+	srv := relaytest.StartWith(t, dir, o)
+	regular, err := srv.Owner().BackUp(t.Context(), "", nil)
+	noError(t, err)
+	srv.Stop(t)
+
+	noError(t, relay.Edit(t.Context(), dir, func(e admin.StoppedEditor) error { return e.EraseStream(t.Context(), relaytest.Ref("diary")) }))
+	srv = relaytest.StartWith(t, dir, o)
+
+	var backups admin.Backups
+	waittest.Eventually(t, time.Millisecond, "the interim backup", func() bool {
+		backups, err = srv.Owner().Backups(t.Context())
+		noError(t, err)
+		return !backups.Running && len(backups.Kept) > 0 && backups.Kept[0].Interim
+	})
+	if len(backups.Kept) != 2 || backups.Kept[1].Name != regular.Name {
+		t.Errorf("got %+v, want the backup that can undo the erasure too", backups.Kept)
+	}
+
+	restored := t.TempDir()
+	relaytest.Restore(t, relay.Restore{File: backup.Newest(backups.Folder)}, restored)
+	if len(filesWith(t, restored, erasedText)) > 0 || len(filesWith(t, restored, keptText)) == 0 {
+		t.Error("the restored relay has the erased stream, or lacks the other stream")
 	}
 }
 
