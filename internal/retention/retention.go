@@ -32,7 +32,8 @@ const (
 // DefaultKeep is the default number of backups to keep: one week of daily backups.
 const DefaultKeep = 7
 
-// Policy says how many backups stay. Without Weekly and Monthly, it keeps only the newest Keep.
+// Policy says how many backups stay. Without Weekly and Monthly, it keeps only the newest Keep
+// backups, and the newest Keep backups of the schedule.
 type Policy struct {
 	Keep    int // newest backups; with Weekly or Monthly, also days
 	Weekly  int // weeks, including the current one
@@ -90,6 +91,10 @@ type Backup struct {
 	// Interim means that Hearth made it between two backups of the schedule, without the owner's
 	// order. It does not count toward Keep, so it displaces no regular backup.
 	Interim bool
+
+	// Extra means that the owner ordered it between two backups of the schedule. It displaces no
+	// backup of the schedule, and stays only while it is among the newest Keep of all backups.
+	Extra bool
 }
 
 // Reason says why a backup stays. It is empty for a backup that does not.
@@ -107,7 +112,7 @@ const (
 // newest first, whatever their dates. The newest always stays.
 func (p Policy) Select(backups []Backup) []Reason {
 	reasons := make([]Reason, len(backups))
-	for _, i := range p.recent(backups) {
+	for _, i := range slices.Concat(p.recent(backups), p.scheduled(backups)) {
 		reasons[i] = Recent
 	}
 	if !p.Periodic() {
@@ -142,6 +147,16 @@ func (p Policy) recent(backups []Backup) []int {
 		count++
 	}
 	return slices.Concat(regular, interim)[:min(count, len(backups))]
+}
+
+// scheduled returns the indexes of the newest Keep backups that are neither interim nor extra.
+func (p Policy) scheduled(backups []Backup) (indexes []int) {
+	for i, b := range backups {
+		if !b.Interim && !b.Extra && len(indexes) < p.Keep {
+			indexes = append(indexes, i)
+		}
+	}
+	return indexes
 }
 
 // tier is the part of a policy for one length of period.

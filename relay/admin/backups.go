@@ -100,6 +100,10 @@ type Backup struct {
 	// revocation. It does not count toward the number of backups to keep.
 	Interim bool `json:"interim,omitzero"`
 
+	// Extra means that the owner ordered it between two backups of the schedule. It displaces none
+	// of them, unless the destination is full.
+	Extra bool `json:"extra,omitzero"`
+
 	// Guest means that another copy of the relay owns the folder. Such a backup is not listed,
 	// replaces no other, and is never pruned.
 	Guest bool `json:"guest,omitzero"`

@@ -37,7 +37,7 @@ func AtLeastRecommended(plan Backups) retention.Policy {
 func SelectBackups(p retention.Policy, kept []Backup) []retention.Reason {
 	backups := make([]retention.Backup, len(kept))
 	for i, b := range kept {
-		backups[i] = retention.Backup{Made: b.Made, Skew: b.Skew, Interim: b.Interim, Incomplete: b.LostBlobs > 0 || len(b.Lacking) > 0}
+		backups[i] = retention.Backup{Made: b.Made, Skew: b.Skew, Interim: b.Interim, Extra: b.Extra, Incomplete: b.LostBlobs > 0 || len(b.Lacking) > 0}
 	}
 	return p.Select(backups)
 }
@@ -97,7 +97,7 @@ func DescribeExpiry(folder, offsite Backups) string {
 	add("Off-site backups", offsite)
 
 	if ages {
-		sentences = append(sentences, "If backups pause, the data stays longer.")
+		sentences = append(sentences, "If scheduled backups pause or are postponed, the data stays longer.")
 	}
 	if len(folder.Others)+len(offsite.Others) > 0 {
 		sentences = append(sentences, "Backups from before a restore or a lost database stay until you delete them.")

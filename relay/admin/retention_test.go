@@ -10,7 +10,7 @@ import (
 func TestDescribeExpiry(t *testing.T) {
 	const (
 		day    = 24 * time.Hour
-		pauses = " If backups pause, the data stays longer."
+		pauses = " If scheduled backups pause or are postponed, the data stays longer."
 	)
 	some := make([]Backup, 1)
 	plan := func(every time.Duration, keep, weekly, monthly int) Backups {

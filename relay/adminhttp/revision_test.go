@@ -22,7 +22,7 @@ import (
 var routeHashes = map[int]string{
 	1: "813f8f70f0f3966a",
 	2: "3ec63597338b2a2a",
-	3: "0b9c9ae4b0834d6c",
+	3: "417d2b7e1f2dcde2",
 }
 
 func TestRevisionFollowsRoutes(t *testing.T) {

@@ -81,7 +81,7 @@ func toBackup(k backup.Kept) admin.Backup {
 		Name: k.Name, Made: k.Made, Bytes: uint64(k.Bytes), Streams: k.Streams, Entries: k.Entries, Encrypted: k.Encrypted,
 		BlobBytes: k.BlobBytes, CopiedBytes: k.CopiedBytes, Incremental: k.Incremental, LostBlobs: k.LostBlobs, PackBytes: k.PackBytes,
 		Risk: bucket.Risk(k.Risk).Advice(), Guest: k.Guest, Skew: k.Skew, Recipient: k.Recipient, Interim: k.Interim,
-		Damaged: k.Damaged, Unrecorded: k.Unrecorded, Findings: k.Findings,
+		Extra: k.Extra, Damaged: k.Damaged, Unrecorded: k.Unrecorded, Findings: k.Findings,
 	}
 	for _, l := range k.Lacking {
 		b.Lacking = append(b.Lacking, admin.StreamRef(l))

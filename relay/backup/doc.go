@@ -43,7 +43,8 @@
 //
 // A backup is damaged if its file has changed since it was written. It is unrecorded if the
 // marker lacks it. It is lacking if it omits a corrupt stream. An interim backup is one that
-// Hearth adds between two scheduled backups; it displaces no regular backup.
+// Hearth adds between two scheduled backups; it displaces no regular backup. An extra backup is
+// one that the owner adds between them; it displaces no scheduled backup, except on a full disk.
 //
 // To prune is to delete the backups that the plan no longer keeps, and then the copies that no
 // blob list names.

@@ -82,6 +82,8 @@ type Maker struct {
 	noNewPacks   bool              // room is short, and the file takes half as much as a pack's two copies
 	suspectBlobs []protocol.BlobID // a check has found their copies damaged
 	interim      bool              // the owner has not ordered this backup
+	extra        bool              // see [Kept.Extra]
+	unscheduled  bool              // see [Kept.Unscheduled]
 }
 
 // Progress receives the completed and total bytes. It may be nil.
@@ -272,6 +274,9 @@ func (j *job) attempt(ctx context.Context, copies *blobstore.Listing) (k Kept, e
 		Risk:      string(j.dest.risk()),
 		Guest:     j.guest,
 		Interim:   j.interim,
+
+		Extra:       j.extra,
+		Unscheduled: j.unscheduled,
 
 		BlobBytes:   j.blobs.held,
 		CopiedBytes: j.blobs.copied,

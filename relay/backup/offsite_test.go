@@ -292,9 +292,9 @@ func TestOffsiteChangeDuringUpload(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newSite(t, newProvider(t), 1)
+			s.backUp() // before the schedule, so that the next backup replaces it
 			s.plan.Every = day
 			s.must(s.mgr.Change(s.plan, true))
-			s.backUp()
 
 			s.put(10)
 			plan := s.plan

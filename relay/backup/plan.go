@@ -137,6 +137,12 @@ type Kept struct {
 	// revocation. It does not count toward the number of backups to keep.
 	Interim bool `json:"interim,omitzero"`
 
+	// Extra means that the owner ordered it between two backups of the schedule. It displaces none
+	// of them, unless the destination is full. Unscheduled means that its destination had no
+	// schedule. Earlier versions record neither, so their backups count as the schedule's.
+	Extra       bool `json:"extra,omitzero"`
+	Unscheduled bool `json:"unscheduled,omitzero"`
+
 	// Guest means that another data folder owns the backup folder. Such a backup is not
 	// listed, replaces no other, and is never pruned.
 	Guest bool `json:"-"`

@@ -31,6 +31,9 @@ type pruner struct {
 
 	identity string // the accepted relay ID if the relay has another ID, or ""
 
+	// full means that a backup needs room. Extra backups then count like those of the schedule.
+	full bool
+
 	// crowded means that a regular backup needs room. The newest backup then counts toward the plan
 	// even if it is an interim backup. Otherwise its extra place could block the schedule for ever.
 	crowded bool
@@ -105,6 +108,11 @@ func (p *pruner) isRemnant(ctx context.Context, e entry) bool {
 // result keeps it. So a faulty backup takes no place of a better backup, and expires with its period.
 func (p *pruner) superseded(m marker, plan Plan) (names []string) {
 	all := m.own()
+	if p.full {
+		for i := range all.Backups {
+			all.Backups[i].Extra = false
+		}
+	}
 	if p.crowded && len(all.Backups) > 0 {
 		all.Backups[len(all.Backups)-1].Interim = false
 	}

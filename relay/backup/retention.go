@@ -51,16 +51,16 @@ func (mgr *Manager) prunePlan(r *run) Plan {
 func (m marker) history() (backups []retention.Backup) {
 	for _, e := range slices.Backward(m.Backups) {
 		if !e.Other {
-			backups = append(backups, retention.Backup{Made: e.Made, Skew: e.Skew, Interim: e.Interim, Incomplete: e.LostBlobs > 0 || len(e.Lacking) > 0})
+			backups = append(backups, retention.Backup{Made: e.Made, Skew: e.Skew, Interim: e.Interim, Extra: e.Extra, Incomplete: e.LostBlobs > 0 || len(e.Lacking) > 0})
 		}
 	}
 	return backups
 }
 
-// hasRegularWithin reports whether the newest backup that is no interim backup is younger than age.
+// hasRegularWithin reports whether the newest backup that is neither interim nor extra is younger than age.
 func (m marker) hasRegularWithin(age time.Duration) bool {
 	for _, b := range m.history() {
-		if !b.Interim {
+		if !b.Interim && !b.Extra {
 			return clock.Now().Sub(b.Made).Abs() < age
 		}
 	}

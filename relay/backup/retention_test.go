@@ -138,13 +138,7 @@ func TestInterimBackupsReplaceEachOther(t *testing.T) {
 		}
 		want := func(names ...string) {
 			t.Helper()
-			var got []string
-			for _, k := range slices.Backward(mgr.State().Kept) {
-				got = append(got, k.Name)
-			}
-			if !slices.Equal(got, names) {
-				t.Fatalf("kept %v, want %v", got, names)
-			}
+			wantKept(t, mgr, names...)
 		}
 
 		first := regular()
@@ -184,4 +178,82 @@ func TestInterimBackupOnFullDisk(t *testing.T) {
 			t.Errorf("got %+v, want only the newest backup", kept)
 		}
 	})
+}
+
+// wantKept checks the names of the plan's backups, oldest first.
+func wantKept(t *testing.T, mgr *backup.Manager, names ...string) {
+	t.Helper()
+	var got []string
+	for _, k := range slices.Backward(mgr.State().Kept) {
+		got = append(got, k.Name)
+	}
+	if !slices.Equal(got, names) {
+		t.Fatalf("kept %v, want %v", got, names)
+	}
+}
+
+func TestExtraBackupsDisplaceNoScheduledBackup(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const day = 24 * time.Hour
+		plan := backup.Plan{Folder: t.TempDir(), Keep: 2}
+		mgr := newManager(t, newStore(t), plan)
+		prepareFolder(t, mgr)
+		byHand := func(after time.Duration) string {
+			time.Sleep(after)
+			return backUp(t, mgr, "").Name
+		}
+		schedule := func(every time.Duration) {
+			plan.Every = every
+			if err := mgr.Change(plan, false); err != nil {
+				t.Fatal(err)
+			}
+		}
+
+		// The backup that starts the schedule is the schedule's, however young the last one is.
+		byHand(0)
+		before := byHand(time.Minute)
+		schedule(day)
+		first := byHand(time.Minute)
+		for range 3 {
+			wantKept(t, mgr, before, first, byHand(time.Minute), byHand(time.Minute))
+		}
+
+		stop := start(t, mgr)
+		advance(mgr, day+time.Minute)
+		second := mgr.State().Kept[0].Name
+		wantKept(t, mgr, first, second, byHand(time.Minute), byHand(time.Minute))
+		stop()
+
+		// Backups by hand that keep postponing the schedule take its place once in each interval.
+		byHand(day * 3 / 4)
+		third := byHand(day * 3 / 4)
+		wantKept(t, mgr, second, third, byHand(day*3/4))
+
+		schedule(0)
+		wantKept(t, mgr, byHand(time.Minute), byHand(time.Minute))
+	})
+}
+
+// The places of extra backups must not keep any kind of backup from fitting.
+func TestExtraBackupsOnFullDisk(t *testing.T) {
+	for _, interim := range []bool{false, true} {
+		synctest.Test(t, func(t *testing.T) {
+			l := newLibrary(t, backup.Plan{Every: time.Hour, Keep: 1, Incremental: true})
+			l.put(100)
+			scheduled := l.backUp()
+			extra := l.backUp()
+			wantKept(t, l.mgr, scheduled.Name, extra.Name)
+
+			l.free = 0
+			l.put(100)
+			var err error
+			if interim {
+				_, err = l.mgr.BackUpInterim(t.Context())
+			} else {
+				_, err = l.mgr.BackUp(t.Context(), "", nil)
+			}
+			wantError[*backup.NoSpaceError](t, err)
+			wantKept(t, l.mgr, extra.Name)
+		})
+	}
 }

@@ -219,6 +219,21 @@ func (r *run) isInterim(ctx context.Context) bool {
 	return err != nil || m.hasRegularWithin(r.plan.Every) // in doubt, it displaces no backup
 }
 
+// hasSchedule reports whether r writes to a destination with scheduled backups.
+func (r *run) hasSchedule() bool { return !r.chosen && r.plan.Every > 0 }
+
+// isExtra reports whether r makes an extra backup. A backup by hand counts as the schedule's if it
+// starts the schedule, or if the schedule has had no backup for an interval.
+func (r *run) isExtra(ctx context.Context) bool {
+	if r.scheduled || r.interim || !r.hasSchedule() {
+		return false
+	}
+
+	m, err := r.dest.readMarker(ctx)
+	scheduled := m.filter(func(e entry) bool { return !e.Unscheduled })
+	return err == nil && scheduled.hasRegularWithin(r.plan.Every)
+}
+
 // create prepares the destination if needed and writes one backup.
 func (mgr *Manager) create(ctx context.Context, r *run, progress Progress) (Kept, error) {
 	p := r.plan
@@ -241,6 +256,8 @@ func (mgr *Manager) create(ctx context.Context, r *run, progress Progress) (Kept
 	maker.reread = r.reread
 	maker.noNewPacks = r.wasFull
 	maker.interim = r.interim
+	maker.extra = r.isExtra(ctx)
+	maker.unscheduled = !r.hasSchedule()
 	if r.damage != nil {
 		maker.suspectBlobs = r.damage.Blobs
 	}
@@ -298,7 +315,8 @@ func (mgr *Manager) logFindings(r *run, findings []string) {
 // some data stays, as a sentence.
 func (mgr *Manager) prune(ctx context.Context, r *run, made string, spare blobstore.Inventory) (deleted int, note string) {
 	p := mgr.newPruner(r.dest)
-	p.crowded = made == "" && !r.interim
+	p.full = made == ""
+	p.crowded = p.full && !r.interim
 
 	var backupsErr error
 	if !r.chosen && !r.reread {

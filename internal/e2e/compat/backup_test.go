@@ -78,13 +78,13 @@ func testReleasedBackups(t *testing.T, d destination) {
 		return output
 	}
 
-	wantLastTwo := func() {
+	wantLast := func(n int) {
 		t.Helper()
-		want := slices.Sorted(slices.Values(names[len(names)-2:]))
+		want := slices.Sorted(slices.Values(names[len(names)-n:]))
 		if got := backupNames(d.list()); !slices.Equal(got, want) {
 			t.Fatalf("got backups %q, want %q", got, want)
 		}
-		wantPhotos(t, d.list(), 2)
+		wantPhotos(t, d.list(), n)
 	}
 
 	wantRestore := func(i int) {
@@ -110,7 +110,7 @@ func testReleasedBackups(t *testing.T, d destination) {
 	backUp(released, append(d.flags, "--every", "24h", "--keep", "2", "--incremental", "--recipient", key.Recipient().String())...)
 	releasedOutput := backUp(released)
 	stop()
-	wantLastTwo()
+	wantLast(2)
 	wantRestore(0)
 
 	current.serve(t)
@@ -118,7 +118,7 @@ func testReleasedBackups(t *testing.T, d destination) {
 	if released.isNewestRelease() {
 		wantMembers(t, "backup --json", releasedOutput, currentOutput)
 	}
-	wantLastTwo()
+	wantLast(3) // the release's backups count as scheduled
 	wantRestore(1)
 
 	// The third release's backup records no key, so it is listed for as long as it exists.
@@ -127,15 +127,17 @@ func testReleasedBackups(t *testing.T, d destination) {
 		t.Errorf("hearth recovery lists a backup with an unknown key: got %t, want %t", got, want)
 	}
 
+	current.run(t, "backup", d.address, "--every", "0") // so that backups by hand replace them
 	backUp(current)
-	wantLastTwo()
+	backUp(current)
+	wantLast(2)
 	if listsUnknownKey() {
 		t.Error("hearth recovery lists a deleted backup")
 	}
 	wantRestore(3)
 }
 
-// The current program continues the release's list of backups.
+// The current program continues the release's list of backups, which all count as scheduled.
 func TestReleasedBackupList(t *testing.T) {
 	t.Parallel()
 	released, current := programsAfterFifthRelease(t)
@@ -149,8 +151,8 @@ func TestReleasedBackupList(t *testing.T) {
 		stop()
 
 		names := backupNames(folderSizes(t, dir))
-		if len(names) != min(i+1, 2) {
-			t.Fatalf("backup %d left %q, want the last two", i+1, names)
+		if len(names) != i+1 {
+			t.Fatalf("backup %d left %q, want both of the release's backups beside one by hand", i+1, names)
 		}
 
 		restored := current.on(t.TempDir())

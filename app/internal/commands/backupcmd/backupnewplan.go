@@ -8,8 +8,7 @@ import (
 )
 
 // A new incremental schedule without numbers of its own gets the recommended retention, as in the
-// window. Under "the last 7", seven backups by hand would displace a week of scheduled backups.
-// A full schedule does not get it, because each of about 21 backups would hold all files.
+// window. A full schedule does not get it, because each of about 21 backups would hold all files.
 //
 // The retention follows in a second change, because the saved destination may remember higher numbers.
 
