@@ -122,11 +122,6 @@ func (b *blobJob) isDue(copies blobstore.Store, id protocol.BlobID) bool {
 	return b.reread || binary.BigEndian.Uint64(id[:])%period == b.runs%period || slices.Contains(b.recheck, id)
 }
 
-// isPackDue reports whether this run rereads both copies of a pack.
-func (b *blobJob) isPackDue(copies blobstore.Store, p archive.Pack) bool {
-	return b.isDue(copies, p.Copies[0]) || slices.Contains(b.recheck, p.Copies[1])
-}
-
 // startStream writes the record of a stream and its blobs. Read s first: a client stores a
 // blob before it announces it, so the inventory then has every blob that the entries need.
 func (j *job) startStream(ctx context.Context, w *archive.Writer, s store.Stream) error {

@@ -81,7 +81,8 @@ type entry struct {
 	// Loss is a digest of the blobs that the backup lacks: their IDs, and the sizes of their remains.
 	Loss uint64 `json:"loss,omitzero,string"`
 
-	// DamagedCopies lists lost blobs whose copy in backup-blobs is damaged too.
+	// DamagedCopies lists lost blobs whose copy in backup-blobs is damaged too, and the packs at which
+	// a reread must resume.
 	DamagedCopies []protocol.BlobID `json:"damaged_copies,omitempty"`
 
 	// Heads has the heads of the backup's synced folders and recovery streams, by headKey. Earlier

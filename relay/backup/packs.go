@@ -36,6 +36,8 @@ type packJob struct {
 	storedSize uint64                    // of their copies, in bytes
 	entryBytes uint64                    // of their entries' data
 	damaged    int                       // copies that were found damaged or missing
+
+	rereadRest bool // an earlier pack of the current stream was suspect
 }
 
 // needed returns the packs of s that the backup's file refers to.
@@ -88,14 +90,15 @@ func (j *job) storePacks(ctx context.Context, copies *blobstore.Listing) error {
 		if err != nil {
 			return err
 		}
-		if s.Damage != nil || !archive.FillsPack(s, archive.Start(s)) {
-			continue
-		}
 
-		err := j.storeStreamPacks(ctx, s)
+		p.rereadRest = false
+		if s.Damage == nil && archive.FillsPack(s, archive.Start(s)) {
+			err = j.storeStreamPacks(ctx, s)
+		}
 		if err != nil && !errors.Is(err, errUnstored) && !errors.Is(err, archive.ErrUnpackable) {
 			return err
 		}
+		j.postponeRereads(blobstore.StreamOf(s).Dir())
 	}
 
 	if j.dest.risk() != "" { // the bucket archives or expires old objects, and the packs are the oldest
@@ -144,6 +147,31 @@ func (j *job) storeStreamPacks(ctx context.Context, s store.Stream) error {
 	}
 }
 
+// postponeRereads makes the next backup reread the packs of a stream that this backup has left out, if
+// any of them is suspect. Otherwise the next backup would trust a pack that is known to be damaged.
+// The marker needs only the first pack, because a backup rereads all packs after a suspect pack.
+func (j *job) postponeRereads(dir string) {
+	p := &j.packs
+	rest := p.cache.packs[dir][len(p.stored[dir]):]
+	if len(rest) == 0 {
+		return
+	}
+
+	if j.blobs.reread || p.rereadRest || slices.ContainsFunc(rest, j.isSuspect) {
+		j.blobs.keepDamagedCopy(rest[0].Copies[0])
+	}
+}
+
+// isSuspect reports whether a check or a backup has asked to reread a copy of a pack.
+func (j *job) isSuspect(pack archive.Pack) bool {
+	return slices.Contains(j.blobs.recheck, pack.Copies[0]) || slices.Contains(j.blobs.recheck, pack.Copies[1])
+}
+
+// isPackDue reports whether this run rereads both copies of a pack.
+func (j *job) isPackDue(pack archive.Pack) bool {
+	return j.packs.rereadRest || j.isSuspect(pack) || j.blobs.isDue(j.packs.copies.Store, pack.Copies[0])
+}
+
 // preparePacks does what only a backup with packs needs, once.
 func (j *job) preparePacks(ctx context.Context) (err error) {
 	if j.packs.packer != nil {
@@ -167,6 +195,7 @@ func (j *job) hasPosition(ctx context.Context, s store.Stream, at archive.Positi
 func (j *job) addPack(dir string, after archive.Position, pack archive.Pack) {
 	p := &j.packs
 	p.stored[dir] = append(p.stored[dir], pack)
+	p.rereadRest = p.rereadRest || j.isSuspect(pack)
 	for _, id := range pack.Copies {
 		j.blobs.list = append(j.blobs.list, listLine(dir, id)...)
 		p.storedSize += uint64(pack.Size)
@@ -191,7 +220,7 @@ func (j *job) reusePack(ctx context.Context, s store.Stream, after archive.Posit
 		return err
 	case listed == 0: // the destination may be new
 		return errUnstored
-	case listed == len(pack.Copies) && !j.blobs.isPackDue(j.packs.copies.Store, pack):
+	case listed == len(pack.Copies) && !j.isPackDue(pack):
 		return nil
 	}
 
@@ -250,7 +279,7 @@ func (j *job) buildPack(ctx context.Context, s store.Stream, after archive.Posit
 
 	copies := j.packs.copies
 	dir := blobstore.StreamOf(s).Dir()
-	trusted := blobstore.PropertiesOf(copies.Store).MeteredReads && !j.blobs.isPackDue(copies.Store, pack)
+	trusted := blobstore.PropertiesOf(copies.Store).MeteredReads && !j.isPackDue(pack)
 	for i, id := range pack.Copies {
 		found, err := copies.Has(ctx, dir, id, int64(pack.Size))
 		if err != nil {

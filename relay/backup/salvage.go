@@ -2,6 +2,7 @@ package backup
 
 import (
 	"context"
+	"slices"
 
 	"hearth/relay/protocol"
 	"hearth/relay/store/blobstore"
@@ -35,6 +36,9 @@ func (j *job) salvage(ctx context.Context, dir string, b blobstore.Blob) ([]byte
 // keepDamagedCopy makes the next backup check a copy again. The copy stays, because it may have
 // pieces that the relay lacks.
 func (b *blobJob) keepDamagedCopy(id protocol.BlobID) {
+	if slices.Contains(b.damaged, id) {
+		return
+	}
 	if len(b.damaged) == maxDamagedCopies {
 		b.unrepaired = true
 		return
