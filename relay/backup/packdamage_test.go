@@ -1,7 +1,10 @@
 package backup_test
 
 import (
+	"io/fs"
+	"os"
 	"path"
+	"path/filepath"
 	"testing"
 
 	"hearth/relay/backup"
@@ -20,6 +23,22 @@ func (h *history) report(k backup.Kept, copies ...string) {
 	}
 }
 
+// limitDisk restarts the manager with a backup disk of this many bytes.
+func (h *history) limitDisk(size uint64) {
+	m := h.maker(relayID, "original")
+	m.Free = func(string) uint64 {
+		var used uint64
+		_ = filepath.Walk(h.folder, func(_ string, info fs.FileInfo, err error) error {
+			if err == nil && !info.IsDir() {
+				used += uint64(info.Size())
+			}
+			return nil
+		})
+		return size - min(size, used)
+	}
+	h.mgr = backup.NewManager(m, h.plan, discard(), nil)
+}
+
 // A stream's packs end at a locked damaged copy, so that backup settles the report without reaching the later packs.
 func TestDamageBehindLockedCopyIsRemembered(t *testing.T) {
 	h := newHistory(t, newProvider(t), 1)
@@ -36,4 +55,18 @@ func TestDamageBehindLockedCopyIsRemembered(t *testing.T) {
 
 	h.locked(func() { h.day = 30 })
 	h.wantCurrent(h.backUp(), 0)
+}
+
+func TestFullDiskKeepsLastBackupWithEntries(t *testing.T) {
+	h := newHistory(t, nil, 9)
+	first := h.backUp()
+	h.backUp()
+
+	h.must(os.RemoveAll(filepath.Join(h.folder, backup.BlobsFolder)))
+	h.plan.Keep = 1
+	h.limitDisk(0)
+	if _, err := h.mgr.BackUp(t.Context(), "", nil); err == nil {
+		t.Fatal("the disk has no room for a backup")
+	}
+	h.wantCurrent(first, 0)
 }

@@ -73,9 +73,12 @@ func (m marker) needsSelfContained(made time.Time) bool {
 	const layout = "2006-01"
 	month := m.own().filter(func(e entry) bool { return e.Made.UTC().Format(layout) == made.Format(layout) })
 	selfContained := month.filter(func(e entry) bool { return e.PackBytes == 0 })
-	sound := selfContained.filter(func(e entry) bool { return !e.Damaged && len(e.Lacking) == 0 })
+	sound := selfContained.filter(entry.holdsAllEntries)
 	return len(month.Backups) == 0 || len(selfContained.Backups) > 0 && len(sound.Backups) == 0
 }
+
+// holdsAllEntries reports whether a backup is self-contained, intact and omits no stream.
+func (e entry) holdsAllEntries() bool { return e.PackBytes == 0 && !e.Damaged && len(e.Lacking) == 0 }
 
 // storePacks stores the packs of all streams that are not known to be corrupt, and lists their copies.
 func (j *job) storePacks(ctx context.Context, copies *blobstore.Listing) error {

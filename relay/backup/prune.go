@@ -31,7 +31,8 @@ type pruner struct {
 
 	identity string // the accepted relay ID if the relay has another ID, or ""
 
-	// full means that a backup needs room. Extra backups then count like those of the schedule.
+	// full means that a backup needs room. Extra backups then count like those of the schedule, and
+	// no backup has just checked the packs that the remaining backups need.
 	full bool
 
 	// crowded means that a regular backup needs room. The newest backup then counts toward the plan
@@ -62,6 +63,11 @@ func (p *pruner) pruneBackups(ctx context.Context, plan Plan) error {
 
 	plan = plan.inherit(m.periods)
 	names := p.superseded(m, plan)
+	if p.full && len(names) > 0 && p.mayLackPacks(ctx, m.lastOwn()) {
+		last := m.own().filter(entry.holdsAllEntries).last()
+		names = slices.DeleteFunc(names, func(name string) bool { return name == last.Name })
+	}
+
 	var replaced []string
 	for _, e := range m.Backups {
 		if e.growth != 0 && slices.Contains(names, e.Name) && !p.isRemnant(ctx, e) {
@@ -80,6 +86,16 @@ func (p *pruner) pruneBackups(ctx context.Context, plan Plan) error {
 		recordErr = p.dest.writeMarker(ctx, m)
 	}
 	return cmp.Or(err, recordErr)
+}
+
+// mayLackPacks reports whether a backup needs packs, and any copy in its blob list may be missing.
+func (p *pruner) mayLackPacks(ctx context.Context, e entry) bool {
+	if e.PackBytes == 0 {
+		return false
+	}
+
+	c, err := compare(ctx, p.dest, e.Name, comparison{})
+	return err != nil || c.loss != ""
 }
 
 // isRemnant reports whether a resized file is the start of a backup, and not a file that the owner
