@@ -70,3 +70,14 @@ func TestFullDiskKeepsLastBackupWithEntries(t *testing.T) {
 	}
 	h.wantCurrent(first, 0)
 }
+
+// Only a backup settles a report, so the packs of its first attempt must not keep the room.
+func TestPacksThatDoNotFitAfterReport(t *testing.T) {
+	h := newHistory(t, nil, 1)
+	write(t, h.db, "noise", 5, largeEntry)
+	h.limitDisk(11 * largeEntry) // for two backups without packs
+	k := h.backUp()
+
+	h.report(k)
+	h.wantCurrent(h.backUp(), 0)
+}

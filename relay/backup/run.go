@@ -289,11 +289,11 @@ func (mgr *Manager) setProgress(done, total uint64) {
 
 // makeRoom prunes a full destination, and reports whether that deleted anything. The owner may
 // keep fewer backups now, or have deleted some. Blobs that await this backup stay. After a report of
-// damage, everything stays.
+// damage, all backups stay, but the packs of the failed attempt go.
 func (mgr *Manager) makeRoom(ctx context.Context, r *run) bool {
 	findings, err := mgr.scrub(ctx, r, "")
 	mgr.logFindings(r, findings)
-	if err != nil || !r.chosen && mgr.damageReported() {
+	if err != nil {
 		return false
 	}
 
@@ -319,7 +319,7 @@ func (mgr *Manager) prune(ctx context.Context, r *run, made string, spare blobst
 	p.crowded = p.full && !r.interim
 
 	var backupsErr error
-	if !r.chosen && !r.reread {
+	if !r.chosen && !r.reread && !mgr.damageReported() {
 		backupsErr = p.pruneBackups(ctx, mgr.prunePlan(r))
 	}
 	if backupsErr != nil {
