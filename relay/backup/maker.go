@@ -79,6 +79,7 @@ type Maker struct {
 	Idle func() bool
 
 	reread       bool              // checks the files of all earlier backups, and prunes nothing
+	displacing   bool              // see entry.Displacing
 	noNewPacks   bool              // room is short, and the file takes half as much as a pack's two copies
 	suspectBlobs []protocol.BlobID // a check has found their copies damaged
 	interim      bool              // the owner has not ordered this backup
@@ -171,6 +172,8 @@ func (m Maker) backUp(ctx context.Context, d destination, p Plan, mayVisit bool,
 			blobs:      blobJob{runs: marker.Runs, copied: uploaded, recheck: recheck, reread: reread},
 		}
 		j.packs.selfContained = marker.needsSelfContained(j.createdAt)
+		j.displacing = m.displacing && !j.packs.selfContained
+		j.packs.rereadAll = j.displacing && !marker.lastOwn().Displacing
 
 		k, err := j.attempt(ctx, copies)
 		switch {
@@ -301,6 +304,7 @@ func (j *job) attempt(ctx context.Context, copies *blobstore.Listing) (k Kept, e
 		Empty:         !j.hasData && len(j.omitted) == 0,
 		Loss:          j.blobs.lossDigest,
 		DamagedCopies: j.blobs.damaged,
+		Displacing:    j.displacing,
 		Heads:         j.heads,
 	}
 	if k.Encrypted {

@@ -85,6 +85,10 @@ type entry struct {
 	// a reread must resume.
 	DamagedCopies []protocol.BlobID `json:"damaged_copies,omitempty"`
 
+	// Displacing means that the plan no longer keeps the newest self-contained backup. Only the first
+	// such backup rereads all packs, because a retention lock may delay the deletion for weeks.
+	Displacing bool `json:"displacing,omitzero"`
+
 	// Heads has the heads of the backup's synced folders and recovery streams, by headKey. Earlier
 	// releases record 0 for a folder.
 	Heads map[string]uint64 `json:"heads,omitzero"`

@@ -57,6 +57,38 @@ func TestDamageBehindLockedCopyIsRemembered(t *testing.T) {
 	h.wantCurrent(h.backUp(), 0)
 }
 
+// Without monthly backups, the last backup that needs no pack expires too.
+func TestPacksAreRereadBeforeLastSelfContainedBackupGoes(t *testing.T) {
+	inBothPlaces(t, 2, func(h *history) {
+		first := h.backUp()
+		for _, name := range h.copies(h.backUp()) {
+			h.flip(name)
+		}
+
+		k := h.backUp()
+		h.wantCurrent(k, 0)
+		if h.stored()[first.Name] != nil || len(k.Findings) != 1 {
+			h.Errorf("the first backup must go, and the damage must be reported: %+v", k)
+		}
+	})
+}
+
+func TestLockedBackupCausesOneReread(t *testing.T) {
+	const backups = 4
+	h := newHistory(t, newProvider(t), 1)
+	h.locked(func() { h.lockDays = 30 })
+	copies := h.copies(h.backUp())
+	for range backups {
+		h.backUp()
+	}
+
+	for _, name := range copies {
+		if reads := h.reads[prefix+name]; reads < 1 || reads > 2 { // its turn may come too
+			t.Errorf("%s was read %d times in %d backups, want once", name, reads, backups)
+		}
+	}
+}
+
 func TestFullDiskKeepsLastBackupWithEntries(t *testing.T) {
 	h := newHistory(t, nil, 9)
 	first := h.backUp()

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/dustin/go-humanize/english"
 
@@ -37,7 +36,8 @@ type packJob struct {
 	entryBytes uint64                    // of their entries' data
 	damaged    int                       // copies that were found damaged or missing
 
-	rereadRest bool // an earlier pack of the current stream was suspect
+	rereadAll  bool
+	rereadRest bool // the remaining packs of the current stream are due
 }
 
 // needed returns the packs of s that the backup's file refers to.
@@ -66,20 +66,6 @@ func (p *packJob) findings() []string {
 	return []string{count + " damaged or missing, and this backup does not depend on the damaged data; check the disk or bucket"}
 }
 
-// needsSelfContained reports whether a backup made at this time must hold all its entries itself.
-// That is true for the first backup of a month, and again while that backup is damaged or incomplete.
-// So the backups do not all depend on the same packs.
-func (m marker) needsSelfContained(made time.Time) bool {
-	const layout = "2006-01"
-	month := m.own().filter(func(e entry) bool { return e.Made.UTC().Format(layout) == made.Format(layout) })
-	selfContained := month.filter(func(e entry) bool { return e.PackBytes == 0 })
-	sound := selfContained.filter(entry.holdsAllEntries)
-	return len(month.Backups) == 0 || len(selfContained.Backups) > 0 && len(sound.Backups) == 0
-}
-
-// holdsAllEntries reports whether a backup is self-contained, intact and omits no stream.
-func (e entry) holdsAllEntries() bool { return e.PackBytes == 0 && !e.Damaged && len(e.Lacking) == 0 }
-
 // storePacks stores the packs of all streams that are not known to be corrupt, and lists their copies.
 func (j *job) storePacks(ctx context.Context, copies *blobstore.Listing) error {
 	p := &j.packs
@@ -94,7 +80,7 @@ func (j *job) storePacks(ctx context.Context, copies *blobstore.Listing) error {
 			return err
 		}
 
-		p.rereadRest = false
+		p.rereadRest = p.rereadAll
 		if s.Damage == nil && archive.FillsPack(s, archive.Start(s)) {
 			err = j.storeStreamPacks(ctx, s)
 		}

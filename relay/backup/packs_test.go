@@ -246,11 +246,7 @@ func TestLostPack(t *testing.T) {
 		}
 		h.wantCurrent(first, 0)
 
-		var id protocol.BlobID
-		h.must(id.UnmarshalText([]byte(path.Base(copies[3]))))
-		if !h.mgr.ReportDamage("", k.Name, []protocol.BlobID{id}) {
-			h.Fatal("the report was not taken")
-		}
+		h.report(k, copies[3])
 		h.backUp()
 		h.wantCurrent(k, 0)
 

@@ -111,17 +111,20 @@ func (ps *PackSource) find(ctx context.Context, f *foundPack, size int) (err err
 		sealed, readErr := blobstore.Read(ctx, ps.copies, f.dir, id, buffer)
 		if readErr == nil {
 			f.sound = i
+			ps.noteDamage(f.copies[:i]...)
 			return ps.keep(f, sealed)
 		}
-
-		ps.noteDamage(id)
 		if !isLost(readErr) {
 			err = cmp.Or(err, readErr)
 		}
 	}
+	if err != nil {
+		return err
+	}
 
 	f.sound = -1
-	return err
+	ps.noteDamage(f.copies[:]...)
+	return nil
 }
 
 // isLost reports whether the error of [blobstore.Read] means that a copy is corrupt or missing,
@@ -144,10 +147,10 @@ func (ps *PackSource) keep(f *foundPack, sealed []byte) error {
 	return err
 }
 
-func (ps *PackSource) noteDamage(id protocol.BlobID) {
+func (ps *PackSource) noteDamage(ids ...protocol.BlobID) {
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
-	ps.damaged = append(ps.damaged, id)
+	ps.damaged = append(ps.damaged, ids...)
 }
 
 // Read implements [archive.PackSource].

@@ -64,8 +64,8 @@ func (p *pruner) pruneBackups(ctx context.Context, plan Plan) error {
 	plan = plan.inherit(m.periods)
 	names := p.superseded(m, plan)
 	if p.full && len(names) > 0 && p.mayLackPacks(ctx, m.lastOwn()) {
-		last := m.own().filter(entry.holdsAllEntries).last()
-		names = slices.DeleteFunc(names, func(name string) bool { return name == last.Name })
+		last := m.lastSelfContained()
+		names = slices.DeleteFunc(names, func(name string) bool { return name == last })
 	}
 
 	var replaced []string

@@ -258,6 +258,7 @@ func (mgr *Manager) create(ctx context.Context, r *run, progress Progress) (Kept
 	maker.interim = r.interim
 	maker.extra = r.isExtra(ctx)
 	maker.unscheduled = !r.hasSchedule()
+	maker.displacing = mgr.displacesSelfContained(ctx, r, maker.extra)
 	if r.damage != nil {
 		maker.suspectBlobs = r.damage.Blobs
 	}
