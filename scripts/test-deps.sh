@@ -13,7 +13,7 @@ link=$1 python=$2
 tools=(python3 python3-venv git curl jq openssl e2fsprogs exfat-fuse exfatprogs iproute2 strace xvfb openbox xdotool wmctrl xclip x11-utils x11-xserver-utils
 	imagemagick tesseract-ocr libgl1-mesa-dri fonts-dejavu-core dbus-daemon chromium libnss3-tools litmus rclone zsh fish)
 servers=(avahi-daemon avahi-utils mosquitto mosquitto-clients nginx prometheus-alertmanager)
-requirements=(zeroconf==0.154.1 ifaddr==0.2.0 websockets==17.4 openapi-spec-validator==0.9.0 mcp==2.4.1)
+requirements=(zeroconf==0.154.1 ifaddr==0.2.0 websockets==17.4 openapi-spec-validator==0.9.0 mcp==2.4.1 cryptography==51.0.1)
 programs=(avahi-daemon avahi-browse mosquitto mosquitto_pub mosquitto_sub nginx prometheus-alertmanager)
 
 # Chromium depends on a session bus. Debian's default one brings systemd and the system bus.

@@ -1,6 +1,6 @@
 """Verify archives against docs/protocol/archive.md, independently of the Go code.
 
-Prints one JSON line per file with its streams or the reason it is invalid.
+Prints one JSON line per file: its intact streams and those that lost a pack, or the reason it is invalid.
 """
 
 import hashlib
@@ -11,7 +11,11 @@ import struct
 import sys
 from collections.abc import Iterator
 from compression import zstd
+from pathlib import Path
 from typing import Any
+
+from cryptography.exceptions import InvalidTag
+from cryptography.hazmat.primitives.ciphers.aead import ChaCha20Poly1305
 
 
 class FormatError(Exception):
@@ -94,6 +98,32 @@ def envelope(data: bytes) -> dict[str, Any]:
     return e
 
 
+MAX_COPY = 16 << 20
+
+
+class Pack:
+    def __init__(self, record: bytes) -> None:
+        b = Reader(record)
+        self.end: tuple[int, int, bytes, int] = struct.unpack(">QI32sQ", b.take(52))
+        self.size = b.number(4)
+        self.key = b.take(32)
+        self.ids = [b.take(32).hex(), b.take(32).hex()]
+        self.rest = b.take(b.left())
+        require(self.size == MAX_COPY or self.size < MAX_COPY and not self.rest, "invalid pack size")
+
+    def content(self, folder: Path) -> bytes | None:
+        """Decrypt the first intact copy in a stream's folder. Return None if both are lost."""
+        for number, copy_id in enumerate(self.ids):
+            try:
+                copy = (folder / copy_id[:2] / copy_id).read_bytes()
+            except OSError:
+                continue
+            if hashlib.sha256(copy).hexdigest() == copy_id:
+                require(len(copy) == self.size, "wrong size of a copy")
+                return ChaCha20Poly1305(self.key).decrypt(number.to_bytes(12), copy, None) + self.rest
+        return None
+
+
 class Stream:
     def __init__(self, record: bytes) -> None:
         self.record = json.loads(record)
@@ -104,13 +134,31 @@ class Stream:
         self.time = ""
         self.batch_ended = True
         self.last_blob = b""
+        self.packed = 0  # the last position in a pack
+        self.lost = False
+
+    def unpack(self, packs: list[Pack], beside: Path) -> None:
+        name = "{space}/{name}/{identity}".format_map(self.record)
+        folder = beside / "backup-blobs" / hashlib.sha256(name.encode()).hexdigest()[:32]
+        for pack in packs:
+            content = pack.content(folder)
+            if content is None:
+                self.lost = True
+                return
+            block = expand(content)
+            while block.left():
+                kind, body = record(block)
+                require(kind == "L", "misplaced record in a pack")
+                self.segment(body, bare=True)
+            require((self.seq, self.epoch, self.link, self.bytes) == pack.end, "entries do not match the pack record")
+            self.packed = self.seq
 
     def blob(self, record: bytes) -> None:
         b = Reader(record)
         blob_id = b.take(32)
         size, stored, embedded = struct.unpack(">QQB", b.take(17))
         content = b.take(b.left())
-        require(self.record.get("blobs") and self.record["kind"] == "entries" and self.seq == 0, "misplaced blob")
+        require(self.record.get("blobs") and self.record["kind"] == "entries" and (self.lost or self.seq == self.packed), "misplaced blob")
         require(blob_id > self.last_blob and size <= 16 << 20 and stored < 253402300800000, "invalid blob header")
         if embedded == 1:
             require(len(content) == size and hashlib.sha256(content).digest() == blob_id, "wrong blob content")
@@ -121,6 +169,8 @@ class Stream:
         self.last_blob = blob_id
 
     def segment(self, record: bytes, bare: bool) -> None:
+        if self.lost:
+            return
         b = Reader(record)
         first, count, size, written = struct.unpack(">QQQQ", b.take(32))
         require(first == self.seq + 1 and count > 0 and written < 253402300800000, "invalid segment header")
@@ -147,6 +197,8 @@ class Stream:
         self.time = time
 
     def end(self) -> None:
+        if self.lost:
+            return
         got = {"head": self.seq, "epoch": self.epoch, "link": self.link.hex(), "bytes": self.bytes}
         require(self.batch_ended and self.seq > 0 and all(self.record[k] == v for k, v in got.items()), "entries do not match the stream record")
 
@@ -177,7 +229,7 @@ def records(b: Reader, version: int) -> Iterator[tuple[str, bytes]]:
     """Yield the records of a file, and those of a block in its place."""
     while True:
         kind, body = record(b)
-        if kind != "Z" or version != 4:
+        if kind != "Z" or version < 4:
             yield kind, body
             continue
         block = expand(body)
@@ -187,21 +239,29 @@ def records(b: Reader, version: int) -> Iterator[tuple[str, bytes]]:
             yield kind, body
 
 
-def read(data: bytes) -> list[list[str | int]]:
+def read(path: Path) -> dict[str, Any]:
+    data = path.read_bytes()
     b = Reader(data)
-    require(re.fullmatch(b"HEARTH-ARCHIVE[\1-\4]\n", b.take(16)), "invalid archive")
+    require(re.fullmatch(b"HEARTH-ARCHIVE[\1-\5]\n", b.take(16)), "invalid archive")
     version = data[14]
-    known = {1: "MFSR", 2: "MFTCSRA", 3: "MFTCSBRA", 4: "MFTCSBRLA"}[version]
-    streams, kinds, types, spaces = [], "", set(), False
+    known = {1: "MFSR", 2: "MFTCSRA", 3: "MFTCSBRA", 4: "MFTCSBRLA", 5: "MFTCPSBRLA"}[version]
+    streams: list[Stream] = []
+    packs: list[Pack] = []
+    types: set[tuple[str, str]] = set()
+    kinds, spaces = "", False
     for kind, body in records(b, version):
+        require(not packs or kind in "PS", "packs without a stream")
         if kind == "E":
             break
         require((kind == "M") == (kinds == "") and kind in known and (kind not in "FTC" or not streams), "misplaced record")
         kinds += kind
         if kind == "M":
             manifest = json.loads(body)
-            needed = 4 if manifest.get("compressed") else 3 if manifest.get("blobs") else 2
+            needed = 5 if manifest.get("packed") else 4 if manifest.get("compressed") else 3 if manifest.get("blobs") else 2
             require(max(version, 2) == needed, "the version does not match the manifest")
+            require(version < 5 or manifest.get("compressed"), "packs without compression")
+        elif kind == "P":
+            packs.append(Pack(body))
         elif kind == "B":
             require(streams and manifest.get("blobs"), "misplaced blob")
             streams[-1].blob(body)
@@ -226,6 +286,8 @@ def read(data: bytes) -> list[list[str | int]]:
             if streams:
                 streams[-1].end()
             streams.append(Stream(body))
+            streams[-1].unpack(packs, path.parent)
+            packs = []
         else:
             require(streams and kinds[-2:-1] != "A", "misplaced segment")
             streams[-1].segment(body, kind == "L")
@@ -235,12 +297,14 @@ def read(data: bytes) -> list[list[str | int]]:
     require(hashlib.sha256(data[:b.at - 32]).digest() == body[8:] and not b.left(), "checksum mismatch or trailing data")
     names = [(s.record["space"], s.record["name"]) for s in streams]
     require(len(set(names)) == len(names), "duplicate stream")
-    return [[s.record["name"], s.seq, s.link.hex()] for s in streams]
+    return {
+        "streams": [[s.record["name"], s.seq, s.link.hex()] for s in streams if not s.lost],
+        "lost": [s.record["name"] for s in streams if s.lost],
+    }
 
 
 for path in sys.argv[1:]:
     try:
-        with open(path, "rb") as f:
-            print(json.dumps({"streams": read(f.read())}))
-    except (FormatError, ValueError, KeyError, IndexError, EOFError, zstd.ZstdError) as reason:
-        print(json.dumps({"bad": str(reason)}))
+        print(json.dumps(read(Path(path))))
+    except (FormatError, ValueError, KeyError, IndexError, EOFError, zstd.ZstdError, InvalidTag) as reason:
+        print(json.dumps({"bad": repr(reason)}))
