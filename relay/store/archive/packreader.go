@@ -139,7 +139,12 @@ func (r *Reader) readPacked() (Record, error) {
 
 // expandPack decrypts and expands a copy of the next pack.
 func (r *Reader) expandPack(i int, sealed []byte) error {
-	block, err := r.packs.unread[0].open(i, sealed)
+	p := r.packs.unread[0]
+	if len(sealed) != int(p.Size) {
+		return r.corrupt(nil, "a pack of stream %q does not match its record", r.stream.Name)
+	}
+
+	block, err := p.open(i, sealed)
 	if err != nil {
 		return r.corrupt(err, "the key of a pack of stream %q is wrong", r.stream.Name)
 	}
