@@ -2,6 +2,7 @@ package archive_test
 
 import (
 	"bytes"
+	"context"
 	"crypto/sha256"
 	"errors"
 	"fmt"
@@ -118,7 +119,10 @@ func event(stream string, seq uint64, id string, ts time.Time, event string) []b
 }
 
 // write encodes the archive.
-func (m contents) write(t fataler) []byte {
+func (m contents) write(t fataler) []byte { return m.writeWithPacks(t, nil) }
+
+// writeWithPacks is like write. packs holds the packs of each stream by its name.
+func (m contents) writeWithPacks(t fataler, packs map[string][]archive.Pack) []byte {
 	var out bytes.Buffer
 	w, err := archive.NewWriter(&out, m.Manifest)
 	for _, f := range m.Files {
@@ -131,6 +135,9 @@ func (m contents) write(t fataler) []byte {
 		err = errors.Join(err, w.Command(c))
 	}
 	for i, s := range m.Streams {
+		for _, p := range packs[s.Name] {
+			err = errors.Join(err, w.Pack(p))
+		}
 		if blobs, enabled := m.Blobs[s.Name]; enabled {
 			err = errors.Join(err, w.BlobStream(s))
 			for _, b := range blobs {
@@ -139,9 +146,7 @@ func (m contents) write(t fataler) []byte {
 		} else {
 			err = errors.Join(err, w.Stream(s))
 		}
-		for _, r := range m.Segments[i] {
-			err = errors.Join(err, w.Segment(r))
-		}
+		err = errors.Join(err, w.Entries(context.Background(), segmentList(m.Segments[i]), s, func(store.Segment) error { return nil }))
 		for _, c := range m.Automation[i] {
 			err = errors.Join(err, w.Automation(c))
 		}
@@ -155,20 +160,37 @@ func (m contents) write(t fataler) []byte {
 	return out.Bytes()
 }
 
+// segmentList is the source of one stream. It returns two segments at a time.
+type segmentList []store.Segment
+
+func (l segmentList) Segments(_ context.Context, _ store.Ref, after, head uint64) ([]store.Segment, error) {
+	list := slices.DeleteFunc(slices.Clone(l), func(r store.Segment) bool { return r.First <= after || r.First > head })
+	if len(list) == 0 {
+		return nil, errNoSegments
+	}
+	return list[:min(len(list), 2)], nil
+}
+
+var errNoSegments = errors.New("entries are missing")
+
 type fataler interface{ Fatal(args ...any) }
 
-// read decodes an archive.
-func read(in io.Reader) (m contents, err error) {
+// read decodes an archive without packs.
+func read(in io.Reader) (contents, error) {
 	r, err := archive.NewReader(in)
 	if err != nil {
-		return m, err
+		return contents{}, err
 	}
-	m.Manifest = r.Manifest()
+	return readRecords(r)
+}
+
+func readRecords(r *archive.Reader) (m contents, err error) {
 	m.Blobs = make(map[string][]archive.Blob)
 	for {
 		record, err := r.Next()
 		switch {
 		case errors.Is(err, io.EOF):
+			m.Manifest = r.Manifest()
 			return m, nil
 		case err != nil:
 			return m, err
@@ -289,10 +311,26 @@ func FuzzReader(f *testing.F) {
 	for _, data := range invalidBlocks(f) {
 		f.Add(data)
 	}
-	f.Fuzz(func(t *testing.T, data []byte) {
-		_, err := read(bytes.NewReader(data))
+
+	copies := packCopies{}
+	f.Add(validPacks(f, copies))
+	for _, data := range invalidPacks(f, copies) {
+		f.Add(data)
+	}
+	f.Fuzz(func(t *testing.T, data []byte) { wantValidOrCorrupt(t, data, copies) })
+}
+
+// wantValidOrCorrupt reads an archive with its packs and without, and allows no other error than corruption.
+func wantValidOrCorrupt(t *testing.T, data []byte, copies packCopies) {
+	t.Helper()
+	_, _, usedErr := copies.read(data)
+	_, skippedErr := readWithoutPacks(data)
+	for _, err := range []error{usedErr, skippedErr} {
 		if _, isCorrupt := errors.AsType[*archive.CorruptError](err); err != nil && !isCorrupt {
 			t.Fatal(err)
 		}
-	})
+	}
+	if usedErr == nil && skippedErr != nil {
+		t.Fatalf("valid only with its packs: %v", skippedErr)
+	}
 }
