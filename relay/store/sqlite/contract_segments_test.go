@@ -68,3 +68,46 @@ func testSegments(t *testing.T, open opener) {
 	_, err = s.Segments(t.Context(), named("none"), 0, 1)
 	wantEqualError(t, err, &store.NotFoundError{Ref: named("none")})
 }
+
+// A pack may end within a segment, because a restore or a repair draws other boundaries.
+func testSegmentsFromTheMiddle(t *testing.T, open opener) {
+	s := start(t, open)
+	ref := named("notes")
+	var heads []uint64
+	for i, b := range []protocol.Batch{batch(0, "a", "bb", "ccc"), batch(1, "dddd"), batch(1, "e", "", "ff", "g")} {
+		if _, err := s.Append(t.Context(), store.Append{Ref: ref, Batch: b, Writer: fmt.Sprint(i)}); err != nil {
+			t.Fatal(err)
+		}
+		heads = append(heads, uint64(len(s.readAll(t, ref, protocol.MaxPageEntries))))
+	}
+
+	all := s.readAll(t, ref, protocol.MaxPageEntries)
+	for _, head := range heads {
+		for after := range head {
+			segments, err := s.Segments(t.Context(), ref, after, head)
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			var got []protocol.Entry
+			for _, r := range segments {
+				record, err := s.Record(t.Context(), ref, r.First)
+				if err != nil {
+					t.Fatal(err)
+				}
+
+				want := store.Segment{First: after + uint64(len(got)) + 1, WrittenAt: record.WrittenAt, Writer: record.Writer, Wire: r.Wire}
+				for e, err := range (store.Page{Wire: [][]byte{r.Wire}}).All() {
+					if err != nil {
+						t.Fatal(err)
+					}
+					got = append(got, e)
+					want.Count++
+					want.Bytes += len(e.Data)
+				}
+				equal(t, fmt.Sprintf("segment in (%d, %d]", after, head), want, r)
+			}
+			equal(t, fmt.Sprintf("entries in (%d, %d]", after, head), all[after:head], got)
+		}
+	}
+}

@@ -53,6 +53,7 @@ func runContract(t *testing.T, open opener) {
 		{"Record", testRecord},
 		{"Epochs", testEpochs},
 		{"Segments", testSegments},
+		{"SegmentsFromTheMiddle", testSegmentsFromTheMiddle},
 		{"Restore", testRestore},
 		{"RestoreExtends", testRestoreExtends},
 		{"RestoreEvents", testRestoreEvents},
