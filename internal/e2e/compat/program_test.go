@@ -58,6 +58,9 @@ const (
 	// eleventhRelease has no lasting refusals, kept ignore rules, dated markers or mount points. It
 	// does not record that backups are encrypted, or that a recovery key was replaced.
 	eleventhRelease = "9c6f88b7"
+
+	// twelfthRelease is the last one without packs.
+	twelfthRelease = "586a1b78"
 )
 
 // program is one build of Hearth with its own data folder.
@@ -214,6 +217,16 @@ func programsOfSecondRelease(t *testing.T) (released, current *program) {
 	released, current = programs(t)
 	if !released.isSecondRelease() {
 		t.Skip("only the second release has this limit")
+	}
+	return released, current
+}
+
+// programsOfTwelfthRelease is like programs, but skips the test for every other release.
+func programsOfTwelfthRelease(t *testing.T) (released, current *program) {
+	t.Helper()
+	released, current = programs(t)
+	if filepath.Base(released.build) != twelfthRelease {
+		t.Skip("only the last release without packs is checked")
 	}
 	return released, current
 }
