@@ -36,7 +36,7 @@ type PackSource struct {
 	spooled int64
 
 	mu      sync.Mutex
-	found   map[protocol.BlobID]*foundPack // by the ID of the first copy
+	found   map[blobstore.Key]*foundPack // by the first copy
 	damaged []protocol.BlobID
 	buffer  bytes.Buffer
 }
@@ -47,6 +47,10 @@ type foundPack struct {
 	copies [2]protocol.BlobID
 	sound  int   // the index of the first sound copy, or -1
 	offset int64 // in the spool
+}
+
+func firstCopy(dir string, p archive.Pack) blobstore.Key {
+	return blobstore.Key{Dir: dir, ID: p.Copies[0]}
 }
 
 // PacksBeside returns the source for the backup at path. withRights, if not nil, calls read with the rights to read there.
@@ -62,7 +66,7 @@ func PacksBeside(ctx context.Context, path string, withRights func(read func() e
 	})
 
 	copies := blobstore.NewDirectory(filepath.Join(filepath.Dir(path), BlobsFolder))
-	return &PackSource{ctx: ctx, copies: copies, withRights: withRights, found: make(map[protocol.BlobID]*foundPack)}
+	return &PackSource{ctx: ctx, copies: copies, withRights: withRights, found: make(map[blobstore.Key]*foundPack)}
 }
 
 // Packs returns the source for the downloaded backup. Call it once.
@@ -73,7 +77,7 @@ func (d *Download) Packs(ctx context.Context) *PackSource {
 	})
 
 	withRights := func(read func() error) error { return read() }
-	return &PackSource{ctx: ctx, copies: d.Blobs, withRights: withRights, spool: spool, found: make(map[protocol.BlobID]*foundPack)}
+	return &PackSource{ctx: ctx, copies: d.Blobs, withRights: withRights, spool: spool, found: make(map[blobstore.Key]*foundPack)}
 }
 
 // Find implements [archive.PackSource].
@@ -83,12 +87,12 @@ func (ps *PackSource) Find(s store.Stream, packs []archive.Pack) (bool, error) {
 		workers, ctx := errgroup.WithContext(ps.ctx)
 		workers.SetLimit(packWorkers)
 		for _, p := range packs {
-			if ps.found[p.Copies[0]] != nil {
+			if ps.found[firstCopy(dir, p)] != nil {
 				continue
 			}
 
 			f := &foundPack{dir: dir, copies: p.Copies, offset: ps.spooled}
-			ps.found[p.Copies[0]] = f
+			ps.found[firstCopy(dir, p)] = f
 			ps.spooled += int64(p.Size)
 			workers.Go(func() error { return ps.find(ctx, f, int(p.Size)) })
 		}
@@ -99,7 +103,7 @@ func (ps *PackSource) Find(s store.Stream, packs []archive.Pack) (bool, error) {
 		return false, fmt.Errorf("reading a pack of the stream %q: %w", s.Name, err)
 	}
 
-	isLost := func(p archive.Pack) bool { return ps.found[p.Copies[0]].sound < 0 }
+	isLost := func(p archive.Pack) bool { return ps.found[firstCopy(dir, p)].sound < 0 }
 	return !slices.ContainsFunc(packs, isLost), nil
 }
 
@@ -155,7 +159,7 @@ func (ps *PackSource) noteDamage(ids ...protocol.BlobID) {
 
 // Read implements [archive.PackSource].
 func (ps *PackSource) Read(s store.Stream, p archive.Pack) (i int, sealed []byte, err error) {
-	f := ps.found[p.Copies[0]]
+	f := ps.found[firstCopy(blobstore.StreamOf(s).Dir(), p)]
 	if ps.spool != nil {
 		file, _ := ps.spool() // Find has written to it
 		sealed = make([]byte, p.Size)

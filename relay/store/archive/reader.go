@@ -48,7 +48,7 @@ type Record struct {
 	File       *File
 	Type       *store.Type
 	Command    *store.SavedResult
-	Stream     *store.Stream // starts a stream; its blobs and segments follow
+	Stream     *store.Stream // starts a stream; its blobs and segments follow, those of packs first
 	Blob       *Blob
 	Segment    *store.Segment // a segment; valid until the next call to Next
 	Automation *store.AutomationRecord
