@@ -54,6 +54,7 @@ func newRoutes(o admin.Owner) map[string]route {
 	}
 	maps.Copy(routes, archiveRoutes(o))
 	maps.Copy(routes, operationRoutes(o))
+	routes["GET /overview"] = withProbe(o, routes["GET /overview"])
 	return routes
 }
 

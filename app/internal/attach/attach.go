@@ -100,7 +100,7 @@ func attach(ctx context.Context, run *RunFile) (*adminhttp.Client, *RunFile, err
 	client.Local = true
 	probe, cancel := context.WithTimeout(ctx, attachTimeout)
 	defer cancel()
-	if _, err := client.Overview(probe); err != nil {
+	if err := client.Probe(probe); err != nil {
 		return nil, nil, client.Close()
 	}
 	return client, run, nil
