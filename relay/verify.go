@@ -98,7 +98,9 @@ func (r *Relay) recordVerification(only admin.StreamRef, v admin.Verification) {
 		r.verifyError.Store(nil)
 	}
 	r.recordFaults(v.Faults)
-	r.automation.problems.Wake()
+	if only == (admin.StreamRef{}) || !v.Sound() { // one intact stream neither starts nor ends a problem
+		r.automation.problems.Wake()
+	}
 	r.systemEvents.ReportVerification(only, v)
 	r.hub.Nudge()
 	r.saveSuspects()

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -67,6 +68,54 @@ func lastVerified(t *testing.T, r *relay.Relay) time.Time {
 		t.Fatal(err)
 	}
 	return o.Checked
+}
+
+// overviewCounter counts the searches for problems.
+type overviewCounter struct {
+	admin.Owner
+	calls atomic.Int64
+}
+
+func (o *overviewCounter) Overview(ctx context.Context) (admin.Overview, error) {
+	o.calls.Add(1)
+	return o.Owner.Overview(ctx)
+}
+
+// The search for problems visits other streams, so verifying one intact stream must not start it.
+func TestVerifyOneStreamSparesTheOthers(t *testing.T) {
+	dir := t.TempDir()
+	srv := relaytest.Start(t, dir)
+	srv.Append(t, "notes", 1, []byte("one"))
+	if err := srv.Shutdown(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+
+	synctest.Test(t, func(t *testing.T) {
+		r, err := relay.Open(t.Context(), dir, relay.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer func() {
+			if err := r.Shutdown(context.Background()); err != nil {
+				t.Error(err)
+			}
+		}()
+		owner := &overviewCounter{Owner: r.Owner()}
+		r.SetOwner(owner)
+
+		for only, want := range map[admin.StreamRef]bool{{Space: "default", Name: "notes"}: false, {}: true} {
+			time.Sleep(time.Second / 7)
+			owner.calls.Store(0)
+			if _, err := owner.Verify(t.Context(), only, nil); err != nil {
+				t.Fatal(err)
+			}
+
+			synctest.Wait()
+			if got := owner.calls.Load() > 0; got != want {
+				t.Errorf("verifying %q: searched for problems = %t, want %t", only.Name, got, want)
+			}
+		}
+	})
 }
 
 // Verify finds the same corruption in a stopped and a running relay. A running relay then

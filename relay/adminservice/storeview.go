@@ -237,10 +237,12 @@ func (sv StoreView) verify(ctx context.Context, only admin.StreamRef, progress f
 		progress = func(_, _ uint64) {}
 	}
 	var blobBytes uint64
+	checksBlobs := only == (admin.StreamRef{})
 	list, _ := sv.store.BlobStreams(ctx) // Verify reports a corrupt database
 	for _, u := range list {
 		if only == (admin.StreamRef{}) || u.Ref == store.Ref(only) {
 			blobBytes += u.Bytes
+			checksBlobs = true
 		}
 	}
 
@@ -263,7 +265,7 @@ func (sv StoreView) verify(ctx context.Context, only admin.StreamRef, progress f
 	}
 
 	result, err := blobs.Run(ctx)
-	if running != nil {
+	if running != nil && (checksBlobs || err != nil) {
 		running.OnBlobsVerified(result, err)
 	}
 	v.Blobs = result.Blobs

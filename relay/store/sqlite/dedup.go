@@ -291,16 +291,16 @@ func (s *writerStatements) deleteBuffered(last int64) (ended bool, err error) {
 // bufferedKeys holds the entries of the dedup buffer by stream key.
 type bufferedKeys map[int64]map[batchKey]bool
 
-// readBuffered reads the buffered entries of streams with a key above after. If the
+// readBuffered reads the buffered entries of streams with a key above after, up to last. If the
 // buffer is corrupt, it records a fault and the streams are checked without their index.
-func (v *verification) readBuffered(conn *connection, after int64) (bufferedKeys, error) {
+func (v *verification) readBuffered(conn *connection, after, last int64) (bufferedKeys, error) {
 	if v.skipIndex || !conn.hasVersion(dedupBufferVersion) {
 		return nil, nil
 	}
 
 	keys := make(bufferedKeys)
 	err := eachBuffered(conn.Prep(bufferRows), func(p dedupEntry) {
-		if p.stream <= after {
+		if p.stream <= after || p.stream > last {
 			return
 		}
 		if keys[p.stream] == nil {

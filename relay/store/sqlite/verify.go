@@ -73,7 +73,7 @@ func (v *verification) run(ctx context.Context) error {
 		var buffered bufferedKeys
 		err := v.read(ctx, func(conn *connection) (err error) {
 			if f, err = v.lookup(conn, v.req.Only); err == nil {
-				buffered, err = v.readBuffered(conn, f.key-1)
+				buffered, err = v.readBuffered(conn, f.key-1, f.key)
 			}
 			return err
 		})
@@ -207,7 +207,7 @@ func (v *verification) checkStreams(ctx context.Context) error {
 		var list []streamRow
 		var buffered bufferedKeys
 		err := v.read(ctx, func(conn *connection) (err error) {
-			if buffered, err = v.readBuffered(conn, cmp.Or(last.key, math.MinInt64)); err != nil {
+			if buffered, err = v.readBuffered(conn, cmp.Or(last.key, math.MinInt64), math.MaxInt64); err != nil {
 				return err
 			}
 			if list, more, err = v.nextStreams(conn, &last); err != nil {
