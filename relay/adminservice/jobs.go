@@ -196,7 +196,7 @@ func (svc *Service) resumeJob(ctx context.Context, hook admin.Hook, old, next []
 // awaitCondition waits a limited time for the evaluator of a stream to take up a rule's condition.
 func (svc *Service) awaitCondition(ctx context.Context, ref store.Ref, rule rules.Rule) {
 	for deadline := time.Now().Add(10 * time.Second); time.Now().Before(deadline); time.Sleep(10 * time.Millisecond) {
-		status, err := svc.streamStatus(ctx, ref)
+		status, err := svc.streamStatus(ctx, ref, rule.Name)
 		if err != nil || status.rules[rule.Name].Definition == rule.Definition() {
 			return
 		}

@@ -25,7 +25,7 @@ func (svc *Service) Rules(ctx context.Context) ([]admin.Rule, error) {
 
 // StreamRules implements [admin.Automations].
 func (svc *Service) StreamRules(ctx context.Context, stream admin.StreamRef) ([]admin.Rule, error) {
-	candidates, err := svc.relay.Engine.StreamRules(ctx, store.Ref(stream))
+	candidates, err := svc.relay.Engine.StreamRules(ctx, store.Ref(stream), "")
 	if err != nil {
 		return nil, err
 	}
@@ -74,6 +74,11 @@ type streamStatus struct {
 
 // withStatus adds the per-stream status to each rule. It reads each stream's status once.
 func (svc *Service) withStatus(ctx context.Context, list []*ruleSummary) ([]admin.Rule, error) {
+	var only string // spares reading the other rules of the streams
+	if len(list) == 1 {
+		only = list[0].Name
+	}
+
 	streams := make(map[store.Ref]*streamStatus)
 	out := make([]admin.Rule, len(list))
 	var err error
@@ -83,7 +88,7 @@ func (svc *Service) withStatus(ctx context.Context, list []*ruleSummary) ([]admi
 		for n, name := range r.streams {
 			ref := store.Ref{Space: r.Space, Name: name}
 			if streams[ref] == nil {
-				if streams[ref], err = svc.streamStatus(ctx, ref); err != nil {
+				if streams[ref], err = svc.streamStatus(ctx, ref, only); err != nil {
 					return nil, err
 				}
 			}
@@ -95,8 +100,8 @@ func (svc *Service) withStatus(ctx context.Context, list []*ruleSummary) ([]admi
 	return out, nil
 }
 
-func (svc *Service) streamStatus(ctx context.Context, ref store.Ref) (*streamStatus, error) {
-	standing, err := svc.Store.Standing(ctx, ref)
+func (svc *Service) streamStatus(ctx context.Context, ref store.Ref, only string) (*streamStatus, error) {
+	standing, err := svc.Store.StandingOf(ctx, ref, only)
 	if err != nil {
 		return nil, fmt.Errorf("read rule status of stream %q: %w", ref.Name, err)
 	}

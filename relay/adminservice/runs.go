@@ -3,7 +3,6 @@ package adminservice
 import (
 	"context"
 	"fmt"
-	"slices"
 
 	"hearth/internal/base/cause"
 	"hearth/relay/admin"
@@ -28,7 +27,7 @@ const (
 
 // RuleRuns implements [admin.Automations].
 func (svc *Service) RuleRuns(ctx context.Context, q admin.RunQuery) (admin.RunList, error) {
-	f := store.RunFilter{Rule: q.Rule, Held: q.Held}
+	f := store.RunFilter{Rule: q.Rule, Held: q.Held, Before: q.Before}
 	for _, text := range q.Status {
 		status, ok := store.ParseRunStatus(string(text))
 		if !ok {
@@ -37,51 +36,30 @@ func (svc *Service) RuleRuns(ctx context.Context, q admin.RunQuery) (admin.RunLi
 		f.Status = append(f.Status, status)
 	}
 
-	candidates := svc.Store.Watched
-	if len(f.Status) > 0 && !slices.Contains(f.Status, store.Succeeded) {
-		candidates = svc.Store.Unsuccessful
-	}
-	streams, err := selectStreams(ctx, q.In, candidates)
-	if err != nil {
-		return admin.RunList{}, err
-	}
-	runs, more, err := mergeNewest(streams, q.Before, min(q.Limit, maxRuns), func(r admin.Run) uint64 { return r.Number },
-		func(ref store.Ref, before uint64, limit int) ([]admin.Run, error) {
-			f.Before = before
-			runs, err := svc.Store.RuleRuns(ctx, ref, f, limit)
-			out := make([]admin.Run, len(runs))
-			for i, r := range runs {
-				out[i] = toRun(r)
-				out[i].Error = render.Line(r.Error, maxErrorLen)
-				out[i].Matched = r.Matched[:min(len(r.Matched), maxMatched)]
+	limit := min(max(q.Limit, 0), maxRuns)
+	list := admin.RunList{Runs: []admin.Run{}}
+	for { // large runs end a page of the store early
+		page, err := svc.Store.RuleRuns(ctx, store.Ref(q.In), f, limit+1-len(list.Runs))
+		if err != nil || len(page) == 0 {
+			return list, err
+		}
+
+		for _, r := range page {
+			if len(list.Runs) == limit {
+				list.Next = f.Before
+				return list, nil
 			}
-			return out, err
-		})
-	if err != nil {
-		return admin.RunList{}, err
-	}
-	for i := range runs {
-		if runs[i].MaxAttempts, err = svc.maxAttempts(ctx, runs[i].Space, runs[i].Rule); err != nil {
-			return admin.RunList{}, err
+
+			run := toRun(r)
+			run.Error = render.Line(r.Error, maxErrorLen)
+			run.Matched = r.Matched[:min(len(r.Matched), maxMatched)]
+			if run.MaxAttempts, err = svc.maxAttempts(ctx, r.Space, r.Rule); err != nil {
+				return admin.RunList{}, err
+			}
+			list.Runs = append(list.Runs, run)
+			f.Before = r.Number
 		}
 	}
-	list := admin.RunList{Runs: runs}
-	if more && len(runs) > 0 {
-		list.Next = runs[len(runs)-1].Number
-	}
-	return list, nil
-}
-
-// selectStreams returns the stream that in names, or else the candidates in its space or in all spaces.
-func selectStreams(ctx context.Context, in admin.StreamRef, candidates func(context.Context) ([]store.Ref, error)) ([]store.Ref, error) {
-	if in.Name != "" {
-		return []store.Ref{store.Ref(in)}, nil
-	}
-	all, err := candidates(ctx)
-	if in.Space == "" {
-		return all, err
-	}
-	return slices.DeleteFunc(all, func(ref store.Ref) bool { return ref.Space != in.Space }), err
 }
 
 // maxAttempts returns a rule's attempt limit, or 0 if the rule is archived, unknown or
@@ -150,22 +128,14 @@ func (svc *Service) OperateRun(ctx context.Context, run admin.RunRef, op admin.R
 
 // DeadLetters implements [admin.Automations].
 func (svc *Service) DeadLetters(ctx context.Context, before uint64, limit int) ([]admin.DeadLetter, error) {
-	streams, err := svc.Store.Unsuccessful(ctx)
-	if err != nil {
-		return nil, err
+	letters, err := svc.Store.DeadLetters(ctx, store.Ref{}, store.DeadLetterFilter{Before: before}, min(max(limit, 0), maxRuns))
+	list := make([]admin.DeadLetter, len(letters))
+	for i, l := range letters {
+		list[i] = admin.DeadLetter{
+			StreamRef: admin.StreamRef(l.Stream), Number: l.Number, Rule: l.Rule, Position: l.Seq, Run: l.RunID,
+			Error: render.Line(l.Error, maxErrorLen), At: l.At, Unanswered: l.Reason == automation.ReasonUnanswered,
+		}
 	}
-	list, _, err := mergeNewest(streams, before, min(limit, maxRuns), func(l admin.DeadLetter) uint64 { return l.Number },
-		func(ref store.Ref, before uint64, limit int) ([]admin.DeadLetter, error) {
-			deadLetters, err := svc.Store.DeadLetters(ctx, ref, store.DeadLetterFilter{Before: before}, limit)
-			out := make([]admin.DeadLetter, len(deadLetters))
-			for i, l := range deadLetters {
-				out[i] = admin.DeadLetter{
-					StreamRef: admin.StreamRef(ref), Number: l.Number, Rule: l.Rule, Position: l.Seq, Run: l.RunID,
-					Error: render.Line(l.Error, maxErrorLen), At: l.At, Unanswered: l.Reason == automation.ReasonUnanswered,
-				}
-			}
-			return out, err
-		})
 	return list, err
 }
 

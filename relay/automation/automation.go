@@ -24,7 +24,8 @@ type RuleOperator interface {
 
 	// StreamRules lists the unarchived rules that watch a stream, sorted by name. It includes
 	// every stored rule of the space that is invalid, because such a rule's streams are unknown.
-	StreamRules(ctx context.Context, ref store.Ref) ([]store.Rule, error)
+	// If only is not empty, it omits the rules with other names.
+	StreamRules(ctx context.Context, ref store.Ref, only string) ([]store.Rule, error)
 
 	// RuleHealth returns the health of a rule in a stream, given the time of its last
 	// firing there. The result is zero for an unknown rule, and has only Active for a disabled rule.

@@ -122,16 +122,17 @@ func decodeRuleHeader(r store.Rule) (head ruleHeader, err error) {
 }
 
 // RuleStatuses returns the status of each rule that applies to a stream, sorted by name.
-func (s *Service) RuleStatuses(ctx context.Context, c Caller, stream string) ([]RuleStatus, error) {
+// If only is not empty, it omits the rules with other names.
+func (s *Service) RuleStatuses(ctx context.Context, c Caller, stream, only string) ([]RuleStatus, error) {
 	if err := checkStream(stream); err != nil {
 		return nil, err
 	}
 	ref := store.Ref{Space: c.Space, Name: stream}
-	list, err := s.automations.Rules.StreamRules(ctx, ref)
+	list, err := s.automations.Rules.StreamRules(ctx, ref, only)
 	if err != nil {
 		return nil, err
 	}
-	status, err := s.store.Standing(ctx, ref)
+	status, err := s.store.StandingOf(ctx, ref, only)
 	if err != nil {
 		return nil, err
 	}

@@ -27,11 +27,20 @@ func (s *Service) Runs(ctx context.Context, c Caller, stream string, q RunQuery)
 	if err := checkStream(stream); err != nil {
 		return RunPage{}, err
 	}
+	return s.runs(ctx, c, stream, q)
+}
+
+// AllRuns is like Runs, but lists all streams of the caller's space, and names the stream of each run.
+func (s *Service) AllRuns(ctx context.Context, c Caller, q RunQuery) (RunPage, error) {
+	return s.runs(ctx, c, "", q)
+}
+
+func (s *Service) runs(ctx context.Context, c Caller, stream string, q RunQuery) (RunPage, error) {
 	limit, err := pageLimit(q.Limit)
 	if err != nil {
 		return RunPage{}, err
 	}
-	f := store.RunFilter{Before: q.Before, Rule: q.Rule, ScopeKeys: scopeKeys(q.Scope), Held: q.Held}
+	f := store.RunFilter{Before: q.Before, ID: q.ID, Rule: q.Rule, ScopeKeys: scopeKeys(q.Scope), Held: q.Held}
 	for _, text := range q.Status {
 		status, ok := store.ParseRunStatus(text)
 		if !ok {
@@ -49,6 +58,9 @@ func (s *Service) Runs(ctx context.Context, c Caller, stream string, q RunQuery)
 	page := RunPage{Runs: make([]Run, len(list))}
 	for i, run := range list {
 		page.Runs[i] = c.ShowRun(run)
+		if stream == "" {
+			page.Runs[i].Stream = run.Name
+		}
 		page.Next = run.Number
 	}
 	if len(list) < limit && len(list) > 0 {
@@ -119,6 +131,15 @@ func (s *Service) DeadLetters(ctx context.Context, c Caller, stream string, q De
 	if err := checkStream(stream); err != nil {
 		return DeadLetterPage{}, err
 	}
+	return s.deadLetters(ctx, c, stream, q)
+}
+
+// AllDeadLetters is like DeadLetters, but lists all streams of the caller's space, and names them.
+func (s *Service) AllDeadLetters(ctx context.Context, c Caller, q DeadLetterQuery) (DeadLetterPage, error) {
+	return s.deadLetters(ctx, c, "", q)
+}
+
+func (s *Service) deadLetters(ctx context.Context, c Caller, stream string, q DeadLetterQuery) (DeadLetterPage, error) {
 	limit, err := pageLimit(q.Limit)
 	if err != nil {
 		return DeadLetterPage{}, err
@@ -132,6 +153,9 @@ func (s *Service) DeadLetters(ctx context.Context, c Caller, stream string, q De
 		text := c.showError(l.Error, l.Reason)
 		page.DeadLetters[i] = DeadLetter{
 			Number: l.Number, Rule: l.Rule, Seq: l.Seq, RunID: stringOrNil(l.RunID), Error: text, Reason: stringOrNil(l.Reason), At: l.At,
+		}
+		if stream == "" {
+			page.DeadLetters[i].Stream = l.Stream.Name
 		}
 	}
 	if len(list) == limit {

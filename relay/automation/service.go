@@ -80,7 +80,7 @@ type Store interface {
 
 	Rules(ctx context.Context, space string) (list []store.Rule, revision uint64, err error)
 	RuleHistory(ctx context.Context, space, rule string, before uint64, limit int) ([]store.Rule, error)
-	Standing(ctx context.Context, ref store.Ref) (store.Standing, error)
+	StandingOf(ctx context.Context, ref store.Ref, rule string) (store.Standing, error)
 	Watched(ctx context.Context) ([]store.Ref, error)
 	RuleRun(ctx context.Context, ref store.Ref, id string) (store.RuleRun, error)
 	RuleRuns(ctx context.Context, ref store.Ref, f store.RunFilter, limit int) ([]store.RuleRun, error)

@@ -8,7 +8,8 @@ import (
 // Run is the execution of a rule's action for one firing, across all attempts
 // (docs/reference/runs.md).
 type Run struct {
-	ID            string          `json:"id"` // also the firing ID
+	Stream        string          `json:"stream_id,omitempty"` // only in a list of all streams
+	ID            string          `json:"id"`                  // also the firing ID
 	Rule          string          `json:"rule"`
 	ScopeKey      string          `json:"scope_key"`
 	Scope         json.RawMessage `json:"scope"`            // the scope's fields and their values
@@ -49,8 +50,9 @@ type RunCheckpoint struct {
 	State   json.RawMessage `json:"state,omitempty"` // the full state; omitted unless requested
 }
 
-// RunQuery selects runs of a stream. Zero fields match all runs.
+// RunQuery selects runs. Zero fields match all runs.
 type RunQuery struct {
+	ID     string // runs of several streams can have the same ID
 	Rule   string
 	Scope  string   // a scope_key, or a scope's single value as displayed
 	Status []string // any of these
@@ -68,7 +70,8 @@ type RunPage struct {
 // DeadLetter is an unresolved failure: an event that a rule could not evaluate, or a run
 // that failed permanently.
 type DeadLetter struct {
-	Number uint64    `json:"number"` // increases with each dead letter
+	Stream string    `json:"stream_id,omitempty"` // only in a list of all streams
+	Number uint64    `json:"number"`              // increases with each dead letter
 	Rule   string    `json:"rule"`
 	Seq    uint64    `json:"seq"`                          // the position of the failed event, or of the run's firing
 	RunID  *string   `json:"run_id" jsonschema:"nullable"` // null for an evaluation error
@@ -77,7 +80,7 @@ type DeadLetter struct {
 	At     time.Time `json:"at"`
 }
 
-// DeadLetterQuery selects dead letters of a stream.
+// DeadLetterQuery selects dead letters.
 type DeadLetterQuery struct {
 	Rule   string // empty matches all rules
 	Before uint64 // only lower numbers; 0 for all

@@ -42,6 +42,9 @@ type Automation interface {
 	// treats a missing stream as one without states, runs or dead letters.
 	Standing(ctx context.Context, ref Ref) (Standing, error)
 
+	// StandingOf is like Standing, but reads only one rule. It returns zero for an unknown rule.
+	StandingOf(ctx context.Context, ref Ref, rule string) (Standing, error)
+
 	// Progress returns a rule's progress in a stream, if it has evaluated the stream. If the rule is
 	// in step, Cursor is outdated, and the shared cursor applies.
 	Progress(ctx context.Context, ref Ref, rule string) (p Progress, found bool, err error)
@@ -66,6 +69,7 @@ type Automation interface {
 
 	// RuleRuns lists the runs of a stream that match f, newest first, without checkpoints
 	// and attempts. It stops at limit runs or at the byte limit of a page.
+	// A ref without a name selects all streams of its space, and the zero ref all spaces.
 	RuleRuns(ctx context.Context, ref Ref, f RunFilter, limit int) ([]RuleRun, error)
 
 	// DueRuns lists the runs that may start, without checkpoints and attempts. They are
@@ -82,7 +86,7 @@ type Automation interface {
 	UnfinishedRuns(ctx context.Context) ([]Unfinished, error)
 
 	// DeadLetters lists at most limit unresolved dead letters of a stream that match f,
-	// newest first.
+	// newest first. ref can select several streams, as for RuleRuns.
 	DeadLetters(ctx context.Context, ref Ref, f DeadLetterFilter, limit int) ([]DeadLetter, error)
 
 	// AutomationRecords returns a consistent snapshot of a stream and its automation state for a

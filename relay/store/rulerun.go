@@ -119,6 +119,7 @@ type RunChange struct {
 // RunFilter selects runs. Zero fields match every run.
 type RunFilter struct {
 	Before    uint64 // exclusive upper bound on Number
+	ID        string // unique only within a stream
 	Rule      string
 	ScopeKeys []string    // any of these scopes
 	Status    []RunStatus // any of these statuses
@@ -153,6 +154,8 @@ type DeadLetter struct {
 	Error  string    `json:"error"`
 	Reason string    `json:"reason,omitempty"`
 	At     time.Time `json:"at"`
+
+	Stream Ref `json:"-"` // set only by [Store.DeadLetters]
 }
 
 // DeadLetterFilter selects dead letters. Zero fields match every dead letter.

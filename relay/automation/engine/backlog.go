@@ -94,7 +94,7 @@ func (b *backlogCount) addStream(ctx context.Context, ref store.Ref) error {
 
 // predictStart predicts the position after which [loader.activate] lets the rule fire.
 func (a *Inspector) predictStart(ctx context.Context, stream store.Stream, rule *version) (uint64, error) {
-	status, err := a.store.Standing(ctx, stream.Ref)
+	status, err := a.store.StandingOf(ctx, stream.Ref, rule.spec.Name)
 	if err != nil {
 		return 0, err
 	}

@@ -64,7 +64,7 @@ func (x *explainer) resolve(ctx context.Context) (reason string, err error) {
 	if err != nil {
 		return "", err
 	}
-	status, err := x.store.Standing(ctx, x.stream.Ref)
+	status, err := x.store.StandingOf(ctx, x.stream.Ref, x.Rule)
 	if err != nil {
 		return "", fmt.Errorf("reading rule progress: %w", err)
 	}

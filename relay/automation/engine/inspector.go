@@ -30,7 +30,7 @@ type historyStore interface {
 	Page(ctx context.Context, r store.Read) (store.Page, error)
 	Stream(ctx context.Context, ref store.Ref) (store.Stream, error)
 	RuleHistory(ctx context.Context, space, rule string, before uint64, limit int) ([]store.Rule, error)
-	Standing(ctx context.Context, ref store.Ref) (store.Standing, error)
+	StandingOf(ctx context.Context, ref store.Ref, rule string) (store.Standing, error)
 	Record(ctx context.Context, ref store.Ref, seq uint64) (store.Record, error)
 	EachState(ctx context.Context, ref store.Ref, rule string, visit func(store.ScopeState) bool) error
 }

@@ -45,7 +45,7 @@ func (e *Engine) Warn(ctx context.Context, ref store.Ref, rule string, seq uint6
 }
 
 // StreamRules implements [automation.RuleOperator].
-func (e *Engine) StreamRules(ctx context.Context, ref store.Ref) ([]store.Rule, error) {
+func (e *Engine) StreamRules(ctx context.Context, ref store.Ref, only string) ([]store.Rule, error) {
 	if e.rules(ref.Space) == nil { // the engine must not remember every space that a client names
 		stored, _, err := e.store.Rules(ctx, ref.Space)
 		if err != nil || len(stored) == 0 {
@@ -60,7 +60,7 @@ func (e *Engine) StreamRules(ctx context.Context, ref store.Ref) ([]store.Rule, 
 
 	var list []store.Rule
 	for _, v := range slices.Concat(set.streams[ref.Name], set.invalid) {
-		if !v.Archived {
+		if !v.Archived && (only == "" || v.Name == only) {
 			list = append(list, v.Rule)
 		}
 	}

@@ -58,7 +58,7 @@ func newStatusLister(t testing.TB) statusLister {
 
 func (l statusLister) list(stream string) []automation.RuleStatus {
 	l.t.Helper()
-	list, err := l.service.RuleStatuses(l.t.Context(), automation.Caller{Space: home.Space}, stream)
+	list, err := l.service.RuleStatuses(l.t.Context(), automation.Caller{Space: home.Space}, stream, "")
 	if err != nil {
 		l.t.Fatal(err)
 	}

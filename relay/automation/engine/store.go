@@ -19,6 +19,7 @@ type Store interface {
 	RulesSince(ctx context.Context, space string, since uint64) (list []store.Rule, revision uint64, err error)
 	RuleHistory(ctx context.Context, space, rule string, before uint64, limit int) ([]store.Rule, error)
 	Standing(ctx context.Context, ref store.Ref) (store.Standing, error)
+	StandingOf(ctx context.Context, ref store.Ref, rule string) (store.Standing, error)
 	Progress(ctx context.Context, ref store.Ref, rule string) (p store.Progress, found bool, err error)
 	UnfinishedRuns(ctx context.Context) ([]store.Unfinished, error)
 	ScopeState(ctx context.Context, ref store.Ref, rule, scope string) (store.ScopeState, error)

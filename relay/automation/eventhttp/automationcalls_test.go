@@ -18,6 +18,10 @@ var automationCalls = []call{
 	{"GET", "/streams/{stream_id}/runs/{run_id}", "kitchen run-1", "?checkpoint=whole", nil, "", 200},
 	{"GET", "/streams/{stream_id}/runs/{run_id}", "kitchen run-2", "", nil, "", 200},
 	{"GET", "/streams/{stream_id}/runs/{run_id}", "kitchen run-7", "", nil, "", 404},
+	{"GET", "/runs", "", "?id=run-7&limit=1", nil, "", 200},
+	{"GET", "/runs", "", "?id=", nil, "", 422},
+	{"GET", "/dead-letters", "", "?limit=1", nil, "", 200},
+	{"GET", "/dead-letters", "", "?limit=none", nil, "", 422},
 	{"GET", "/streams/{stream_id}/dead-letters", "kitchen", "?limit=1", nil, "", 200},
 	{"GET", "/streams/{stream_id}/dead-letters", "kitchen", "?limit=none", nil, "", 422},
 

@@ -104,19 +104,33 @@ func ruleOperations() []Operation {
 }
 
 func runOperations() []Operation {
+	filters := []Parameter{
+		ruleFilterParameter,
+		{Name: "id", Type: "", Description: "Filter by run ID. Runs of several streams can have the same ID."},
+		{Name: "scope", Type: "", Description: "Filter by scope: its scope_key, or its value if it has one field."},
+		{Name: "status", Type: []string{}, Description: "Return only runs with one of these statuses."},
+		{Name: "held", Type: "", Description: "Set to true for held runs only. Runs restored from a backup are held until they are retried or skipped."},
+		beforeParameter, limitParameter,
+	}
 	return []Operation{
+		{
+			Method: http.MethodGet, Path: "/runs", ID: "listAllRuns",
+			Summary:    "List the runs of all streams, newest first",
+			Parameters: filters,
+			Answer:     Answer{Status: http.StatusOK, Description: "The runs, each with its stream_id.", Body: []automation.Run{}, Headers: listHeaders},
+		},
+		{
+			Method: http.MethodGet, Path: "/dead-letters", ID: "listAllDeadLetters",
+			Summary:    "List the dead letters of all streams, newest first",
+			Parameters: []Parameter{ruleFilterParameter, beforeParameter, limitParameter},
+			Answer:     Answer{Status: http.StatusOK, Description: "The dead letters, each with its stream_id.", Body: []automation.DeadLetter{}, Headers: listHeaders},
+		},
 		{
 			Method: http.MethodGet, Path: "/streams/{stream_id}/runs", ID: "listRuns",
 			Summary:     "List the runs of a stream, newest first",
 			Description: "Omits attempts and checkpoints. A page ends early at the size limit.",
-			Parameters: []Parameter{
-				streamParameter, ruleFilterParameter,
-				{Name: "scope", Type: "", Description: "Filter by scope: its scope_key, or its value if it has one field."},
-				{Name: "status", Type: []string{}, Description: "Return only runs with one of these statuses."},
-				{Name: "held", Type: "", Description: "Set to true for held runs only. Runs restored from a backup are held until they are retried or skipped."},
-				beforeParameter, limitParameter,
-			},
-			Answer: Answer{Status: http.StatusOK, Description: "The runs.", Body: []automation.Run{}, Headers: listHeaders},
+			Parameters:  append([]Parameter{streamParameter}, filters...),
+			Answer:      Answer{Status: http.StatusOK, Description: "The runs.", Body: []automation.Run{}, Headers: listHeaders},
 		},
 		{
 			Method: http.MethodGet, Path: "/streams/{stream_id}/runs/{run_id}", ID: "getRun",

@@ -40,6 +40,8 @@ var routes = map[string]endpoint{
 	"GET /rules/{name}/backlog": {(*request).backlog, Read},
 	"GET /rules/{name}/history": {(*request).ruleHistory, Read},
 	"GET /watched-streams":      {(*request).watchedStreams, Read},
+	"GET /runs":                 {(*request).allRuns, Read},
+	"GET /dead-letters":         {(*request).allDeadLetters, Read},
 	"GET /schedules":            {(*request).schedules, Read},
 	"GET /types":                {(*request).types, Other},
 	"GET /types/{name}":         {(*request).getType, Other},

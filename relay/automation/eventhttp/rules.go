@@ -66,7 +66,7 @@ func (x *request) watchedStreams() error {
 // ruleStatuses lists the status of each rule in a stream (docs/protocol/events.md, "Rules and runs").
 func (x *request) ruleStatuses() error {
 	return x.respondPage(func(ctx context.Context, c automation.Caller) (any, uint64, error) {
-		list, err := x.handler.options.Service.RuleStatuses(ctx, c, x.stream)
+		list, err := x.handler.options.Service.RuleStatuses(ctx, c, x.stream, "")
 		return list, 0, err
 	})
 }

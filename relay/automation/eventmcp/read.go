@@ -189,16 +189,13 @@ func ruleStatus(a *toolRequest, in StatusOfRules) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	all, err := a.options.Service.RuleStatuses(a.ctx, a.caller, in.StreamID)
+	all, err := a.options.Service.RuleStatuses(a.ctx, a.caller, in.StreamID, in.Rule)
 	if err != nil {
 		return nil, err
 	}
-	if in.Rule != "" {
-		all = slices.DeleteFunc(all, func(s automation.RuleStatus) bool { return s.Rule != in.Rule })
-		if len(all) == 0 {
-			return nil, &automation.Rejection{
-				Type: automation.NotFound, Message: fmt.Sprintf("no rule %.100q watches this stream", in.Rule), Entity: "rule", ID: in.Rule,
-			}
+	if in.Rule != "" && len(all) == 0 {
+		return nil, &automation.Rejection{
+			Type: automation.NotFound, Message: fmt.Sprintf("no rule %.100q watches this stream", in.Rule), Entity: "rule", ID: in.Rule,
 		}
 	}
 	page, next := paginate(all, func(s automation.RuleStatus) string { return s.Rule }, in.After, limit)

@@ -48,6 +48,7 @@ var routes = map[policy][]string{
 		"GET" + stream + "/rules", "POST" + stream + "/rules/test", "GET" + stream + "/rules/{name}/explain",
 		"GET" + stream + "/runs", "GET" + stream + "/runs/{run_id}",
 		"GET /reflex/v1/rules", "GET /reflex/v1/rules/{name}", "GET /reflex/v1/rules/{name}/history", "GET /reflex/v1/rules/{name}/backlog",
+		"GET /reflex/v1/runs", "GET /reflex/v1/dead-letters",
 		"GET /reflex/v1/watched-streams", "GET /reflex/v1/schedules", "GET /reflex/v1/types", "GET /reflex/v1/types/{name}",
 		"GET /reflex/v1/schemas", "GET /reflex/v1/schemas/{name}", "GET /reflex/v1/openapi.json",
 		"GET /mcp", "POST /mcp", "DELETE /mcp",

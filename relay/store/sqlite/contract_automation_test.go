@@ -172,7 +172,7 @@ func testUpdateAutomation(t *testing.T, open opener) {
 		equal(t, "returned runs", done.Runs, a.Runs)
 		equal(t, "due runs", a.Runs, a.Due)
 		equal(t, "dead letters", []store.DeadLetter{{
-			Number: a.DeadLetters[0].Number, Rule: "alarm", Seq: 3, Error: "no field", Reason: "r", At: a.DeadLetters[0].At,
+			Number: a.DeadLetters[0].Number, Rule: "alarm", Seq: 3, Error: "no field", Reason: "r", At: a.DeadLetters[0].At, Stream: ref,
 		}}, a.DeadLetters)
 		equal(t, "rules", []string{"alarm", "other"}, []string{a.Rules[0].Name, a.Rules[1].Name})
 	}

@@ -9,22 +9,30 @@ import (
 
 // DeadLetters implements [store.Store].
 func (r *Reader) DeadLetters(ctx context.Context, ref store.Ref, f store.DeadLetterFilter, limit int) (list []store.DeadLetter, err error) {
-	err = r.readStreamAutomations(ctx, "listing dead letters", ref, f.Rule, func(conn *connection, stream, rule int64) error {
-		index, where := "letter_in_stream", "l.stream = ?"
-		if f.Rule != "" {
-			index = "letter_of_rule"
-			where += " AND l.rule = ?"
+	l := listing{table: "letter", index: "letter_in_stream", ref: ref, rule: f.Rule}
+	if f.Rule != "" {
+		l.index = "letter_of_rule"
+	}
+
+	err = r.readAutomations(ctx, "listing dead letters", func(conn *connection) error {
+		numbers, err := l.numbers(conn, f.Before, limit)
+		if err != nil {
+			return err
 		}
-		p := bind(conn.Prep(`SELECT l.number, r.name, l.seq, coalesce(l.run, ''), l.error, l.reason, l.at
-			FROM letter l INDEXED BY ` + index + ` CROSS JOIN rule r ON r.key = l.rule
-			WHERE ` + where + ` AND l.number < ? ORDER BY l.number DESC LIMIT ?+0`)).int(stream)
-		if f.Rule != "" {
-			p.int(rule)
+
+		stmt := conn.Prep(`SELECT f.number, r.name, f.seq, coalesce(f.run, ''), f.error, f.reason, f.at, p.name, s.name
+			FROM letter f` + joinRuns + `WHERE f.number = ?`)
+		for _, number := range numbers {
+			_, err := bind(stmt).uint(number).one(func(c *columns) {
+				letter := scanDeadLetter(c)
+				letter.Stream = store.Ref{Space: c.text(), Name: c.text()}
+				list = append(list, letter)
+			})
+			if err != nil {
+				return err
+			}
 		}
-		return p.int(upperBound(f.Before)).int(int64(limit)).each(func(c *columns) bool {
-			list = append(list, scanDeadLetter(c))
-			return true
-		})
+		return nil
 	})
 	return list, err
 }

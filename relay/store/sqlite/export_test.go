@@ -19,7 +19,17 @@ var RunQueries = map[string]string{
 }
 
 // Replans returns how often SQLite has planned each cached statement again. The store must be idle.
-func (s *Store) Replans() map[string]int {
+func (s *Store) Replans() map[string]int { return s.statementStatus(lib.SQLITE_STMTSTATUS_REPREPARE) }
+
+// Steps returns the number of instructions that the cached statements have executed. The store must be idle.
+func (s *Store) Steps() (total int) {
+	for _, steps := range s.statementStatus(lib.SQLITE_STMTSTATUS_VM_STEP) {
+		total += steps
+	}
+	return total
+}
+
+func (s *Store) statementStatus(counter int32) map[string]int {
 	conns := []*sqlite.Conn{s.writer.conn}
 	for range cap(s.idle) {
 		conn := <-s.idle
@@ -35,7 +45,7 @@ func (s *Store) Replans() map[string]int {
 	for _, conn := range conns {
 		for query, stmt := range reflect.ValueOf(conn).Elem().FieldByName("stmts").Seq2() {
 			handle := uintptr(stmt.Elem().FieldByName("stmt").Uint())
-			counts[query.String()] += int(lib.Xsqlite3_stmt_status(tls, handle, lib.SQLITE_STMTSTATUS_REPREPARE, 0))
+			counts[query.String()] += int(lib.Xsqlite3_stmt_status(tls, handle, counter, 0))
 		}
 	}
 	return counts

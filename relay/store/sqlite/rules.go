@@ -1,6 +1,7 @@
 package sqlite
 
 import (
+	"cmp"
 	"context"
 	"math"
 	"time"
@@ -122,9 +123,16 @@ func upperBound(before uint64) int64 {
 }
 
 // Standing implements [store.Store].
-func (r *Reader) Standing(ctx context.Context, ref store.Ref) (status store.Standing, err error) {
+func (r *Reader) Standing(ctx context.Context, ref store.Ref) (store.Standing, error) {
+	return r.StandingOf(ctx, ref, "")
+}
+
+// StandingOf implements [store.Store].
+func (r *Reader) StandingOf(ctx context.Context, ref store.Ref, rule string) (status store.Standing, err error) {
 	unsaved := r.cursors.position(ref)
-	err = r.readStreamAutomations(ctx, "reading evaluation status", ref, "", func(conn *connection, stream, _ int64) error {
+	err = r.readStreamAutomations(ctx, "reading evaluation status", ref, rule, func(conn *connection, stream, first int64) error {
+		last := cmp.Or(first, math.MaxInt64) // of the rules' keys
+
 		_, err := bind(conn.Prep("SELECT s.head, coalesce(e.cursor, 0) FROM stream s LEFT JOIN evaluation e ON e.stream = s.key WHERE s.key = ?")).
 			int(stream).one(func(c *columns) { status.Head, status.Cursor = c.uint(), c.uint() })
 		if err != nil {
@@ -134,7 +142,8 @@ func (r *Reader) Standing(ctx context.Context, ref store.Ref) (status store.Stan
 		at := make(map[int64]int) // index in Rules by rule key
 		err = bind(conn.Prep(`SELECT p.rule, r.name, p.in_step, p.cursor, p.generation, p.definition, p.silent_through,
 			p.scopes - (SELECT count(*) FROM scope WHERE stream = p.stream AND rule = p.rule AND ` + isPage + `)
-			FROM progress p JOIN rule r ON r.key = p.rule WHERE p.stream = ? ORDER BY r.name`)).int(stream).each(func(c *columns) bool {
+			FROM progress p JOIN rule r ON r.key = p.rule WHERE p.stream = ? AND p.rule BETWEEN ? AND ?
+			ORDER BY r.name`)).int(stream).int(first).int(last).each(func(c *columns) bool {
 			at[c.int()] = len(status.Rules)
 			s := store.RuleStanding{Rule: c.text(), Progress: scanProgress(c), Scopes: int(c.int())}
 			if s.InStep {
@@ -146,7 +155,7 @@ func (r *Reader) Standing(ctx context.Context, ref store.Ref) (status store.Stan
 		if err != nil {
 			return err
 		}
-		return fillRuleStats(conn, stream, at, status.Rules)
+		return fillRuleStats(conn, stream, first, last, at, status.Rules)
 	})
 	return status, err
 }
@@ -161,25 +170,25 @@ func (r *Reader) Progress(ctx context.Context, ref store.Ref, rule string) (p st
 	return p, found, err
 }
 
-// fillRuleStats sets each rule's dead letter count, run counts and last firing.
-func fillRuleStats(conn *connection, stream int64, at map[int64]int, list []store.RuleStanding) error {
+// fillRuleStats sets the dead letter count, run counts and last firing of the rules with keys from first to last.
+func fillRuleStats(conn *connection, stream, first, last int64, at map[int64]int, list []store.RuleStanding) error {
 	statusOf := func(rule int64) *store.RuleStanding {
 		if i, ok := at[rule]; ok {
 			return &list[i]
 		}
 		return new(store.RuleStanding) // discarded: the rule has no progress row
 	}
-	err := bind(conn.Prep("SELECT rule, count(*) FROM letter INDEXED BY letter_of_rule WHERE stream = ? GROUP BY rule")).int(stream).
-		each(func(c *columns) bool {
-			s := statusOf(c.int())
-			s.DeadLetters = int(c.int())
-			return true
-		})
+	err := bind(conn.Prep("SELECT rule, count(*) FROM letter INDEXED BY letter_of_rule WHERE stream = ? AND rule BETWEEN ? AND ? GROUP BY rule")).
+		int(stream).int(first).int(last).each(func(c *columns) bool {
+		s := statusOf(c.int())
+		s.DeadLetters = int(c.int())
+		return true
+	})
 	if err != nil {
 		return err
 	}
 	err = bind(conn.Prep(`SELECT rule, status, count(*) FROM firing INDEXED BY firing_unfinished
-		WHERE stream = ? AND ` + statusUnfinished + ` GROUP BY rule, status`)).int(stream).each(func(c *columns) bool {
+		WHERE stream = ? AND rule BETWEEN ? AND ? AND ` + statusUnfinished + ` GROUP BY rule, status`)).int(stream).int(first).int(last).each(func(c *columns) bool {
 		s := statusOf(c.int())
 		if store.RunStatus(c.int()) == store.Running {
 			s.Running += int(c.int())

@@ -37,7 +37,8 @@ const (
 		FROM firing f `
 	joinRuns = ` CROSS JOIN rule r ON r.key = f.rule CROSS JOIN stream s ON s.key = f.stream CROSS JOIN space p ON p.key = s.space `
 
-	runByID = selectRuns + joinRuns + `WHERE f.stream = ? AND f.id = ?`
+	runByID     = selectRuns + joinRuns + `WHERE f.stream = ? AND f.id = ?`
+	runByNumber = selectRuns + joinRuns + `WHERE f.number = ?`
 
 	dueRuns = selectRuns + `INDEXED BY firing_due` + joinRuns + `WHERE f.stream = ? AND f.rule = ? AND f.due IS NOT NULL AND f.due <= ?
 		ORDER BY f.due, f.number LIMIT ?+0`
@@ -120,28 +121,33 @@ func readRunDetails(conn *connection, run *store.RuleRun, maxAttempts int64) err
 }
 
 // RuleRuns implements [store.Store].
-func (r *Reader) RuleRuns(ctx context.Context, ref store.Ref, f store.RunFilter, limit int) (list []store.RuleRun, err error) {
-	err = r.readStreamAutomations(ctx, "listing runs", ref, f.Rule, func(conn *connection, stream, rule int64) error {
+func (r *Reader) RuleRuns(ctx context.Context, ref store.Ref, f store.RunFilter, limit int) ([]store.RuleRun, error) {
+	var page runPage
+	err := r.readAutomations(ctx, "listing runs", func(conn *connection) error {
+		var all []uint64
 		for _, scope := range filterValues(f.ScopeKeys) {
 			for _, status := range filterValues(f.Status) {
-				runs, err := listRuns(conn, stream, rule, f, scope, status, limit)
+				numbers, err := runListing(ref, f, scope, status).numbers(conn, f.Before, limit)
 				if err != nil {
 					return err
 				}
-				list = append(list, runs...)
+				all = append(all, numbers...)
 			}
 		}
-		slices.SortFunc(list, func(a, b store.RuleRun) int { return cmp.Compare(b.Number, a.Number) })
-		var page runPage
-		for _, run := range list[:min(len(list), limit)] {
-			if !page.add(run) {
-				break
+		slices.Sort(all)
+		slices.Reverse(all)
+
+		stmt := conn.Prep(runQuery(conn, runByNumber))
+		for _, number := range all[:min(len(all), limit)] {
+			fits := true
+			_, err := bind(stmt).uint(number).one(func(c *columns) { fits = page.add(scanRun(c)) })
+			if err != nil || !fits {
+				return err
 			}
 		}
-		list = page.list
 		return nil
 	})
-	return list, err
+	return page.list, err
 }
 
 // filterValues returns the distinct values to query. An empty filter gives a single nil,
@@ -157,49 +163,34 @@ func filterValues[T cmp.Ordered](wanted []T) []*T {
 	return each
 }
 
-// listRuns lists the runs with a scope and status; nil matches all. It includes the first
-// run that exceeds the page's byte limit, so that a merged list cannot skip past that
-// run.
-func listRuns(conn *connection, stream, rule int64, f store.RunFilter, scope *string, status *store.RunStatus, limit int) (list []store.RuleRun, err error) {
-	index, where := "firing_in_stream", "f.stream = ?"
+// runListing selects the runs with a scope and status; nil matches all.
+func runListing(ref store.Ref, f store.RunFilter, scope *string, status *store.RunStatus) listing {
+	l := listing{table: "firing", index: "firing_in_stream", ref: ref, rule: f.Rule, sparse: f.Held || f.ID != ""}
 	if f.Rule != "" {
-		index = "firing_of_rule"
-		where += " AND f.rule = ?"
+		l.index = "firing_of_rule"
 	}
 	if scope != nil {
-		where += " AND f.scope_key = ?"
+		l = l.and("f.scope_key = ?", *scope)
 		if f.Rule != "" {
-			index = "firing_in_scope"
+			l.index = "firing_in_scope"
 		}
 	}
 	if status != nil {
-		where += " AND f.status = ?"
-		if *status != store.Succeeded { // most runs succeed, so any index finds those quickly
-			index = "firing_with_status"
-			where += " AND f." + statusNotSucceeded
-		}
+		l = l.and("f.status = ?", int64(*status))
 	}
 	if f.Held {
-		where += " AND f.held = 1"
+		l = l.and("f.held = 1")
 	}
-	p := bind(conn.Prep(runQuery(conn, selectRuns) + "INDEXED BY " + index + joinRuns + "WHERE " + where + " AND f.number < ? ORDER BY f.number DESC LIMIT ?+0")).
-		int(stream)
-	if f.Rule != "" {
-		p.int(rule)
+
+	switch {
+	case f.ID != "":
+		l = l.and("f.id = ?", f.ID)
+		l.index = "sqlite_autoindex_firing_1" // of the stream and the ID
+	case status != nil && *status != store.Succeeded: // most runs succeed, so any index finds those quickly
+		l.index = "firing_with_status"
+		l.partial = statusNotSucceeded
 	}
-	if scope != nil {
-		p.text(*scope)
-	}
-	if status != nil {
-		p.int(int64(*status))
-	}
-	var page runPage
-	err = p.int(upperBound(f.Before)).int(int64(limit)).each(func(c *columns) bool {
-		run := scanRun(c)
-		list = append(list, run)
-		return page.add(run)
-	})
-	return list, err
+	return l
 }
 
 // runPage collects runs up to the byte limit of a page.

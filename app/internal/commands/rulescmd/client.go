@@ -64,10 +64,10 @@ func (r *client) read(ctx context.Context, path string) ([]byte, http.Header, er
 	return r.Do(ctx, http.MethodGet, path, nil)
 }
 
-// listAll returns up to limit elements of a paginated list. It uses a page size that
+// listAll returns up to limit elements of a paginated list, and never nil. It uses a page size that
 // every list endpoint accepts.
 func listAll[T any](ctx context.Context, r *client, path string, q url.Values, limit int) ([]T, error) {
-	var all []T
+	all := []T{}
 	for len(all) < limit {
 		q.Set("limit", strconv.Itoa(min(limit-len(all), automation.DefaultRuns)))
 		var page []T
@@ -136,6 +136,14 @@ func (f automationFlags) streams(ctx context.Context, r *client) ([]string, erro
 	var streams []string
 	_, err := r.get(ctx, "/watched-streams", &streams)
 	return streams, err
+}
+
+// listPath returns the path of the runs or dead letters of the --stream value, or else of all streams.
+func (f automationFlags) listPath(resource string) string {
+	if f.Stream == "" {
+		return "/" + resource
+	}
+	return attach.StreamPath(f.Stream, resource)
 }
 
 // singleStream returns the --stream value, or else the only stream the rule watches.

@@ -9,7 +9,6 @@ import (
 	"net/url"
 	"slices"
 
-	"hearth/app/internal/attach"
 	"hearth/app/internal/terminal"
 	"hearth/internal/base/cause"
 	"hearth/relay/automation"
@@ -21,34 +20,18 @@ type deadLetterFilter struct {
 	Rule string `help:"Only dead letters of this rule." placeholder:"RULE"`
 }
 
-// streamDeadLetter is the --json form of a dead letter.
-type streamDeadLetter struct {
-	Stream string `json:"stream_id"`
-	automation.DeadLetter
-}
-
 // find returns up to limit matching dead letters, newest first.
-func (f deadLetterFilter) find(ctx context.Context, r *client, limit int) ([]streamDeadLetter, error) {
-	streams, err := f.streams(ctx, r)
-	if err != nil {
-		return nil, err
+func (f deadLetterFilter) find(ctx context.Context, r *client, limit int) ([]automation.DeadLetter, error) {
+	q := url.Values{}
+	if f.Rule != "" {
+		q.Set("rule", f.Rule)
 	}
-	all := []streamDeadLetter{}
-	for _, stream := range streams {
-		q := url.Values{}
-		if f.Rule != "" {
-			q.Set("rule", f.Rule)
-		}
-		list, err := listAll[automation.DeadLetter](ctx, r, attach.StreamPath(stream, "dead-letters"), q, limit)
-		if err != nil {
-			return nil, err
-		}
-		for _, l := range list {
-			all = append(all, streamDeadLetter{stream, l})
-		}
+
+	list, err := listAll[automation.DeadLetter](ctx, r, f.listPath("dead-letters"), q, limit)
+	for i := range list {
+		list[i].Stream = cmp.Or(f.Stream, list[i].Stream)
 	}
-	slices.SortFunc(all, func(a, b streamDeadLetter) int { return cmp.Compare(b.Number, a.Number) })
-	return all[:min(len(all), limit)], nil
+	return list, err
 }
 
 type rulesDeadLettersCommand struct {
@@ -70,7 +53,7 @@ func (c rulesDeadLettersCommand) Run(ctx context.Context, out io.Writer) error {
 			return err
 		}
 		const head = "NUMBER\tSINCE\tRULE\tSTREAM\tEVENT\tRUN\tERROR"
-		return terminal.PrintList(out, c.JSON, list, c.emptyMessage("dead letters"), head, func(t io.Writer, l streamDeadLetter) {
+		return terminal.PrintList(out, c.JSON, list, c.emptyMessage("dead letters"), head, func(t io.Writer, l automation.DeadLetter) {
 			run := cmp.Or(l.RunID, new("-"))
 			fmt.Fprintf(t, "%d\t%s\t%s\t%s\t%d\t%s\t%s\n", l.Number, terminal.FormatTime(l.At), terminal.Printable(l.Rule),
 				l.Stream, l.Seq, terminal.Printable(*run), truncateError(&l.Error))
@@ -86,17 +69,17 @@ type rulesAcknowledgeCommand struct {
 
 // selected returns the dead letters given by number and records missing ones in result.
 // Without numbers it returns all failed evaluations; the run commands clear failed runs.
-func (c rulesAcknowledgeCommand) selected(ctx context.Context, r *client, result *bulkResult) ([]streamDeadLetter, error) {
+func (c rulesAcknowledgeCommand) selected(ctx context.Context, r *client, result *bulkResult) ([]automation.DeadLetter, error) {
 	list, err := c.find(ctx, r, maxSelected)
 	if err != nil {
 		return nil, err
 	}
 	if len(c.Numbers) == 0 {
-		return slices.DeleteFunc(list, func(l streamDeadLetter) bool { return l.RunID != nil }), nil
+		return slices.DeleteFunc(list, func(l automation.DeadLetter) bool { return l.RunID != nil }), nil
 	}
-	list = slices.DeleteFunc(list, func(l streamDeadLetter) bool { return !slices.Contains(c.Numbers, l.Number) })
+	list = slices.DeleteFunc(list, func(l automation.DeadLetter) bool { return !slices.Contains(c.Numbers, l.Number) })
 	for _, n := range c.Numbers {
-		if !slices.ContainsFunc(list, func(l streamDeadLetter) bool { return l.Number == n }) {
+		if !slices.ContainsFunc(list, func(l automation.DeadLetter) bool { return l.Number == n }) {
 			result.rejected = append(result.rejected, automationError(&automation.Rejection{
 				Type: automation.NotFound, Entity: "dead letter", Message: fmt.Sprintf("dead letter %d not found", n),
 			}))

@@ -14,10 +14,11 @@ import (
 	"hearth/internal/base/cause"
 	"hearth/internal/base/escape"
 	"hearth/relay/admin/outdated"
+	"hearth/relay/automation"
 )
 
 // leaveOutdated returns the runs that are not [outdated], and prints the others.
-func (f automationFlags) leaveOutdated(ctx context.Context, out io.Writer, r *client, runs []streamRun) (rest []streamRun, err error) {
+func (f automationFlags) leaveOutdated(ctx context.Context, out io.Writer, r *client, runs []automation.Run) (rest []automation.Run, err error) {
 	held, err := runFilter{automationFlags: f, Held: true}.find(ctx, r, maxSelected)
 	if err != nil {
 		return nil, err
@@ -42,7 +43,7 @@ func (f automationFlags) leaveOutdated(ctx context.Context, out io.Writer, r *cl
 	return rest, nil
 }
 
-func identify(runs []streamRun) []outdated.Run {
+func identify(runs []automation.Run) []outdated.Run {
 	list := make([]outdated.Run, len(runs))
 	for i, run := range runs {
 		list[i] = outdated.Run{Stream: run.Stream, ID: run.ID, FiredAt: run.FiredSeq}

@@ -3,10 +3,10 @@ package rulescmd
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"net/url"
+	"slices"
 
 	"github.com/dustin/go-humanize"
 
@@ -48,18 +48,8 @@ type runFilter struct {
 	Held   bool     `help:"Only runs held after a restore, which wait to be retried or skipped."`
 }
 
-// streamRun is the --json form of a run.
-type streamRun struct {
-	Stream string `json:"stream_id"`
-	automation.Run
-}
-
 // find returns up to limit matching runs, newest first.
-func (f runFilter) find(ctx context.Context, r *client, limit int) ([]streamRun, error) {
-	streams, err := f.streams(ctx, r)
-	if err != nil {
-		return nil, err
-	}
+func (f runFilter) find(ctx context.Context, r *client, limit int) ([]automation.Run, error) {
 	q := url.Values{"status": f.Status}
 	if f.Rule != "" {
 		q.Set("rule", f.Rule)
@@ -70,30 +60,12 @@ func (f runFilter) find(ctx context.Context, r *client, limit int) ([]streamRun,
 	if f.Held {
 		q.Set("held", "true")
 	}
-	all := []streamRun{}
-	for _, stream := range streams {
-		q.Del("before")
-		list, err := listAll[automation.Run](ctx, r, attach.StreamPath(stream, "runs"), q, limit)
-		if err != nil {
-			return nil, err
-		}
-		all = mergeRuns(all, stream, list)
-	}
-	return all[:min(len(all), limit)], nil
-}
 
-// mergeRuns merges the runs of a stream into all. Both are newest first and keep their
-// order, which differs from that of their times if the clock was set back.
-func mergeRuns(all []streamRun, stream string, runs []automation.Run) []streamRun {
-	merged := make([]streamRun, 0, len(all)+len(runs))
-	for _, run := range runs {
-		for len(all) > 0 && !all[0].CreatedAt.Before(run.CreatedAt) {
-			merged = append(merged, all[0])
-			all = all[1:]
-		}
-		merged = append(merged, streamRun{stream, run})
+	list, err := listAll[automation.Run](ctx, r, f.listPath("runs"), q, limit)
+	for i := range list {
+		list[i].Stream = cmp.Or(f.Stream, list[i].Stream)
 	}
-	return append(merged, all...)
+	return list, err
 }
 
 type runsListCommand struct {
@@ -110,13 +82,13 @@ func (c runsListCommand) Run(ctx context.Context, out io.Writer) error {
 			return err
 		}
 		const head = "RUN\tRULE\tSTREAM\tSCOPE\tFIRED\tSTATUS\tATTEMPTS\tERROR"
-		return terminal.PrintList(out, c.JSON, list, c.emptyMessage("matching runs"), head, func(t io.Writer, run streamRun) {
+		return terminal.PrintList(out, c.JSON, list, c.emptyMessage("matching runs"), head, func(t io.Writer, run automation.Run) {
 			if run.Status == "skipped" && run.Error == nil { // it may have expired
 				run.Error = run.Reason
 			}
 			fmt.Fprintf(t, "%s\t%s\t%s\t%s\t%s\t%s\t%d\t%s\n",
 				terminal.Printable(run.ID), terminal.Printable(run.Rule), run.Stream, formatScope(run.ScopeKey),
-				formatFired(run.CreatedAt, run.Active), formatStatus(run.Run), run.AttemptCount, truncateError(run.Error))
+				formatFired(run.CreatedAt, run.Active), formatStatus(run), run.AttemptCount, truncateError(run.Error))
 		})
 	})
 }
@@ -144,20 +116,25 @@ func truncateError(text *string) string {
 	return string(runes)
 }
 
-// findRun looks up a run by ID in the selected streams.
-func (f automationFlags) findRun(ctx context.Context, r *client, id string) (stream string, run automation.Run, err error) {
-	streams, err := f.streams(ctx, r)
-	if err != nil {
-		return "", run, err
-	}
-	for _, stream := range streams {
-		_, err := r.get(ctx, attach.StreamPath(stream, "runs/"+url.PathEscape(id)), &run)
-		if rejection, ok := errors.AsType[*automation.Rejection](err); ok && rejection.Type == automation.NotFound && len(streams) > 1 {
-			continue
+// findRun looks up a run by ID in the selected streams. If several have the ID, the first name wins.
+func (f automationFlags) findRun(ctx context.Context, r *client, id string) (run automation.Run, err error) {
+	stream := f.Stream
+	if stream == "" && id != "" {
+		list, err := listAll[automation.Run](ctx, r, "/runs", url.Values{"id": {id}}, maxSelected)
+		if err != nil {
+			return run, err
 		}
-		return stream, run, err
+		if len(list) > 0 {
+			stream = slices.MinFunc(list, func(a, b automation.Run) int { return cmp.Compare(a.Stream, b.Stream) }).Stream
+		}
 	}
-	return "", run, &automation.Rejection{Type: automation.NotFound, Entity: "run", Message: fmt.Sprintf("run %q not found", id)}
+	if stream == "" {
+		return run, &automation.Rejection{Type: automation.NotFound, Entity: "run", Message: fmt.Sprintf("there is no run %q", id)}
+	}
+
+	_, err = r.get(ctx, attach.StreamPath(stream, "runs/"+url.PathEscape(id)), &run)
+	run.Stream = stream
+	return run, err
 }
 
 type runsShowCommand struct {
@@ -170,12 +147,12 @@ type runsShowCommand struct {
 // Run prints a run.
 func (c runsShowCommand) Run(ctx context.Context, out io.Writer) error {
 	return c.withClient(ctx, func(relay *client) error {
-		stream, run, err := c.findRun(ctx, relay, c.ID)
+		run, err := c.findRun(ctx, relay, c.ID)
 		if err != nil {
 			return err
 		}
 		if c.Checkpoint {
-			if _, err := relay.get(ctx, attach.StreamPath(stream, "runs/"+url.PathEscape(c.ID)+"?checkpoint=whole"), &run); err != nil {
+			if _, err := relay.get(ctx, attach.StreamPath(run.Stream, "runs/"+url.PathEscape(c.ID)+"?checkpoint=whole"), &run); err != nil {
 				return err
 			}
 			if run.Checkpoint == nil {
@@ -184,17 +161,17 @@ func (c runsShowCommand) Run(ctx context.Context, out io.Writer) error {
 			return terminal.PrintJSON(out, run.Checkpoint.State)
 		}
 		if c.JSON {
-			return terminal.PrintJSON(out, streamRun{stream, run})
+			return terminal.PrintJSON(out, run)
 		}
-		return printRun(out, stream, run)
+		return printRun(out, run)
 	})
 }
 
-func printRun(out io.Writer, stream string, run automation.Run) error {
+func printRun(out io.Writer, run automation.Run) error {
 	t := terminal.NewTable(out)
 	fmt.Fprintf(t, "run\t%s\n", terminal.Printable(run.ID))
 	fmt.Fprintf(t, "rule\t%s\n", terminal.Printable(run.Rule))
-	fmt.Fprintf(t, "stream\t%s\n", stream)
+	fmt.Fprintf(t, "stream\t%s\n", run.Stream)
 	fmt.Fprintf(t, "scope\t%s\n", formatScope(run.ScopeKey))
 	fmt.Fprintf(t, "fired\t%s at %d\n", formatFired(run.CreatedAt, run.Active), run.FiredSeq)
 	fmt.Fprintf(t, "matched\t%s\n", formatPositions(run.Matched))

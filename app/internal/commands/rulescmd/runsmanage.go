@@ -36,11 +36,11 @@ func (c runSelection) check() error {
 
 // selected returns the runs given by ID and records missing ones in result. Without IDs
 // it returns the runs that match the flags, in processing order.
-func (c runSelection) selected(ctx context.Context, r *client, command any, result *bulkResult) (runs []streamRun, err error) {
+func (c runSelection) selected(ctx context.Context, r *client, command any, result *bulkResult) (runs []automation.Run, err error) {
 	for _, id := range c.IDs {
-		stream, run, err := c.findRun(ctx, r, id)
+		run, err := c.findRun(ctx, r, id)
 		if err == nil {
-			runs = append(runs, streamRun{stream, run})
+			runs = append(runs, run)
 		} else if err := result.record(id, err); err != nil {
 			return nil, err
 		}
