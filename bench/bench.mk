@@ -45,10 +45,13 @@ bench-read: build ## Benchmark hearth read against sqlite3
 	@scripts/apt-install.sh sqlite3
 	@go run ./bench/read $(BENCH) bin/hearth
 
+bench-growth: bench-program ## Compare the CPU time of everyday commands in a house, and in one of ten times its size
+	@go test ./bench/read -run '^$$' -bench Growth -benchtime 2s -timeout 30m -hearth '$(CURDIR)/.cache/bench/bin/hearth'
+
 bench-window: build ## Benchmark the window on a virtual display
 	@scripts/apt-install.sh xvfb openbox xdotool libgl1-mesa-dri fonts-dejavu-core
 	@mkdir -p .cache/bench/bin
 	@go build -o .cache/bench/bin/window ./bench/window
 	@.cache/bench/bin/window bin/hearth
 
-.PHONY: bench-program bench bench-packages bench-client bench-js bench-folders bench-phones bench-page bench-buckets bench-read bench-window
+.PHONY: bench-program bench bench-packages bench-client bench-js bench-folders bench-phones bench-page bench-buckets bench-read bench-growth bench-window
