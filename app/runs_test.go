@@ -81,13 +81,20 @@ func TestRunsOfManyStreams(t *testing.T) {
 		{"rules dead-letters", newestFirst, 1},
 		{"rules dead-letters --json --stream room-a", []string{"room-a"}, 1},
 		{"rules dead-letters --space other", []string{"room-0"}, 1},
-		{"runs show " + id, []string{"room-a"}, 2},
+		{"runs show " + id + " --space other", []string{"room-0"}, 2},
 		{"runs show " + id + " --json --stream room-e", []string{"room-e"}, 1},
 	} {
 		requests.Store(0)
 		streams := regexp.MustCompile(`room-\w`).FindAllString(run(proxied, c.args), -1)
 		if !slices.Equal(streams, c.streams) || requests.Load() != c.requests {
 			t.Errorf("%s: got %q in %d requests, want %q in %d", c.args, streams, requests.Load(), c.streams, c.requests)
+		}
+	}
+
+	// A guess could repeat the action of another stream.
+	for _, command := range []string{"show", "retry", "skip", "cancel"} {
+		if out, code := runInFolder(folder, "runs "+command+" "+id); code == exitOK || !strings.Contains(out, "--stream") {
+			t.Errorf("runs %s with an ambiguous ID: exit code %d: %s", command, code, out)
 		}
 	}
 }

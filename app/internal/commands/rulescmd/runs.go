@@ -6,12 +6,12 @@ import (
 	"fmt"
 	"io"
 	"net/url"
-	"slices"
 
 	"github.com/dustin/go-humanize"
 
 	"hearth/app/internal/attach"
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/relay/automation"
 )
 
@@ -116,7 +116,7 @@ func truncateError(text *string) string {
 	return string(runes)
 }
 
-// findRun looks up a run by ID in the selected streams. If several have the ID, the first name wins.
+// findRun looks up a run by ID in the selected streams. It fails if several have the ID.
 func (f automationFlags) findRun(ctx context.Context, r *client, id string) (run automation.Run, err error) {
 	stream := f.Stream
 	if stream == "" && id != "" {
@@ -124,8 +124,12 @@ func (f automationFlags) findRun(ctx context.Context, r *client, id string) (run
 		if err != nil {
 			return run, err
 		}
-		if len(list) > 0 {
-			stream = slices.MinFunc(list, func(a, b automation.Run) int { return cmp.Compare(a.Stream, b.Stream) }).Stream
+		if len(list) > 1 {
+			err := fmt.Errorf("%d streams have a run %q, such as %s and %s", len(list), id, list[0].Stream, list[1].Stream)
+			return run, cause.WithHint(err, "choose the stream with --stream")
+		}
+		if len(list) == 1 {
+			stream = list[0].Stream
 		}
 	}
 	if stream == "" {
