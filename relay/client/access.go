@@ -68,6 +68,13 @@ func (s *Stream) checkAccess(ctx context.Context) error {
 	if missing || replaced {
 		return fmt.Errorf("%w; %w", err, errOtherAccount)
 	}
+
+	// A refused key will be corrected or replaced, and items that stayed with it would never be sent.
+	if errors.Is(err, ErrRevoked) || errors.Is(err, ErrForbidden) {
+		if err := s.state.Adopt(); err != nil {
+			return err
+		}
+	}
 	return fmt.Errorf("%w; the unsent items wait until the relay confirms the new access key", err)
 }
 

@@ -151,6 +151,38 @@ func TestReplacedAccessKey(t *testing.T) {
 	}
 }
 
+func TestCorrectedAccessKeySendsItems(t *testing.T) {
+	for name, mistake := range map[string]func(*Options){
+		"mistyped key": func(o *Options) { o.Relay.AccessKey += "0" },
+		"wrong space":  func(o *Options) { o.Space = "other" },
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := newFixture(t)
+			right := f.withNewAccessKey(f.options("p"), "old", "app")
+			leaveQueue(t, right)
+			wrong := right
+			mistake(&wrong)
+
+			f.inject(offline)
+			s := open(t, wrong)
+			push(t, s, "offline")
+			f.heal()
+			wantMessage(t, s.Flush(t.Context()), "confirms the new access key")
+			push(t, s, "refused")
+			expect(t, s.Unsent(), nil)
+			check(t, s.Close())
+
+			s = open(t, right)
+			check(t, s.Flush(t.Context()))
+			receive(t, s, "sent", "queued", "offline", "refused")
+			check(t, s.Close())
+
+			f.inject(offline)
+			expect(t, open(t, wrong).Unsent(), nil)
+		})
+	}
+}
+
 func TestReleasedStateRecordsAccessKey(t *testing.T) {
 	f := newFixture(t)
 	first := f.withNewAccessKey(f.options("p"), "first", "first")

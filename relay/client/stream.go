@@ -35,6 +35,7 @@ type Options struct {
 	// reason: [ErrNotFound] or [ErrReplaced] for another account or a wiped relay, or the failure of
 	// the request. Open returns that reason only if the passphrase and Key do not open the file.
 	// New items are stored apart meanwhile, and join the queue after the confirmation or a Reset.
+	// If the relay refuses the new key itself, they join the hidden queue, so that a corrected key sends them.
 	State string
 
 	// Passphrase is used byte for byte, without trimming or Unicode normalization.
