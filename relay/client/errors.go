@@ -28,6 +28,14 @@ var (
 	ErrDiverged = errors.New("the relay has a different history, probably after a restore" + mustResend)
 )
 
+// withResend adds mustResend to [ErrNotFound], for a stream that the device has used before.
+func withResend(err error) error {
+	if errors.Is(err, ErrNotFound) {
+		return fmt.Errorf("%w"+mustResend, err)
+	}
+	return err
+}
+
 var (
 	// ErrWrongPassphrase means that neither the passphrase nor the key opens the stream.
 	// If [Stream.Reset] returns it, open the stream with a new state file.

@@ -41,7 +41,7 @@ func (s *Stream) Pull(ctx context.Context) iter.Seq2[Entry, error] {
 			err = s.deliver(ctx, s.remote.entries(ctx, record.Cursor, noLimit, receipts), s.skipKeyEntry, yield)
 		}
 		if err != nil {
-			yield(Entry{}, err)
+			yield(Entry{}, withResend(err))
 		}
 	}
 }

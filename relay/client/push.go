@@ -131,7 +131,7 @@ func (s *Stream) send(ctx context.Context, b state.Batch) error {
 	case refused && errors.Is(err, ErrNewerEpoch):
 		return s.raiseEpoch(b, refusal)
 	case !refused || refusal.status != http.StatusRequestEntityTooLarge:
-		return err
+		return withResend(err)
 	case b.Entries.Len() > 1:
 		return s.state.Split(b)
 	default:

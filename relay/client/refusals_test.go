@@ -135,3 +135,21 @@ func TestOutdatedAppAppendsNothing(t *testing.T) {
 		wantError(t, s.Sync(t.Context(), func([]Entry) error { return ErrNewerEpoch }), ErrNewerEpoch)
 	})
 }
+
+func TestMissingStreamAsksToSendAgain(t *testing.T) {
+	f := newFixture(t)
+	s := open(t, f.options("p"))
+	push(t, s, "queued")
+	f.wipe()
+
+	wantMessage(t, s.Sync(t.Context(), ignoreEntries), mustResend)
+	wantMessage(t, s.Flush(t.Context()), mustResend)
+
+	fresh := f.options("p")
+	fresh.Create = false
+	err := tryOpen(t, fresh)
+	wantError(t, err, ErrNotFound)
+	if strings.Contains(err.Error(), mustResend) {
+		t.Errorf("a new device got %q", err)
+	}
+}

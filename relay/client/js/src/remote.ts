@@ -19,6 +19,8 @@ interface Call {
   method?: 'POST' | 'PUT'
   headers?: Record<string, string>
   body?: Uint8Array
+  /** The request names a stream that the device has used before. */
+  known?: boolean
 }
 
 /** Sends the requests for one stream. */
@@ -56,7 +58,7 @@ export class Remote {
   /** Reads and verifies the entries after a cursor, or from the start. `end` is the cursor of the last. */
   async read(after: Cursor | undefined, signal: AbortSignal, limit = MAX_PAGE_ENTRIES): Promise<Page & { end: Cursor }> {
     const query = after ? `limit=${limit}&after=${formatCursor(after)}` : `limit=${limit}`
-    const page = decodePage(await this.#call(`/v1/streams/${this.stream}/entries?${query}`, signal))
+    const page = decodePage(await this.#call(`/v1/streams/${this.stream}/entries?${query}`, signal, { known: after !== undefined }))
 
     const start = after ?? genesis(page.identity)
     if (!equal(page.identity, start.identity)) {
@@ -80,7 +82,12 @@ export class Remote {
   /** Appends a batch to the stream with an identity, or without one creates the stream. It returns the last position. */
   async append(identity: Uint8Array | undefined, epoch: number, entries: Uint8Array[], signal: AbortSignal): Promise<number> {
     const batch = new Map<number, unknown>([[0, epoch], [1, entries], identity ? [2, identity] : [3, 1]])
-    const call: Call = { method: 'POST', headers: { 'Content-Type': 'application/cbor' }, body: encode(batch) }
+    const call: Call = {
+      method: 'POST',
+      headers: { 'Content-Type': 'application/cbor' },
+      body: encode(batch),
+      known: identity !== undefined,
+    }
     return decodeWritten(await this.#call(`/v1/streams/${this.stream}/entries`, signal, call))
   }
 
@@ -110,7 +117,7 @@ export class Remote {
     return `/blobs/v1/streams/${this.stream}/${hex(identity)}`
   }
 
-  async #call(path: string, signal: AbortSignal, { method, headers, body }: Call = {}): Promise<Uint8Array> {
+  async #call(path: string, signal: AbortSignal, { method, headers, body, known }: Call = {}): Promise<Uint8Array> {
     signal.throwIfAborted()
 
     const request = new AbortController()
@@ -138,7 +145,7 @@ export class Remote {
 
       const data = await readBody(response, onProgress)
       if (!response.ok) {
-        throw new Refusal(response.status, data)
+        throw new Refusal(response.status, data, known)
       }
       return data
     } catch (error) {

@@ -37,12 +37,14 @@ export class Refusal extends HearthError {
   /** The delay that the relay asks for, in milliseconds. */
   readonly delay: number
 
-  constructor(status: number, body: Uint8Array) {
+  /** `known` says that the request has named a stream that the device has used before. */
+  constructor(status: number, body: Uint8Array, known = false) {
     const problem = decodeMap(body) ?? new Map<unknown, unknown>()
     const text = problem.get(1)
     const message = typeof text === 'string' ? text.slice(0, 300).replace(/\p{Cc}/gu, ' ') : `HTTP ${status || 'redirect'}`
     const code = CODES.get(problem.get(0)) ?? statusCode(status, message)
-    const remedy = ['ahead', 'diverged', 'replaced'].includes(code) ? MUST_RESEND : ''
+    const lost = ['ahead', 'diverged', 'replaced'].includes(code) || (known && code === 'not_found')
+    const remedy = lost ? MUST_RESEND : ''
     super(code, `${code === 'unavailable' ? 'the relay is unavailable' : 'the relay refused the request'}: ${message}${remedy}`)
 
     const epoch = problem.get(3)

@@ -293,6 +293,8 @@ test('reset recreates a missing stream, and joins a replaced one', async (t) => 
 
   await relay.wipe()
   await until(() => a.stream.status.error?.code === 'not_found')
+  assert.match(a.stream.status.error.message, /only copy.*send them again/)
+  await assert.rejects(readLog(relay, 'notes'), { message: /not found$/ }, 'a new device has nothing to send')
   await a.stream.reset()
   await a.stream.flush()
   assert.deepEqual(await readLog(relay, 'notes'), ['mine'])
