@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"hearth/internal/base/cause"
+	"hearth/internal/base/clock"
 	"hearth/internal/connect/certs"
 	"hearth/relay/httpkit"
 )
@@ -51,6 +52,8 @@ func (c *Certificates) Diagnose(h httpkit.Handshake) (code cause.Code, reason st
 	switch {
 	case h.Err == nil && otherName == "": // browsers open spare connections
 		return "", ""
+	case clock.Now().After(certificate.Leaf.NotAfter): // few clients name this cause in their alert
+		return cause.NoCertificate, "the certificate from tls_cert has expired: renew it, or correct the relay's clock"
 	case !rejected && otherName == "":
 		return cause.Closed, "the client closed the connection"
 	case !rejected:

@@ -7,6 +7,7 @@ import (
 	"crypto/x509"
 	"encoding/pem"
 	"errors"
+	"io"
 	"log/slog"
 	"net"
 	"net/netip"
@@ -26,7 +27,9 @@ import (
 
 // selfSigned returns a certificate and its key as PEM.
 func selfSigned(template *x509.Certificate) []byte {
-	template.NotAfter = time.Now().AddDate(1, 0, 0)
+	if template.NotAfter.IsZero() {
+		template.NotAfter = time.Now().AddDate(1, 0, 0)
+	}
 	key := must(ecdsa.GenerateKey(elliptic.P256(), rand.Reader))
 	certificate := &pem.Block{Type: "CERTIFICATE", Bytes: must(x509.CreateCertificate(rand.Reader, template, template, key.Public(), key))}
 	private := &pem.Block{Type: "PRIVATE KEY", Bytes: must(x509.MarshalPKCS8PrivateKey(key))}
@@ -68,6 +71,23 @@ func TestDiagnoseKnowsTheCertificate(t *testing.T) {
 		e := refusal.Explain(admin.Refusal{Code: cause.TLSFailed, Cause: code})
 		if !strings.Contains(e.Advice, test.advice) || e.Routine != test.routine {
 			t.Errorf("%+v: got %+v, want %q and routine %t", test.handshake, e, test.advice, test.routine)
+		}
+	}
+}
+
+func TestDiagnoseNoticesExpiredCertificate(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "own.pem")
+	expired := selfSigned(&x509.Certificate{DNSNames: []string{"nas.lan"}, NotAfter: time.Now().AddDate(0, 0, -1)})
+	if err := os.WriteFile(file, expired, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	c := &Certificates{ca: sampleCA, host: sampleCA.Host(), custom: must(certs.OpenFiles(file, file, slog.Default()))}
+
+	for _, err := range []error{io.EOF, &net.OpError{Op: "local error", Err: errors.New("tls: " + unreadableAlert)}} {
+		code, reason := c.Diagnose(httpkit.Handshake{ServerName: "nas.lan", Err: err})
+		e := refusal.Explain(admin.Refusal{Code: cause.TLSFailed, Cause: code, Message: reason})
+		if !strings.Contains(e.What, "renew it") || e.Routine {
+			t.Errorf("%v: got %+v", err, e)
 		}
 	}
 }
