@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 
 	"github.com/dustin/go-humanize/english"
 
@@ -92,7 +93,18 @@ func (f Facts) Problems() List {
 	l.addNetwork(f.Overview)
 	l.addBackups(f)
 	l.addAutomations(f)
+	l.addDataFlag(f.DataFlag)
 	return l.With(OfMismatch(f.ReadErr))
+}
+
+// addDataFlag ends the hints that lack the flag with a sentence that names it. Without the flag, their commands would reach another relay.
+func (l List) addDataFlag(flag string) {
+	for i, p := range l {
+		hasCommand := p.Hint != "" || p.Code == Takeover
+		if hasCommand && !strings.Contains(p.Hint, flag) { // every text contains the empty flag
+			l[i].Hint = strings.TrimSpace(p.Hint + " On this computer, add" + flag + " to each command.")
+		}
+	}
 }
 
 // OfMismatch returns a problem if err is an [*admin.MismatchError], which hides the relay's other problems.
