@@ -67,7 +67,13 @@ func (c Link) Run(ctx context.Context, out io.Writer) error {
 		if err := pairing.CheckCode(code); err != nil {
 			return err
 		}
+
+		where := "on this network"
+		if addr != "" {
+			where = "at " + addr
+		}
 		return c.serve(ctx, out, folder, func() (link.Credentials, error) {
+			fmt.Fprintf(os.Stderr, "Looking for the relay %s…\n", where)
 			return link.Pair(ctx, folder, code, addr, locate.OwnRelay{})
 		})
 	}
