@@ -229,7 +229,7 @@ func selectSpace(v Client, headers []string) (Client, error) {
 		return v, nil
 	case v.Owner:
 	case v.Key != "":
-		return v, &ForbiddenError{fmt.Sprintf("this key is valid only in space %q", v.Space)}
+		return v, cause.With(cause.WrongSpace, &ForbiddenError{fmt.Sprintf("this key is valid only in space %q", v.Space)})
 	case !v.Loopback:
 		return v, &ForbiddenError{"only local clients may select a space"}
 	}

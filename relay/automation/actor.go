@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"strings"
 
+	"hearth/internal/base/cause"
 	"hearth/relay/access"
 	"hearth/relay/store"
 )
@@ -160,7 +161,10 @@ func (s *Service) ActFor(ctx context.Context, c Caller, stream, runPath string) 
 		return c, err
 	}
 	if run.Status != store.Running {
-		return c, &Rejection{Type: NotFound, Message: fmt.Sprintf("cannot act for run %.100q: it is not running", id), Entity: "run", ID: id}
+		return c, &Rejection{
+			Type: NotFound, Entity: "run", ID: id, Cause: cause.RunEnded,
+			Message: fmt.Sprintf("cannot act for run %.100q: it is not running", id),
+		}
 	}
 	c.Actor = Actor{Kind: Agent, Rule: run.Rule, RunID: run.ID, Name: cmp.Or(c.Actor.Name, c.Actor.ID)}
 	c.Cause = &Causation{FiringID: run.ID, RunID: run.ID, Depth: run.Depth + 1}

@@ -97,6 +97,9 @@ func (e *WrongKindError) Error() string {
 	return fmt.Sprintf("stream %q holds opaque entries: write to it through v1", e.Name)
 }
 
+// CauseCode returns [cause.WrongKind].
+func (*WrongKindError) CauseCode() cause.Code { return cause.WrongKind }
+
 // CorruptError reports that a stream is corrupt.
 type CorruptError struct {
 	Ref

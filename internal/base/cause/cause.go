@@ -34,10 +34,13 @@ const (
 	Quota       Code = "quota"
 	ReadOnly    Code = "read_only"
 	Revoked     Code = "revoked"
+	RunEnded    Code = "run_ended" // a worker or a program acts for an attempt that is over
 	UnknownHook Code = "unknown_hook"
 	UnknownKey  Code = "unknown_key"
 	UnknownPath Code = "unknown_path"
 	WrongCode   Code = "wrong_code"
+	WrongKind   Code = "wrong_kind"
+	WrongSpace  Code = "wrong_space"
 )
 
 // Causes for which a loopback client without a key is refused.

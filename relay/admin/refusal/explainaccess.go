@@ -5,6 +5,10 @@ import (
 	"hearth/relay/admin"
 )
 
+// hintNewKey names the space, because the default space would hide the data of a device in another space.
+const hintNewKey = "give it a new key on the Devices screen, or with “hearth pair” or “hearth keys add”. " +
+	"Choose the same space and access as its earlier key, which “hearth keys list --all” shows."
+
 // accessTemplates explains why a client was not admitted.
 var accessTemplates = []template{
 	{
@@ -34,6 +38,13 @@ var accessTemplates = []template{
 		title: "A device may only read.",
 		cause: "Its key does not allow it to {action}.",
 		hint:  "To allow this, give the device a key with write access to the same space. Otherwise no action is needed.",
+	},
+	{
+		code:  "forbidden",
+		when:  causedBy(cause.WrongSpace),
+		title: "An app's key does not fit its settings.",
+		cause: "It tried to {action}, and named another space in the header Hearth-Space.{reason}",
+		hint:  "Remove the space from the app's settings. If the app's data is in that other space, give it a key from “hearth keys add NAME --space SPACE” instead.",
 	},
 	{
 		code:  "forbidden",
@@ -67,7 +78,7 @@ var accessTemplates = []template{
 		when:    causedBy(cause.Revoked),
 		title:   "A revoked device tried to connect.",
 		cause:   "It tried to {action}, and was told that its access has ended.",
-		hint:    "No action needed. If the device should have access, add it again.",
+		hint:    "No action needed. If the device should have access, " + hintNewKey,
 		routine: true,
 	},
 	{
@@ -88,7 +99,7 @@ var accessTemplates = []template{
 		code:    "unauthorized",
 		when:    causedBy(cause.NoSocket),
 		title:   "Hearth could not tell a local app's account.",
-		cause:   "The app tried to {action} without a key. It has disconnected at once, or runs in a virtual machine.",
+		cause:   "The app tried to {action} without a key. It has disconnected at once, or runs in a virtual machine. Nothing was stored.",
 		hint:    "If the app does not work, make it wait for the response, or give it a key from “hearth keys add”.",
 		routine: true,
 	},
@@ -104,12 +115,12 @@ var accessTemplates = []template{
 		when:  func(r admin.Refusal) bool { return r.Key != "" },
 		title: "A device's key was refused.",
 		cause: "It tried to {action}.{reason}",
-		hint:  "If the device should have access, give it a new key for the same space, on the Devices screen, or with “hearth pair” or “hearth keys add”. Otherwise no action is needed.",
+		hint:  "No action needed if its access should end. Otherwise " + hintNewKey,
 	},
 	{
 		code:  "unauthorized",
 		title: "A client without a valid key was refused.",
 		cause: "It tried to {action}.{reason}",
-		hint:  "If the device is yours, check that it sends its key as “Authorization: Bearer KEY”. If it has no valid key, use the Devices screen, “hearth pair” or “hearth keys add”. Otherwise no action is needed.",
+		hint:  "No action needed unless the device is yours. Then check that it sends its whole key as “Authorization: Bearer KEY”. If it has no valid key, " + hintNewKey,
 	},
 }

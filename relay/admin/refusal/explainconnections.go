@@ -61,7 +61,8 @@ var connectionTemplates = []template{
 		when:  causedBy(cause.OldCA),
 		title: "A client rejected the relay's certificate.",
 		cause: "It probably lacks the relay's CA, has a wrong clock, uses another name, or has Mbed TLS, as an ESP32 does.{reason}",
-		hint:  "Check the device's clock, make it use the relay's .local name, and " + hintCA + ". Only for Mbed TLS, first run “hearth ca --replace”.",
+		hint: "Only for Mbed TLS, first run “hearth ca --replace”; all apps that trust the old CA then need the new CA. " +
+			"Check the device's clock, make it use the relay's .local name, and " + hintCA + ".",
 	},
 	{
 		code:  cause.TLSFailed,

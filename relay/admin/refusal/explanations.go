@@ -18,12 +18,21 @@ const (
 	hintDiverged = hintResend
 	hintPlace    = "No action needed if the app reads the new entries and tries again. If it copies the stream from another relay, first stop the other writers."
 	hintMissing  = "No action needed if it was removed on purpose. Otherwise check the app's settings."
+	hintRetry    = "No action needed if the client tries again, as folders and most apps do."
 	hintUnknown  = "Update Hearth for an explanation."
 	hintNone     = "No action needed."
 )
 
+// Each protocol has its own code for a stream of the wrong kind.
+const (
+	titleWrongKind = "An app tried to use {stream} for the wrong kind of data."
+	causeWrongKind = "A stream holds either opaque entries or events. Its first write decides which."
+	hintWrongKind  = "Give the app a different stream name."
+)
+
 // hookHints replaces the explanations that would mention keys or apps, by refusal code.
 var hookHints = map[string]string{
+	"busy":               "Unless the sender has tried again, its event is missing.",
 	"https_required":     "Give the sender an https:// URL, or replace the hook with one that allows plain HTTP.",
 	"method_not_allowed": "Set the sender to POST, PUT or GET.",
 	"not_found":          "Check the URL in the sender's settings.",
@@ -56,7 +65,7 @@ var requestTemplates = []template{
 		when:    isDropout,
 		title:   "An upload was interrupted.",
 		cause:   "The connection dropped during the request, as when a device leaves the network. Nothing of that request was stored.",
-		hint:    "No action needed if the client tries again, as folders and most apps do. If this happens often, check the device's network.",
+		hint:    hintRetry + " If this happens often, check the device's network.",
 		routine: true,
 	},
 	{
@@ -82,21 +91,27 @@ var requestTemplates = []template{
 		code:    "stream_not_found",
 		title:   "An app asked for {stream}, which does not exist.",
 		cause:   "A stream is created by its first write, and nothing has been written to this one.",
-		hint:    "No action needed if a device is about to create it. Otherwise check the stream name in the app.",
+		hint:    "No action needed if a device is about to create it. Otherwise check the stream name in the app, and that its key is for the right space.",
 		routine: true,
 	},
 	{
 		code:    "blob_not_found",
 		title:   "An app asked for stored content that {stream} does not have.",
 		cause:   "A clean-up has deleted or moved it, or it is missing from the relay's disk.",
-		hint:    "No action needed after a clean-up. Otherwise verify the relay's data.",
+		hint:    "No action needed after a clean-up. Otherwise choose Verify all in Streams, or run “hearth verify”.",
 		routine: true,
 	},
 	{
 		code:  "bad_range",
 		title: "An app asked for an invalid part of the stored content of {stream}.",
 		cause: "The app's request is wrong, or the content was cut short on the relay's disk.{reason}",
-		hint:  "Verify the relay's data. If it is intact, report this to the app's developer.",
+		hint:  "Choose Verify all in Streams, or run “hearth verify”, and repair what it finds. If the data is intact, report this to the app's developer.",
+	},
+	{
+		when:  causedBy(cause.RunEnded), // invalid_state for a report, or not_found for an event
+		title: "A worker or a program acted for a run too late.",
+		cause: "Its attempt had ended, so its report or event was not stored. If the run is retried, the work is done twice.{reason}",
+		hint:  "No action needed if you have cancelled the run. Otherwise make the worker send heartbeats or claim a longer lease, and publish its events before it finishes.",
 	},
 	{
 		code:  "not_found",
@@ -142,15 +157,22 @@ var requestTemplates = []template{
 	},
 	{
 		code:  "invalid_state",
+		when:  causedBy(cause.WrongKind),
+		title: titleWrongKind,
+		cause: causeWrongKind,
+		hint:  hintWrongKind,
+	},
+	{
+		code:  "invalid_state",
 		title: "A request conflicts with the relay's current state.",
-		cause: "The request is valid, but cannot be applied now.{reason}",
-		hint:  "Check the app's settings, and whether it uses another app's stream.",
+		cause: "The request is valid, but cannot be applied now. Nothing was changed.{reason}",
+		hint:  "No action needed unless you still want that change. Then check the state with “hearth rules list” or “hearth runs list”, and take the step that the reason names.",
 	},
 	{
 		code:  "depth_exceeded",
 		title: "Automations triggered each other in a loop.",
 		cause: "Each published an event that triggered the next, so the relay stopped the chain.",
-		hint:  "Find the rules that match their own events and narrow their filters.",
+		hint:  "Find the rules that match their own or each other's events, and narrow their filters.",
 	},
 	{
 		code:  "unsupported_protocol",
@@ -205,7 +227,7 @@ var requestTemplates = []template{
 		code:  "too_large",
 		title: "A request was too large.",
 		cause: "It exceeded the size limit{limit}. Nothing was stored.{reason}",
-		hint:  "Most apps retry with smaller requests. If this one keeps failing, update it.",
+		hint:  "No action needed if the app then sends smaller requests. Otherwise keep the data on the device, and send it in parts, or put a large file into a synced folder.",
 	},
 	{
 		code:  "unsupported_media_type",
@@ -221,9 +243,9 @@ var requestTemplates = []template{
 	},
 	{
 		code:  "wrong_kind",
-		title: "An app tried to write the wrong kind of data to {stream}.",
-		cause: "A stream holds either opaque entries or events. Its first write decides which.",
-		hint:  "Give the app a different stream name.",
+		title: titleWrongKind,
+		cause: causeWrongKind,
+		hint:  hintWrongKind,
 	},
 	{
 		code:  "out_of_place",
@@ -245,10 +267,17 @@ var requestTemplates = []template{
 		hint:  "No action needed after a short burst. If it continues, slow its apps down, or give it a new key for the same space with a higher rate.",
 	},
 	{
+		code:  "busy",
+		when:  causedBy(cause.BlobsOffline),
+		title: "The relay cannot reach its stored files.",
+		cause: "The disk or bucket that holds the content of folders is unavailable.",
+		hint:  "Connect or mount that disk, or check the bucket. Overview and “hearth status” name it. Folders then continue by themselves.",
+	},
+	{
 		code:    "busy",
 		title:   "The relay was busy.",
-		cause:   "It refused this request for now. Nothing was lost.{reason}",
-		hint:    "Apps retry automatically. If this happens often, sync fewer devices at a time.",
+		cause:   "It refused this request for now. Nothing was stored.{reason}",
+		hint:    hintRetry + " If this happens often, sync fewer devices at a time.",
 		routine: true,
 	},
 	{

@@ -111,7 +111,7 @@ func checkLease(run *store.RuleRun, epoch uint64) error {
 	if run.Status == store.Running && !run.Lease.IsZero() && lastAttempt(run).Number == attemptNumber(epoch) {
 		return nil
 	}
-	return invalidState("attempt %d has ended and the run is %v: stop working on it", epoch, run.Status)
+	return cause.With(cause.RunEnded, invalidState("attempt %d has ended and the run is %v: stop working on it", epoch, run.Status))
 }
 
 // attemptNumber converts an epoch without overflow. Oversized values match no attempt.

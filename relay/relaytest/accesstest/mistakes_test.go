@@ -117,3 +117,29 @@ func TestWorkspacePathNamesStreams(t *testing.T) {
 	f := start(t, t.TempDir(), relay.Options{})
 	f.want(f.do("", "POST /reflex/v1/workspaces/house/events", `{"type":"a"}`), 404, "use /reflex/v1/streams in place of /reflex/v1/workspaces")
 }
+
+func TestRowNamesWrongSpace(t *testing.T) {
+	f := start(t, t.TempDir(), relay.Options{})
+	key := f.addKey(admin.KeyRequest{Name: "app", Space: "app"}).Secret
+	for _, path := range []string{notes, house + "/events"} {
+		f.do(key, "GET "+path, "", "Hearth-Space", "other")
+		f.wantRow(403, "Remove the space")
+	}
+}
+
+func TestRowNamesEndedRun(t *testing.T) {
+	f := start(t, t.TempDir(), relay.Options{})
+	run := f.seed()
+	f.do("", "POST "+house+"/runs/"+run+"/complete", `{"epoch":7}`)
+	f.wantRow(409, "longer lease")
+
+	f.do("", "POST "+house+"/events", `{"type":"a"}`, "Hearth-Run", "house/"+run)
+	f.wantRow(404, "publish its events before")
+}
+
+func TestRowNamesWrongKindOfEvents(t *testing.T) {
+	f := start(t, t.TempDir(), relay.Options{})
+	f.seed()
+	f.do("", "POST /reflex/v1/streams/notes/events", `{"type":"a"}`)
+	f.wantRow(409, "different stream name")
+}
