@@ -99,7 +99,8 @@ func copyTables(conn *sqlite.Conn, ref store.Ref) (err error) {
 		}
 	}
 
-	defer sqlitex.Save(conn)(&err)
+	// A savepoint would panic, because its release commits, which SQLite refuses after it has met corruption.
+	defer sqlitex.Transaction(conn)(&err)
 	err = sqlitex.ExecuteScript(conn, `
 		CREATE TEMP TABLE erased AS SELECT ifnull(s.key, 0) AS key, p.key AS space, :name AS name
 			FROM (SELECT 1) LEFT JOIN old.space p ON p.name = :space LEFT JOIN old.stream s ON s.space = p.key AND s.name = :name;

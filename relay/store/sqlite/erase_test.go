@@ -14,6 +14,7 @@ import (
 	zombiezen "zombiezen.com/go/sqlite"
 	"zombiezen.com/go/sqlite/sqlitex"
 
+	"hearth/internal/base/cause"
 	"hearth/relay/store"
 	"hearth/relay/store/sqlite"
 )
@@ -167,6 +168,22 @@ func TestCopyWithoutMissingStream(t *testing.T) {
 	wantFork(t, from, to)
 	if diff := cmp.Diff(dumpTables(t, from), dumpTables(t, to), ignoreTimelines); diff != "" {
 		t.Errorf("tables differ (-want +got):\n%s", diff)
+	}
+}
+
+func TestCopyWithoutCorruptTable(t *testing.T) {
+	for _, table := range []string{"run", "batch", "firing", "blob", "recent"} {
+		from := newDatabase(t, sharedRows, streamRows(1, 1, "diary", "erased"), streamRows(2, 1, "notes", "kept"))
+		page := rootPage(t, from, table)
+		editFile(t, from, func(data []byte) []byte {
+			clear(data[(page-1)*pageSize : page*pageSize])
+			return data
+		})
+
+		err := sqlite.CopyWithout(t.Context(), from, tempPath(t), named("diary"))
+		if !strings.Contains(cause.Hint(err), "hearth verify --repair") {
+			t.Errorf("%s: got %v, want an error that advises a repair", table, err)
+		}
 	}
 }
 
