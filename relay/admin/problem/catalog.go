@@ -121,7 +121,7 @@ var (
 	BackupDiskAway = declare("backup_disk_away", admin.SeverityNotice, 0, "backup disk not connected", "The backup disk is not connected.", "Connect it for the next backup.")
 	NoLANAddress   = declare("no_lan_address", admin.SeverityNotice, 0, "no LAN address", "The relay is shared, but has no LAN address.", "Connect it to your network, and check the address on which it listens.")
 	NotAnnounced   = declare("not_announced", admin.SeverityNotice, 0, "not announced", "The relay is not announced, so devices cannot find it.", "")
-	EveryAccount   = declare("every_account", admin.SeverityNotice, 0, "open to every account", "Every account of the relay's computer can read and write without a key.", `The system does not tell Hearth who connects. If other people use that computer, set "require_keys": true in settings.json. Otherwise "local_users": ["*"] hides this notice.`)
+	EveryAccount   = declare("every_account", admin.SeverityNotice, 0, "open to every account", "Every account of the relay's computer can read and write without a key.", `The system does not tell Hearth who connects. If other people use that computer, set "require_keys": true in settings.json; your own apps there then need a key too. Otherwise "local_users": ["*"] hides this notice. Restart Hearth after you edit the file.`)
 	Open           = declare("open", admin.SeverityNotice, 0, "open to this network", "Anyone on this network can read and write.", "No key is required. Use this only if you trust every device.")
 )
 
