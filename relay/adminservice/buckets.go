@@ -204,8 +204,9 @@ func offsiteProblems(s backup.State) problem.List {
 	case failure != "":
 		p := problem.New(problem.OffsiteFailed, "The off-site backup has a problem.", failure)
 		p.Cause = backupCause(s)
+		p.Hint = "This problem ends with the next good backup there: run hearth backup " + s.Bucket.URL + "."
 		if errors.Is(s.Failed, bucket.ErrWrongKey) { // a backup without a schedule uses the AWS variables, but saves no key
-			p.Hint = "To save another key, run hearth secrets add offsite_key_id and hearth secrets add offsite_secret. Then back up again."
+			p.Hint = "To save another key, run hearth secrets add offsite_key_id and hearth secrets add offsite_secret. " + p.Hint
 		}
 		return problem.List{p}
 	}

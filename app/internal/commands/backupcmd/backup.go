@@ -251,7 +251,19 @@ func (c Backup) printResult(ctx context.Context, out io.Writer, o admin.Owner, f
 	if created != nil && !created.Guest && folder == all.Folder {
 		printOthers(t, all, "")
 	}
+	if created != nil && c.Folder == "" {
+		printSkippedBucket(ctx, t, o)
+	}
 	return t.Flush()
+}
+
+// printSkippedBucket says that a backup without a destination has not reached the scheduled bucket.
+// It would otherwise pass for the cure of that bucket's problems.
+func printSkippedBucket(ctx context.Context, t io.Writer, o admin.Reader) {
+	offsite, err := o.Offsite(ctx)
+	if err == nil && offsite.Bucket.URL != "" && offsite.Backups.Every > 0 {
+		fmt.Fprintf(t, "off-site\tnot included; to back up there now, run hearth backup %s\n", terminal.Printable(offsite.Bucket.URL))
+	}
 }
 
 func printBackupJSON(out io.Writer, all admin.Backups, created *admin.Backup) error {
