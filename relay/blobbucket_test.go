@@ -270,6 +270,20 @@ func TestBucketRefusesPuts(t *testing.T) {
 	}
 }
 
+func TestFullBucketRemedy(t *testing.T) {
+	t.Parallel()
+	r := startBucketRelay(t, "old")
+	r.s3.Intercept(refusing("PUT", http.StatusForbidden, "QuotaExceeded", "refused"))
+	r.put("new", "507 storage_full")
+	r.waitWarning(problem.BlobsOffline, "Delete nothing in the bucket yourself")
+
+	list, err := r.Owner().Refusals(t.Context())
+	r.check(err)
+	if len(list) == 0 || !strings.Contains(list[0].Message, "bucket is full") {
+		t.Errorf("got the refusals %+v, want one that names the bucket", list)
+	}
+}
+
 func TestDeleteFromBucket(t *testing.T) {
 	t.Parallel()
 	r := startBucketRelay(t, "kept", "retired")

@@ -93,6 +93,10 @@ func (sv StoreView) addBlobStatus(ctx context.Context, o *admin.Overview, list [
 	case !blobstore.PropertiesOf(sv.blobs.Store).OnDisk:
 		offline.Title = "Folders cannot sync, because the relay cannot use its bucket."
 		offline.Advice = wording.ErrorSentence(err)
+		if errors.Is(err, bucket.ErrFull) {
+			offline.Advice += " Delete nothing in the bucket yourself, because it holds your files. To free space, delete earlier versions in Folders."
+			offline.Hint = "The command for that is hearth cleanup DIR."
+		}
 		o.Problems = append(o.Problems, offline)
 	case o.Blobs > 0:
 		offline.Advice = fmt.Sprintf("Connect or mount the disk that holds %s. If it is lost for good, create the empty file %s there, "+

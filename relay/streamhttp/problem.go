@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"hearth/internal/base/cause"
+	"hearth/internal/bucket"
 	"hearth/relay/access"
 	"hearth/relay/guard"
 	"hearth/relay/httpkit"
@@ -98,6 +99,7 @@ var errorMappings = []func(error) (protocol.Problem, bool){
 			Message: "the stream is corrupt and the relay's owner must run hearth verify --repair; see the relay's log",
 		}
 	}),
+	mapValue(bucket.ErrFull, protocol.StorageFull, "the relay's bucket is full; its owner must raise the quota or free up space"),
 	mapType(func(*store.FullError) protocol.Problem {
 		return protocol.Problem{
 			Code:    protocol.StorageFull,
