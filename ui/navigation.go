@@ -29,8 +29,12 @@ func (v *mainWindow) navigate(l shell.Link) {
 		v.showOwnerScreen(refusalsTitle)
 	case shell.ToLastingRefusals:
 		refusals.ShowLasting(v.env, v.window, l)
-	case shell.ToAutomations:
+	case shell.ToHooks:
 		v.showScreen(v.automations)
+		v.automations.ShowHooks()
+	case shell.ToUnfinishedRuns:
+		v.showScreen(v.automations)
+		v.automations.ShowUnfinishedRuns()
 	case shell.ToDeadLetters:
 		v.showScreen(v.automations)
 		v.automations.ShowDeadLetters()

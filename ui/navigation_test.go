@@ -20,6 +20,11 @@ func TestNavigate(t *testing.T) {
 	s.window.navigate(shell.Link{To: shell.ToLog})
 	uitest.WantText(t, s.window.content, "Copy all")
 
+	s.window.navigate(shell.Link{To: shell.ToHooks})
+	uitest.WantText(t, s.window.content, "New hook…")
+	s.window.navigate(shell.Link{To: shell.ToUnfinishedRuns})
+	uitest.WantText(t, s.window.content, "Unfinished")
+
 	s.window.navigate(shell.Link{To: shell.ToStream, Stream: admin.StreamRef{Space: format.DefaultSpace, Name: "notes"}})
 	s.Reload()
 	uitest.FindAll[*widgets.RowList](s.window.content)[1].Select(0)

@@ -32,8 +32,9 @@ type runFilter struct {
 var unfinished = []admin.RunStatus{admin.RunPending, admin.RunRunning, admin.RunRetrying}
 
 const (
-	heldFilter   = "Held after a restore"
-	failedFilter = "Failed"
+	heldFilter       = "Held after a restore"
+	failedFilter     = "Failed"
+	unfinishedFilter = "Unfinished"
 )
 
 var runFilters = []struct {
@@ -42,7 +43,7 @@ var runFilters = []struct {
 }{
 	{"All statuses", runFilter{}},
 	{failedFilter, runFilter{}},
-	{"Unfinished", runFilter{status: unfinished}},
+	{unfinishedFilter, runFilter{status: unfinished}},
 	{"Retrying", runFilter{status: []admin.RunStatus{admin.RunRetrying}}},
 	{heldFilter, runFilter{status: unfinished, held: true}},
 	{"Succeeded", runFilter{status: []admin.RunStatus{admin.RunSucceeded}}},

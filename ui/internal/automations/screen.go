@@ -166,6 +166,15 @@ func (v *Screen) ShowHeldRuns() {
 	v.runs.filter.SetSelected(heldFilter)
 }
 
+// ShowUnfinishedRuns lists the runs that wait, run or are retried.
+func (v *Screen) ShowUnfinishedRuns() {
+	v.selectTab(tabRuns)
+	v.runs.filter.SetSelected(unfinishedFilter)
+}
+
+// ShowHooks lists the hooks, including those of watched jobs.
+func (v *Screen) ShowHooks() { v.selectTab(tabHooks) }
+
 // selectTab shows a tab and reloads it.
 func (v *Screen) selectTab(i int) {
 	v.showTab(i)

@@ -198,8 +198,10 @@ func (h Health) fix(p admin.Problem) (button string, link shell.Link) {
 		return "Set up backups", shell.Link{To: shell.SetUpBackups}
 	case problem.RecoveryOnRelay:
 		return "Keep a copy…", shell.Link{To: shell.CopyRecoveryFile}
-	case problem.JobFailed, problem.HookBroken, problem.EndWaiting:
-		return "View automations", shell.Link{To: shell.ToAutomations}
+	case problem.JobFailed, problem.HookBroken:
+		return "View hooks", shell.Link{To: shell.ToHooks}
+	case problem.EndWaiting:
+		return "View runs", shell.Link{To: shell.ToUnfinishedRuns}
 	case problem.OnHold:
 		return "End hold…", shell.Link{To: shell.EndHold}
 	case problem.HeldRuns, problem.CopyOnHold:

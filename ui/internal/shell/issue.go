@@ -53,7 +53,7 @@ func (m Issue) Row(follow func(Link)) fyne.CanvasObject {
 // Screen returns the link to the screen that shows the issue. Unlike m.Link, it changes nothing.
 func (m Issue) Screen() Link {
 	switch m.Link.To {
-	case ToStream, ToStreams, ToRefusals, ToAutomations, ToDeadLetters, ToHeldRuns,
+	case ToStream, ToStreams, ToRefusals, ToHooks, ToUnfinishedRuns, ToDeadLetters, ToHeldRuns,
 		ToDevices, ToPhones, ToNetwork, ToSettings, ToBackups, SetUpBackups, ToSyncedFolders:
 		if m.Button != "" {
 			return m.Link
@@ -107,7 +107,8 @@ const (
 	ToAppGuide // opens the browser
 	ToStreams
 	ToRefusals
-	ToAutomations
+	ToHooks
+	ToUnfinishedRuns
 	ToDeadLetters
 	ToHeldRuns
 	ToRule
