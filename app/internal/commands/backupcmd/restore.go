@@ -148,7 +148,9 @@ func (c Restore) restore(ctx context.Context, out io.Writer, folder string, sour
 	if err := c.printRestored(out, folder, source, result); err != nil {
 		return err
 	}
-	if err := printStreamChanges(out, result.Streams); err != nil {
+	if result.Unreadable { // each stream would pass for new, and its readers for unaffected
+		fmt.Fprintln(out, "The old data could not be compared with the backup. Changes after the backup are missing, and devices may have the only copy.")
+	} else if err := printStreamChanges(out, result.Streams); err != nil {
 		return err
 	}
 
