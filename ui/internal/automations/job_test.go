@@ -16,7 +16,6 @@ import (
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/test"
 	"fyne.io/fyne/v2/theme"
-	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/testutil/needtest"
 	"hearth/relay/admin"
@@ -88,8 +87,20 @@ func (f *jobFixture) open() {
 	f.Drain()
 }
 
+// tick taps a checkbox or a radio button of the dialog.
+func (f *jobFixture) tick(label string) {
+	f.T.Helper()
+	for _, check := range uitest.FindAll[*widgets.Check](f.Dialog()) {
+		if check.Text == label {
+			test.Tap(check)
+			return
+		}
+	}
+	f.T.Fatalf("no checkbox %q", label)
+}
+
 func (f *jobFixture) addPhone(server string) {
-	test.Tap(uitest.FindAll[*widgets.Check](f.Dialog())[0])
+	f.tick("Also alert my phone")
 	uitest.FindAll[*widgets.Entry](f.Dialog())[1].SetText(server)
 }
 
@@ -221,7 +232,7 @@ func TestJobWithPhone(t *testing.T) {
 	}
 
 	f.open()
-	uitest.FindAll[*widget.RadioGroup](f.Dialog())[0].SetSelected("Month")
+	f.tick("Month")
 	f.create("second")
 	f.TapDialog("Done")
 	f.want([3]int{2, 6, 1})

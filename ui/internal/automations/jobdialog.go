@@ -7,7 +7,6 @@ import (
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
-	"fyne.io/fyne/v2/widget"
 
 	"hearth/internal/base/input"
 	"hearth/relay/admin"
@@ -63,17 +62,15 @@ func (d *jobDialog) showForm(channels []admin.Channel) {
 	d.name.OnSubmitted = widgets.GuardArg(func(string) { d.create() })
 
 	hint := widgets.NewParagraph("", style.ColorMuted)
-	period := widget.NewRadioGroup(widgets.OptionNames(jobPeriods), widgets.GuardArg(func(name string) {
-		for _, p := range jobPeriods {
-			if p.Name == name {
-				d.job.Limit = jobs.Limit(p.Value)
-			}
-		}
+	choices := widgets.NewRadioButtons(widgets.OptionNames(jobPeriods), func(i int) {
+		d.job.Limit = jobs.Limit(jobPeriods[i].Value)
 		hint.Set("You get an alert on Overview if the job fails, after " + input.SpellDuration(d.job.Limit) + " without a success, and when it works again.")
-	}))
-	period.Horizontal = true
-	period.Required = true
-	period.SetSelected("Day")
+	})
+	period := widgets.HBox(style.SmallGap)
+	for i, choice := range choices {
+		choice.SetChecked(jobPeriods[i].Value == format.Day)
+		period.Add(choice)
+	}
 
 	d.phone = ntfyform.NewForm(d.env, d.relayout)
 	d.phone.Content.Hide()

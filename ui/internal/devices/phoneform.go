@@ -9,7 +9,6 @@ import (
 
 	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/theme"
-	"fyne.io/fyne/v2/widget"
 	"golang.org/x/text/unicode/norm"
 
 	"hearth/relay/admin/computer"
@@ -39,7 +38,7 @@ type phoneForm struct {
 	dirs             []string
 	checks           []*widgets.Check // for each of dirs
 	readOnly         *widgets.Check
-	encrypted, plain *widget.RadioGroup // separate, because each has a note
+	encrypted, plain *widgets.Check // radio buttons
 }
 
 // showForm shows the form for an existing phone, or for a new one if old has no name.
@@ -112,45 +111,35 @@ func (f *phoneForm) build(old computer.PhoneRequest) fyne.CanvasObject {
 
 	f.name.SetPlaceHolder("Such as Anna's phone")
 	f.readOnly.Checked = old.ReadOnly
-	f.encrypted = newTransport(encryptedLabel, func() { f.plain.SetSelected("") })
-	f.plain = newTransport(plainLabel, func() { f.encrypted.SetSelected("") })
+	transports := widgets.NewRadioButtons([]string{encryptedLabel, plainLabel}, func(int) {})
+	f.encrypted, f.plain = transports[0], transports[1]
 	if old.Name != "" {
 		f.name.SetText(old.Name)
 		f.name.Disable()
-		f.encrypted.SetSelected(encryptedLabel)
+		f.encrypted.SetChecked(true)
 	}
 	if old.HTTP {
-		f.plain.SetSelected(plainLabel)
+		f.plain.SetChecked(true)
 	}
 
 	return widgets.VBox(style.SmallGap,
 		widgets.Field("Name", f.name),
 		widgets.Field("Folders", widgets.ScrolledUpTo(folderListHeight, folders)),
 		widgets.Field("Access", f.readOnly),
-		widgets.VBox(0, f.encrypted, indented(widgets.NewParagraph(encryptedNote, style.ColorMuted))),
-		widgets.VBox(0, f.plain, indented(widgets.NewParagraph(plainNote, theme.ColorNameWarning))),
+		widgets.VBox(0, widgets.HBoxLeft(f.encrypted), indented(widgets.NewParagraph(encryptedNote, style.ColorMuted))),
+		widgets.VBox(0, widgets.HBoxLeft(f.plain), indented(widgets.NewParagraph(plainNote, theme.ColorNameWarning))),
 	)
-}
-
-func newTransport(label string, onSelect func()) *widget.RadioGroup {
-	radio := widget.NewRadioGroup([]string{label}, widgets.GuardArg(func(selected string) {
-		if selected != "" {
-			onSelect()
-		}
-	}))
-	radio.Required = true
-	return radio
 }
 
 // indented aligns a note with the label of a radio button.
 func indented(o fyne.CanvasObject) fyne.CanvasObject {
-	return widgets.NewContainer(widgets.LeftMargin(28), o)
+	return widgets.NewContainer(widgets.LeftMargin(26), o)
 }
 
 // request returns the input, or an error that names what is missing.
 func (f *phoneForm) request() (computer.PhoneRequest, error) {
 	name := norm.NFC.String(strings.TrimSpace(f.name.Text)) // as the list will have it
-	r := computer.PhoneRequest{Name: name, ReadOnly: f.readOnly.Checked, HTTP: f.plain.Selected != ""}
+	r := computer.PhoneRequest{Name: name, ReadOnly: f.readOnly.Checked, HTTP: f.plain.Checked}
 	for i, check := range f.checks {
 		if check.Checked {
 			r.Dirs = append(r.Dirs, f.dirs[i])
@@ -162,7 +151,7 @@ func (f *phoneForm) request() (computer.PhoneRequest, error) {
 		return r, errors.New("enter a name for the phone")
 	case len(r.Dirs) == 0:
 		return r, errors.New("choose at least one folder")
-	case !r.HTTP && f.encrypted.Selected == "":
+	case !r.HTTP && !f.encrypted.Checked:
 		return r, errors.New("choose Encrypted or Plain HTTP")
 	}
 	return r, nil

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"fyne.io/fyne/v2"
-	"fyne.io/fyne/v2/widget"
 
 	"hearth/relay/admin/computer"
 	"hearth/ui/internal/uitest"
@@ -30,8 +29,8 @@ func (m *fakeManager) History(dir, path string) ([]computer.FileVersion, error) 
 }
 
 // links returns the visible links with a label, from the top.
-func (s fixture) links(label string) (found []*widget.Hyperlink) {
-	for _, link := range uitest.FindAll[*widget.Hyperlink](s.View.Content()) {
+func (s fixture) links(label string) (found []*widgets.Link) {
+	for _, link := range uitest.FindAll[*widgets.Link](s.View.Content()) {
 		if link.Text == label && link.OnTapped != nil {
 			found = append(found, link)
 		}

@@ -43,8 +43,7 @@ func newVersionList(p *historyPage) *versionList {
 	l.rewind.Hide()
 
 	l.list = widget.NewList(func() int { return l.count }, func() fyne.CanvasObject {
-		open := widget.NewHyperlink("Open a copy", nil)
-		links := widgets.HBox(0, open, widget.NewHyperlink("Restore", nil), widgets.FixedWidth(style.SmallGap, layout.NewSpacer()))
+		links := widgets.HBox(0, widgets.NewLink("Open a copy"), widgets.NewLink("Restore"), widgets.FixedWidth(style.SmallGap, layout.NewSpacer()))
 		return widgets.HBoxGrow(0, 0, widgets.NewRow(historyColumns, rowHeight), links)
 	}, func(i int, o fyne.CanvasObject) { widgets.Guard(func() { l.setRow(i, o.(*fyne.Container)) })() })
 	l.list.OnSelected = widgets.GuardArg(func(int) { l.list.UnselectAll() })
@@ -63,8 +62,8 @@ func (l *versionList) setRow(i int, item *fyne.Container) {
 
 	links := item.Objects[1].(*fyne.Container)
 	links.Hidden = v.Deleted || v.Expired
-	links.Objects[0].(*widget.Hyperlink).OnTapped = widgets.Guard(func() { l.page.screen.openCopy(l.page.folder, v) })
-	links.Objects[1].(*widget.Hyperlink).OnTapped = widgets.Guard(func() { l.page.screen.restoreFile(l.page.folder, v) })
+	links.Objects[0].(*widgets.Link).OnTapped = widgets.Guard(func() { l.page.screen.openCopy(l.page.folder, v) })
+	links.Objects[1].(*widgets.Link).OnTapped = widgets.Guard(func() { l.page.screen.restoreFile(l.page.folder, v) })
 	item.Refresh()
 }
 

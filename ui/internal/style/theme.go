@@ -61,7 +61,7 @@ var palette = map[fyne.ThemeColorName]colorPair{
 	theme.ColorNamePrimary:             {0xC2541BFF, 0xF08A4BFF},
 	theme.ColorNameForegroundOnPrimary: {0xFFFFFFFF, 0x24150CFF},
 	theme.ColorNameHyperlink:           {0xC2541BFF, 0xF08A4BFF},
-	theme.ColorNameFocus:               {0xC2541B73, 0xF08A4B59}, // for radio buttons and links, which cannot have widgets.FocusRing
+	theme.ColorNameFocus:               {0xC2541B73, 0xF08A4B59}, // for Fyne's own menu of a text field
 	theme.ColorNameSelection:           {0xC2541B38, 0xF08A4B4D},
 	theme.ColorNameHover:               {0x26221D0D, 0xECE6DF12},
 	theme.ColorNamePressed:             {0x26221D1F, 0xECE6DF24},

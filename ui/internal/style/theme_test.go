@@ -55,8 +55,8 @@ func TestLineColors(t *testing.T) {
 	}
 }
 
-// The focus ring has a contrast of 3:1 (WCAG 2.2, 1.4.11). The halo of a radio button differs by
-// 1.5:1 from a dialog, and keeps the text of a field's menu readable.
+// The focus ring has a contrast of 3:1 (WCAG 2.2, 1.4.11). The halo in a field's menu differs by
+// 1.5:1 from the menu, and keeps its text readable.
 func TestFocusContrast(t *testing.T) {
 	for _, variant := range []fyne.ThemeVariant{theme.VariantLight, theme.VariantDark} {
 		paint := func(name fyne.ThemeColorName) color.Color { return Theme{}.Color(name, variant) }

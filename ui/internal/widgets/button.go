@@ -46,7 +46,8 @@ func (r *buttonRenderer) Refresh() {
 // Check is a checkbox with the focus ring.
 type Check struct {
 	widget.Check
-	ring FocusRing
+	ring  FocusRing
+	radio bool // see NewRadioButtons
 }
 
 // FocusGained implements fyne.Focusable.
@@ -57,5 +58,34 @@ func (c *Check) FocusLost() { c.ring.SetFocused(false) }
 
 // CreateRenderer implements fyne.Widget.
 func (c *Check) CreateRenderer() fyne.WidgetRenderer {
-	return c.ring.WrapRenderer(c.Check.CreateRenderer())
+	r := c.Check.CreateRenderer()
+	if c.radio {
+		r = &radioRenderer{WidgetRenderer: r, check: c}
+		r.Refresh()
+	}
+	return c.ring.WrapRenderer(r)
+}
+
+// Link is a hyperlink with the focus ring.
+type Link struct {
+	widget.Hyperlink
+	ring FocusRing
+}
+
+// NewLink returns a link without an action.
+func NewLink(label string) *Link {
+	l := &Link{Text: label}
+	l.ExtendBaseWidget(l)
+	return l
+}
+
+// FocusGained implements fyne.Focusable.
+func (l *Link) FocusGained() { l.ring.SetFocused(true) }
+
+// FocusLost implements fyne.Focusable.
+func (l *Link) FocusLost() { l.ring.SetFocused(false) }
+
+// CreateRenderer implements fyne.Widget.
+func (l *Link) CreateRenderer() fyne.WidgetRenderer {
+	return l.ring.WrapRenderer(l.Hyperlink.CreateRenderer())
 }
