@@ -41,7 +41,7 @@ func newRefusalFilter(onChange func()) *refusalFilter {
 }
 
 func (f *refusalFilter) controls() []fyne.CanvasObject {
-	list := []fyne.CanvasObject{widgets.FixedWidth(190, f.text)}
+	list := []fyne.CanvasObject{widgets.FixedWidth(150, f.text)}
 	height := float32(0)
 	for _, p := range f.selects {
 		height = p.choice.MinSize().Height

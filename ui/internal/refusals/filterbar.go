@@ -26,7 +26,7 @@ func (filterBarLayout) Layout(objects []fyne.CanvasObject, size fyne.Size) {
 	objects[0].Move(fyne.NewPos(size.Width-corner.Width, 0))
 	x, y, line := float32(0), float32(0), corner.Height
 	for _, o := range objects[2:] {
-		if !o.Visible() {
+		if !o.Visible() || o.MinSize().Width == 0 {
 			continue
 		}
 		m := o.MinSize()
