@@ -52,6 +52,8 @@ type Refusal struct {
 	Limit    uint64 `json:"limit,omitempty"`    // the exceeded limit, in bytes
 	Used     uint64 `json:"used,omitempty"`     // the bytes that count toward the exceeded quota
 
+	BatchEpoch uint32 `json:"batch_epoch,omitempty"` // the epoch of a batch that is behind its stream
+
 	First time.Time `json:"first,omitzero"` // first occurrence
 	Last  time.Time `json:"last,omitzero"`  // last occurrence
 	Times int       `json:"times"`          // number of occurrences

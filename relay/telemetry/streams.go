@@ -2,6 +2,7 @@ package telemetry
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 	"net/http"
 	"strconv"
@@ -154,6 +155,9 @@ func (o *Observer) Refused(req *http.Request, r streamhttp.Refusal) {
 	}
 	if r.Problem.Head != nil {
 		out.Head = *r.Problem.Head
+	}
+	if behind, ok := errors.AsType[*store.EpochBehindError](r.Err); ok {
+		out.BatchEpoch = behind.Batch
 	}
 	if r.Problem.Epoch != nil {
 		out.Epoch = *r.Problem.Epoch

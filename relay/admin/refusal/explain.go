@@ -104,7 +104,7 @@ func expand(template string, r admin.Refusal) string {
 	if r.Stream != "" {
 		stream = "“" + foldername.Readable(r.Stream) + "”"
 	}
-	var reason, latest, limit, quota string
+	var reason, latest, limit, quota, batch string
 	if r.Message != "" {
 		text := wording.WithPeriod(r.Message)
 		reason = " Reason: " + text
@@ -113,8 +113,12 @@ func expand(template string, r admin.Refusal) string {
 	if r.Limit > 0 {
 		limit, quota = " of "+humanize.IBytes(r.Limit), " of "+humanize.Bytes(r.Limit)
 	}
+	if r.BatchEpoch > 0 {
+		batch = " in epoch " + strconv.FormatUint(uint64(r.BatchEpoch), 10)
+	}
 	return strings.NewReplacer(
 		"{action}", Doing(r),
+		"{batch}", batch,
 		"{code}", cmp.Or(r.Code, "(none)"),
 		"{epoch}", strconv.FormatUint(uint64(r.Epoch), 10),
 		"{head}", formatNumber(r.Head),

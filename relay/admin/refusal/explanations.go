@@ -220,7 +220,7 @@ var requestTemplates = []template{
 	{
 		code:  "epoch_behind",
 		title: "An app is out of date.",
-		cause: "Newer apps have moved {stream} to epoch {epoch}, a newer version of their data format. They could misread what this app writes. Nothing was stored.{reason}",
+		cause: "Newer apps have moved {stream} to epoch {epoch}, a newer version of their data format. They could misread what this app writes{batch}. Nothing was stored.",
 		hint:  "Update the app on that device.",
 	},
 	{

@@ -7,7 +7,6 @@ import (
 	"fyne.io/fyne/v2"
 
 	"hearth/relay/admin"
-	"hearth/relay/admin/refusal"
 	"hearth/relay/protocol"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
@@ -55,12 +54,7 @@ func showDialog(env *shell.Env, w fyne.Window, list []admin.Fetch) {
 		row.set(*f.Refusal, false, env)
 		row.title.Set(action(f))
 		row.title.Hidden = len(list) == 1 // the dialog's title says it
-		if isOutdated(f) {                // the advice and the relay's message would repeat the action
-			withoutMessage := *f.Refusal
-			withoutMessage.Message = ""
-			row.cause.Set(refusal.Explain(withoutMessage).What)
-			row.advice.Hidden = true
-		}
+		row.advice.Hidden = isOutdated(f) // it would repeat the action
 		rows.Add(row.body)
 		ids = append(ids, f.ID())
 	}

@@ -219,6 +219,9 @@ func TestRefusalShowsWhatTheAppSent(t *testing.T) {
 	}
 
 	want(refuse(protocol.Batch{Epoch: 5}), "epoch 5", "epoch 7")
+	if text := uitest.VisibleText(s.View.rows[0].content); strings.Count(strings.ToLower(text), "update") != 1 {
+		t.Errorf("got %q, want the remedy once", text)
+	}
 	other := protocol.Identity{1, 2, 3}
 	want(refuse(protocol.Batch{Epoch: 7, Stream: &other}), stream.Identity, other.String())
 
