@@ -71,7 +71,7 @@ type Screen struct {
 // streamColumns gives the name its room first. A narrow list adds only the head, or the column
 // that it is sorted by.
 var streamColumns = widgets.Columns{MinFlexWidth: 152, List: []widgets.Column{
-	{Title: "Name", TruncateMiddle: true, Spill: true, Color: theme.ColorNameForeground},
+	{Title: "Name", TruncateMiddle: true, Spill: true, Marked: true, Color: theme.ColorNameForeground},
 	{Title: "Head", Width: 64, Align: fyne.TextAlignTrailing, Color: style.ColorMuted, HidePriority: 1},
 	{Title: "Epoch", Width: 48, Align: fyne.TextAlignTrailing, Color: style.ColorMuted, HidePriority: 5},
 	{Title: "Size", Width: 56, Align: fyne.TextAlignTrailing, Color: style.ColorMuted, HidePriority: 3},

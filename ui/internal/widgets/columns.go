@@ -24,6 +24,7 @@ type Column struct {
 	TruncateMiddle bool // truncate in the middle instead of at the end
 	Spill          bool // also use the room that the next, right-aligned cell leaves
 	Chart          bool // show the row's values as a bar chart
+	Marked         bool // show the row's mark after the text, instead of in the margin
 }
 
 func (c Column) shown(maxPriority int) bool { return !c.Hidden && c.HidePriority <= maxPriority }

@@ -120,7 +120,8 @@ func (v *rowRenderer) Layout(size fyne.Size) {
 	v.background.Resize(size)
 	setBounds(v.ring, fyne.Position{}, size)
 	v.layoutGroupLine(size.Height)
-	v.objects = v.mark.layout(v.objects[:v.fixed], v.row.State.Mark, size.Height)
+	v.objects = v.objects[:v.fixed]
+	markX := float32(markInset)
 	spans := v.row.columns.spans(size.Width)
 	for i, s := range spans {
 		if i == v.row.focusedColumn {
@@ -140,16 +141,24 @@ func (v *rowRenderer) Layout(size fyne.Size) {
 		if t.Hidden {
 			continue
 		}
+		marked := v.columns[i].Marked && v.row.State.Mark != nil
+		if marked {
+			s.width -= style.SmallGap + markSize
+		}
 		if i < len(v.row.State.Cells) {
 			t.Text = ellipsis(v.row.State.Cells[i], v.columns[i].TruncateMiddle, s.width, t.TextSize, t.TextStyle)
 		}
 		height := t.MinSize().Height
 		t.Move(fyne.NewPos(s.x, v.centerY(i, size.Height)-height/2))
 		t.Resize(fyne.NewSize(s.width, height))
+		if marked {
+			markX = s.x + t.MinSize().Width + style.SmallGap
+		}
 		if v.columns[i].Width == 0 {
 			v.objects = v.segments.layout(v.objects, v.row.State.Segments, t)
 		}
 	}
+	v.objects = v.mark.layout(v.objects, v.row.State.Mark, markX, size.Height)
 }
 
 // unusedWidth returns the part of its span that cell i leaves empty.

@@ -8,7 +8,8 @@ import (
 	"hearth/ui/internal/style"
 )
 
-// RowMark is an icon in a row's left margin, so hiding a column cannot hide it. The zero value is no icon.
+// RowMark is an icon in a row's left margin, so hiding a column cannot hide it, or after the text of
+// a marked column. The zero value is no icon.
 type RowMark fyne.Resource
 
 // These marks differ in shape, and not only in color.
@@ -26,7 +27,7 @@ const markInset = ringWidth + 1
 type markIcon struct{ image *canvas.Image }
 
 // layout appends the icon of a mark to the objects of a row.
-func (m *markIcon) layout(objects []fyne.CanvasObject, mark RowMark, height float32) []fyne.CanvasObject {
+func (m *markIcon) layout(objects []fyne.CanvasObject, mark RowMark, x, height float32) []fyne.CanvasObject {
 	if mark == nil {
 		return objects
 	}
@@ -35,6 +36,6 @@ func (m *markIcon) layout(objects []fyne.CanvasObject, mark RowMark, height floa
 	}
 
 	m.image.Resource = mark
-	setBounds(m.image, fyne.NewPos(markInset, (height-markSize)/2), fyne.NewSquareSize(markSize))
+	setBounds(m.image, fyne.NewPos(x, (height-markSize)/2), fyne.NewSquareSize(markSize))
 	return append(objects, m.image)
 }
