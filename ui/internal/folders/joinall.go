@@ -213,7 +213,7 @@ func (d *joinAllDialog) newRow(c *joinChoice) fyne.CanvasObject {
 	place := widgets.HBoxGrow(style.SmallGap, 1, check, pathLabel("into "+shortPath(c.dir), theme.ColorNameForeground), change)
 
 	choose := widgets.NewButton("Directories…", func() { d.chooseDirectories(c) })
-	row := widgets.VBox(2, place, widgets.HBoxGrow(style.SmallGap, 0, origin, choose))
+	row := widgets.VBox(style.SmallGap, place, widgets.HBoxGrow(style.SmallGap, 0, origin, choose))
 	switch {
 	case c.present.Files > 0:
 		row.Add(widgets.NewParagraph(describeMerge(c.present), theme.ColorNameWarning))

@@ -12,6 +12,7 @@ import (
 	"hearth/internal/base/wording"
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
+	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
 )
 
@@ -34,7 +35,8 @@ func ShowRepair(env *Env, w fyne.Window) {
 	cancel := widgets.NewButton("Cancel", d.Close)
 	status := widgets.NewParagraph("Searching the backups for sound copies…", theme.ColorNameForeground)
 	bar := widget.NewProgressBarInfinite()
-	d.Show(widgets.Page(status, bar, widgets.ButtonRow(cancel)), nil)
+	slim := widgets.NewContainer(widgets.FixedHeight(style.ProgressBarHeight), bar)
+	d.Show(widgets.Page(status, slim, widgets.ButtonRow(cancel)), nil)
 
 	finish := func(text string) {
 		closeButton := widgets.PrimaryButton("Close", d.Close)

@@ -67,7 +67,7 @@ var palette = map[fyne.ThemeColorName]colorPair{
 	theme.ColorNamePressed:             {0x26221D1F, 0xECE6DF24},
 	theme.ColorNameSeparator:           {0xE5E0DAFF, 0x3A352FFF},
 	theme.ColorNameButton:              {0xEEEAE4FF, 0x37322CFF},
-	theme.ColorNameDisabledButton:      {0xF2EFEBFF, 0x2C2824FF},
+	theme.ColorNameDisabledButton:      {0xF2EFEBFF, 0x312C27FF},
 	theme.ColorNameDisabled:            {0x8F867CFF, 0x8A8074FF},
 	theme.ColorNamePlaceHolder:         {0x716860FF, 0xA69B8EFF},
 	theme.ColorNameInputBackground:     {0xFFFFFFFF, 0x1F1C1AFF},
