@@ -187,7 +187,7 @@ func TestConsoleShowsRefusals(t *testing.T) {
 		},
 		{
 			Code: "epoch_behind", Status: 409, Action: admin.ActionWrite, Space: "default", Stream: "notes", Client: "127.0.0.1", Epoch: 5, Times: 3,
-			Method: "POST", Path: "/v1/streams/notes/entries",
+			Method: "POST", Path: "/v1/streams/notes/entries", BatchEpoch: 4,
 		},
 	} {
 		want.Message, want.First, want.Last = got[i].Message, got[i].First, got[i].Last

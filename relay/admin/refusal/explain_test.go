@@ -62,7 +62,7 @@ func TestExplanationsIncludeDetails(t *testing.T) {
 		{admin.Refusal{Code: "cursor_ahead", Position: 1<<64 - 1}, []string{"its data", "18,446,744,073,709,551,615", "at 0"}},
 		{admin.Refusal{Code: "cursor_diverged", Stream: "notes", Position: 1_204}, []string{"notes", "1,204"}},
 		{admin.Refusal{Code: "epoch_behind", Stream: "recipes", Epoch: 3}, []string{"recipes", "epoch 3"}},
-		{admin.Refusal{Code: "epoch_behind", Message: "the batch is in epoch 1"}, []string{"epoch 1"}},
+		{admin.Refusal{Code: "epoch_behind", BatchEpoch: 1}, []string{"epoch 1"}},
 		{admin.Refusal{Code: "stream_replaced", Message: "now has identity 0123"}, []string{"identity 0123"}},
 		{admin.Refusal{Code: "too_large", Limit: 16 << 20}, []string{"16 MiB"}},
 		{admin.Refusal{Code: "quota_exceeded", Space: "notes", Limit: 5_000_000_000}, []string{"5.0 GB", "“notes”"}},
