@@ -57,8 +57,7 @@ type Backups struct {
 // ReplacedData is a before-restore folder, which can be read and restored like a backup.
 type ReplacedData struct {
 	Folder string    `json:"folder"`
-	Time   time.Time `json:"time"`            // of the restore or repair
-	Empty  bool      `json:"empty,omitempty"` // it has no stream besides the system events
+	Time   time.Time `json:"time"` // of the restore or repair
 }
 
 // Backup is a backup that was read back and verified after it was written.

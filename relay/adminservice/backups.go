@@ -19,36 +19,20 @@ import (
 	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
 	"hearth/relay/backup"
-	"hearth/relay/datafolder"
 	"hearth/relay/maintenance"
-	"hearth/relay/store"
 	"hearth/relay/store/blobstore"
-	"hearth/relay/store/sqlite"
 )
 
 // Backups implements [admin.Relay].
-func (sv StoreView) Backups(ctx context.Context) (admin.Backups, error) {
+func (sv StoreView) Backups(context.Context) (admin.Backups, error) {
 	b := toBackups(sv.backups.State())
 	asides, _ := maintenance.Asides(sv.dir) // a failing disk is reported elsewhere
 	for _, path := range asides {
 		if replaced, ok := maintenance.AsideTime(path); ok {
-			b.Replaced = append(b.Replaced, admin.ReplacedData{Folder: path, Time: replaced, Empty: isEmptyAside(ctx, path)})
+			b.Replaced = append(b.Replaced, admin.ReplacedData{Folder: path, Time: replaced})
 		}
 	}
 	return b, nil
-}
-
-// isEmptyAside reports whether a before-restore folder is readable, and has only system events.
-func isEmptyAside(ctx context.Context, path string) bool {
-	reader, err := sqlite.OpenReader(filepath.Join(path, datafolder.DatabaseFile))
-	if err != nil {
-		return false
-	}
-	defer reader.Close()
-
-	streams, err := reader.Streams(ctx, store.Ref{}, 2)
-	onlySystemEvents := len(streams) == 1 && streams[0].Name == admin.RelayStream
-	return err == nil && (len(streams) == 0 || onlySystemEvents)
 }
 
 func toBackups(s backup.State) admin.Backups {

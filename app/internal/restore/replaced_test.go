@@ -60,20 +60,6 @@ func TestReplacedDataWorksLikeBackup(t *testing.T) {
 	h.wantFiles(undone, want)
 }
 
-func TestReplacedDataIsEmptyWithoutStreams(t *testing.T) {
-	used := newHome(t)
-	used.sync(foldersync.Options{Stream: "notes"}, files{"early": "1"})
-	saved := used.backUp(backup.Plan{})
-
-	for h, wantEmpty := range map[*home]bool{used: false, newHome(t): true} {
-		h.restore(saved)
-		backups, err := h.relay.Owner().Backups(t.Context())
-		if err != nil || len(backups.Replaced) != 1 || backups.Replaced[0].Empty != wantEmpty {
-			t.Errorf("got %+v, %v; want one folder with Empty = %v", backups.Replaced, err, wantEmpty)
-		}
-	}
-}
-
 func TestRestoreNamesDevicesAhead(t *testing.T) {
 	h := newHome(t)
 	device := func(name string) *client.Stream {

@@ -28,8 +28,6 @@ var backupColumns = &widgets.Columns{List: []widgets.Column{
 	{Title: "Note", Color: style.ColorMuted},
 }}
 
-const replacedNote = "replaced by a restore or repair"
-
 // listedBackup is a backup and its location.
 type listedBackup struct {
 	admin.Backup
@@ -66,11 +64,10 @@ func listBackups(home admin.Backups, offsite admin.Offsite, recipient string) (l
 	})
 
 	for _, data := range home.Replaced {
-		b := listedBackup{Name: data.Folder, Made: data.Time, source: computer.RestoreRequest{File: data.Folder}, replaced: true}
-		if !data.Empty {
-			b.warnings = []string{replacedNote, "may have the only copy"}
-		}
-		list = append(list, b)
+		list = append(list, listedBackup{
+			Name: data.Folder, Made: data.Time, source: computer.RestoreRequest{File: data.Folder}, replaced: true,
+			warnings: []string{"replaced by a restore or repair", "may have the only copy"},
+		})
 	}
 
 	slices.SortStableFunc(list, func(a, b listedBackup) int { return b.Made.Compare(a.Made) })
@@ -197,7 +194,6 @@ func (l *backupList) Row(i int) widgets.RowState {
 	row := widgets.RowState{Cells: []string{format.DateTime(b.Made), b.destination(), humanize.Bytes(size), note}}
 	if b.replaced {
 		row.Cells[2] = ""
-		row.Cells[3] = replacedNote
 	}
 	if len(b.warnings) > 0 {
 		row.Cells[3] = strings.Join(b.warnings, " · ")

@@ -80,11 +80,6 @@ func TestListOffersReplacedData(t *testing.T) {
 	if chosen != aside {
 		t.Errorf("Restore… opens %q, want %q", chosen, aside)
 	}
-
-	state.home.Replaced = []admin.ReplacedData{{Folder: aside, Time: s.Now, Empty: true}}
-	v.show(state)
-	uitest.WantText(t, v.list.table, "replaced by a restore or repair")
-	uitest.WantNoText(t, v.list.content, "only copy")
 }
 
 // The first daily backup is also the first of its month, which must not read like a schedule.
