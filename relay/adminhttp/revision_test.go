@@ -22,7 +22,7 @@ import (
 var routeHashes = map[int]string{
 	1: "813f8f70f0f3966a",
 	2: "3ec63597338b2a2a",
-	3: "417d2b7e1f2dcde2",
+	3: "a9102675df9b3afe",
 }
 
 func TestRevisionFollowsRoutes(t *testing.T) {

@@ -81,8 +81,13 @@ func TestListsOfSeveralStreams(t *testing.T) {
 	for _, space := range []string{"", "quiet", "home", "unknown"} {
 		for _, rule := range []string{"", "all", "room-1", "room-4", "unknown"} {
 			for _, f := range []store.RunFilter{
-				{}, {ID: "run-20"}, {ID: "unknown"}, {Held: true}, {ScopeKeys: []string{"[0]", "[2]"}},
-				{Status: []store.RunStatus{store.DeadLettered}}, {Status: []store.RunStatus{store.Pending, store.Succeeded}},
+				{},
+				{ID: "run-20"},
+				{ID: "unknown"},
+				{Held: true},
+				{ScopeKeys: []string{"[0]", "[2]"}},
+				{Status: []store.RunStatus{store.DeadLettered}},
+				{Status: []store.RunStatus{store.Pending, store.Succeeded}},
 			} {
 				f.Rule = rule
 				var want []store.RuleRun
