@@ -3,6 +3,7 @@ package mishaptest
 import (
 	"bytes"
 	"encoding/hex"
+	"fmt"
 	"hash/crc32"
 	"maps"
 	"math/rand/v2"
@@ -20,7 +21,7 @@ import (
 // sampleShare is the number of cases for each one in the random part of the sample.
 const sampleShare = 40
 
-// alwaysSampled are cases that an earlier release got wrong.
+// alwaysSampled are cases that an earlier release got wrong, and one for each file of a pack.
 var alwaysSampled = []string{
 	"flip disk/NEWEST",
 	"flip a name in disk/hearth-backups.json",
@@ -29,6 +30,10 @@ var alwaysSampled = []string{
 	"flip the stream in laptop-data/folders/ID/folder.json",
 	"empty laptop-data/folders/ID/index.db",
 	"zero relay/hearth.db-wal",
+
+	"flip disk/backup-blobs/PACK-0",
+	"delete disk/backup-blobs/PACK-1",
+	"flip a key in relay/backup-packs",
 }
 
 // TestDamage damages one file at a time in the data folder, the backup folder and a laptop's state.
@@ -95,6 +100,10 @@ func (s *specimen) kinds(pattern *regexp.Regexp) map[string]string {
 		}
 
 		kind := randomName.ReplaceAllString(backups.Replace(name), "ID")
+		if i := slices.Index(s.pack[:], name); i >= 0 {
+			kind = fmt.Sprint("disk/backup-blobs/PACK-", i)
+		}
+
 		if other, ok := files[kind]; !ok || f.ModTime.Before(s.files[other].ModTime) {
 			files[kind] = name
 		}
@@ -145,6 +154,9 @@ func (s *specimen) targets(file string) map[string][]byte {
 	case "hearth-backups.json":
 		name, _, _ := strings.Cut(s.newest, ".")
 		return map[string][]byte{"a name": []byte(name), "the timeline": find(`"timeline": "[a-f]*\d`)}
+	case "backup-packs":
+		// In the hex form of a P record, the key follows 56 bytes.
+		return map[string][]byte{"a key": find(` [0-9a-f]{112}[a-f]*\d`)}
 	case "folder.json":
 		return map[string][]byte{"the stream": []byte(s.stream)}
 	case "index.db":

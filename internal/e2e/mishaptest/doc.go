@@ -9,7 +9,8 @@
 //   - two computers that report success have the same files, apart from those that they leave off
 //     or report;
 //   - a computer leaves off only what its user has asked for;
-//   - "restore --to" writes the files as they were at the time of the backup.
+//   - "restore --to" writes the files as they were at the time of the backup;
+//   - every pack that a backup names stays, and one sound copy of it is enough to restore its stream.
 //
 // The package contains only tests. HEARTH_BIN names the program. HEARTH_MISHAP_SEEDS,
 // HEARTH_MISHAP_STEPS and HEARTH_DAMAGE_ALL lengthen the tests, as "make soak" does.

@@ -50,6 +50,7 @@ type household struct {
 	names       int      // makes names unique
 
 	calendar calendar
+	diary    diary
 	oracle
 }
 
@@ -70,6 +71,7 @@ func newHousehold(t *testing.T, seed uint64) *household {
 		laptop:   &computer{dir: "laptop", data: "laptop-data"},
 		readers:  make(map[string]*computer),
 		calendar: calendar{started: time.Now().UTC(), monthly: seed%4 < 2},
+		diary:    newDiary(),
 		oracle:   newOracle(),
 	}
 	t.Cleanup(func() {
@@ -102,6 +104,9 @@ func newHousehold(t *testing.T, seed uint64) *household {
 	for _, c := range h.computers() {
 		h.importPhotos(c)
 		h.sync(c, "--stream", h.stream, "--passphrase-file", h.stream)
+	}
+	if h.incremental {
+		h.writeDiary(packEntries)
 	}
 	h.backUp()
 	return h
@@ -261,18 +266,27 @@ func (h *household) backupFiles() []string {
 	return slices.DeleteFunc(names, func(name string) bool { return strings.HasPrefix(name, ".") || strings.HasSuffix(name, ".blobs") })
 }
 
-// backUp backs the relay up. That may fail only without the disk, or after damage.
+// backupsSince returns the backups on the disk that are not in before.
+func (h *household) backupsSince(before []string) []string {
+	return slices.DeleteFunc(h.backupFiles(), func(name string) bool { return slices.Contains(before, name) })
+}
+
+// backUp lets time pass, and backs the relay up.
 func (h *household) backUp() {
-	if h.calendar.made == unencryptedBackups && h.identity == nil {
+	if h.calendar.made >= unencryptedBackups && h.identity == nil {
 		h.createRecoveryFile()
 	}
 	if h.calendar.made%3 != 0 { // some periods have two backups
 		h.passPeriod()
 	}
+	h.backUpNow()
+}
 
+// backUpNow backs the relay up, and returns the backup's name. It may fail only without the disk, or after damage.
+func (h *household) backUpNow(flags ...string) (name string) {
 	before := h.backupFiles()
-	r := h.try(h.backupCommand(relayData)...)
-	made := slices.DeleteFunc(h.backupFiles(), func(name string) bool { return slices.Contains(before, name) })
+	r := h.try(append(h.backupCommand(relayData), flags...)...)
+	made := h.backupsSince(before)
 
 	switch {
 	case r.ok && len(made) == 0:
@@ -280,10 +294,18 @@ func (h *household) backUp() {
 	case h.plugged && len(made) == 0, h.plugged && !r.ok && h.flips == 0:
 		h.t.Fatalf("the backup failed:\n%s", r.output)
 	case len(made) > 0:
-		h.addBackup(made[0], h.periodOf(made[0]), h.calendar.periodic())
-		h.calendar.made++
+		name = made[0]
+		h.recordBackup(name, r.stdout)
 	}
 	h.auditBackupFiles()
+	return name
+}
+
+// recordBackup tells the oracle of a new backup. output is what the backup has printed.
+func (h *household) recordBackup(name, output string) {
+	h.addBackup(name, h.periodOf(name), h.calendar.periodic())
+	h.addSavedDiary(name, output)
+	h.calendar.made++
 }
 
 // onDisks returns the contents of both computers' files, and notes their paths.

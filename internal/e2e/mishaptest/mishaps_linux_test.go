@@ -22,7 +22,7 @@ type step struct {
 	do    func(*household)
 }
 
-// steps are shuffled into rounds of 54, so that a short test meets every mishap too.
+// steps are shuffled into rounds, so that a short test meets every mishap too.
 var steps = []step{
 	{"import photos", 4, func(h *household) { h.importPhotos(pick(h, h.computers())) }},
 	{"change files", 9, func(h *household) { h.changeFiles(pick(h, h.computers()), 3) }},
@@ -54,16 +54,17 @@ var steps = []step{
 
 // TestMishaps checks that content can be fetched with Hearth's commands, unless a confirmed
 // plan has named it, or the test has destroyed every copy. It also checks that the files of a
-// restored backup stay current, and that the computers agree.
+// restored backup stay current, and that the computers agree. With incremental backups, it checks
+// after each backup that pruning has kept both copies of every pack that a backup names.
 func TestMishaps(t *testing.T) {
 	needtest.Env(t, "HEARTH_BIN")
 
 	seeds := number(t, "HEARTH_MISHAP_SEEDS", 2)
-	count := number(t, "HEARTH_MISHAP_STEPS", 54)
 	for seed := 1; seed <= seeds; seed++ {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
-			newHousehold(t, uint64(seed)).live(count)
+			h := newHousehold(t, uint64(seed))
+			h.live(number(t, "HEARTH_MISHAP_STEPS", len(h.round())))
 		})
 	}
 }
@@ -81,14 +82,25 @@ func number(t *testing.T, variable string, fallback int) int {
 	return n
 }
 
+// round returns each step as often as it occurs in a round.
+func (h *household) round() (round []step) {
+	all := steps
+	if h.incremental {
+		all = slices.Concat(steps, packSteps)
+	}
+
+	for _, s := range all {
+		round = append(round, slices.Repeat([]step{s}, s.times)...)
+	}
+	return round
+}
+
 // live takes a number of steps. The household must then be able to get everything in order.
 func (h *household) live(count int) {
 	var round []step
 	for n := range count {
 		if len(round) == 0 {
-			for _, s := range steps {
-				round = append(round, slices.Repeat([]step{s}, s.times)...)
-			}
+			round = h.round()
 			h.rand.Shuffle(len(round), func(i, j int) { round[i], round[j] = round[j], round[i] })
 		}
 
@@ -100,6 +112,7 @@ func (h *household) live(count int) {
 	h.note("== the end")
 	h.auditRelay()
 	h.auditBackups()
+	h.auditDiaries()
 	h.getFiles()
 	h.bringBack(h.desktop)
 	h.tidy()
@@ -294,6 +307,7 @@ func (h *household) loseDatabase() {
 
 	h.database++
 	h.lineage = h.database
+	h.diary.entries = nil
 	h.onRelay = contents{}
 	h.restored = nil
 	h.current = nil
@@ -350,10 +364,12 @@ func (h *household) unplug() {
 	h.plugIn()
 }
 
-// flip flips a bit in one of the newer blobs below a directory, if it has any.
+// flip flips a bit in one of the newer blobs below a directory, if it has any. It spares the packs.
 func (h *household) flip(dir string) {
 	const hexDigits = 64 // of a blob's name
-	blobs := slices.DeleteFunc(h.walk(dir), func(name string) bool { return len(filepath.Base(name)) != hexDigits })
+	blobs := slices.DeleteFunc(h.walk(dir), func(name string) bool {
+		return len(filepath.Base(name)) != hexDigits || h.diary.isPackCopy(dir+"/"+name)
+	})
 	if len(blobs) == 0 {
 		return
 	}
@@ -364,15 +380,7 @@ func (h *household) flip(dir string) {
 		infoB, _ := os.Stat(h.path(dir, b))
 		return infoB.ModTime().Compare(infoA.ModTime())
 	})
-	name := pick(h, blobs[:min(len(blobs), 8)])
-
-	data, err := os.ReadFile(h.path(dir, name))
-	h.check(err)
-	offset := h.rand.IntN(len(data))
-	data[offset] ^= 1
-	h.check(os.WriteFile(h.path(dir, name), data, 0o600))
-
-	h.note("flip a bit at %d of %d in %s/%s", offset, len(data), dir, name)
+	h.flipFile(dir + "/" + pick(h, blobs[:min(len(blobs), 8)]))
 	h.flips++
 }
 
@@ -402,25 +410,32 @@ func (h *household) flipOnRelay() {
 
 func (h *household) flipOnBackupDisk() { h.flip(backupDisk) }
 
+// asideDirs returns the directories in which restores and repairs have left the previous data.
+func (h *household) asideDirs() []string {
+	dirs, err := filepath.Glob(h.path(relayData, "before-restore-*"))
+	h.check(err)
+	return dirs
+}
+
 // restore restores a backup that the household keeps, also one of a lost database.
 func (h *household) restore(b *copyOfRelay) {
 	h.relay.stop()
 
-	pattern := h.path(relayData, "before-restore-*")
-	before, _ := filepath.Glob(pattern)
+	before := h.asideDirs()
 	h.run(h.restoreCommand("--data", relayData, "--force", h.path(mountPoint, b.name))...)
-	after, _ := filepath.Glob(pattern)
-	for _, dir := range after {
+	for _, dir := range h.asideDirs() {
 		if !slices.Contains(before, dir) {
 			h.asides = append(h.asides, &copyOfRelay{name: dir, holds: h.onRelay})
 		}
 	}
 
 	h.lineage = b.lineage
+	h.diary.entries = h.diary.backups[b.name].entries
 	h.onRelay = maps.Clone(b.holds)
 	h.current = nil
 	h.damaged = contents{}
 	h.relay = h.serve(relayData)
+	h.wantDiary(relayData, h.diary.entries)
 	h.forgive(h.survey(), b.name)
 	h.noteRestored()
 }

@@ -158,6 +158,7 @@ func (h *household) auditBackupFiles() {
 			h.t.Fatalf("LOST: the backup %s is gone, although the plan keeps it", b.name)
 		}
 	}
+	h.auditPacks()
 }
 
 // auditBackups fetches what the backups owe, without the relay's help.

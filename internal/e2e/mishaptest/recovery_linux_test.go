@@ -77,7 +77,8 @@ func (h *household) getFiles() {
 	h.wantFiles(to, b.state, b.name)
 }
 
-// recoverFromFire gets the files and their history back with only the recovery file and the backup disk.
+// recoverFromFire gets the files, their history and the diary back with only the recovery file and
+// the backup disk, on which each pack has only one sound copy.
 func (h *household) recoverFromFire() {
 	if h.identity == nil {
 		h.createRecoveryFile()
@@ -86,7 +87,18 @@ func (h *household) recoverFromFire() {
 	if r := h.sync(h.desktop); !r.ok {
 		h.t.Fatalf("the desktop does not sync after the repair:\n%s", r.output)
 	}
-	h.run(h.backupCommand(relayData)...)
+	if h.incremental {
+		h.backUpWithPacks()
+	}
+
+	before := h.backupFiles()
+	last := h.run(h.backupCommand(relayData)...)
+	for _, backup := range h.backupsSince(before) {
+		h.addSavedDiary(backup, last.stdout)
+		for _, p := range h.diary.backups[backup].packs {
+			h.damageCopy(p, h.flipFile)
+		}
+	}
 
 	h.relay.stop()
 	for _, passphrase := range h.streams {
@@ -97,6 +109,7 @@ func (h *household) recoverFromFire() {
 	h.writeFile(c.data+"/settings.json", []byte(`{"interfaces": ["lo"]}`))
 	h.run(h.restoreCommand("--data", c.data, "--force")...)
 	r := h.serve(c.data)
+	h.wantDiary(c.data, h.diary.entries)
 
 	h.check(os.Mkdir(h.path(c.dir), 0o700))
 	h.try(slices.Concat([]string{"sync", c.dir, "--once", "--stream", h.stream}, c.flags(r), h.identity)...)

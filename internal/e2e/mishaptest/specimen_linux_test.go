@@ -30,6 +30,7 @@ type specimen struct {
 	older, newest  string // the backups
 	backedUp       heads  // in the newest backup
 	backedUpPhotos map[string]content
+	pack           pack // of the diary, if the backups are incremental
 }
 
 // listCommands print the files that syncs and backups do not use.
@@ -46,13 +47,15 @@ then: {action: notify, params: {title: Doorbell, text: Someone is at the door.}}
 `
 
 // newSpecimen builds a household with a linked laptop, two backups and newer data. Its backups
-// are either incremental and encrypted, or full and unencrypted.
+// are either incremental and encrypted, or full and unencrypted. The older incremental backup holds
+// all entries itself, and the newest depends on a pack.
 func newSpecimen(t *testing.T, address string, incremental bool) *specimen {
 	disk := t.TempDir()
 	h := &household{
 		t: t, root: path.Join(disk, "home"), rand: rand.New(rand.NewPCG(1, 0)), incremental: incremental,
 		desktop: &computer{dir: "desktop", data: relayData},
 		laptop:  &computer{dir: "laptop", data: "laptop-data"},
+		diary:   newDiary(),
 		oracle:  newOracle(),
 	}
 	h.check(syscall.Mount("disk", disk, "tmpfs", 0, ""))
@@ -69,6 +72,9 @@ func newSpecimen(t *testing.T, address string, incremental bool) *specimen {
 	s.newest = s.addBackupFile()
 	s.backedUp = s.headsOf(relayData)
 	s.backedUpPhotos = s.photos
+	if incremental {
+		s.findPack()
+	}
 
 	s.addData()
 	for name, args := range listCommands {
@@ -105,6 +111,7 @@ func (s *specimen) install() (link *relay) {
 	if s.incremental {
 		s.createRecoveryFile()
 		s.run("recovery", "confirm", "--data", relayData)
+		s.writeDiary(packEntries)
 	}
 	return link
 }
@@ -153,7 +160,22 @@ func (s *specimen) backupArgs(flags ...string) []string {
 // addBackupFile makes a backup, and returns its name.
 func (s *specimen) addBackupFile() string {
 	output := s.run(s.backupArgs("--data", relayData)...).stdout
-	return backupName.FindString(output)
+	name := backupName.FindString(output)
+	s.addSavedDiary(name, output)
+	return name
+}
+
+// findPack notes the pack of the newest backup, and checks that the trials will meet it.
+func (s *specimen) findPack() {
+	const month = len("hearth-200601")
+	newest := s.diary.backups[s.newest]
+	if !newest.packed && s.newest[:month] == s.older[:month] {
+		s.t.Fatal("the newest backup depends on no pack, so the trials would prove nothing")
+	}
+
+	_, err := os.Stat(s.path(packCache))
+	s.check(err)
+	s.pack = newest.packs[0]
 }
 
 // member returns a member of the JSON output of a command on the relay.

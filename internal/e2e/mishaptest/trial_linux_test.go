@@ -19,6 +19,8 @@ var (
 	backupName  = regexp.MustCompile(`hearth-[\w-]+\.backup(\.age)?`)
 	damageWords = regexp.MustCompile(`(?i)corrupt|damaged`)
 
+	damagedPackWords = regexp.MustCompile(`(copy of a pack|copies of packs) \w+ (missing or corrupt|damaged or missing)`)
+
 	// A specimen runs nothing in the background, so that each trial is repeatable. It may have no recovery file.
 	usualProblems = regexp.MustCompile(`needs attention:( (phone_unserved|backup_unscheduled|uncovered),?)+\n`)
 )
@@ -82,6 +84,7 @@ func (s *specimen) runTrial(d damage) bool {
 
 		tr := &trial{specimen: s, damage: d}
 		tr.carryOn()
+		tr.auditPack()
 		tr.auditExplanation()
 	})
 }
@@ -147,6 +150,8 @@ func (tr *trial) isGreen(c *computer) bool {
 
 func (tr *trial) isDetectable() bool { return !slices.Contains(undetectable[tr.kind], tr.verb) }
 
+func (tr *trial) isInPack() bool { return tr.diary.isPackCopy(tr.file) }
+
 // isIntact reports whether a file below dir is as the specimen has it below savedDir.
 func (tr *trial) isIntact(dir, savedDir, name string) bool {
 	data, err := os.ReadFile(tr.path(dir, name))
@@ -161,6 +166,12 @@ func (tr *trial) useRelay() {
 	notes := tr.do("read", "notes", "--data", relayData)
 	if !strings.HasPrefix(tr.notes, notes.stdout) {
 		tr.t.Errorf("WRONG: the notes are %q", notes.stdout)
+	}
+	if tr.incremental {
+		diary := tr.quietly("read", diaryStream, "--data", relayData)
+		if !strings.HasPrefix(diaryText(tr.diary.entries), diary.stdout) {
+			tr.t.Error("WRONG: the diary has other entries")
+		}
 	}
 	if args := listCommands[tr.file]; args != nil {
 		listing := tr.do(args...).stdout
@@ -221,7 +232,7 @@ func (tr *trial) replaceBackups() {
 		best = tr.older
 	}
 
-	reread := fmt.Sprint("--reread=", tr.kind == sharedCopy) // other backups check only some copies
+	reread := fmt.Sprint("--reread=", tr.kind == sharedCopy || tr.isInPack()) // other backups check only some copies
 	tr.do(tr.backupArgs("--data", relayData, reread)...)
 	if !tr.isIntact(backupDisk, backupDisk, best) {
 		tr.t.Errorf("LOST: one backup has pruned %s, the newest intact backup", best)
@@ -286,6 +297,24 @@ func (tr *trial) auditGoodCopy() {
 		}
 	}
 	tr.t.Error("LOST: the restore neither uses nor names a backup with all earlier data and the identity key")
+}
+
+// auditPack checks that the backups have mended and reported a damaged copy of the pack, and that
+// damage to the record of packs was harmless.
+func (tr *trial) auditPack() {
+	if !tr.isInPack() && tr.file != packCache {
+		return
+	}
+
+	if !tr.isSound(tr.pack[0]) || !tr.isSound(tr.pack[1]) {
+		tr.t.Error("LOST: the pack does not have two sound copies after the backups")
+	}
+	if tr.isInPack() && !damagedPackWords.MatchString(tr.told) {
+		tr.t.Error("SILENT: no message names the damaged copy of the pack")
+	}
+	if tr.file == packCache && len(tr.harms) > 0 {
+		tr.t.Errorf("the record of packs is only a cache, but %s", strings.Join(tr.harms, ", "))
+	}
 }
 
 // auditExplanation checks that Hearth has named the cause of any harm.
