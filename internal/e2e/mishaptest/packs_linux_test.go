@@ -68,10 +68,15 @@ func (h *household) damagePack(damage func(name string)) {
 	backup := h.backUpWithPacks()
 	p := pick(h, h.diary.backups[backup].packs)
 	h.damageCopy(p, damage)
-	h.restoreDiary(backup)
+
+	// A restore reads the second copy only if the first is damaged.
+	restored := h.restoreDiary(backup)
+	if !h.isSound(p[0]) && !damagedPackWords.MatchString(restored) {
+		h.t.Fatalf("SILENT: the restore does not report the damaged copy of a pack:\n%s", restored)
+	}
 
 	// The check runs on another computer, so that the relay does not hear of the damage.
-	checked := h.try(h.restoreCommand(h.path(backupDisk, backup), "--check", "--data", h.newName("checker"))...)
+	checked := h.try(h.restoreCommand(h.path(backupDisk, backup), "--dry-run", "--data", h.newName("checker"))...)
 	if checked.ok || !damagedPackWords.MatchString(checked.output) {
 		h.t.Fatalf("SILENT: the check does not report the damaged copy of a pack:\n%s", checked.output)
 	}
@@ -103,8 +108,11 @@ func (h *household) killBackup() {
 	h.backUpNow()
 	h.writeDiary(packEntries)
 
-	patterns := []string{backupDisk + "/.hearth-backup-*.part", h.diaryDir() + "/??/[0-9a-f]*", backupDisk + "/hearth-*[pe]"}
-	pattern := pick(h, patterns)
+	pattern := pick(h, []string{
+		backupDisk + "/.hearth-backup-*.part",
+		h.diaryDir() + "/??/[0-9a-f]*",
+		backupDisk + "/hearth-*[pe]", // .backup or .age, but not .blobs
+	})
 	h.note("kill the relay at a new %s", pattern)
 
 	before := h.backupFiles()
@@ -112,6 +120,7 @@ func (h *household) killBackup() {
 	h.relay = h.serve(relayData)
 	for _, name := range h.backupsSince(before) {
 		h.recordBackup(name, "")
+		h.restoreDiary(name)
 	}
 	h.auditBackupFiles()
 

@@ -19,7 +19,7 @@ var (
 	backupName  = regexp.MustCompile(`hearth-[\w-]+\.backup(\.age)?`)
 	damageWords = regexp.MustCompile(`(?i)corrupt|damaged`)
 
-	damagedPackWords = regexp.MustCompile(`(copy of a pack|copies of packs) \w+ (missing or corrupt|damaged or missing)`)
+	damagedPackWords = regexp.MustCompile(`(copy of a pack|copies of packs|older entries twice).* (corrupt|damaged)`)
 
 	// A specimen runs nothing in the background, so that each trial is repeatable. It may have no recovery file.
 	usualProblems = regexp.MustCompile(`needs attention:( (phone_unserved|backup_unscheduled|uncovered),?)+\n`)
