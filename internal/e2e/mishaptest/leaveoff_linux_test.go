@@ -77,7 +77,7 @@ func (h *household) ignoreAndDelete() {
 	c.asked = []string{dir}
 	h.writeFile(rules, []byte("/"+dir+"/\n"))
 	if r := h.sync(c); !r.ok || strings.Contains(r.output, dir) {
-		h.writeFile(rules, nil)
+		h.writeFile(rules, []byte("#\n")) // an empty file would keep the last rules
 		c.asked = nil
 		return
 	}
