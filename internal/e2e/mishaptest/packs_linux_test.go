@@ -166,11 +166,11 @@ func (h *household) killAtNewFile(pattern string, command func()) {
 func (h *household) restoreBeforePack() {
 	h.backUpWithPacks()
 	older := h.backups[len(h.backups)-1]
-	h.writeDiary(packEntries - 1)
+	h.writeDiary(packEntries)
 	passedOver := h.backUpNow()
 
 	h.restore(older)
-	h.writeDiary(packEntries - 1)
+	h.writeDiary(packEntries)
 	for range keep {
 		h.backUpNow()
 	}
@@ -197,8 +197,9 @@ func (h *household) repairDiary() {
 
 	before := h.asideDirs()
 	r := h.try(slices.Concat([]string{"verify", "--repair", "--data", relayData}, h.identity)...)
-	if !strings.Contains(r.output, "nothing is lost") || !r.ok && h.flips == 0 {
-		h.t.Fatalf("the repair has not rebuilt the database:\n%s", r.output)
+	usedPack := strings.Contains(r.output, "got entry 1 from "+h.path(mountPoint, backup))
+	if !usedPack || !r.ok && h.flips == 0 {
+		h.t.Fatalf("the repair has not taken the entry from %s:\n%s", backup, r.output)
 	}
 	for _, dir := range h.asideDirs() {
 		if !slices.Contains(before, dir) {
@@ -219,6 +220,9 @@ func (h *household) takeOver() {
 	h.deleteFile(folderID)
 	h.relay = h.serve(relayData)
 
-	h.run("takeover", "--data", relayData)
+	r := h.run("takeover", "--data", relayData)
+	if !strings.Contains(r.stdout, h.path(mountPoint)+" now belongs") {
+		h.t.Fatalf("the backup disk needed no takeover:\n%s", r.output)
+	}
 	h.restoreDiary(h.backUpWithPacks())
 }
