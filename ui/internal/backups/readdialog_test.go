@@ -131,6 +131,14 @@ func TestCheck(t *testing.T) {
 	}
 }
 
+func TestCheckWithDamagedPack(t *testing.T) {
+	s := openReader(t)
+	s.reader.contents.DamagedPacks = 1
+	s.start("Check")
+	uitest.WantText(t, s.Dialog(), "is damaged, but nothing is lost yet.", "1 of those files is missing or damaged", "hearth backup --reread")
+	uitest.WantNoText(t, s.Dialog(), "intact")
+}
+
 func TestFolderName(t *testing.T) {
 	for want, f := range map[string]computer.BackupFolder{
 		"my notes":           {Name: "my notes", Covered: true},

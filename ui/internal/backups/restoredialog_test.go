@@ -82,6 +82,19 @@ func TestIncompleteBackupNeedsConsent(t *testing.T) {
 	}
 }
 
+func TestDamagedPackNeedsNoConsent(t *testing.T) {
+	h := screentest.New(t)
+	var restorer fakeRestorer
+	restorer.preview.Made = h.Now
+	restorer.preview.DamagedPacks = 1
+	h.Env.Restorer = restorer
+	NewRestoreDialog(h.Env, h.Frame, func() {}, func(*Restored) {}).Open("a.backup")
+	h.Drain()
+
+	uitest.WantText(t, h.Dialog(), "is damaged, but its history is complete and verified.")
+	uitest.WantNoText(t, h.Dialog(), "anyway")
+}
+
 type summaryRestorer struct {
 	computer.Restorer
 	summary computer.RestoreSummary
