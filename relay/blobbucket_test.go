@@ -14,6 +14,7 @@ import (
 	"hearth/internal/bucket/buckettest"
 	"hearth/relay"
 	"hearth/relay/admin/problem"
+	"hearth/relay/admin/refusal"
 	"hearth/relay/relaytest"
 )
 
@@ -254,15 +255,21 @@ func TestHungBucket(t *testing.T) {
 func TestBucketRefusesPuts(t *testing.T) {
 	t.Parallel()
 	r := startBucketRelay(t, "old")
-	for _, test := range []struct{ code, want, cause string }{
-		{"QuotaExceeded", "507 storage_full", "bucket is full"},
-		{"AccessDenied", "503 busy", "access is denied"},
+	for _, test := range []struct{ code, want, cause, advice string }{
+		{"QuotaExceeded", "507 storage_full", "bucket is full", "Raise the bucket's quota"},
+		{"AccessDenied", "503 busy", "access is denied", "check the bucket"},
 	} {
 		r.s3.Intercept(refusing("PUT", http.StatusForbidden, test.code, "refused"))
 		r.put("new", test.want)
 		r.waitWarning(problem.BlobsOffline, test.cause)
 		r.wantServed("old")
 		r.wantListed("old")
+
+		list, err := r.Owner().Refusals(t.Context())
+		r.check(err)
+		if advice := refusal.Explain(list[0]).Advice; !strings.Contains(advice, test.advice) {
+			t.Errorf("the advice for %s is %q, want %q", test.code, advice, test.advice)
+		}
 
 		r.s3.Intercept(nil)
 		r.put("old", "200")

@@ -14,7 +14,8 @@ const (
 	CorruptDatabase Code = "corrupt_database"
 	CorruptStream   Code = "corrupt_stream"
 	BlobsOffline    Code = "blobs_offline"
-	Encrypted       Code = "encrypted" // no given key opens a backup
+	BucketFull      Code = "bucket_full" // the bucket for blobs refuses writes
+	Encrypted       Code = "encrypted"   // no given key opens a backup
 	NoSpace         Code = "no_space"
 	Unreachable     Code = "unreachable" // a link cannot reach its relay
 )

@@ -282,6 +282,13 @@ var requestTemplates = []template{
 	},
 	{
 		code:  "storage_full",
+		when:  causedBy(cause.BucketFull),
+		title: "The bucket is full.",
+		cause: "The bucket that holds the content of folders refused a write. Existing data can still be read.",
+		hint:  "Raise the bucket's quota, or delete earlier versions in Folders or with “hearth cleanup DIR”. Delete nothing in the bucket yourself.",
+	},
+	{
+		code:  "storage_full",
 		title: "The disk is full.",
 		cause: "A write was refused, and none of it was stored. Existing data can still be read.",
 		hint:  "Free up space on the disk that holds the data folder. Writing resumes automatically.",

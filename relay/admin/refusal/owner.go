@@ -10,6 +10,7 @@ import (
 // ownerReasons has the owner's words for the causes whose message refers a device to the owner.
 var ownerReasons = map[cause.Code]string{
 	cause.BlobsOffline:  "the relay cannot reach its blob store: check the disk or bucket",
+	cause.BucketFull:    "the relay's bucket is full: raise its quota or free up space",
 	cause.CorruptStream: "the stream is corrupt: choose Repair on Overview, or run hearth verify --repair",
 	cause.Erased:        "the stream was erased, and its name is blocked until you release it",
 	cause.Expired:       "this key has expired",

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/bucket"
 	"hearth/relay/store"
 )
@@ -54,7 +55,7 @@ func (m *monitor) convert(ctx context.Context, err error) error {
 	case err == nil, ctx.Err() != nil, errors.Is(err, errSender):
 		return err
 	case errors.Is(err, bucket.ErrFull):
-		return &store.FullError{Err: err}
+		return cause.With(cause.BucketFull, &store.FullError{Err: err})
 	}
 
 	m.suspect()

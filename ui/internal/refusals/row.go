@@ -141,6 +141,9 @@ func remedy(r admin.Refusal) (button string, to shell.Link, ok bool) {
 	case "internal":
 		return "View log", shell.Link{To: shell.ToLog}, true
 	case "storage_full", "quota_exceeded":
+		if r.Cause == cause.BucketFull {
+			break
+		}
 		return "Open data folder", shell.Link{To: shell.ToFolder}, true
 	}
 	return "", shell.Link{}, false
