@@ -177,8 +177,8 @@ func checkLine(env *shell.Env, c admin.Check) fyne.CanvasObject {
 	), style.Gap, 9)
 }
 
-// outcomeWidth fits the outcome labels.
-const outcomeWidth = 64
+// outcomeWidth fits the outcome labels and a gap, so that a label does not read as part of the title.
+const outcomeWidth = 76
 
 // commandSnippet shows a shell command with a copy button.
 func commandSnippet(command string) fyne.CanvasObject {
