@@ -67,6 +67,7 @@ func TestRunsOfManyStreams(t *testing.T) {
 	})
 
 	id := regexp.MustCompile(`fir_\w+`).FindString(run(folder, "runs list --stream room-b"))
+	onlyID := regexp.MustCompile(`fir_\w+`).FindString(run(folder, "runs list --space other"))
 	newestFirst := []string{"room-d", "room-b", "room-e", "room-a", "room-c"}
 	for _, c := range []struct {
 		args     string
@@ -81,7 +82,7 @@ func TestRunsOfManyStreams(t *testing.T) {
 		{"rules dead-letters", newestFirst, 1},
 		{"rules dead-letters --json --stream room-a", []string{"room-a"}, 1},
 		{"rules dead-letters --space other", []string{"room-0"}, 1},
-		{"runs show " + id + " --space other", []string{"room-0"}, 2},
+		{"runs show " + onlyID + " --space other", []string{"room-0"}, 2},
 		{"runs show " + id + " --json --stream room-e", []string{"room-e"}, 1},
 	} {
 		requests.Store(0)

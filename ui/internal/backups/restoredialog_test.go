@@ -59,7 +59,7 @@ func TestPreviewText(t *testing.T) {
 	w := uitest.NewWindow(t)
 	w.SetContent(preview{RestorePreview: p}.content(nil))
 	w.Resize(fyne.NewSize(dialogWidth, 500))
-	uitest.WantText(t, w.Content(), "work / notes 1,200 3 ends earlier", "changes of 1 folder or app", "pair again: “a”, “b”, “c”, “d” and 2 more", "access to “Phone”", "corrupt: “log”")
+	uitest.WantText(t, w.Content(), "work / notes 1,200 3 ends earlier", "changes of 1 folder or app", "pair again: “a”, “b”, “c”, “d” and 2 more", "access to “Phone”", "no intact copy of “log”")
 	uitest.WantText(t, w.Content(), "synced folders do not change", "use History", "are left out: offsite_bucket, share")
 	p.PairAgain, p.Unreadable = true, true
 	w.SetContent(preview{RestorePreview: p}.content(nil))
