@@ -31,6 +31,7 @@ const rereadAdvice = `if the relay still has the data, run "hearth backup --rere
 var (
 	errFilesLeftOut = errors.New("some files were not written")
 	errNewerDamaged = errors.New("a newer backup is damaged")
+	errCopyDamaged  = errors.New("a copy of a pack is damaged") // no other backup would be better
 	errFileOutdated = errors.New("the recovery file is outdated")
 )
 
@@ -310,6 +311,8 @@ func (c Restore) printCheck(out io.Writer, b computer.BackupContents, lacksBlobF
 	}
 
 	switch {
+	case checked.Complete() && !checked.Sound():
+		return &terminal.PrintedError{Err: errCopyDamaged}
 	case !checked.Sound():
 		return &terminal.PrintedError{Err: restore.ErrDamaged}
 	case !b.Sound():
