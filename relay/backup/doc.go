@@ -16,7 +16,7 @@
 // list beside an incremental backup names the copies that it needs.
 //
 // A pack holds older entries of one stream for all incremental backups; see [archive.Pack]. Its two
-// copies lie among those of the blobs, and blob lists name them too. A backup is self-contained if its
+// copies are stored with those of the blobs, and blob lists name them too. A backup is self-contained if its
 // file holds all entries. The pack cache in the data folder has the records of the proved packs.
 //
 // The marker is the file hearth-backups.json, which the manual calls the list of backups. It

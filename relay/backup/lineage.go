@@ -68,7 +68,7 @@ func (m Maker) classify(ctx context.Context, mark *marker) (related bool, err er
 func (m Maker) lacksEntry(ctx context.Context, text string) (bool, error) {
 	cursor, err := protocol.ParseCursor(text)
 	if err != nil {
-		return false, nil //nolint:nilerr // earlier versions record no cursor
+		return false, nil // earlier versions record no cursor
 	}
 
 	for s, err := range allStreams(ctx, m.Source) {

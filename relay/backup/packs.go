@@ -36,7 +36,7 @@ type packJob struct {
 	entryBytes uint64                    // of their entries' data
 	damaged    int                       // copies that were found damaged or missing
 
-	rereadAll  bool
+	rereadAll  bool // the backup displaces the last self-contained backup
 	rereadRest bool // the remaining packs of the current stream are due
 }
 

@@ -14,7 +14,7 @@ import (
 	"hearth/relay/store"
 )
 
-// A pack is a block of one stream's older segments that lies beside the archive, so that
+// A pack is a block of one stream's older segments that is stored beside the archive, so that
 // incremental backups can share it. It is stored as two encrypted copies, and the archive holds only
 // its record. The key follows from the block, so equal entries give equal copies.
 

@@ -2,6 +2,7 @@ package sqlite
 
 import (
 	"cmp"
+	"slices"
 
 	"hearth/relay/store"
 )
@@ -34,7 +35,7 @@ type listing struct {
 // and returns l with a further condition.
 func (l listing) and(condition string, args ...any) listing {
 	l.where += " AND " + condition
-	l.args = append(l.args[:len(l.args):len(l.args)], args...)
+	l.args = append(slices.Clip(l.args), args...)
 	return l
 }
 

@@ -31,7 +31,8 @@ func TestRadioButtonsKeepOneChecked(t *testing.T) {
 	if !group[0].ring.focused {
 		t.Error("the focused button has no ring")
 	}
-	if HandleDialogKey(w.Canvas(), fyne.KeyReturn); !saved {
+	HandleDialogKey(w.Canvas(), fyne.KeyReturn)
+	if !saved {
 		t.Error("Enter did not press the dialog's primary button")
 	}
 }
