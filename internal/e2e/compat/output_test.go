@@ -89,6 +89,10 @@ func TestJSONOutput(t *testing.T) {
 	// Since 0.13, a copy is on hold while its original runs, so its advice has changed.
 	status := strings.ReplaceAll(released.run(t, "status", "--json"), ", and a running relay repeats the original's automations", " and automations")
 	status = strings.ReplaceAll(status, "restart this copy.", "restart this copy. Keep that folder, because the copy lacks its later changes.")
+
+	// Since 0.13, a hint also names the data folder.
+	const hint = "then use hearth rules acknowledge --all."
+	status = strings.ReplaceAll(status, hint, hint+" On this computer, add --data "+current.data+" to each command.")
 	compareJSON(t, "status", status, current.run(t, "status", "--json"))
 
 	compareCommands(t, released, current,
