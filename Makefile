@@ -126,6 +126,10 @@ RACE := -race '-gcflags=modernc.org/...=-race=false -dwarf=false' '-gcflags=mode
 CONCURRENT := ./app/internal/folders/{foldersync,foldermanager,folderwatch,flowcontrol} ./app/internal/link ./relay/{.,backup,client,guard,store,streamhttp} \
 	./relay/store/sqlite ./relay/automation/{.,engine,runs,eventhttp} ./discovery
 
+# This package's long tests take a quarter of all CPU time. They run alone, because beside
+# the others they would reach their timeout on a slow computer.
+FOLDERSYNC := ./app/internal/folders/foldersync
+
 # These packages have no quick tests, because they drive built programs.
 WINDOW := ./app/internal/windowtest
 MISHAPS := ./internal/e2e/mishaptest
@@ -188,7 +192,8 @@ typecheck-macos: ## The same for macOS, with its window and all packages of make
 # The tests of discovery and of windows depend on multicast, a window manager or OCR, which cannot be
 # made exact. So they run while no other package does, and a failed test runs once more.
 test-long: ## Run all Go tests except those of real windows; installs Debian packages, and needs root
-	$(GO_TEST) $(ISOLATE) -count 1 $(PARALLEL) $(call packages-except,$(WINDOW) ./discovery)
+	$(GO_TEST) $(ISOLATE) -count 1 $(PARALLEL) $(call packages-except,$(WINDOW) $(FOLDERSYNC) ./discovery)
+	$(GO_TEST) $(ISOLATE) -count 1 $(FOLDERSYNC)
 	scripts/rerun.sh $(GO_TEST) $(ISOLATE) -count 1 ./discovery
 
 test-race: ## Run the quick tests of the concurrent packages with the race detector
