@@ -29,6 +29,10 @@ func (s *Stream) accessHash(id protocol.Identity) state.Access {
 // than the file has recorded, the relay must first confirm that the key reaches the file's stream.
 // Until then the file is on hold; see [state.File.Hold].
 //
+// During the hold, Push works only if the relay has accepted the key and lacks the stream, because an
+// app may push before it resets a wiped stream. Any other key may be mistyped or another account's.
+// Its items could neither stay with it, where they might never be sent, nor join the hidden queue.
+//
 // A file of release 0.12 has recorded no key, so it goes on hold only if the stream is replaced or
 // missing. A missing stream does not count without an access key, because the app then runs for the
 // relay's owner.
@@ -53,6 +57,7 @@ func (s *Stream) checkAccess(ctx context.Context) error {
 			return err
 		}
 		s.storedRecord.Access = access
+		s.unconfirmed = nil
 		return nil
 	}
 
@@ -66,16 +71,15 @@ func (s *Stream) checkAccess(ctx context.Context) error {
 
 	s.state.Hold(access)
 	if missing || replaced {
+		s.unconfirmed = nil
 		return fmt.Errorf("%w; %w", err, errOtherAccount)
 	}
 
-	// A refused key will be corrected or replaced, and items that stayed with it would never be sent.
-	if errors.Is(err, ErrRevoked) || errors.Is(err, ErrForbidden) {
-		if err := s.state.Adopt(); err != nil {
-			return err
-		}
+	if errors.Is(err, context.DeadlineExceeded) {
+		err = fmt.Errorf("%w: %w", ErrUnavailable, err)
 	}
-	return fmt.Errorf("%w; the unsent items wait until the relay confirms the new access key", err)
+	s.unconfirmed = fmt.Errorf("%w; nothing is queued or sent until the relay confirms the new access key", err)
+	return s.unconfirmed
 }
 
 // confirm returns nil if the relay has the stream with an identity.
@@ -93,9 +97,5 @@ func (s *Stream) checkAccessAtOpen(ctx context.Context) error {
 	patient, cancel := context.WithTimeout(ctx, accessPatience)
 	defer cancel()
 
-	err := s.checkAccess(patient)
-	if errors.Is(err, context.DeadlineExceeded) {
-		return fmt.Errorf("%w: %w", ErrUnavailable, err)
-	}
-	return err
+	return s.checkAccess(patient)
 }

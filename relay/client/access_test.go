@@ -111,20 +111,18 @@ func TestReplacedAccessKey(t *testing.T) {
 
 	f.inject(offline)
 	s := open(t, replaced)
-	push(t, s, "offline")
-	push(t, s, "again")
-	check(t, s.Close())
-
-	s = open(t, replaced)
-	wantQueued(t, s, 2)
-	expect(t, s.Unsent(), nil, "offline", "again")
+	wantError(t, s.Push([]byte("offline")), ErrUnavailable)
+	check(t, s.Push())
+	wantQueued(t, s, 0)
+	expect(t, s.Unsent(), nil)
 	err := s.Flush(t.Context())
 	wantError(t, err, ErrUnavailable)
 	wantMessage(t, err, "confirms the new access key")
 
 	f.heal()
 	receive(t, s, "sent")
-	expect(t, s.Unsent(), nil, "queued", "offline", "again")
+	push(t, s, "confirmed")
+	expect(t, s.Unsent(), nil, "queued", "confirmed")
 	check(t, s.Close())
 
 	var requests atomic.Int32
@@ -134,14 +132,14 @@ func TestReplacedAccessKey(t *testing.T) {
 	})
 	replaced.Relay.URL += "/"
 	s = open(t, replaced)
-	wantQueued(t, s, 3)
+	wantQueued(t, s, 2)
 	receive(t, s)
 	if n := requests.Load(); n != 1 {
 		t.Errorf("Open and Pull sent %d requests with an unchanged key, want 1", n)
 	}
 
 	check(t, s.Flush(t.Context()))
-	receive(t, s, "queued", "offline", "again")
+	receive(t, s, "queued", "confirmed")
 	check(t, s.Close())
 
 	file, err := os.ReadFile(old.State)
@@ -151,36 +149,55 @@ func TestReplacedAccessKey(t *testing.T) {
 	}
 }
 
-func TestCorrectedAccessKeySendsItems(t *testing.T) {
-	for name, mistake := range map[string]func(*Options){
-		"mistyped key": func(o *Options) { o.Relay.AccessKey += "0" },
-		"wrong space":  func(o *Options) { o.Space = "other" },
+// An item of a refused key would either never be sent, or reach the stream of another account.
+func TestRefusedAccessKeyQueuesNothing(t *testing.T) {
+	for name, c := range map[string]struct {
+		mistake func(*Options)
+		want    error
+	}{
+		"mistyped key": {func(o *Options) { o.Relay.AccessKey += "0" }, ErrRevoked},
+		"wrong space":  {func(o *Options) { o.Space = "other" }, ErrForbidden},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := newFixture(t)
 			right := f.withNewAccessKey(f.options("p"), "old", "app")
 			leaveQueue(t, right)
 			wrong := right
-			mistake(&wrong)
+			c.mistake(&wrong)
 
 			f.inject(offline)
 			s := open(t, wrong)
-			push(t, s, "offline")
+			wantError(t, s.Push([]byte("offline")), ErrUnavailable)
 			f.heal()
-			wantMessage(t, s.Flush(t.Context()), "confirms the new access key")
-			push(t, s, "refused")
+			wantError(t, s.Flush(t.Context()), c.want)
+			wantError(t, s.Push([]byte("refused")), c.want)
+			check(t, s.Close())
+
+			s = open(t, wrong)
+			wantError(t, s.Push([]byte("refused again")), c.want)
 			expect(t, s.Unsent(), nil)
 			check(t, s.Close())
 
 			s = open(t, right)
+			push(t, s, "corrected")
 			check(t, s.Flush(t.Context()))
-			receive(t, s, "sent", "queued", "offline", "refused")
-			check(t, s.Close())
-
-			f.inject(offline)
-			expect(t, open(t, wrong).Unsent(), nil)
+			receive(t, s, "sent", "queued", "corrected")
 		})
 	}
+}
+
+func TestResetConfirmsAccessKey(t *testing.T) {
+	f := newFixture(t)
+	o := f.withNewAccessKey(f.options("p"), "old", "app")
+	leaveQueue(t, o)
+	o = f.withNewAccessKey(o, "new", "app")
+
+	f.inject(offline)
+	s := open(t, o)
+	f.heal()
+	check(t, s.Reset(t.Context()))
+	push(t, s, "new")
+	expect(t, s.Unsent(), nil, "new", "queued")
 }
 
 func TestReleasedStateRecordsAccessKey(t *testing.T) {

@@ -26,7 +26,8 @@ const batchBytes = 1_000_000
 // the network: [Stream.Flush] or [Stream.Sync] sends the queue.
 //
 // Items keep their order. A large Push is sent in several batches, and other devices' entries
-// may fall between them.
+// may fall between them. After a change of the access key, Push fails until the relay has accepted
+// the new key; see [Options.State].
 func (s *Stream) Push(items ...[]byte) error {
 	for i, item := range items {
 		if len(item) > MaxItem {
@@ -36,6 +37,10 @@ func (s *Stream) Push(items ...[]byte) error {
 
 	s.mu.Lock() // Reset must not change the key or identity before the commit
 	defer s.mu.Unlock()
+
+	if s.unconfirmed != nil && len(items) > 0 {
+		return s.unconfirmed
+	}
 
 	if err := s.state.Enqueue(s.batches(items)); err != nil {
 		return err

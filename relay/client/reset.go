@@ -84,6 +84,7 @@ func (s *Stream) startOver(k streamKey, cursor Cursor, policy queuePolicy) error
 
 	s.key = k
 	s.storedRecord = r
+	s.unconfirmed = nil
 	s.writeEpoch.Store(s.options.Epoch) // a restore may have lowered the stream's
 	return nil
 }

@@ -34,8 +34,9 @@ type Options struct {
 	// for the new key. Open waits 3 s for that, and Pull, Flush and Sync ask again and return the
 	// reason: [ErrNotFound] or [ErrReplaced] for another account or a wiped relay, or the failure of
 	// the request. Open returns that reason only if the passphrase and Key do not open the file.
-	// New items are stored apart meanwhile, and join the queue after the confirmation or a Reset.
-	// If the relay refuses the new key itself, they join the hidden queue, so that a corrected key sends them.
+	//
+	// After a failed request, Push returns the reason too. After ErrNotFound or ErrReplaced, it stores
+	// the items apart, for the new key alone. They join the queue after a confirmation or a Reset with that key.
 	State string
 
 	// Passphrase is used byte for byte, without trimming or Unicode normalization.
@@ -131,6 +132,7 @@ type Stream struct {
 	mu           sync.Mutex
 	key          streamKey
 	storedRecord state.Record
+	unconfirmed  error // why Push refuses items; see [Stream.checkAccess]
 }
 
 // Open opens a stream. It works offline once the state file knows the stream. The caller

@@ -71,7 +71,6 @@ type File struct {
 	mu     sync.Mutex
 	conn   *sqlite.Conn // nil after Close
 	holder []byte       // the Access of Hold, or nil
-	adopts bool         // Adopt was called
 }
 
 // Open opens or creates a state file and locks it. An empty path keeps the state in memory.

@@ -21,15 +21,6 @@ func (f *File) Hold(access Access) {
 	f.holder = access[:]
 }
 
-// Adopt moves the held batches to the end of the hidden queue, where Enqueue then adds its batches too.
-// It is for a holder that has no account.
-func (f *File) Adopt() error {
-	return f.transact(func() error {
-		f.adopts = true
-		return f.release(f.holder)
-	})
-}
-
 // IsHeld reports whether the queue is hidden.
 func (f *File) IsHeld() bool {
 	f.mu.Lock()

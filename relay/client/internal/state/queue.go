@@ -43,7 +43,7 @@ type Receipt struct {
 // Enqueue appends batches to the queue, in front of the batches that are set aside.
 func (f *File) Enqueue(batches iter.Seq[protocol.Batch]) error {
 	return f.transact(func() error {
-		if f.holder != nil && !f.adopts {
+		if f.holder != nil {
 			return f.putHeld(batches)
 		}
 
