@@ -137,6 +137,7 @@ func (d *Digests) build(ctx context.Context, db Reader, s store.Stream, first ui
 // pause ends a step. Without a rest, it still yields the core, as a scan does.
 func (d *Digests) pause(ctx context.Context, start time.Time) {
 	wake.Sleep(ctx, time.Duration(d.rest())*time.Since(start))
+	wake.YieldToForeground(ctx)
 	runtime.Gosched()
 }
 

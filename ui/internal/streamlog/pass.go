@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"hearth/internal/base/wake"
 	"hearth/relay/browse"
 	"hearth/ui/internal/shell"
 )
@@ -23,7 +24,6 @@ type pass struct {
 	env       *shell.Env
 	summary   *browse.Summary // only the steps use it, which never overlap
 	query     browse.Query    // of the summary
-	motion    *motion
 	offScreen *bool
 	paused    func() bool
 	onChange  func()
@@ -65,7 +65,7 @@ func (v *View) newPass(q browse.Query) *pass {
 	head := v.stream.Head
 	p := &pass{
 		env: v.env, summary: v.reader.Summarize(q, head), query: q,
-		motion: &v.motion, offScreen: &v.offScreen, paused: v.paused, onChange: v.onStep,
+		offScreen: &v.offScreen, paused: v.paused, onChange: v.onStep,
 		head: head, oldest: head + 1, newest: head, progress: percent(0, head),
 	}
 	if v.state.Chart != "" {
@@ -175,7 +175,7 @@ func (p *pass) step() {
 	p.stale = false
 	p.wentBack = backward
 	p.job = p.env.StartJob(func(ctx context.Context) (func(), error) {
-		rounds, readErr := st.read(ctx, p.motion)
+		rounds, readErr := st.read(ctx)
 		if rounds == 0 || errors.Is(readErr, browse.ErrTooManyValues) {
 			return nil, readErr
 		}
@@ -205,11 +205,11 @@ func (p *pass) apply(updates []func(), err error) {
 }
 
 // read runs rounds for the step's duration, and returns how many have succeeded.
-func (st *step) read(ctx context.Context, m *motion) (rounds int, err error) {
+func (st *step) read(ctx context.Context) (rounds int, err error) {
 	start := time.Now()
 	for {
 		if st.duration > 0 {
-			m.wait(ctx)
+			wake.YieldToForeground(ctx)
 		}
 		found, done, err := st.readRound(ctx)
 		if err != nil {

@@ -13,6 +13,7 @@ import (
 	"fyne.io/fyne/v2/container"
 	"fyne.io/fyne/v2/widget"
 
+	"hearth/internal/base/wake"
 	"hearth/relay/admin"
 	"hearth/relay/browse"
 	"hearth/ui/internal/shell"
@@ -78,6 +79,7 @@ type View struct {
 func New(env *shell.Env, onChange func()) *View {
 	v := &View{env: env, onChange: onChange, keys: newKeyring(env), views: newViewStore(env), empty: newEmptyResult()}
 	v.state = &state{now: env.Now, changed: v.update}
+	v.motion.moved = wake.NoteForeground
 	v.banner = newBanner(v.render)
 	v.menu = &contextMenu{v: v}
 	v.pane = newPane(env, v.openRelated, v.menu.openForField, v.closeEntry)
