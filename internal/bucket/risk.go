@@ -8,6 +8,8 @@ import (
 
 // Risk is a reason why a bucket will not return its objects, usually a lifecycle rule. The
 // empty one means that none is known. The values are stored.
+//
+// Risks are read from ordinary responses, because many keys may not read the lifecycle rules.
 type Risk string
 
 // Risks.

@@ -25,6 +25,9 @@ const (
 
 // marker is the content of the marker file: the relay ID and its verified backups, oldest
 // first. Only the destination's owner writes it.
+//
+// Only the backups that it lists are pruned, because the relay cannot open its encrypted backups to
+// see whose they are. Blobs are pruned by the blob lists instead, because a new relay replaces the marker.
 type marker struct {
 	Note    string  `json:"note"`
 	Relay   string  `json:"relay"`

@@ -20,6 +20,9 @@ const packCacheName = "backup-packs"
 
 // packCache holds the records of the packs that backups have built and proved in one timeline. Both
 // destinations share it. Without it, a backup builds the same packs again, and writes none.
+//
+// A backup proves a pack when it builds or rereads it. Otherwise it trusts the record, if the cache's
+// file has its checksum and the database has the pack's last link.
 type packCache struct {
 	timeline string
 	packs    map[string][]archive.Pack // by directory; each list starts at its stream's first entry

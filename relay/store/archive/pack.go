@@ -17,6 +17,8 @@ import (
 // A pack is a block of one stream's older segments that is stored beside the archive, so that
 // incremental backups can share it. It is stored as two encrypted copies, and the archive holds only
 // its record. The key follows from the block, so equal entries give equal copies.
+// The relay can then check a copy by its hash without the recovery file, and a restored relay
+// uploads no pack again.
 
 // maxSealed is the part of a block that its copies hold, in bytes. A copy is then no larger than a blob.
 const maxSealed = protocol.MaxBlob - chacha20poly1305.Overhead

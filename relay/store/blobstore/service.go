@@ -67,7 +67,10 @@ type Upload struct {
 	Size    int64 // upper bound in bytes
 
 	IgnoreQuota bool
-	UseReserve  bool // the upload may use the disk's reserve
+
+	// UseReserve lets the upload use the disk's reserve. The owner token alone is not enough: the
+	// folder sync on the relay's computer has it too, and would take the room that a clean-up needs.
+	UseReserve bool
 }
 
 // Put stores and records a blob, and enables blobs for its stream. It returns the errors of

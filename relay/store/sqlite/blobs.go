@@ -120,7 +120,8 @@ func recordBlobs(conn *connection, key int64, blobs []blobstore.Blob) error {
 }
 
 // MarkBlobs updates the state and verification time of blobs. It skips those that were
-// deleted or stored again since their record was read.
+// deleted or stored again since their record was read. So a verification needs no lock, and
+// cannot overwrite a repair.
 func (s *Store) MarkBlobs(ctx context.Context, stream blobstore.Stream, blobs ...blobstore.Blob) error {
 	return s.writer.do(ctx, &blobsOp{stream: stream, apply: func(conn *connection, key int64) error {
 		stmt := conn.Prep(`UPDATE blob SET state = ?, verified_at = ? WHERE stream = ? AND id = ? AND stored_at = ?`)

@@ -19,7 +19,8 @@ const probeGrowth = 8
 // resultBadBlock is SQLITE_IOERR_CORRUPTFS, the result of a read that fails with EIO.
 const resultBadBlock = sqlite.ResultIOErr | 33<<8
 
-// damagedFile reads what is left of a database, without changing it.
+// damagedFile reads what is left of a database, without changing it. It parses the file's header
+// itself, but reads all rows through SQL, so that Hearth needs no second reader of SQLite's tables.
 type damagedFile struct {
 	conn   *sqlite.Conn
 	path   string

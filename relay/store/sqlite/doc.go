@@ -3,7 +3,8 @@
 // One goroutine owns the write connection. It applies all queued operations in one
 // transaction and responds after the fsync (group commit). Readers use short snapshots on
 // a pool of connections. Each row holds a segment of entries in wire encoding, so pages
-// need no re-encoding. Triggers keep streams append-only.
+// need no re-encoding. Triggers keep streams append-only. The file is not memory-mapped,
+// because a truncation would then crash the process.
 //
 // # Terms
 //
@@ -20,7 +21,8 @@
 // The dedup index finds a repeated batch or event ID by a part of its hash. New keys wait in the
 // dedup buffer until a flush moves them to the index in sorted order.
 //
-// The inventory lists the blobs of each stream. Their content is outside the database.
+// The inventory lists the blobs of each stream. Their content is outside the database. Triggers keep
+// each stream's totals, so status, quota and startup do not depend on the number of blobs.
 //
 // The lineage lists the database's timelines. A restore, an erasure or a repair with a loss starts
 // a new timeline, and backups are pruned only within a lineage.

@@ -47,6 +47,9 @@ var keptRows = map[string][]string{
 // CopyWithout creates the database to, with every row of the database from except those of
 // one stream, and blocks that stream's name. The stream need not exist. from must have the
 // current schema and no writer. After an error, the caller deletes to.
+//
+// Deleting in place would need a database without its triggers, and freed pages could still hold
+// their content. The rows are copied with SQL, because an archive omits data such as finished runs.
 func CopyWithout(ctx context.Context, from, to string, ref store.Ref) (err error) {
 	from, err = durable.EvalSymlinks(from) // SQLite keeps the WAL beside a link's target
 	if err != nil {

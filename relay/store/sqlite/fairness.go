@@ -9,6 +9,8 @@ const (
 	maxSliceBytes = 1 << 20
 
 	// maxSmall is the size in bytes up to which an operation never waits for a time slice.
+	// A larger batch is written in steps, so that small writers keep their latency, and a huge
+	// batch is never fully in memory.
 	maxSmall = 64 << 10
 
 	// pauseFactor is the time reserved for small operations after a time slice, relative

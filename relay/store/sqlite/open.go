@@ -283,6 +283,7 @@ func buildEmpty(path string) error {
 // initialize sets up a new, empty database.
 func initialize(conn *sqlite.Conn) error {
 	for _, pragma := range []string{
+		// Pages of 8 KiB would read faster, but use more disk.
 		"PRAGMA page_size = 4096",
 		// Allows pruned space to be reclaimed incrementally. It can only be enabled on a
 		// new file.

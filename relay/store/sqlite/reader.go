@@ -144,7 +144,7 @@ func (r *Reader) readSince(ctx context.Context, version int, f func(*connection)
 }
 
 // read runs f on a snapshot. An open snapshot blocks checkpoints, so f should do about
-// one page of work.
+// one page of work, and must not write to the network.
 func (r *Reader) read(ctx context.Context, f func(*connection) error) (err error) {
 	r.mu.RLock()
 	defer r.mu.RUnlock()

@@ -33,7 +33,8 @@ const (
 	maxPooled = 2 << 20
 )
 
-// segmentID returns the row ID of the segment that starts at first.
+// segmentID returns the row ID of the segment that starts at first. It addresses all streams and
+// positions without a second index.
 func segmentID(stream int64, first uint64) int64 {
 	return stream<<positionBits | int64(first)
 }

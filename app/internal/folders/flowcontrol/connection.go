@@ -10,7 +10,8 @@ import (
 	"golang.org/x/sync/semaphore"
 )
 
-// Connection is the network path to a relay, which any number of TCP connections share.
+// Connection is the network path to a relay, which any number of TCP connections share. Several
+// HTTP/1.1 connections are faster than one HTTP/2 connection when packets are lost.
 type Connection struct {
 	Up, Down *Window
 }

@@ -12,7 +12,8 @@ const (
 	// sparePeriod is how long content that no version uses is kept: a video may be on its way.
 	sparePeriod = 7 * 24 * time.Hour
 
-	// A blob is repacked once 1/repackShare of it is unused.
+	// A blob is repacked once 1/repackShare of it is unused. A higher share would leave most of the
+	// space in use when every third photo is deleted.
 	repackShare = 32
 
 	// Blobs under smallBlob bytes are merged once there are minSmallBlobs of them.

@@ -93,7 +93,8 @@ func earlierKeys(ctx context.Context, state, name string, stream *client.Stream)
 }
 
 // keysFile returns the name of the file in the state directory that holds earlier keys. They are
-// sealed with the key of the given stream, which may be in the keyring.
+// sealed with the key of the given stream, which may be in the keyring. The start entry has them
+// too, but a restore of the relay can drop that entry.
 func keysFile(stream string) string { return "keys-" + stream + ".json" }
 
 func savedKeys(state, name string, stream *client.Stream) (streamKeys, error) {

@@ -88,7 +88,8 @@ func (p *pass) runRound(ctx context.Context) (again bool, err error) {
 	}
 
 	f.crashPoint()
-	// The folder is open only during a round, so that it can be unmounted.
+	// The folder is open only during a round, so that it can be unmounted. For the same reason,
+	// nothing holds a lock on the directory itself.
 	t, err := openTree(f.options.Dir, f.db.sizeLimit(), f.db.chunking)
 	if err != nil {
 		return false, err

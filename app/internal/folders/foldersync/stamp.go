@@ -8,7 +8,8 @@ import (
 	"time"
 )
 
-// stamp summarizes a file's metadata, so that a scan need not read unchanged files.
+// stamp summarizes a file's metadata, so that a scan need not read unchanged files. It covers the
+// size, the mode, the modification time and, on Linux and macOS, the change time.
 type stamp int64
 
 const (

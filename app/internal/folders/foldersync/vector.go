@@ -6,7 +6,8 @@ import (
 )
 
 // vector is a version vector. For each device that has changed a file, it names the last
-// change that a version includes, and thereby all of the version's ancestors.
+// change that a version includes, and thereby all of the version's ancestors. A parent hash
+// would not do: after a restore, the versions between two computers' files may be gone.
 type vector map[uint64]uint64
 
 // includes reports whether other is v or one of its ancestors.
