@@ -44,7 +44,9 @@ var (
 const TakeOverHint = `if that one is out of use, choose "Take over" on the Backups screen or run "hearth takeover"`
 
 // CheckOwner returns nil if the marker names the client's data folder and purpose. Every write
-// calls it, so a relay stops at once when another one takes over.
+// calls it, so a relay stops at once when another one takes over. A request that is already on its
+// way can still land. Conditional writes would not close that gap, because they test only the
+// object that they write.
 func (c *Client) CheckOwner(ctx context.Context) error {
 	data, err := c.Read(ctx, ownerName, maxOwnerSize)
 	if errors.Is(err, ErrNotFound) {

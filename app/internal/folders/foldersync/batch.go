@@ -80,6 +80,19 @@ func (b *batch) transfer(ctx context.Context) error {
 // commit completes the batch. Sent and received files are durable before the index lists them, or a
 // power cut could look like an edit or a deletion. Versions are in the index before they are sent, or
 // they could come back as another computer's change.
+//
+// Every change takes these steps, also if its file was transferred in the background:
+//
+//  1. Store the blobs, and write and sync the temporary files.
+//  2. Check the marker, which ties the folder to its index.
+//  3. Check that each target is unchanged, and rename over it. Sync the directories, and the
+//     user's files that get a new base.
+//  4. Date the marker, and record that date. Then store the new bases in one transaction.
+//  5. Queue and send the announcements and the new versions.
+//
+// A crash before step 4 leaves files that equal a known version. A later crash leaves bases that
+// descend from their heads. The merge rules cover both cases. TestMerge, TestModel and
+// TestPhotosAndVideo check that with kills, and TestPowerCuts with copies of an ext4 image.
 func (b *batch) commit(ctx context.Context) error {
 	if err := b.transfer(ctx); err != nil {
 		return err

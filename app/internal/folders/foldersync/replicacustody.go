@@ -39,6 +39,10 @@ func newEvidence() evidence {
 //
 // Content that the path's history lacks is a last copy even if its chunks exist, because the user
 // would find no version to restore.
+//
+// A merge goes on if the content is stored, retired or expired. It uploads a last copy first, or
+// else leaves the file and reports it. Unless the content is stored, the restore of a file keeps a
+// conflict copy, and the choice in a conflict is refused.
 func (r *replica) custodyOf(ctx context.Context, old, next record) (custody, error) {
 	if old.Kind != kindFile || old.sameContent(next) {
 		return stored, nil

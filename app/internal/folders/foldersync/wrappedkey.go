@@ -226,7 +226,8 @@ func (k WrappedKey) continues(s WrappedFolder) bool {
 }
 
 // describe reads the log of k's stream. It prefers the relay's record of the creator to the log's,
-// which the creator has written.
+// which the creator has written: any writer can create a stream, wrap its key, and put any
+// computer's name into its log.
 func (k WrappedKey) describe(ctx context.Context, relay client.Relay) (s WrappedFolder, err error) {
 	s = WrappedFolder{key: k, Name: k.Name, Stream: k.Stream}
 	if err := s.readLog(ctx, relay); err != nil {
