@@ -85,7 +85,8 @@ func liveLoop(ctx context.Context, changed, requests <-chan struct{}, reload fun
 }
 
 // loadLive reads the refusals and the current screen's heads at the same time, and returns a function
-// that displays them or the error.
+// that displays them or the error. In a linked window, only the live loop changes these lists, so
+// that a slow reload cannot move a head backward.
 func (v *mainWindow) loadLive(ctx context.Context) (func(), error) {
 	if v.env.Owner == nil || !v.env.Connected() {
 		return func() {}, nil

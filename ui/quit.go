@@ -34,7 +34,8 @@ func (di *desktopIntegration) hidesByDefault() bool { return di.env.Link != nil 
 // canReopen reports whether the user can show a hidden window again.
 func (di *desktopIntegration) canReopen() bool { return di.hasTray || di.canRaise }
 
-// reopenHint says how to show a hidden window again. It is empty if there is no way.
+// reopenHint says how to show a hidden window again. It is empty if there is no way. With a
+// tray, it names only the tray, because reopening an app on macOS starts no second process.
 func (di *desktopIntegration) reopenHint() string {
 	switch {
 	case di.hasTray:

@@ -26,6 +26,7 @@ func isRail(width float32) bool { return width <= railWidth }
 // sidebarLayout arranges the sidebar, a separator and the content without gaps. The sidebar
 // becomes a rail if it would leave the content less room than the smallest window does.
 // The content is the first object, so that Tab starts there when nothing has the focus.
+// The sidebar can come last, because it has the number keys.
 type sidebarLayout struct{}
 
 func (sidebarLayout) MinSize(objects []fyne.CanvasObject) fyne.Size {
@@ -86,7 +87,7 @@ func (brandLayout) Layout(objects []fyne.CanvasObject, size fyne.Size) {
 }
 
 // itemLayout puts an item's icon, title and badge in a row. In the rail, the title is a caption
-// below the others.
+// below the others, because Fyne has no tooltips.
 type itemLayout struct {
 	item *sidebarItem
 	rail bool // as of the latest layout

@@ -12,7 +12,8 @@ import (
 )
 
 // RunAfterError is like [Run] after a failed start. The window explains the problem and
-// offers remedies. Once s has started, it continues with the results of started.
+// offers remedies. Once s has started, it continues with the results of started. The problem fills
+// the main window, because a process can run only one Fyne app.
 func RunAfterError(ctx context.Context, s computer.Startup, version string, started func() (admin.Owner, Options)) error {
 	return runWindow(ctx, version, s.Problem().Theme, false, func(p *program) {
 		quit := p.quit

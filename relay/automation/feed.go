@@ -43,7 +43,8 @@ type feedRegistry struct {
 	open map[feedKey]*feed
 }
 
-// feed reads and renders each new entry of a stream once, for all its subscribers.
+// feed reads and renders each new entry of a stream once, for all its subscribers. A subscription
+// is only a position, and a lagging subscriber reads from the store, so it does not delay the others.
 type feed struct {
 	feeds     *feedRegistry
 	key       feedKey

@@ -10,6 +10,7 @@ import (
 
 // A stream_moved event is as large as a sensor's reading, and most relays have no use for it. So
 // it is held back unless there is demand: a rule that can match it, or a client that reads it.
+// It is not slowed for everyone, because released programs rely on its timing.
 const (
 	// holdTime is the additional delay between reports about one stream without demand.
 	holdTime = time.Hour

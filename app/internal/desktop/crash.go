@@ -28,6 +28,9 @@ const (
 // A process can run the toolkit only once, so Hearth closes the relay and starts again, hidden.
 // After a repeated crash, the new process does not touch the toolkit, and so has no tray either.
 // It serves until a later start asks it to quit.
+//
+// Each callback recovers from its own panic, which is no crash. A panic in another goroutine, or a
+// fault in the graphics driver, still ends the process.
 type crash struct {
 	Cause    string    `json:"cause"`
 	Time     time.Time `json:"time"`

@@ -12,6 +12,7 @@ import (
 	"hearth/relay"
 )
 
+// lockName allows one window per data folder. The relay's own lock cannot, because a service may hold it.
 const lockName = "window.lock"
 
 // request is what a later start asks of the process that has the window lock. A process answers one kind.

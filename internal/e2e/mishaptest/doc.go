@@ -12,6 +12,14 @@
 //   - "restore --to" writes the files as they were at the time of the backup;
 //   - every pack that a backup names stays, and one sound copy of it is enough to restore its stream.
 //
+// A household with incremental backups also has a growing stream that fills packs. The series damages or
+// deletes one copy of a pack or the file backup-packs, kills the relay during a backup, repairs the
+// database, and takes the backups over. It fails if no backup depends on packs. For the final restore,
+// each pack has one damaged copy. A continuous sync runs only for the phone.
+//
+// Among the damaged files, a backup must report and mend either copy of a pack, and damage to
+// backup-packs must be harmless.
+//
 // The package contains only tests. HEARTH_BIN names the program. HEARTH_MISHAP_SEEDS,
 // HEARTH_MISHAP_STEPS and HEARTH_DAMAGE_ALL lengthen the tests, as "make soak" does.
 package mishaptest

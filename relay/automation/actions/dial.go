@@ -84,7 +84,8 @@ var (
 	// globalUnicast is the allocated IPv6 range.
 	globalUnicast = netip.MustParsePrefix("2000::/3")
 
-	// nat64 maps IPv4 addresses into IPv6 (RFC 6052).
+	// nat64 maps IPv4 addresses into IPv6 (RFC 6052). Such an address is checked as the
+	// address that it embeds.
 	nat64 = netip.MustParsePrefix("64:ff9b::/96")
 )
 

@@ -3,6 +3,8 @@
 //
 // # Sessions
 //
+// The server uses sessions, because subscriptions to runs need them.
+//
 // The SDK's streamable transport identifies sessions by a generated ID. Each session is
 // bound to the client that created it; other clients get "not found". A session expires
 // after 30 idle minutes. Clients with an open event stream are pinged, and their replies

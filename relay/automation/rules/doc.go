@@ -69,6 +69,13 @@
 // start. If Fire is "start", an end during the replay drops the mark, so the next start is a new
 // one. An unfired scope fires its end even if its start never fires.
 //
+// States are carried over because a state can be arbitrarily old, so recent events cannot reproduce
+// it. Recomputing an active scope under an edited condition could also end it and start it again.
+// A state stores its last usable report, so an edit tests one event per scope instead of scanning
+// the log. An owed end is stored as a deadline, so that a crash cannot lose it. A suppressed start
+// waits for the next report: firing it at once would sound the siren that skipping a backlog is meant
+// to keep quiet, and never firing it would leave a fan off while a room stays humid.
+//
 // # Evaluation
 //
 // The model follows reflexr.v1. [Rule.Evaluate] passes an envelope through the stages, using the

@@ -34,7 +34,8 @@
 // External workers hold leases, which survive a restart.
 //
 // In both cases, a run becomes a dead letter instead if its attempt may have sent a request that
-// the rule forbids repeating. The attempt commits a mark before such a request leaves.
+// the rule forbids repeating. The attempt commits a mark before such a request leaves, but after
+// it has connected, so a kill while it connects loses no request.
 //
 // # Holds
 //

@@ -53,6 +53,8 @@ type pageDamage struct {
 // It allows two exceptions. After damage to a pair of pages, a restore may give more entries if
 // the repair has shown the loss and kept the backups. A state rule may repeat a start if its
 // stream is lost, or if its states and its events are lost together.
+//
+// A quarter of the entries is in no backup. The test does not check the rules after a stale page.
 func TestRepairEachPage(t *testing.T) {
 	needtest.NoRace(t, "heavy work in one goroutine")
 	needtest.Env(t, "HEARTH_BIN")

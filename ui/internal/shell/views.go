@@ -25,6 +25,7 @@ type Views struct {
 }
 
 // StreamID distinguishes a stream from its copy in another space, and from a later stream of its name.
+// It has the stream's identity, so a view that is stored under it survives a restore.
 type StreamID struct {
 	Space    string `json:"space"`
 	Name     string `json:"name"`
@@ -58,7 +59,8 @@ type StreamView struct {
 	ChartLines
 }
 
-// ChartLines says which groups a chart draws. Each of its places has one color.
+// ChartLines says which groups a chart draws. Each of its eight places has one color. A scan collects
+// the points of only those groups, so ticking another group can cost a scan.
 type ChartLines struct {
 	Lines     []admin.GroupKey       `json:"lines,omitempty"`    // the group in each used place
 	Unticked  []admin.GroupKey       `json:"unticked,omitempty"` // never drawn, even if they are in Lines

@@ -19,7 +19,8 @@ import (
 // maxChoiceLen is in characters. A name and its value share them.
 const maxChoiceLen = 2 * maxShortLabel
 
-// contextMenu offers the actions for a row of a view.
+// contextMenu offers the actions for a row of a view. To filter, it writes a term into the search
+// field, which teaches the grammar and needs no second kind of filter.
 type contextMenu struct {
 	v      *View
 	job    *shell.Job     // loads the entry for the menu, or to copy it

@@ -2,6 +2,9 @@ package streamlog
 
 // paused reports whether the rows stay in place when entries arrive. Groups are a table of the
 // present wherever they are scrolled to.
+//
+// A paused log only counts new rows. Correcting the scroll position instead would fail for a log
+// that is shorter than the window.
 func (v *View) paused() bool {
 	scrolledBack := !v.state.showsGroups() && v.list.GetScrollOffset() > 0
 	return v.held || v.pane.position != 0 || scrolledBack

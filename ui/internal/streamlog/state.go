@@ -165,7 +165,8 @@ func (s *state) addTerm(term string) error {
 	return nil
 }
 
-// clearFilter ends the search. The relay's own events stay hidden, like a column. It does not call changed.
+// clearFilter ends the search. The columns, the group, the chart and the hidden events stay, because
+// they choose the view and not the matches. It does not call changed.
 func (s *state) clearFilter() {
 	s.Search = ""
 	s.Types = nil

@@ -29,7 +29,8 @@ func (v *View) LockAll() {
 	}
 }
 
-// lock opens the stream again, which drops the view and all plaintext.
+// lock opens the stream again, which drops the view and all plaintext. It does not overwrite the
+// freed memory.
 func (v *View) lock() {
 	v.Close()
 	v.keys.forget(shell.IDOf(v.stream))

@@ -32,6 +32,7 @@ func writerName(env *shell.Env, r browse.Record) string {
 }
 
 // keylessWriter names the writers without an access key. On an open relay, they can be anywhere.
+// An entry does not record whether the relay was open at the time, so the current setting decides.
 func keylessWriter(env *shell.Env) string {
 	if env.Open {
 		return "no key"

@@ -34,7 +34,8 @@ func (r *menuRow) Tapped(*fyne.PointEvent) {
 	r.list.Select(i)
 }
 
-// TappedSecondary implements fyne.SecondaryTappable.
+// TappedSecondary implements fyne.SecondaryTappable. It does not select the row, because in a
+// stream's log a selection opens the entry and pauses the log.
 func (r *menuRow) TappedSecondary(e *fyne.PointEvent) {
 	Guard(func() { r.list.OnMenu(r.index, e.AbsolutePosition) })()
 }

@@ -1,4 +1,16 @@
 // Keeps the accounts apart that use one store in turn; see docs/design/javascript.md.
+// An app without an access key counts as one more account. An unchanged key costs no request. For another key,
+// `open` reads one entry, and compares the stream's identity with the stored identity.
+//
+// - A changed key never opens an empty store, because the old store may hold the only copy.
+// - A refused store opens as an empty, stopped stream. The client cannot tell another account from a wiped relay,
+//   and only the user can decide on `reset`. The refusal comes before the passphrase, so a second account's own
+//   passphrase is never called wrong.
+// - A draft has no identity to confirm, so only a reset gives it to another key.
+// - A tab checks each `base` record of another tab. It stops unless the record has its own hash or its own stream's
+//   identity. The channel between tabs carries no data.
+// - A store without a hash opens unless the relay contradicts it. It records the first key that the relay confirms.
+//   A draft without a hash records the first key that opens it.
 
 import { sha256 } from '@noble/hashes/sha2.js'
 import { equal, utf8 } from './bytes.js'

@@ -5,7 +5,10 @@ interface Schema extends DBSchema {
   journal: { key: number; value: Uint8Array }
 }
 
-/** Returns a store that keeps each stream in the IndexedDB database `PREFIX/STREAM`. */
+/**
+ * Returns a store that keeps each stream in the IndexedDB database `PREFIX/STREAM`. The name omits the URL, so a new
+ * address does not strand the queue.
+ */
 export function indexedDBStore(prefix = 'hearth'): Store {
   return (stream) => new DatabaseJournal(`${prefix}/${stream}`)
 }

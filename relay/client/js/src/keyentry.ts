@@ -121,6 +121,7 @@ function parameters(header: Uint8Array): { m: number; t: number; p: number } {
   return { m: bigEndian(header.subarray(2, 6)), t: bigEndian(header.subarray(6, 10)), p: bigEndian(header.subarray(10, 14)) }
 }
 
+/** Argon2id in WebAssembly would be faster, but it enlarges the bundle and needs a CSP exception. */
 async function derive(header: Uint8Array, passphrase: string): Promise<Uint8Array> {
   // It yields only every 200 ms, because a hidden tab's timers can take a second each.
   const options = { ...parameters(header), dkLen: KEY_SIZE, maxmem: 1 << 30, asyncTick: 200 }

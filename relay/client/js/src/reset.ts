@@ -26,7 +26,8 @@ interface RelayCopy {
 
 /**
  * Replaces the local copy with the relay's history, and queues what that lacks. The store may be the
- * only copy, so one transaction does both.
+ * only copy, so one transaction does both. The comparison runs inside it, after the changes of other tabs.
+ * The queue stays, because a repeated item does not harm a CRDT, but a lost item does.
  */
 export async function reset(remote: Remote, replica: Replica, plan: Plan, signal: AbortSignal): Promise<void> {
   const { generation } = replica.state

@@ -83,7 +83,10 @@ export class Session {
     await this.#pull()
   }
 
-  /** Receives new entries, on the live socket if possible. */
+  /**
+   * Receives new entries, on the live socket if possible. After a silent socket it reads over HTTP, where the timeout
+   * restarts with each chunk, so a large entry cannot time out forever.
+   */
   async follow(): Promise<never> {
     const receive = (after: Cursor, entries: LinkedEntry[]): Promise<void> => this.#receive(after, entries)
 
@@ -108,7 +111,10 @@ export class Session {
     }
   }
 
-  /** Sends the queue. If the relay refuses only writes, or an item cannot be upgraded, reading goes on. */
+  /**
+   * Sends the queue. If the relay refuses only writes, or an item cannot be upgraded, reading goes on, so that a full
+   * space or a read key does not hide the edits of other devices.
+   */
   async send(): Promise<never> {
     for (;;) {
       await this.#until(() => this.#replica.state.queue.length > 0)
