@@ -17,7 +17,7 @@ var (
 )
 
 // goComments returns the comments on types and fields in the parent of the working
-// directory.
+// directory. They call each type by its published name.
 var goComments = sync.OnceValues(func() (map[string]string, error) {
 	var r jsonschema.Reflector
 	if err := r.AddGoComments("hearth/relay/automation/schemas", "..", jsonschema.WithFullComment()); err != nil {
@@ -26,6 +26,9 @@ var goComments = sync.OnceValues(func() (map[string]string, error) {
 	for name, comment := range r.CommentMap {
 		comment = reference.ReplaceAllString(comment, "")
 		comment = link.ReplaceAllString(comment, "$1")
+		for t, published := range publishedNames {
+			comment = strings.ReplaceAll(comment, t.Name(), published)
+		}
 		r.CommentMap[name] = wording.Sentence(strings.Join(strings.Fields(comment), " "))
 	}
 	return r.CommentMap, nil

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"maps"
 	"os"
 	"path/filepath"
@@ -31,5 +32,21 @@ func TestFilesAreCurrent(t *testing.T) {
 	generated := slices.DeleteFunc(slices.Sorted(maps.Keys(files)), func(path string) bool { return path == openAPIFile || path == toolsFile })
 	if diff := cmp.Diff(generated, existing); diff != "" {
 		t.Errorf("schema files (-want +got):\n%s", diff)
+	}
+}
+
+func TestFilesUsePublishedNames(t *testing.T) {
+	t.Chdir("..")
+	files, err := generate()
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for path, content := range files {
+		for goType, published := range publishedNames {
+			if bytes.Contains(content, []byte(goType.Name())) {
+				t.Errorf("%s mentions %s, want %s", path, goType.Name(), published)
+			}
+		}
 	}
 }

@@ -26,15 +26,17 @@ func newReflector(strict bool) (*reflector, error) {
 	return r, err
 }
 
+// publishedNames holds the schema names that differ from their Go names. Clients refer to them, so they stay.
+var publishedNames = map[reflect.Type]string{
+	reflect.TypeFor[automation.DryRunRequest](): "Rehearse",
+	reflect.TypeFor[automation.DryRunResult]():  "Rehearsal",
+	reflect.TypeFor[automation.StreamCorrupt](): "Damaged",
+}
+
 // schemaName returns the name under which the schemas publish t.
 func schemaName(t reflect.Type) string {
-	switch t {
-	case reflect.TypeFor[automation.DryRunRequest]():
-		return "Rehearse"
-	case reflect.TypeFor[automation.DryRunResult]():
-		return "Rehearsal"
-	case reflect.TypeFor[automation.StreamCorrupt]():
-		return "Damaged"
+	if name, ok := publishedNames[t]; ok {
+		return name
 	}
 	return t.Name()
 }
