@@ -50,8 +50,8 @@ type commandLine struct {
 	Publish eventscmd.Publish `cmd:"" page:"protocol/events" help:"Publish events to a stream."`
 	Follow  eventscmd.Follow  `cmd:"" page:"protocol/events" help:"Print the events of a stream as they arrive."`
 	Types   eventscmd.Types   `cmd:"" page:"protocol/events" help:"Manage event type schemas."`
-	Export  backupcmd.Export  `cmd:"" page:"relay/export" help:"Export streams to a self-verifying file."`
-	Import  backupcmd.Import  `cmd:"" page:"relay/export" help:"Import streams from an exported file."`
+	Export  backupcmd.Export  `cmd:"" page:"relay/moving" help:"Export streams to a self-verifying file."`
+	Import  backupcmd.Import  `cmd:"" page:"relay/moving" help:"Import streams from an exported file."`
 	Erase   backupcmd.Erase   `cmd:"" page:"folders/free-space" help:"Erase a stream and free its space."`
 	MCP     mcpCommand        `cmd:"" name:"mcp" page:"apps/mcp" help:"Serve an agent over stdio with the Model Context Protocol."`
 

@@ -31,12 +31,12 @@ http {
 	server { listen unix:%s; %s }
 }`
 
-// startNginx runs nginx with the configuration in docs/relay/reverse-proxy.md. It returns a client that
+// startNginx runs nginx with the configuration in docs/relay/remote-access.md. It returns a client that
 // sends every request there.
 func startNginx(t *testing.T, upstream string) *http.Client {
 	t.Helper()
 	program := needtest.Program(t, "nginx")
-	page, err := os.ReadFile("../docs/relay/reverse-proxy.md")
+	page, err := os.ReadFile("../docs/relay/remote-access.md")
 	if err != nil {
 		t.Fatal(err)
 	}
