@@ -52,3 +52,6 @@ func disks(path string) []string {
 	}
 	return []string{string(number[:8])}
 }
+
+// backingPaths returns nothing, because Hearth follows images and overlays only on Linux.
+func backingPaths(string) []string { return nil }

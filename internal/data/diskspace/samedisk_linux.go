@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
+	"strconv"
 	"strings"
 
 	"golang.org/x/sys/unix"
@@ -13,7 +15,9 @@ import (
 )
 
 // InMemory reports whether path is on a file system that a restart empties, such as /dev/shm and often /tmp.
-func InMemory(path string) bool {
+func InMemory(path string) bool { return slices.ContainsFunc(layers(path), isMemory) }
+
+func isMemory(path string) bool {
 	var s unix.Statfs_t
 	if unix.Statfs(path, &s) != nil {
 		return false
@@ -47,20 +51,60 @@ func disks(path string) []string {
 	return disksOfMount(string(mounts), s.Mnt_id)
 }
 
-// disksOfMount finds the disks of btrfs and ZFS, whose subvolumes each have their own device number.
-func disksOfMount(mountinfo string, id uint64) []string {
+// backingPaths returns the images of the loop devices that hold path, or the directory in which its
+// overlay stores new files.
+func backingPaths(path string) (paths []string) {
+	for _, disk := range disks(path) {
+		if image, err := os.ReadFile(disk + "/loop/backing_file"); err == nil {
+			paths = append(paths, strings.TrimSuffix(string(image), "\n"))
+		}
+	}
+
+	var s unix.Statx_t
+	if unix.Statx(unix.AT_FDCWD, path, 0, unix.STATX_MNT_ID, &s) != nil {
+		return paths
+	}
+
+	mounts, _ := os.ReadFile("/proc/self/mountinfo") // without it, the overlays are not known
+	if dir := upperDir(string(mounts), s.Mnt_id); filepath.IsAbs(dir) {
+		paths = append(paths, dir)
+	}
+	return paths
+}
+
+// findMount describes the mount with an ID. All results are empty if mountinfo lacks it.
+func findMount(mountinfo string, id uint64) (kind, source, options string) {
 	for line := range strings.Lines(mountinfo) {
 		_, rest, _ := strings.Cut(line, " - ")
-		fields := strings.Fields(rest) // the type, the source and the options
-		switch {
-		case !strings.HasPrefix(line, fmt.Sprintf("%d ", id)) || len(fields) < 2:
-		case fields[0] == "zfs":
-			pool, _, _ := strings.Cut(fields[1], "/")
-			return []string{pool}
-		case fields[0] == "btrfs":
-			device, _ := filepath.EvalSymlinks(fields[1]) // a service may not see /dev
-			return append(disksBelow("/sys/class/block/"+filepath.Base(cmp.Or(device, fields[1]))), fields[1])
+		fields := strings.Fields(rest)
+		if strings.HasPrefix(line, fmt.Sprintf("%d ", id)) && len(fields) >= 3 {
+			return fields[0], fields[1], fields[2]
 		}
+	}
+	return "", "", ""
+}
+
+// upperDir returns the directory that receives the writes to an overlay, or "" for any other mount.
+func upperDir(mountinfo string, id uint64) string {
+	kind, _, options := findMount(mountinfo, id)
+	for option := range strings.SplitSeq(options, ",") {
+		if escaped, ok := strings.CutPrefix(option, "upperdir="); ok && kind == "overlay" {
+			dir, _ := strconv.Unquote(`"` + escaped + `"`) // the kernel writes a space as \040
+			return dir
+		}
+	}
+	return ""
+}
+
+// disksOfMount finds the disks of btrfs and ZFS, whose subvolumes each have their own device number.
+func disksOfMount(mountinfo string, id uint64) []string {
+	switch kind, source, _ := findMount(mountinfo, id); kind {
+	case "zfs":
+		pool, _, _ := strings.Cut(source, "/")
+		return []string{pool}
+	case "btrfs":
+		device, _ := filepath.EvalSymlinks(source) // a service may not see /dev
+		return append(disksBelow("/sys/class/block/"+filepath.Base(cmp.Or(device, source))), source)
 	}
 	return nil
 }

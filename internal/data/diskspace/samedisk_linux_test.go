@@ -49,6 +49,18 @@ func TestDisksOfMount(t *testing.T) {
 	}
 }
 
+func TestUpperDir(t *testing.T) {
+	const mountinfo = `7 1 0:30 / /merged rw - overlay overlay rw,lowerdir=/low,upperdir=/my\040disk/up,workdir=/work
+8 1 0:31 / /fixed ro - overlay overlay ro,lowerdir=/a:/b
+9 1 0:32 / /other rw - fuse.pool pool rw,upperdir=/up
+`
+	for id, want := range map[uint64]string{7: "/my disk/up", 8: "", 9: "", 10: ""} {
+		if got := upperDir(mountinfo, id); got != want {
+			t.Errorf("mount %d writes to %q, want %q", id, got, want)
+		}
+	}
+}
+
 func TestInMemory(t *testing.T) {
 	for path, want := range map[string]bool{"/dev/shm": true, "/proc": false, "/dev/shm/missing": false} {
 		if got := InMemory(path); got != want {

@@ -20,3 +20,6 @@ func disks(path string) []string {
 	_ = unix.Statfs(path, &s) // a failure leaves the name empty
 	return wholeDisk.FindAllString(unix.ByteSliceToString(s.Mntfromname[:]), 1)
 }
+
+// backingPaths returns nothing, because Hearth follows images and overlays only on Linux.
+func backingPaths(string) []string { return nil }
