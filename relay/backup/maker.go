@@ -81,6 +81,7 @@ type Maker struct {
 	reread       bool              // checks the files of all earlier backups, and prunes nothing
 	displacing   bool              // see entry.Displacing
 	noNewPacks   bool              // room is short, and the file takes half as much as a pack's two copies
+	packsOnly    bool              // uses the stored packs even if a self-contained backup is due
 	suspectBlobs []protocol.BlobID // a check has found their copies damaged
 	interim      bool              // the owner has not ordered this backup
 	extra        bool              // see [Kept.Extra]
@@ -171,7 +172,7 @@ func (m Maker) backUp(ctx context.Context, d destination, p Plan, mayVisit bool,
 			heads:      make(map[string]uint64),
 			blobs:      blobJob{runs: marker.Runs, copied: uploaded, recheck: recheck, reread: reread},
 		}
-		j.packs.selfContained = marker.needsSelfContained(j.createdAt)
+		j.packs.selfContained = !m.packsOnly && marker.needsSelfContained(j.createdAt)
 		j.displacing = m.displacing && !j.packs.selfContained
 		j.packs.rereadAll = j.displacing && !marker.lastOwn().Displacing
 
@@ -287,6 +288,9 @@ func (j *job) attempt(ctx context.Context, copies *blobstore.Listing) (k Kept, e
 		LostBlobs:   j.blobs.lost,
 		PackBytes:   j.packs.neededSize(),
 		Findings:    j.packs.findings(),
+	}
+	if j.packsOnly && k.PackBytes > 0 {
+		k.Findings = append(k.Findings, noRoomForEntries)
 	}
 	if k.Encrypted {
 		k.Recipient = fmt.Sprint(j.recipients[0])

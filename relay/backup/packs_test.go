@@ -345,6 +345,30 @@ func TestFirstBackupOfMonthHoldsItsEntries(t *testing.T) {
 	})
 }
 
+func TestFirstBackupOfMonthThatDoesNotFit(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const month = 31 * 24 * time.Hour
+		h := newHistory(t, nil, 9)
+		write(t, h.db, "noise", 4, largeEntry)
+		first := h.backUp()
+
+		time.Sleep(month)
+		h.free = 2 * largeEntry // for the newest entry, but not for all four
+		k := h.backUp()
+		h.wantCurrent(k, 0)
+		h.wantCurrent(first, 0)
+		if k.PackBytes == 0 || len(k.Findings) != 1 {
+			t.Errorf("got %+v, want a backup with packs, and a finding that says so", k)
+		}
+
+		time.Sleep(month)
+		h.free = 9 * largeEntry
+		if k := h.backUp(); k.PackBytes > 0 || len(k.Findings) > 0 {
+			t.Errorf("got %+v, want a self-contained backup", k)
+		}
+	})
+}
+
 // A bucket that archives old objects would take the packs from every later backup.
 func TestBackupAtRiskHoldsItsEntries(t *testing.T) {
 	h := newHistory(t, newProvider(t), 9)

@@ -29,6 +29,7 @@ type run struct {
 	requests  int  // that were open when the run began
 	reread    bool // checks the files of all earlier backups, and prunes nothing
 	wasFull   bool // the destination had no room for the first attempt
+	packsOnly bool // there was no room for a self-contained backup
 	interim   bool // the owner has not ordered this backup
 	scheduled bool // it waits for a takeover, whereas a backup by hand visits a folder as a guest
 	cancel    context.CancelCauseFunc
@@ -185,6 +186,10 @@ func (mgr *Manager) perform(ctx context.Context, r *run, progress Progress) (Kep
 		r.wasFull = true
 		created, err = mgr.create(ctx, r, progress)
 	}
+	if r.mayFitWithPacks(ctx, err) {
+		r.packsOnly = true
+		created, err = mgr.create(ctx, r, progress)
+	}
 
 	switch {
 	case durable.DiskFull(err) && d.isFull(err):
@@ -254,7 +259,8 @@ func (mgr *Manager) create(ctx context.Context, r *run, progress Progress) (Kept
 	startedAt := time.Now()
 	maker := mgr.maker
 	maker.reread = r.reread
-	maker.noNewPacks = r.wasFull
+	maker.noNewPacks = r.wasFull || r.packsOnly
+	maker.packsOnly = r.packsOnly
 	maker.interim = r.interim
 	maker.extra = r.isExtra(ctx)
 	maker.unscheduled = !r.hasSchedule()

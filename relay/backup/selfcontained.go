@@ -11,7 +11,10 @@ import (
 
 // The backups of a destination must not all depend on the same packs without proof. So the first backup
 // of each month is self-contained. A plan without monthly backups lets that backup expire. The backup
-// that displaces it therefore rereads all packs first.
+// that displaces it therefore rereads all packs first. If a self-contained backup does not fit, a
+// backup with packs takes its place, because the new data would otherwise have no backup at all.
+
+const noRoomForEntries = "there was no room for this month's copy of all entries, so this backup depends on its packs; free some space"
 
 // holdsAllEntries reports whether a backup is self-contained, intact and omits no stream.
 func (e entry) holdsAllEntries() bool { return e.PackBytes == 0 && !e.Damaged && len(e.Lacking) == 0 }
@@ -26,6 +29,18 @@ func (m marker) needsSelfContained(made time.Time) bool {
 	month := m.own().filter(func(e entry) bool { return e.Made.UTC().Format(layout) == made.Format(layout) })
 	hasFirst := slices.ContainsFunc(month.Backups, func(e entry) bool { return e.PackBytes == 0 })
 	return len(month.Backups) == 0 || hasFirst && month.lastSelfContained() == ""
+}
+
+// mayFitWithPacks reports whether err means that a self-contained backup has found no room, and an
+// earlier backup may have left packs. A backup to a bucket also needs room in the data folder.
+func (r *run) mayFitWithPacks(ctx context.Context, err error) bool {
+	isFull := r.dest.isFull(err) || r.dest.workFolder().isFull(err)
+	if !isFull || !r.plan.Incremental {
+		return false
+	}
+
+	m, err := r.dest.readMarker(ctx)
+	return err == nil && m.lastOwn().Incremental && m.needsSelfContained(clock.Now().UTC())
 }
 
 // displacesSelfContained reports whether a backup with packs in the run r would make the newest
