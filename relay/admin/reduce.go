@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"context"
 
 	"hearth/internal/series"
@@ -58,6 +59,21 @@ type Reduction struct {
 
 	Periods []ReducedPeriod `json:"periods,omitempty"`
 	Changes []ReducedChange `json:"changes,omitempty"` // in order
+	Paths   ReducedPaths    `json:"paths,omitzero"`
+}
+
+// ReducedPaths holds the first paths that a short name has fitted; see [ReduceQuery.ShortNames].
+type ReducedPaths struct {
+	Number string    `json:"number,omitempty"` // it held a number
+	State  string    `json:"state,omitempty"`  // it held a word such as on or off
+	Rivals [2]string `json:"rivals,omitzero"`  // both are in one entry, and no path of that entry is exactly the name
+}
+
+// Merge keeps the paths of p, and takes the missing paths from other.
+func (p *ReducedPaths) Merge(other ReducedPaths) {
+	p.Number = cmp.Or(p.Number, other.Number)
+	p.State = cmp.Or(p.State, other.State)
+	p.Rivals = cmp.Or(p.Rivals, other.Rivals)
 }
 
 // ReducedPeriod holds consecutive values of a group within one period. Without a charted field, each match counts as 0.

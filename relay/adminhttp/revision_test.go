@@ -23,6 +23,7 @@ var routeHashes = map[int]string{
 	1: "813f8f70f0f3966a",
 	2: "3ec63597338b2a2a",
 	3: "a9102675df9b3afe",
+	4: "25b454be2dcece96",
 }
 
 func TestRevisionFollowsRoutes(t *testing.T) {

@@ -9,6 +9,7 @@ import (
 type aggregate struct {
 	groups map[admin.GroupKey]*Group
 	lines  map[admin.GroupKey]*chartLine
+	paths  admin.ReducedPaths
 }
 
 type chartLine struct {

@@ -2,12 +2,15 @@ package browse
 
 import (
 	"bytes"
+	"fmt"
 	"strconv"
 	"strings"
 
+	"hearth/internal/base/cause"
 	"hearth/internal/base/escape"
 	"hearth/internal/base/input"
 	"hearth/internal/series"
+	"hearth/relay/admin"
 )
 
 // maxPathLen is the length in bytes of the longest path that names a chart or a column.
@@ -49,6 +52,9 @@ type valueFinder struct {
 	short  *condition // nil unless the name may be written as in a search
 	filter prefilter  // replaces needle for such a name
 	walker walker
+
+	path  []byte             // of the field that a short name has last chosen
+	paths admin.ReducedPaths // of all documents so far
 }
 
 // newValueFinder returns a finder for a [Field.Name], or for no field if name is empty. For
@@ -74,33 +80,60 @@ func (v *valueFinder) find(d document) (n float64, states series.StateSet, ok bo
 		n, states, ok = chartValue(f.value)
 		return ok
 	})
+
+	switch {
+	case !ok || v.short == nil:
+	case states == 0 && v.paths.Number == "":
+		v.paths.Number = shortenPath(v.path)
+	case states != 0 && v.paths.State == "":
+		v.paths.State = shortenPath(v.path)
+	}
 	return n, states, ok
 }
 
 // visit passes the field to use, which reports whether the field has a usable value. Of several
-// visits, the last counts: the exact path wins over another letter case, and that over the first
-// path that ends with the name.
+// visits, the last counts: the exact path wins over a path that a short name fits. Without the exact
+// path, two such paths are noted as rivals.
 func (v *valueFinder) visit(d document, use func(field) bool) {
 	if v.name == "" || d.syntax == syntaxBinary || !v.mayOccurIn(d.source) {
 		return
 	}
 
-	var hasEnd, hasWhole bool
+	var hasExact, hasShort bool
+	var rival string
 	v.walker.walk(d, func(f field) bool {
 		if string(f.name()) == v.name {
-			hasEnd, hasWhole = true, true
+			hasExact = true
+			v.path = append(v.path[:0], v.name...)
 			return !use(f)
 		}
-		if v.short == nil || hasWhole || f.inList && !v.short.walker.indexes {
+		if v.short == nil || hasExact || f.inList && !v.short.walker.indexes {
 			return true
 		}
 
-		if named, whole := v.short.isNamed(f); whole || named && !hasEnd {
-			hasEnd, hasWhole = true, whole
+		switch named, _ := v.short.isNamed(f); {
+		case !named:
+		case !hasShort:
+			hasShort = true
+			v.path = append(v.path[:0], f.name()...)
 			use(f)
+		case !bytes.Equal(f.name(), v.path):
+			rival = shortenPath(f.name())
 		}
 		return true
 	})
+
+	if rival != "" && !hasExact {
+		v.paths.Merge(admin.ReducedPaths{Rivals: [2]string{shortenPath(v.path), rival}})
+	}
+}
+
+func shortenPath(path []byte) string { return escape.Abbreviate(string(path), maxPathLen) }
+
+// ambiguousError reports that a short name fits two different fields.
+func ambiguousError(first, second string) error {
+	err := fmt.Errorf("the field's name fits both %s and %s", escape.Quote(first), escape.Quote(second))
+	return cause.WithHint(err, "write the whole path of the field that you mean")
 }
 
 func (v *valueFinder) mayOccurIn(source []byte) bool {

@@ -122,6 +122,11 @@ func (t *rangeTask) reduceHere(ctx context.Context, q admin.ReduceQuery) (admin.
 
 // add merges the result of a scan that started at the position first.
 func (t *rangeTask) add(ctx context.Context, result admin.Reduction, first uint64) (err error) {
+	t.paths.Merge(result.Paths)
+	if rivals := t.paths.Rivals; rivals[1] != "" {
+		return ambiguousError(rivals[0], rivals[1])
+	}
+
 	for key, g := range result.Groups {
 		group := Group{Key: key, Count: g.Count, Charted: g.Charted, Stats: g.Stats}
 		if g.Row != nil {

@@ -68,6 +68,7 @@ type Query struct {
 	Per series.Unit
 
 	// ShortNames lets the end of a path name the field of changes or numbers, as in a search.
+	// A name that fits several fields of a match is an error, unless it is exactly the path of one.
 	ShortNames bool
 
 	// Skipped, if set, receives the entries that a search passes over because the key does not open them.

@@ -336,6 +336,8 @@ func (r *Reducer) fill(position uint64, match func() admin.ScanMatch) {
 func (r *Reducer) Result() admin.Reduction {
 	r.result.Rows = r.rows.matches
 	r.result.Samples = r.samples.matches
+	r.result.Paths = r.values.paths
+	r.result.Paths.Merge(r.changes.values.paths)
 	return r.result
 }
 

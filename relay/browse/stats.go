@@ -107,7 +107,7 @@ func (s *Summary) NameGroups(ctx context.Context) error {
 
 // Stats returns the numbers of a field among the matches, for each group of [Query.LatestBy] and each
 // period of [Query.Per]. Without a field, it counts the matches of each period. It calls progress with
-// counts of positions.
+// counts of positions. It refuses a short name that would mix the states of one field with the numbers of another.
 func (r *Reader) Stats(ctx context.Context, q Query, field string, progress func(done, total uint64)) ([]StatsRow, error) {
 	head, err := r.head(ctx)
 	if err != nil {
@@ -120,6 +120,17 @@ func (r *Reader) Stats(ctx context.Context, q Query, field string, progress func
 			return nil, err
 		}
 		progress(s.Progress())
+	}
+
+	// A plug reports POWER as on or off, and ENERGY.Power in watts. Their mean has no meaning.
+	number, state := s.paths.Number, s.paths.State
+	if number != "" && state != "" && number != state {
+		if field != number && field != state {
+			return nil, ambiguousError(state, number)
+		}
+
+		q.ShortNames = false
+		return r.Stats(ctx, q, field, progress)
 	}
 
 	if err := s.NameGroups(ctx); err != nil {

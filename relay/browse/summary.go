@@ -294,6 +294,7 @@ func (s *Summary) chooseLines(tasks []*rangeTask, preferred []admin.GroupKey) ma
 
 // merge adds the groups, the periods and the chosen lines of a task.
 func (s *Summary) merge(t *rangeTask, chosen map[admin.GroupKey]series.Widths) error {
+	s.paths.Merge(t.paths)
 	for _, g := range t.groups {
 		if err := s.addGroup(*g); err != nil {
 			return err
