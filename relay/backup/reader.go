@@ -60,7 +60,7 @@ func (c Contents) Bytes() (n uint64) {
 
 // Open opens a backup. For an encrypted one, identities is the content of an age identity
 // file. The caller must close the reader. An unusable backup yields a [*DecryptError], an
-// [*archive.CorruptError] or an I/O error.
+// [*archive.CorruptError], [archive.ErrNewer] or an I/O error.
 func Open(path string, identities []byte) (*Reader, error) {
 	keys, err := optionalIdentities(identities)
 	if err != nil {

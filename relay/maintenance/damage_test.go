@@ -124,6 +124,28 @@ func TestForceRefusesOtherDamage(t *testing.T) {
 	}
 }
 
+// A report of damage would make the owner distrust a sound file, and its disk.
+func TestNewerArchiveIsNoDamage(t *testing.T) {
+	r := newBlobRelay(t)
+	r.put("album", "photo")
+	file := r.backUp(backup.Plan{})
+	r.alter(file, "ARCHIVE\x03", "ARCHIVE\x06")
+	r.alter(file, `"made"`, `"next"`)
+	data, err := os.ReadFile(file)
+	r.must(err)
+
+	_, restoreErr := relay.Restore{File: file, Force: true}.Run(t.Context(), filepath.Join(t.TempDir(), "data"))
+	importErr := r.load(data)
+	for _, err := range []error{restoreErr, importErr} {
+		if cause.Has[*archive.CorruptError](err) || !strings.Contains(cause.Text(err), "update Hearth") {
+			t.Errorf("got %v, want only the advice to update", err)
+		}
+	}
+	if !cause.Has[*admin.ImportError](importErr) {
+		t.Errorf("got %v, want an ImportError", importErr)
+	}
+}
+
 func TestArchivesCarryDamagedBlob(t *testing.T) {
 	from := newBlobRelay(t)
 	album := from.put("album", "photo", "other")

@@ -349,8 +349,12 @@ func divergedError(ref store.Ref, seq uint64) error {
 	return conflictError(ref, "the local and archived histories differ at position %d or before", seq)
 }
 
-// toImportError converts an archive corruption error to a *admin.ImportError.
+// toImportError converts the error of a corrupt or newer archive to a *admin.ImportError.
 func toImportError(err error) error {
+	if errors.Is(err, archive.ErrNewer) {
+		return &admin.ImportError{Reason: err.Error(), Err: err, Advice: "nothing was changed; update Hearth on the relay"}
+	}
+
 	corruption, ok := errors.AsType[*archive.CorruptError](err)
 	if !ok {
 		return err

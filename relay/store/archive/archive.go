@@ -78,6 +78,7 @@ type Manifest struct {
 }
 
 // magic returns the start of an archive with this manifest: the oldest version that can hold it.
+// Each new version needs a new key in the manifest; see [Reader.refuseHeader].
 func (m Manifest) magic() string {
 	switch {
 	case m.Compressed && m.Packed:

@@ -290,6 +290,24 @@ func TestCorruption(t *testing.T) {
 	})
 }
 
+// A later version is no damage, but any other value in the version byte of today's archive is.
+func TestNewerVersion(t *testing.T) {
+	_, err := read(bytes.NewReader(seal(6, `{"compressed":true,"later":true}`, fileRecord)))
+	if _, isCorrupt := errors.AsType[*archive.CorruptError](err); isCorrupt || !errors.Is(err, archive.ErrNewer) {
+		t.Errorf("got %v, want only ErrNewer", err)
+	}
+
+	valid := compressed(withBlobs()).write(t)
+	for change := 1; change < 256; change++ {
+		damaged := bytes.Clone(valid)
+		damaged[len("HEARTH-ARCHIVE")] ^= byte(change)
+		_, err := read(bytes.NewReader(damaged))
+		if _, isCorrupt := errors.AsType[*archive.CorruptError](err); !isCorrupt {
+			t.Errorf("version changed by %#x: got %v, want a *CorruptError", change, err)
+		}
+	}
+}
+
 // I/O errors are not reported as corruption.
 func TestReadError(t *testing.T) {
 	ioErr := errors.New("disk failure")
@@ -320,13 +338,13 @@ func FuzzReader(f *testing.F) {
 	f.Fuzz(func(t *testing.T, data []byte) { wantValidOrCorrupt(t, data, copies) })
 }
 
-// wantValidOrCorrupt reads an archive with its packs and without, and allows no other error than corruption.
+// wantValidOrCorrupt reads an archive with its packs and without, and allows only corruption or a newer version as errors.
 func wantValidOrCorrupt(t *testing.T, data []byte, copies packCopies) {
 	t.Helper()
 	_, _, usedErr := copies.read(data)
 	_, skippedErr := readWithoutPacks(data)
 	for _, err := range []error{usedErr, skippedErr} {
-		if _, isCorrupt := errors.AsType[*archive.CorruptError](err); err != nil && !isCorrupt {
+		if _, isCorrupt := errors.AsType[*archive.CorruptError](err); err != nil && !isCorrupt && !errors.Is(err, archive.ErrNewer) {
 			t.Fatal(err)
 		}
 	}

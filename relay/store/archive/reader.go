@@ -98,8 +98,8 @@ func (r *Reader) corrupt(err error, format string, args ...any) error {
 // ageMagic starts a file encrypted with age.
 const ageMagic = "age-encryption.org/v1\n"
 
-// NewReader reads the archive header and manifest. The error is a [*CorruptError] or an
-// I/O error.
+// NewReader reads the archive header and manifest. The error is a [*CorruptError],
+// [ErrNewer] or an I/O error.
 func NewReader(in io.Reader) (*Reader, error) {
 	r := &Reader{
 		in: bufio.NewReaderSize(in, 256<<10), sum: sha256.New(), seen: make(map[store.Ref]bool), types: make(map[string]map[string]bool),
@@ -117,14 +117,7 @@ func NewReader(in io.Reader) (*Reader, error) {
 		start = magic
 	case magic, magicV3, magicV4, magicV5:
 	default:
-		reason := "unrecognized header"
-		switch {
-		case bytes.HasPrefix(header[:], []byte(magic[:len(magic)-2])):
-			reason = "written by a newer version: update Hearth"
-		case bytes.HasPrefix([]byte(ageMagic), header[:]):
-			reason = "it is encrypted: decrypt it with age first"
-		}
-		return nil, r.corrupt(nil, "%s", reason)
+		return nil, r.refuseHeader(start)
 	}
 
 	kind, size, err := r.readHeader()

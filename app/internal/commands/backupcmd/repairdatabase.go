@@ -152,11 +152,14 @@ func (s *stoppedRepair) explain(r admin.DatabaseRepair, err error) error {
 // searchAdvice says how a repair can find more.
 func searchAdvice(unread []admin.UnreadBackup) string {
 	encrypted := slices.ContainsFunc(unread, func(b admin.UnreadBackup) bool { return cause.Has[*backup.DecryptError](b.Err) })
+	newer := slices.ContainsFunc(unread, func(b admin.UnreadBackup) bool { return errors.Is(b.Err, archive.ErrNewer) })
 	unreachable := slices.ContainsFunc(unread, func(b admin.UnreadBackup) bool { return !cause.Has[*archive.CorruptError](b.Err) })
 
 	switch {
 	case encrypted:
 		return "to search the encrypted backups, pass their recovery file with --recovery-file"
+	case newer:
+		return "to search the backups of a newer version, update Hearth"
 	case unreachable:
 		return "connect the unreadable backups and repeat the command, or name another backup with --from"
 	}
