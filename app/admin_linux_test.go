@@ -12,6 +12,49 @@ import (
 	"hearth/app/internal/link"
 )
 
+// The relay's settings decide what a rule may use, and a laptop does not have them.
+func TestAdministratorAppliesRuleWithRelaySettings(t *testing.T) {
+	t.Parallel()
+	nasNet, laptopNet := apptest.NewNamespaces(t)
+	nas := apptest.NewComputer(t, headlessBinary(t), nasNet)
+	laptop := apptest.NewComputer(t, headlessBinary(t), laptopNet)
+	write := func(path, text string) {
+		t.Helper()
+		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	write(filepath.Join(nas.Folder, "settings.json"), `{"automations": {"webhooks": ["127.0.0.1:9"],
+		"secrets": {"token": "a long random string"}, "programs": {"light": {"path": "/bin/true"}}}}`)
+	startShared(nas)
+	_, linkPrints := laptop.Start("link", pairingCode(t, nas), "--relay", apptest.HomeAddr)
+	linkPrints("msg=connected")
+	saved, err := link.Load(laptop.Folder)
+	if err != nil {
+		t.Fatal(err)
+	}
+	nas.Run(0, "", "keys", "admin", saved.Name)
+	awaitStatus(t, laptop, `"admin": true`, true)
+
+	rule := filepath.Join(t.TempDir(), "rule.yaml")
+	for _, c := range []struct {
+		code       int
+		want, then string
+	}{
+		{0, "bell", `{action: webhook, params: {url: "http://127.0.0.1:9/{{ secret.token }}"}}`},
+		{0, "bell", `{action: exec, params: {program: light}}`},
+		{1, "allow 127.0.0.1:10", `{action: webhook, params: {url: "http://127.0.0.1:10/"}}`},
+		{1, "rule.yaml:1: then.params.program", `{action: exec, params: {program: heater}}`},
+	} {
+		write(rule, `{name: bell, streams: [door], when: {filter: {kind: on, types: [ring]}}, then: `+c.then+`}`)
+		laptop.Run(c.code, c.want, "rules", "apply", rule)
+		if c.code == 0 {
+			laptop.Run(0, c.want, "rules", "test", rule)
+		}
+	}
+}
+
 // After one command on the relay's computer, a laptop manages the relay.
 func TestAdministratorCommands(t *testing.T) {
 	t.Parallel()

@@ -75,6 +75,15 @@ func (s *Set) Check(a rules.Action) error {
 	return err
 }
 
+// CheckSyntax is like [Set.Check], but accepts any address, program, secret and channel.
+func CheckSyntax(a rules.Action) error {
+	if err := automation.CheckNotHidden(a); err != nil {
+		return err
+	}
+	_, err := parse(a, nil)
+	return err
+}
+
 // Do executes one attempt. It returns at most [store.MaxOutput] bytes of JSON, or nil.
 // Secrets are redacted from output and errors. An error other than *Failure, such as one
 // from ctx or [Task.Save], is transient.

@@ -67,18 +67,26 @@ func (s definitions) printWarnings(out io.Writer) {
 	}
 }
 
+// actionChecker validates a rule's action.
+type actionChecker func(rules.Action) error
+
 // newChecker returns a validator for rule actions under the given settings, which may be
 // nil.
-func newChecker(k *config.Automations) *actions.Set {
-	return actions.New(actions.Options{Settings: func() actions.Settings { return k.Options().Actions }})
+func newChecker(k *config.Automations) actionChecker {
+	return actions.New(actions.Options{Settings: func() actions.Settings { return k.Options().Actions }}).Check
 }
 
-// loadDefinitions calls readDefinitions with the relay's automation settings.
+// loadDefinitions calls readDefinitions with the relay's automation settings. A linked computer
+// lacks these settings, so it leaves their checks to the relay.
 func (f clientFlags) loadDefinitions(files []string, stream string) (definitions, error) {
 	folder, err := f.Path()
 	if err != nil {
 		return nil, err
 	}
+	if config.HasLink(folder) {
+		return readDefinitions(files, stream, actions.CheckSyntax)
+	}
+
 	saved, err := config.ReadFile(folder)
 	if err != nil {
 		return nil, err
@@ -88,7 +96,7 @@ func (f clientFlags) loadDefinitions(files []string, stream string) (definitions
 
 // readDefinitions parses and validates files. stream, if set, is the default for
 // definitions without streams. It collects as many errors as are printed.
-func readDefinitions(files []string, stream string, checker *actions.Set) (all definitions, err error) {
+func readDefinitions(files []string, stream string, check actionChecker) (all definitions, err error) {
 	var errs terminal.ErrorList
 	for _, file := range files {
 		text, err := terminal.ReadInput(file, rules.MaxText+1)
@@ -110,7 +118,7 @@ func readDefinitions(files []string, stream string, checker *actions.Set) (all d
 		}
 	}
 	for _, def := range all {
-		if errs = append(errs, def.parse(stream, checker)...); len(errs) > terminal.MaxErrors {
+		if errs = append(errs, def.parse(stream, check)...); len(errs) > terminal.MaxErrors {
 			return nil, append(errs[:terminal.MaxErrors-1], errors.New("too many errors"))
 		}
 	}
@@ -122,7 +130,7 @@ func readDefinitions(files []string, stream string, checker *actions.Set) (all d
 }
 
 // parse decodes and validates the definition.
-func (def *definition) parse(stream string, checker *actions.Set) terminal.ErrorList {
+func (def *definition) parse(stream string, check actionChecker) terminal.ErrorList {
 	var err error
 	var streams *[]string
 	if def.Schedule {
@@ -132,7 +140,7 @@ func (def *definition) parse(stream string, checker *actions.Set) terminal.Error
 		def.rule, err = rules.Parse(def.JSON)
 		def.name, streams = def.rule.Name, &def.rule.Streams
 		if err == nil {
-			err = checker.Check(def.rule.Then)
+			err = check(def.rule.Then)
 		}
 	}
 	if *streams == nil && stream != "" {
