@@ -36,7 +36,7 @@ type rulesApplyCommand struct{ applyFlags }
 func (rulesApplyCommand) Help() string {
 	return `Installs new rules and schedules and updates changed ones. Those not in the files are left alone; remove them with "hearth rules archive" or "hearth schedules delete". A dry run of each new or changed rule then shows a misspelled stream, type or device. The output lists each default that Hearth chooses, such as for an omitted safe_to_repeat or timezone; an installed definition keeps its values.
 
-If a definition is invalid or a limit is exceeded, nothing changes. A rule whose condition or scope changed restarts at the end of its streams. A state rule keeps its states, and an absence rule keeps counting from the last matching event. A changed schedule restarts, so it does not tick for a time that has passed.
+If a definition is invalid or a limit is exceeded, nothing changes. On a linked computer, --dry-run cannot tell whether the relay allows a rule's address, program, secret or channel. A rule whose condition or scope changed restarts at the end of its streams. A state rule keeps its states, and an absence rule keeps counting from the last matching event. A changed schedule restarts, so it does not tick for a time that has passed.
 
 Input: a file is YAML or JSON, in UTF-8 or in UTF-16 with a byte order mark. It has at most 4 MiB, and all definitions together have at most 16 MiB. A file holds one rule or schedule, a list, several documents, or an object with "rules" and "schedules" lists.
 
