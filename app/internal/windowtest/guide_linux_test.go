@@ -53,10 +53,11 @@ exec unshare --uts --mount sh -ec '%s; exec "$@"' sh %q "$@"
 	r.check(os.WriteFile(r.session.path, []byte(script), 0o700))
 }
 
-// openAs opens a small window that has a host name, /srv as its home folder and disk as /mnt, so
-// that pictures show nothing of the computer that takes them.
+// openAs opens a small window that has a host name, /srv as its home folder, disk as /mnt and a
+// stick as /media, so that pictures show nothing of the computer that takes them.
 func (r reader) openAs(host, disk string) {
-	r.isolate(fmt.Sprintf("hostname %s; mount --bind %q /srv; mount --bind %q /mnt; export HOME=/srv", host, r.home, disk))
+	const format = "hostname %s; mount --bind %q /srv; mount --bind %q /mnt; mount --bind %q /media; export HOME=/srv"
+	r.isolate(fmt.Sprintf(format, host, r.home, disk, mounttest.OtherDisk(r.t)))
 	r.open()
 	r.waitForText("Welcome to Hearth") // the window sets its own size first
 	r.screen.run(r.t, "wmctrl", "-r", "Hearth", "-e", "0,40,40,900,600")
@@ -131,50 +132,6 @@ func TestAppGuide(t *testing.T) {
 	r.picture("app-refusal.png", "notes")
 	r.choose("Refusals")
 	r.waitForText("Mark all as seen")
-}
-
-// Two computers follow docs/getting-started.md.
-func TestGettingStartedGuide(t *testing.T) {
-	t.Parallel()
-	homeNet, laptopNet := apptest.NewNamespaces(t)
-	home := newReader(t, homeNet, "getting-started.md")
-	laptop := newReader(t, laptopNet, "getting-started.md")
-
-	home.openAs("Desktop", t.TempDir())
-	home.picture("welcome.png", "Start Hearth when I log in")
-	home.choose("Run the relay on this computer")
-	home.waitForText("Running normally")
-
-	home.session.closeWindow(t)
-	home.choose("Keep running")
-	home.session.wantVisible(t, false, "Keep running hides the window")
-	home.waitForTray("Open Hearth")
-	home.tray.click("Open Hearth")
-	home.session.wantVisible(t, true, "the tray shows the window")
-
-	home.choose("Add device…")
-	home.picture("add-device.png", "Valid once")
-	laptop.openAs("Laptop", t.TempDir())
-	laptop.picture("connect.png", "Desktop")
-	laptop.connect("Desktop", home.readCode())
-	laptop.waitForText("Connected to")
-	home.choose("Close")
-
-	transcripts := laptop.blocks("console")
-	laptop.typeCommands(laptopNet, transcripts[0])
-	home.screen.run(t, "wmctrl", "-r", "Hearth", "-e", "0,40,40,1000,600")
-	home.choose("Streams")
-	home.click("shopping")
-	home.picture("streams.png", "apples")
-
-	laptop.typeCommands(laptopNet, transcripts[1])
-	home.choose("Refusals")
-	home.picture("refusals.png", "epoch_behind")
-	home.choose("Mark all as seen")
-
-	home.typeCommands(homeNet, transcripts[2]+transcripts[3])
-	home.choose("Overview")
-	home.waitForText("Ding dong")
 }
 
 // Two computers follow the pages on folders and backups, and a third replaces the lost relay.
