@@ -65,6 +65,7 @@ func TestReadme(t *testing.T) {
 	guest.waitForText("The files are downloaded")
 	guest.submitText(passphrase)
 	f.waitUntilEqual("joining")
+	guest.waitForDialogToClose()
 
 	guest.press("ctrl+1") // Overview
 	guest.waitForText("has no backup")
