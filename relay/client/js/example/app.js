@@ -11,8 +11,14 @@ const $ = (selector) => document.querySelector(selector)
 // A page from a plain HTTP address has no crypto.randomUUID.
 const randomID = () => crypto.getRandomValues(new Uint32Array(4)).join('-')
 
+// The milliseconds within which a second tap belongs to the first.
+const doubleTapTime = 500
+
 // The open stream, once the page shows the list.
 let current
+
+// The time of the last tap that removed an item.
+let lastRemoval = -Infinity
 
 /** Opens the stream, and saves the connection for the next visit. */
 async function connect({ url, accessKey, passphrase, key }) {
@@ -43,7 +49,10 @@ async function showList(stream) {
 
   $('#add').onsubmit = (event) => {
     event.preventDefault()
-    add(event.target.text.value)
+    const text = event.target.text.value.trim()
+    if (text) {
+      add(text)
+    }
     event.target.reset()
   }
 
@@ -64,13 +73,21 @@ function render(items) {
 function row(items, id, item) {
   const element = $('template').content.cloneNode(true)
   element.querySelector('span').textContent = item.text
-  element.querySelector('button').onclick = () => items.delete(id)
+  element.querySelector('button').onclick = (event) => remove(items, id, event.timeStamp)
 
   const box = element.querySelector('input')
   box.id = id
   box.checked = item.done
   box.onchange = () => items.set(id, { ...item, done: box.checked })
   return element
+}
+
+/** Removes an item. The next item then moves under the finger, so the second tap of a double tap does nothing. */
+function remove(items, id, time) {
+  if (time - lastRemoval >= doubleTapTime) {
+    lastRemoval = time
+    items.delete(id)
+  }
 }
 
 function showStatus({ online, queued, error }) {

@@ -63,6 +63,31 @@ test('the shopping list', async (t) => {
     assert.equal(await bob.locator('li b').count(), 0)
   })
 
+  await t.test('takes no item of only spaces, and removes one item at a double tap', async () => {
+    const texts = () => alice.locator('li span').allTextContents()
+    for (const text of ['   ', ' Tea ', 'Rice']) {
+      await add(alice, text)
+    }
+    assert.deepEqual(await texts(), ['<b>Milk</b>', 'Tea', 'Rice'])
+
+    // The taps carry their times, so that a slow machine cannot stretch the double tap.
+    const session = await alice.context().newCDPSession(alice)
+    const box = await alice.getByRole('button', { name: 'Remove' }).nth(1).boundingBox()
+    const start = Date.now() / 1000 - 2
+    const tapAt = async (seconds) => {
+      for (const type of ['mousePressed', 'mouseReleased']) {
+        const event = { type, x: box.x + box.width / 2, y: box.y + box.height / 2, button: 'left', clickCount: 1 }
+        await session.send('Input.dispatchMouseEvent', { ...event, timestamp: start + seconds })
+      }
+    }
+
+    await tapAt(0)
+    await tapAt(0.2)
+    assert.deepEqual(await texts(), ['<b>Milk</b>', 'Rice'])
+    await tapAt(1)
+    assert.deepEqual(await texts(), ['<b>Milk</b>'])
+  })
+
   await t.test('has its own space, and leaves no key in the address', async () => {
     const streams = JSON.parse(await relay.run('streams', '--json'))
     assert.equal(streams.find(({ name }) => name === 'shopping').space, 'shopping')
