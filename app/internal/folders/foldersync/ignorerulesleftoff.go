@@ -12,6 +12,12 @@ import (
 // localFile returns the local ignore file, which has no name if it does not exist.
 func (r *ignoreRules) localFile() ignoreFile { return r.file(localIgnoreName) }
 
+// ignoresOnlyHere reports whether the local ignore file excludes a path that the shared rules admit.
+func (r *ignoreRules) ignoresOnlyHere(name string, isDir bool) bool {
+	local := r.localFile()
+	return local.name != "" && local.exact.MatchPath(name, isDir) && !r.scopes["."].ignoresEverywhere(name, isDir)
+}
+
 // writeLocal replaces the local ignore file durably, and loads the rules again.
 func (r *ignoreRules) writeLocal(text string) error {
 	if text == r.localFile().text {

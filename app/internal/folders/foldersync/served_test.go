@@ -235,6 +235,35 @@ func TestServedRefusalsChangeNothing(t *testing.T) {
 	wantFiles(initial, a, b)
 }
 
+func TestServedListingNamesLeftOffPaths(t *testing.T) {
+	t.Parallel()
+	initial := files{"d/a/1": "1", "d/a/sub/2": "2", "d/b/3": "3", "d/note": "4"}
+	for _, name := range []string{"1", "2", "3", "4", "5", "6"} {
+		initial["e/"+name+".raw"] = name
+	}
+
+	_, _, b := pair(t, initial)
+	b.apply(files{localIgnoreName: "*.raw\n"})
+	b.leaveOff(nil, "d/a", "d/b")
+	b.mustSync()
+
+	examples := func(dir string) string {
+		_, err := b.phone().List(dir)
+		incomplete, ok := errors.AsType[*IncompleteError](err)
+		if !ok || !errors.Is(err, ErrLeftOff) {
+			t.Fatalf("List(%q): %v", dir, err)
+		}
+		return incomplete.Examples()
+	}
+
+	if got, want := examples("d"), `"d/a", "d/b"`; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+	if got := examples("e"); strings.Count(got, ".raw") != maxLacking {
+		t.Errorf("got %s, want %d paths", got, maxLacking)
+	}
+}
+
 func TestServedListingIsCompleteOrFails(t *testing.T) {
 	t.Parallel()
 	w, a, b := pair(t, files{"d/videos/1": "1", "d/note": "2", "e/x.raw": "3", "f/old.log": "4", "f/build/x": "5"})
@@ -256,6 +285,10 @@ func TestServedListingIsCompleteOrFails(t *testing.T) {
 	wantError(t, p.remove("d"), ErrUnavailable)
 	wantError(t, p.move("d", "g"), ErrUnavailable)
 	wantError(t, p.put("d/videos/2", "x", nil), ErrForbidden)
+	wantError(t, p.put("d/videos/2", "x", nil), ErrTargetLeftOff)
+	if err := p.put("d/videos/2.log", "x", nil); !errors.Is(err, ErrForbidden) || errors.Is(err, ErrTargetLeftOff) {
+		t.Errorf("a name that all computers ignore: %v", err)
+	}
 
 	check(t, b.BringBack([]string{"d/videos"}))
 	p.wantList("d", ErrIncomplete, "note")

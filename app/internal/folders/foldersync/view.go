@@ -9,6 +9,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -16,11 +17,42 @@ import (
 	"hearth/internal/base/escape"
 )
 
-// maxEntries limits the memory and the size of a listing.
-const maxEntries = 100_000
+const (
+	// maxEntries limits the memory and the size of a listing.
+	maxEntries = 100_000
 
-// ErrLeftOff is an [ErrIncomplete] that no download will end.
-var ErrLeftOff = fmt.Errorf("%w", ErrIncomplete)
+	// maxLacking is the number of paths that an [IncompleteError] names. More would bury its message.
+	maxLacking = 5
+)
+
+var (
+	// ErrLeftOff is an [ErrIncomplete] that no download will end.
+	ErrLeftOff = fmt.Errorf("%w", ErrIncomplete)
+
+	// ErrTargetLeftOff is an [ErrForbidden] for a path that only this computer's ignore file excludes.
+	ErrTargetLeftOff = fmt.Errorf("%w, because it is left off this computer", ErrForbidden)
+)
+
+// IncompleteError is an [ErrIncomplete] or [ErrLeftOff] with examples of the paths that are lacking.
+type IncompleteError struct {
+	reason error
+	paths  []string
+}
+
+func (e *IncompleteError) Error() string {
+	return fmt.Sprintf("%v, such as %s", e.reason, e.Examples())
+}
+
+func (e *IncompleteError) Unwrap() error { return e.reason }
+
+// Examples returns the quoted paths, separated by commas.
+func (e *IncompleteError) Examples() string {
+	var quoted []string
+	for _, name := range slices.Sorted(slices.Values(e.paths)) {
+		quoted = append(quoted, escape.Quote(name))
+	}
+	return strings.Join(quoted, ", ")
+}
 
 var (
 	errJoining = errors.New("this computer has not read the folder's history yet")
@@ -117,7 +149,10 @@ func (v *view) find(name string, isDir bool) (local, error) {
 	}
 
 	err = cmp.Or(v.checkName(name, isDir), err)
-	if isAny(err, hiddenReasons...) {
+	switch {
+	case errors.Is(err, errIgnored) && v.rules.ignoresOnlyHere(name, isDir):
+		err = ErrTargetLeftOff
+	case isAny(err, hiddenReasons...):
 		err = fmt.Errorf("%w, because it does not sync: %s", ErrForbidden, cause.Text(err))
 	}
 	return newLocal(name, at), err
@@ -194,40 +229,57 @@ func (v *view) list(dir local) (children []local, hidden []string, err error) {
 	return children, hidden, nil
 }
 
-// checkComplete fails with [ErrIncomplete] if other computers have a path below dir that is
+// checkComplete fails with an [IncompleteError] if other computers have a path below dir that is
 // hidden here, or that has not arrived and is within none of the children.
 func (v *view) checkComplete(dir string, children []local, hidden []string) error {
-	var lacking record
+	known := make(map[string]bool, len(children)) // the paths that are listed or lacking
+	for _, l := range children {
+		known[l.Path] = true
+	}
+
+	var lacking []record
+	add := func(head record) {
+		if len(lacking) < maxLacking && v.belongs(head) {
+			lacking = append(lacking, head)
+			known[head.Path] = true
+		}
+	}
+
 	for _, name := range hidden {
 		f, err := v.index.file(name)
 		if err != nil {
 			return err
 		}
-		if lacking.Path == "" && v.belongs(f.head) {
-			lacking = f.head
-		}
+		add(f.head)
 	}
 
-	listed := make(map[string]bool, len(children))
-	for _, l := range children {
-		listed[l.Path] = true
-	}
-
-	skip := func(name string) bool { return lacking.Path != "" || covers(listed, name) }
+	skip := func(name string) bool { return len(lacking) == maxLacking || covers(known, name) }
 	err := v.index.pendingBelow(dir, skip, func(_ string, f fileState) {
-		if !f.hasApplied() && v.belongs(f.head) {
-			lacking = f.head
+		if !f.hasApplied() {
+			add(f.head)
 		}
 	})
-	if err != nil || lacking.Path == "" {
+	if err != nil || len(lacking) == 0 {
 		return err
 	}
+	return v.explainLacking(lacking)
+}
 
-	reason := ErrIncomplete
-	if v.checkName(lacking.Path, lacking.Kind == kindDir) != nil {
-		reason = ErrLeftOff
+// explainLacking names the paths that are left off, or else the paths that have not arrived.
+func (v *view) explainLacking(lacking []record) error {
+	var leftOff, due []string
+	for _, head := range lacking {
+		if v.checkName(head.Path, head.Kind == kindDir) != nil {
+			leftOff = append(leftOff, head.Path)
+		} else {
+			due = append(due, head.Path)
+		}
 	}
-	return fmt.Errorf("%w, such as %s", reason, escape.Quote(lacking.Path))
+
+	if len(leftOff) > 0 {
+		return &IncompleteError{reason: ErrLeftOff, paths: leftOff}
+	}
+	return &IncompleteError{reason: ErrIncomplete, paths: due}
 }
 
 // belongs reports whether a complete copy of the folder on this system would serve head.
