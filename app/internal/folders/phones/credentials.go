@@ -25,7 +25,7 @@ const (
 
 var (
 	errNotConnected = &refusal{http.StatusUnauthorized, "On the computer, " + newCodeAdvice + ". If the phone was revoked, add it again."}
-	errUnknown      = &refusal{http.StatusUnauthorized, "The password may be wrong. On the computer, " + newCodeAdvice + "."}
+	errUnknown      = &refusal{http.StatusUnauthorized, "The password may be wrong. " + errNotConnected.message}
 	errPlainHTTP    = &refusal{http.StatusForbidden, "This phone is not connected, or may not use plain HTTP. Use the address with https://, or allow HTTP for this phone on the computer."}
 	errBadCode      = &refusal{http.StatusForbidden, "This code has been used or has expired. On the computer, " + newCodeAdvice + "."}
 	errNeedsCookie  = &refusal{http.StatusForbidden, "Only the phone's browser can create a password."}
@@ -96,6 +96,25 @@ func (reg *registry) isPaired(r *http.Request) bool {
 	return r.TLS != nil || p.HTTP
 }
 
+// refuseUnknown returns the refusal of a request that no phone has authenticated.
+func refuseUnknown(r *http.Request) error {
+	if _, _, hasPassword := r.BasicAuth(); hasPassword {
+		return errUnknown
+	}
+	return errNotConnected
+}
+
+// refusePlainHTTP returns the refusal of a plain request while no phone may use HTTP. It does not
+// send a revoked phone to https://, where it would be refused again.
+func (reg *registry) refusePlainHTTP(r *http.Request) error {
+	_, _, hasPassword := r.BasicAuth()
+	p, cookie := reg.authenticate(r)
+	if p == nil && (hasPassword || cookie != "") {
+		return refuseUnknown(r)
+	}
+	return errPlainHTTP
+}
+
 // challenge asks an app for its password. A browser would show a dialog instead of the page that
 // explains pairing.
 func challenge(w http.ResponseWriter, r *http.Request) {
@@ -162,14 +181,19 @@ func (l *listener) newPassword(w http.ResponseWriter, r *request) error {
 		return err
 	}
 
-	w.Header().Set("Content-Type", "application/json")
-	w.Header().Set("Cache-Control", "no-store")
-	_ = json.NewEncoder(w).Encode(map[string]string{ // fails only if the phone has gone
-		"url":       l.directURL(r.Request),
+	login := map[string]string{
+		"url":       l.directURL(r.Request, r.secure),
 		"local_url": l.localURL(r.Request),
 		"user":      r.phone.user(),
 		"password":  password,
-	})
+	}
+	if r.secure && r.phone.HTTP {
+		login["plain_url"] = l.directURL(r.Request, false)
+	}
+
+	w.Header().Set("Content-Type", "application/json")
+	w.Header().Set("Cache-Control", "no-store")
+	_ = json.NewEncoder(w).Encode(login) // fails only if the phone has gone
 	return nil
 }
 

@@ -50,13 +50,13 @@ func (l *listener) localURL(r *http.Request) string {
 	return rootURL(r.TLS != nil, l.localName, l.port)
 }
 
-// directURL returns the address that r has used, with the IP address in place of the local name.
-func (l *listener) directURL(r *http.Request) string {
+// directURL returns an address of the host that r has used, with the IP address in place of the local name.
+func (l *listener) directURL(r *http.Request, secure bool) string {
 	host := r.Host
 	if strings.EqualFold(hostname(r), l.localName) {
 		host = r.Context().Value(http.LocalAddrContextKey).(net.Addr).String()
 	}
-	return scheme(r.TLS != nil) + host + "/"
+	return scheme(secure) + host + "/"
 }
 
 func hostname(r *http.Request) string { return (&url.URL{Host: r.Host}).Hostname() }

@@ -89,7 +89,10 @@ func (p *page) servePage(w http.ResponseWriter, r *request) {
 			"Folders":  r.registry.appNames(r.folders),
 			"ReadOnly": r.phone.ReadOnly,
 			"Plain":    !r.secure,
+			"HTTP":     r.phone.HTTP,
 		})
+	case route == "check" && isRead(r.Request):
+		err = serveCheck(w, r, "/"+rest)
 	case route == "thumbnail" && isRead(r.Request):
 		err = p.thumbnails.serve(w, r, "/"+rest)
 	case route == "upload" && r.Method == http.MethodPatch:
@@ -103,6 +106,21 @@ func (p *page) servePage(w http.ResponseWriter, r *request) {
 	if err != nil {
 		refuse(w, r.Request, err)
 	}
+}
+
+// serveCheck tells an open page whether its directory is still served, without the cost of a listing.
+func serveCheck(w http.ResponseWriter, r *request, urlPath string) error {
+	t, err := r.locate(urlPath)
+	if err == nil && t.files != nil {
+		_, err = t.files.Stat(t.path)
+	}
+	if err != nil {
+		return err
+	}
+
+	w.Header().Set("Cache-Control", "no-store")
+	w.WriteHeader(http.StatusNoContent)
+	return nil
 }
 
 // locateFile is like locate, but refuses "/".

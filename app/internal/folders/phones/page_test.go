@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"hearth/app/internal/folders/foldersync"
+	"hearth/relay/admin/computer"
 )
 
 // wantPage requests a page as a browser does, and checks its status and parts of its text.
@@ -132,7 +133,24 @@ func TestIncompleteDirectoryHasNote(t *testing.T) {
 	h.write(".hearthignore.local", "*.raw\n")
 	check(t, os.Remove(filepath.Join(h.dir, "a", "left.raw")))
 	h.sync(h.dir, "photos")
-	wantPage(t, h.phone, "/photos/a/", http.StatusOK, "here.txt", "Some files are not shown")
+	wantPage(t, h.phone, "/photos/a/", http.StatusOK, "here.txt", "left off the computer, such as &#34;a/left.raw&#34;", "Bring back")
+}
+
+func TestRefusalsOverPlainHTTP(t *testing.T) {
+	t.Parallel()
+	h := newHome(t)
+	strict := h.addPhone(computer.PhoneRequest{Name: "strict", Dirs: []string{h.dir}})
+	strict.url = h.url
+	check(t, h.store.RevokePhone("Anna"))
+
+	for p, want := range map[*testPhone]string{h.phone: "revoked", strict: "https://"} {
+		for _, path := range []string{"/photos/", pairPath} {
+			got := p.do(http.MethodGet, path, "")
+			if !strings.Contains(got.body, want) || got.header.Get("WWW-Authenticate") != "" {
+				t.Errorf("%s gets %+v at %s, want %q and no challenge", p.user, got, path, want)
+			}
+		}
+	}
 }
 
 func TestErrorPageDoesNotRepeatHeading(t *testing.T) {

@@ -22,6 +22,9 @@ import (
 const (
 	entriesPerPage = 200 // directories and files
 	monthLayout    = "January 2006"
+
+	// allLacking takes the place of a count of zero, which would say that the files are gone.
+	allLacking = "Files are not on the computer"
 )
 
 // directoryPage is a part of a directory, for the template.
@@ -60,8 +63,9 @@ func (p *page) serveDirectory(w http.ResponseWriter, r *request) {
 	}
 
 	infos, err := listVisible(r.target)
-	if errors.Is(err, foldersync.ErrIncomplete) {
-		view.Note = "Some files are not shown, because they are not on this computer."
+	incomplete, isIncomplete := errors.AsType[*foldersync.IncompleteError](err)
+	if isIncomplete {
+		view.Note = describeIncomplete(incomplete)
 	} else if err != nil {
 		refuse(w, r.Request, err)
 		return
@@ -73,7 +77,11 @@ func (p *page) serveDirectory(w http.ResponseWriter, r *request) {
 		view.View = chosen
 	}
 
-	view.Empty = len(infos) == 0
+	if len(infos) == 0 && isIncomplete {
+		view.Summary = allLacking
+	}
+
+	view.Empty = len(infos) == 0 && !isIncomplete
 	view.fill(r.URL.Path, infos, parseCursor(r.URL.Query()))
 	render(w, http.StatusOK, "directory", view)
 }
@@ -100,8 +108,12 @@ func countItems(r *request, f folder) string {
 	}
 
 	infos, err := listVisible(root)
-	if err != nil && !errors.Is(err, foldersync.ErrIncomplete) {
+	isIncomplete := errors.Is(err, foldersync.ErrIncomplete)
+	switch {
+	case err != nil && !isIncomplete:
 		return "Not available"
+	case len(infos) == 0 && isIncomplete:
+		return allLacking
 	}
 	return countOf(len(infos), "item")
 }

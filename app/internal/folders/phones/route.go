@@ -146,7 +146,7 @@ func (l *listener) admit(w http.ResponseWriter, r *http.Request) error {
 	case len(reg.Phones) == 0 || !l.serves(r):
 		return errNotConnected
 	case r.TLS == nil && reg.find(func(p *phone) bool { return p.HTTP }) == nil:
-		return errPlainHTTP
+		return reg.refusePlainHTTP(r)
 	case r.Method == http.MethodPost && r.URL.Path == pairPath:
 		return l.pair(w, r, reg)
 	case r.Method == http.MethodGet && r.URL.Path == pingPath:
@@ -160,10 +160,7 @@ func (l *listener) admit(w http.ResponseWriter, r *http.Request) error {
 	p, cookie := reg.authenticate(r)
 	if p == nil {
 		challenge(w, r)
-		if _, _, hasPassword := r.BasicAuth(); hasPassword {
-			return errUnknown
-		}
-		return errNotConnected
+		return refuseUnknown(r)
 	}
 	if r.TLS == nil && !p.HTTP {
 		return errPlainHTTP

@@ -58,7 +58,8 @@ type upload struct {
 
 type uploadState struct {
 	Offset int64  `json:"offset"`
-	Name   string `json:"name,omitempty"` // set once the file is saved
+	Name   string `json:"name,omitempty"`  // set once the file is saved
+	Month  string `json:"month,omitempty"` // the heading under which the page lists the saved file
 
 	Duplicate bool `json:"duplicate,omitempty"` // the file Name already had this content
 
@@ -198,6 +199,7 @@ func (u *upload) receive(r *request, s slice, body io.Reader) (uploadState, erro
 	}
 
 	u.state.Name = info.Name
+	u.state.Month = info.Modified.Format(monthLayout)
 	u.state.Duplicate = !created
 	return u.state, nil
 }

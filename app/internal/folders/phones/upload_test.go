@@ -29,6 +29,9 @@ func wantSlice(t *testing.T, p *testPhone, id string, offset int, body string, w
 	var got uploadState
 	err := json.Unmarshal([]byte(resp.body), &got)
 	want.Token = got.Token
+	if want.Name != "" && want.Month == "" {
+		want.Month = "November 2023" // of slicePath
+	}
 	if err != nil || got != want || got.Token == "" {
 		t.Fatalf("slice %q at %d: %+v, want %+v", body, offset, resp, want)
 	}
@@ -114,7 +117,8 @@ func TestUploadStoresNoDuplicate(t *testing.T) {
 	before, err := os.Stat(filepath.Join(dir, "image.jpg"))
 	check(t, err)
 
-	wantSlice(t, h.phone, "a", 0, "abcdef", uploadState{Offset: 6, Name: "image.jpg", Duplicate: true})
+	month := before.ModTime().Format(monthLayout) // the file keeps its date
+	wantSlice(t, h.phone, "a", 0, "abcdef", uploadState{Offset: 6, Name: "image.jpg", Month: month, Duplicate: true})
 	wantSlice(t, h.phone, "b", 0, "abc", uploadState{Offset: 3}) // in a second tab
 	wantSlice(t, h.phone, "c", 0, "abcdeg", uploadState{Offset: 6, Name: "image (4).jpg"})
 	wantSlice(t, h.phone, "b", 3, "deg", uploadState{Offset: 6, Name: "image (4).jpg", Duplicate: true})

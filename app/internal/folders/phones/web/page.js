@@ -6,8 +6,11 @@ const sliceSize = 8 << 20
 /** Milliseconds without progress after which a request is given up. The server gives up its side after 30 s. */
 const stallTimeout = 40_000
 
-/** Milliseconds that a canceled upload waits for its result. */
-const cancelTimeout = 10_000
+/** Milliseconds to wait for an answer that costs the computer little. */
+const answerTimeout = 10_000
+
+/** Milliseconds between the checks that the computer still serves a visible list. */
+const checkInterval = 10_000
 
 /** Milliseconds between attempts. */
 const retryDelay = 2000
@@ -29,6 +32,9 @@ const maxText = 1_000_000
 
 /** Milliseconds after scrolling until the place is saved. Safari allows 100 changes of the history in 30 s. */
 const saveDelay = 400
+
+/** The pages that are loaded to find an uploaded file. For each page, the computer lists the whole directory. */
+const maxSearchedPages = 25
 
 const unreachable = 'The computer does not answer. Check that it is on, and that this phone is on its network.'
 
@@ -60,6 +66,54 @@ async function request(url, options) {
     throw new Error(response ? (await response.text()).trim() : unreachable)
   }
   return response
+}
+
+/** Returns a signal that aborts after answerTimeout. iOS 15 lacks AbortSignal.timeout. */
+function answerDeadline() {
+  const waiting = new AbortController()
+  setTimeout(() => waiting.abort(), answerTimeout)
+  return waiting.signal
+}
+
+/** @type {Promise<boolean> | undefined} */
+let checking
+
+/** Waits until the computer serves this directory, and reports whether it did so at once. Meanwhile the page shows the reason. */
+function waitForComputer() {
+  checking ??= checkUntilServed().finally(() => {
+    checking = undefined
+  })
+  return checking
+}
+
+async function checkUntilServed() {
+  for (let attempt = 1; ; attempt++) {
+    const trouble = await request(`/.hearth/check${location.pathname}`, { signal: answerDeadline() }).then(() => '', messageOf)
+    if (byId('trouble').textContent !== trouble) {
+      byId('trouble').textContent = trouble // a screen reader reads each assignment aloud
+    }
+    if (!trouble) {
+      return attempt === 1
+    }
+
+    await new Promise((resolve) => setTimeout(resolve, retryDelay))
+  }
+}
+
+/**
+ * Repeats load until it succeeds, and reports whether it has. It gives up after two failures while the computer serves the
+ * directory, because the computer may have come back just after the first.
+ * @type {(load: () => Promise<boolean>) => Promise<boolean>}
+ */
+async function retry(load) {
+  let failures = 0
+  while (failures < 2) {
+    if (await load()) {
+      return true
+    }
+    failures = (await waitForComputer()) ? failures + 1 : 0
+  }
+  return false
 }
 
 /** @type {(id: string, action: () => Promise<void>) => void} Enables a button, which runs action and shows its failure. */
@@ -118,12 +172,14 @@ async function offerPairing() {
 
 async function createPassword() {
   const response = await request('/.hearth/password', { method: 'POST' })
-  /** @type {{url: string, user: string, password: string, local_url: string}} */
+  /** @type {{url: string, user: string, password: string, local_url: string, plain_url?: string}} */
   const login = await response.json()
 
   byId('address').textContent = login.url
   byId('local-address').textContent = login.local_url
   byId('by-name').hidden = !login.local_url
+  byId('plain-address').textContent = login.plain_url ?? ''
+  byId('unencrypted').hidden = !login.plain_url
   byId('user').textContent = login.user
   byId('password').textContent = login.password
   byId('login').hidden = false
@@ -133,13 +189,34 @@ async function createPassword() {
 /** @type {(page?: ParentNode) => HTMLAnchorElement[]} Returns the links to directories and files. */
 const entries = (page = document) => [...page.querySelectorAll('a')].filter((link) => link.dataset.name !== undefined)
 
-/** @type {Promise<void> | undefined} */
+/** @type {Set<string | undefined>} The names of the files that were uploaded just before this page was loaded. */
+const uploaded = new Set(history.state?.uploaded)
+
+function markUploaded() {
+  for (const link of entries()) {
+    link.classList.toggle('uploaded', uploaded.has(link.dataset.name))
+  }
+}
+
+/** Scrolls to the newest uploaded file. The list is sorted by date, so an older photo may be on a later page. */
+async function showUploaded() {
+  history.replaceState(null, '') // the next reload keeps the place
+  markUploaded()
+
+  for (let page = 1; page < maxSearchedPages && !document.querySelector('.uploaded'); page++) {
+    await loadMore()
+  }
+  document.querySelector('.uploaded')?.scrollIntoView({ block: 'center' })
+}
+
+/** @type {Promise<boolean> | undefined} */
 let loading
 
-/** Appends the directory's next entries, if it has more. After a failure, the link to them stays. */
+/** Appends the directory's next entries, and reports whether it has. After a failure, the link to them stays. */
 function loadMore() {
   loading ??= appendNextPage()
-    .catch(() => {})
+    .then(() => true)
+    .catch(() => false)
     .finally(() => {
       loading = undefined
     })
@@ -160,6 +237,7 @@ async function appendNextPage() {
   for (const group of ['.dirs', '.files']) {
     find(group, HTMLElement).append(...find(group, HTMLElement, next).children)
   }
+  markUploaded()
 
   const link = next.querySelector('#more')?.getAttribute('href')
   if (link) {
@@ -171,13 +249,31 @@ async function appendNextPage() {
 
 /** @typedef {{name?: string, index: number, top: number}} Place The first entry on the screen, and its distance from the top. */
 
-/** Saves the place in the history entry. The browser's own scroll position is lost with the pages that loadMore has added. */
+/**
+ * Saves the place in the history entry, because the browser's own scroll position is lost with the pages that loadMore has added.
+ * The page's Back arrow opens a new history entry, so the tab also remembers each directory's place and view.
+ */
 function savePlace() {
   const links = entries()
   const index = links.findIndex((link) => link.getBoundingClientRect().bottom > 0)
   const link = links[index]
   const place = link && scrollY > 0 ? { name: link.dataset.name, index, top: link.getBoundingClientRect().top } : undefined
   history.replaceState({ ...history.state, place }, '')
+  sessionStorage.setItem(location.pathname, JSON.stringify({ place, query: location.search }))
+}
+
+/** @type {(path: string) => {place?: Place, query?: string}} Returns how this tab has left a directory. */
+const lastVisit = (path) => JSON.parse(sessionStorage.getItem(path) ?? '{}')
+
+/** @type {() => Place | undefined} Returns the place of this history entry, or that of the last visit after the Back arrow. */
+function savedPlace() {
+  if (history.state) {
+    return history.state.place
+  }
+
+  const from = new URL(document.referrer || location.href)
+  const isFromChild = new URL('../', from).pathname === location.pathname
+  return isFromChild ? lastVisit(location.pathname).place : undefined
 }
 
 /** @type {(place: Place) => Promise<void>} Scrolls to the place's entry, or to its index if the next page lacks the entry too. */
@@ -203,8 +299,14 @@ async function restorePlace({ name, index, top }) {
 /** Returns to the saved place, and then saves each new place. */
 async function keepPlace() {
   history.scrollRestoration = 'manual'
-  if (history.state?.place) {
-    await restorePlace(history.state.place)
+  const back = find('#back', HTMLAnchorElement)
+  back.search = lastVisit(back.pathname).query ?? ''
+
+  const place = savedPlace()
+  if (uploaded.size > 0) {
+    await showUploaded()
+  } else if (place) {
+    await restorePlace(place)
   }
 
   let timer = 0
@@ -226,7 +328,7 @@ function loadImage(image, url) {
   })
 }
 
-/** @type {(image: HTMLImageElement) => Promise<void>} Loads a tile's thumbnail, or else the original, or else shows its icon. */
+/** @type {(image: HTMLImageElement) => Promise<boolean>} Loads a tile's thumbnail or else the original, and reports whether it has. */
 async function loadTile(image) {
   const source = image.previousElementSibling
   if (source instanceof HTMLSourceElement) {
@@ -236,10 +338,10 @@ async function loadTile(image) {
   const urls = image.closest('picture') ? [image.dataset.src] : [image.dataset.src, image.closest('a')?.href]
   for (const url of urls) {
     if (url && (await loadImage(image, url))) {
-      return
+      return true
     }
   }
-  image.remove()
+  return false
 }
 
 /** Loads the thumbnails near the screen, a few at a time. The computer makes them one by one, while each holds a connection. */
@@ -295,7 +397,10 @@ class Thumbnails {
       this.#waiting.delete(image)
       this.#observer.unobserve(image)
       this.#running++
-      loadTile(image).then(() => {
+      retry(() => loadTile(image)).then((isLoaded) => {
+        if (!isLoaded) {
+          image.remove() // the icon is behind it
+        }
         this.#running--
         this.#start()
       })
@@ -371,6 +476,13 @@ async function diagnose(url, signal) {
   }
 }
 
+/** Leaves the history entry of a viewer that is closed. The next Back would otherwise seem to do nothing. */
+function leaveViewerEntry() {
+  if (history.state?.viewer) {
+    history.back()
+  }
+}
+
 /** Shows photos, video, audio and text. Opening it adds a history entry, so that the phone's Back closes it. */
 class Viewer {
   #dialog = find('#viewer', HTMLDialogElement)
@@ -386,15 +498,13 @@ class Viewer {
     byId('next').addEventListener('click', () => this.#show(this.#index + 1))
     onSwipe(byId('stage'), (direction) => this.#show(this.#index + direction))
     byId('close').addEventListener('click', () => this.#dialog.close())
-    window.addEventListener('popstate', () => this.#dialog.close())
+    window.addEventListener('popstate', () => (this.#dialog.open ? this.#dialog.close() : leaveViewerEntry()))
 
     this.#dialog.addEventListener('close', () => {
       this.#clear()
       this.#links()[this.#index]?.focus({ preventScroll: true })
       thumbnails.resume()
-      if (history.state?.viewer) {
-        history.back()
-      }
+      leaveViewerEntry()
     })
   }
 
@@ -460,6 +570,13 @@ class Viewer {
     media.addEventListener('load', () => this.#finish(media, signal))
     media.addEventListener('error', async () => this.#finish(await diagnose(link.href, signal), signal), { signal })
 
+    // A browser that lacks the video's codec plays the sound, and reports no error.
+    if (media instanceof HTMLVideoElement) {
+      const checkPicture = () => byId('no-picture').toggleAttribute('hidden', media.videoWidth > 0)
+      media.addEventListener('loadedmetadata', checkPicture, { signal })
+      media.addEventListener('resize', checkPicture, { signal })
+    }
+
     Object.assign(media, { src: link.href, alt: name, controls: true, autoplay: true, playsInline: true })
     byId('stage').append(media)
   }
@@ -473,12 +590,14 @@ class Viewer {
     const element = typeof content === 'string' ? Object.assign(document.createElement('p'), { textContent: content }) : content
     byId('stage').replaceChildren(element)
     byId('loading').hidden = true
+    byId('no-picture').hidden = true
   }
 
   /** Empties the stage. A removed photo or video would otherwise keep one of the browser's six connections. */
   #clear() {
     this.#showing.abort()
     this.#showing = new AbortController()
+    byId('no-picture').hidden = true
 
     const media = byId('stage').firstElementChild
     media?.remove()
@@ -523,21 +642,15 @@ function sendSlice(url, body, signal, onProgress) {
   })
 }
 
-/** @typedef {{offset: number, name?: string, duplicate?: boolean, token?: string}} UploadState */
+/** @typedef {{offset: number, name?: string, month?: string, duplicate?: boolean, token?: string}} UploadState */
 
 /** The end of an upload whose last slice got no answer, so that the computer may have saved the file. */
 class UnknownResult extends Error {}
 
 /** @type {(url: string) => Promise<UploadState>} Ends an upload on the computer, and returns its final state. */
 async function endUpload(url) {
-  const waiting = new AbortController()
-  const timer = setTimeout(() => waiting.abort(), cancelTimeout)
-  try {
-    const response = await request(url, { method: 'DELETE', keepalive: true, signal: waiting.signal })
-    return await response.json()
-  } finally {
-    clearTimeout(timer)
-  }
+  const response = await request(url, { method: 'DELETE', keepalive: true, signal: answerDeadline() })
+  return response.json()
 }
 
 /**
@@ -635,7 +748,7 @@ function showTotal(sent, total) {
 }
 
 /** @type {(file: File, state: UploadState) => string} */
-function describeSaved(file, { name, duplicate }) {
+function describeSaved(file, { name, month, duplicate }) {
   const parts = [formatSize(file.size)]
   if (name !== file.name.normalize()) {
     parts.push(`${duplicate ? 'Already here' : 'Saved'} as ${name}`)
@@ -643,9 +756,7 @@ function describeSaved(file, { name, duplicate }) {
     parts.push('Already here')
   }
 
-  if (name?.startsWith('.')) {
-    parts.push('This page hides names that start with a dot')
-  }
+  parts.push(name?.startsWith('.') ? 'This page hides names that start with a dot' : `Listed under ${month}`)
   return parts.join(' · ')
 }
 
@@ -678,8 +789,8 @@ async function uploadAll(files) {
 
   const queue = files.map((file) => ({ file, show: addRow(file) }))
   const total = files.reduce((sum, file) => sum + file.size, 0)
+  const savedNames = []
   let savedBytes = 0
-  let savedFiles = 0
   let duplicates = 0
   let unknown = 0
   showTotal(0, total)
@@ -697,7 +808,7 @@ async function uploadAll(files) {
       })
       show('saved', describeSaved(file, state))
       savedBytes += file.size
-      savedFiles++
+      savedNames.push(state.name)
       duplicates += state.duplicate ? 1 : 0
     } catch (error) {
       const isUnknown = error instanceof UnknownResult
@@ -708,13 +819,15 @@ async function uploadAll(files) {
   }
 
   running.abort()
+  history.replaceState({ ...history.state, uploaded: savedNames.filter((name) => !name?.startsWith('.')) }, '')
+
   const results = [
-    `Uploaded ${savedFiles - duplicates} of ${files.length}`,
+    `Uploaded ${savedNames.length - duplicates} of ${files.length}`,
     duplicates > 0 && `${duplicates} already here`,
     unknown > 0 && `${unknown} unconfirmed`,
   ]
   byId('status').textContent = results.filter(Boolean).join(', ')
-  byId('status').classList.toggle('error', savedFiles < files.length)
+  byId('status').classList.toggle('error', savedNames.length < files.length)
   byId('advice').hidden = true
   byId('cancel').textContent = 'Done'
 }
@@ -730,8 +843,15 @@ if (document.getElementById('viewer')) {
   keepPlace()
 }
 
+leaveViewerEntry() // after a reload
+
+// A request to a computer that sleeps can hang for minutes, so the list does not wait for a failure.
+if (document.getElementById('trouble')) {
+  setInterval(() => document.hidden || waitForComputer(), checkInterval)
+}
+
 if (document.getElementById('more')) {
-  const observer = new IntersectionObserver((changes) => changes.at(-1)?.isIntersecting && loadMore(), { rootMargin: '100%' })
+  const observer = new IntersectionObserver((changes) => changes.at(-1)?.isIntersecting && retry(loadMore), { rootMargin: '100%' })
   observer.observe(byId('more'))
 }
 

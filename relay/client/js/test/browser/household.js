@@ -10,6 +10,9 @@ import { until } from '../relay.js'
 import { findChromium, passphrase, startProfile, startProgram } from './harness.js'
 import { waitForCarrier } from './lan.js'
 
+/** A GIF of one pixel. */
+export const pixel = Buffer.from('R0lGODlhAQABAIAAAMJUGwAAACwAAAAAAQABAAACAkQBADs=', 'base64')
+
 /** Runs a program and returns its output. */
 async function run(command, ...args) {
   const { stdout } = await promisify(execFile)(command, args)
@@ -66,6 +69,11 @@ class Household {
     const exited = once(child, 'exit')
     this.#stopSync = () => child.kill('SIGKILL') && exited
     this.after(this.#stopSync)
+  }
+
+  /** Kills the program that serves the phones. */
+  stop() {
+    return this.#stopSync()
   }
 
   /** Kills and starts the program that serves the phones, and waits until it listens. */
@@ -152,3 +160,22 @@ export async function pair(page, address) {
   await page.getByRole('button', { name: 'Connect' }).tap()
   await page.getByRole('heading', { name: 'Folders' }).waitFor()
 }
+
+/** Uploads files. */
+export async function choose(page, files) {
+  const [chooser] = await Promise.all([page.waitForEvent('filechooser'), page.getByRole('button', { name: 'Upload' }).tap()])
+  await chooser.setFiles(files)
+}
+
+/** Taps a link, and waits for the next page's script. */
+export async function followLink(page, name) {
+  await Promise.all([page.waitForEvent('load'), page.getByRole('link', { name }).tap()])
+}
+
+/** Closes the sheet of a finished upload, and waits for the new list. */
+export async function closeSheet(page) {
+  await Promise.all([page.waitForEvent('load'), page.getByRole('button', { name: 'Done' }).tap()])
+}
+
+/** Returns the distance of an element from the top of the screen. */
+export const topOf = (link) => link.evaluate((link) => Math.round(link.getBoundingClientRect().top))

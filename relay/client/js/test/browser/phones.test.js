@@ -8,13 +8,12 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { until } from '../relay.js'
 import { needsRoot, passWarning } from './harness.js'
-import { pair, startHousehold } from './household.js'
+import { choose, closeSheet, followLink, pair, pixel, startHousehold, topOf } from './household.js'
 
 const videoMB = Number(process.env.HEARTH_VIDEO_MB ?? 20)
 const sliceSize = 8 << 20
 const markup = `<img src=x onerror=alert(1)> "a" & 'b' 100% #1?.png`
 const date = new Date('2024-05-15T12:00:00Z')
-const pixel = Buffer.from('R0lGODlhAQABAIAAAMJUGwAAACwAAAAAAQABAAACAkQBADs=', 'base64')
 
 /** Writes ffmpeg's test pattern, with padding before its index, so that it plays only through Range requests. */
 async function writeVideo(path) {
@@ -60,11 +59,6 @@ async function waitForUpload(dir, size) {
   return stat(path)
 }
 
-async function choose(page, files) {
-  const [chooser] = await Promise.all([page.waitForEvent('filechooser'), page.getByRole('button', { name: 'Upload' }).tap()])
-  await chooser.setFiles(files)
-}
-
 /** Moves fingers over the screen. Each one is [x, y, right, down]. */
 async function drag(page, ...fingers) {
   const session = await page.context().newCDPSession(page)
@@ -76,19 +70,10 @@ async function drag(page, ...fingers) {
   await nextFrames(page)
 }
 
-/** Taps a link, and waits for the next page's script. */
-async function followLink(page, name) {
-  await Promise.all([page.waitForEvent('load'), page.getByRole('link', { name }).tap()])
-}
-
 async function followForeignLink(page, url) {
   await page.goto(`data:text/html,<a href="${url}">Link</a>`)
   await page.getByRole('link').tap()
   await page.waitForURL(url)
-}
-
-async function closeSheet(page) {
-  await Promise.all([page.waitForEvent('load'), page.getByRole('button', { name: 'Done' }).tap()])
 }
 
 /** Runs in a page, and keeps its wake locks in window.locks. Like Safari, it grants the first lock only during a tap. */
@@ -266,7 +251,7 @@ test('a phone uses the page', needsRoot, async (t) => {
     await page.getByRole('button', { name: 'Create a password' }).tap()
     await page.locator('#login').waitFor()
 
-    const [url, localURL, user, password] = await page.locator('#login code').allTextContents()
+    const [url, localURL, user, password] = await page.locator('#login code:visible').allTextContents()
     assert.match(localURL, /^http:\/\/hearth-\w+\.local:2452\/$/)
     assert((await home.hearth('phones', 'password', 'Anna')).includes(`Address:  ${url}\nBy name:  ${localURL}\n`))
 
@@ -343,7 +328,8 @@ test('a phone uses the page', needsRoot, async (t) => {
     await page.getByText('Uploaded 0 of 3, 3 already here').waitFor()
 
     const details = await page.locator('#queue .saved small').allTextContents()
-    assert.deepEqual(details, ['35 B · Already here', '7 B · Already here as 1 (2).gif', '0 B · Already here'])
+    const results = details.map((detail) => detail.replace(/ · Listed under \w+ \d+$/, ''))
+    assert.deepEqual(results, ['35 B · Already here', '7 B · Already here as 1 (2).gif', '0 B · Already here'])
     assert.deepEqual(await readdir(home.photos), before)
     await closeSheet(page)
   })
@@ -412,7 +398,6 @@ test('a phone uses the page', needsRoot, async (t) => {
 
   await t.test('revocation ends an upload, and then only the refusal answers', async () => {
     await appendFile(video, 'new') // so that a finished upload would be stored
-    await home.addPhone('Guest', '--http') // so that plain HTTP is still served
     await home.limitUpload('1mbit')
     await choose(page, video)
     await waitForUpload(home.photos, 0)
@@ -458,7 +443,6 @@ async function holdAnswers(page) {
 }
 
 const textFile = (name, buffer = Buffer.from(name)) => ({ name, mimeType: 'text/plain', buffer })
-const topOf = (link) => link.evaluate((link) => Math.round(link.getBoundingClientRect().top))
 const nextFrames = (page) => page.evaluate(() => new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve))))
 
 test('the page tells the truth', needsRoot, async (t) => {
