@@ -164,7 +164,7 @@ func (c *Cleanup) refresh(ctx context.Context) (map[client.BlobID]client.Blob, e
 
 // Run carries out a plan of this folder, except for the content that a version has come to need
 // since. It returns the bytes that it has freed, also after an error. progress counts blobs, and
-// may be nil. A new plan completes an interrupted run.
+// may be nil. Only Close may follow Run. A new clean-up completes an interrupted run.
 //
 // Deleted history cannot be brought back, so Run may delete less than the plan has shown, but never
 // more. It does not plan again, although other computers keep writing while the owner decides. It
@@ -191,7 +191,7 @@ func (c *Cleanup) Run(ctx context.Context, plan Plan, progress func(done, total 
 		freed += n
 		done += int64(len(ids))
 		if progress != nil {
-			progress(done, int64(len(d.drop)+len(d.repack)+len(d.salvage)))
+			progress(done, int64(d.blobCount()))
 		}
 		return err
 	}
@@ -234,6 +234,12 @@ func (c *Cleanup) begin(ctx context.Context, d *decision) error {
 	}
 	if _, err := c.refresh(ctx); err != nil {
 		return err
+	}
+
+	if d.blobCount() > 0 {
+		if err := c.checkPlan(ctx, d); err != nil {
+			return err
+		}
 	}
 	return c.keepNewVersions(d)
 }

@@ -44,6 +44,9 @@ type decision struct {
 	salvage []announcement // like repack, for damaged and then for retired blobs
 }
 
+// blobCount returns the number of blobs that a run may delete.
+func (d *decision) blobCount() int { return len(d.drop) + len(d.repack) + len(d.salvage) }
+
 func (d *decision) mark(r record, state chunkState) {
 	for _, c := range r.Chunks {
 		d.chunks[prefix(c.Hash)] |= state | chunkUsed

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+
+	"hearth/relay/client"
 )
 
 // openSnapshot returns an up-to-date replica that never writes to the folder's index, so that
@@ -79,6 +81,27 @@ func (r *replica) pullIfBehind(ctx context.Context) error {
 		return nil
 	}
 	return r.pull(ctx)
+}
+
+// readUpTo fills an empty index with the log up to end. The next pull continues there.
+func (r *replica) readUpTo(ctx context.Context, end client.Cursor) error {
+	err := r.index.transaction(func() error {
+		first := true
+		for e, err := range r.stream.Read(ctx, client.Cursor{}, int(end.Seq)) {
+			if err != nil {
+				return err
+			}
+			if err := r.indexEntry(e, first); err != nil {
+				return err
+			}
+			first = false
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	return r.stream.Resume(end)
 }
 
 // Close closes a snapshot.

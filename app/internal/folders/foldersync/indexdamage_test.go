@@ -1,0 +1,59 @@
+package foldersync
+
+import (
+	"bytes"
+	"fmt"
+	"testing"
+
+	"hearth/relay/admin/computer"
+)
+
+// flip changes the last bit of a value wherever a column of the index holds it.
+func (c *machine) flip(table, column string, value []byte) {
+	c.t.Helper()
+	flipped := bytes.Clone(value)
+	flipped[len(flipped)-1] ^= 1
+
+	const update = "UPDATE %s SET %s = CAST(replace(%[2]s, ?1, ?2) AS BLOB) WHERE instr(%[2]s, ?1)"
+	check(c.t, c.db.exec(fmt.Sprintf(update, table, column), value, flipped))
+	if c.db.conn.Changes() == 0 {
+		c.t.Fatalf("%s.%s lacks %q", table, column, value)
+	}
+}
+
+func hashOfContent(content string) []byte {
+	h := chunkOf([]byte(content)).Hash
+	return h[:]
+}
+
+func TestCleanupDoesNotTrustTheIndex(t *testing.T) {
+	t.Parallel()
+	keepMonth := computer.CleanupPolicy{Keep: new(30 * day), Unfinished: true}
+	for _, test := range []struct {
+		table, column, content string
+		policy                 computer.CleanupPolicy
+	}{
+		{"files", "head", "current", keepNothing},
+		{"blobs", "announcement", "current", keepMonth},
+		{"versions", "record", "earlier", keepMonth},
+	} {
+		t.Run(test.column, func(t *testing.T) {
+			t.Parallel()
+			w, a, b := pair(t, files{"f": "earlier"})
+			a.apply(files{"f": "current"})
+			syncAll(a, b)
+
+			// Only the start of a hash identifies a chunk in a plan.
+			a.flip(test.table, test.column, hashOfContent(test.content)[:8])
+			plan, _ := w.runCleanup(a, test.policy)
+			if plan.Frees == 0 {
+				t.Error("the damage has not misled the plan")
+			}
+
+			syncAll(b)
+			if stored := b.stored(); !stored[test.content] {
+				t.Errorf("the relay has only %v", stored)
+			}
+		})
+	}
+}
