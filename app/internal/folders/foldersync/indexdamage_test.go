@@ -2,6 +2,7 @@ package foldersync
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"fmt"
 	"testing"
 
@@ -56,4 +57,44 @@ func TestCleanupDoesNotTrustTheIndex(t *testing.T) {
 			}
 		})
 	}
+}
+
+// wantDamagedIndex checks that each sync fails, also after a restart.
+func (c *machine) wantDamagedIndex() {
+	c.t.Helper()
+	for range 2 {
+		for range 2 {
+			_, err := c.Sync(c.t.Context())
+			wantError(c.t, err, ErrIndexDamaged)
+		}
+		c.reopen()
+	}
+}
+
+func TestDamagedHeadIsNotApplied(t *testing.T) {
+	inBothFormats(t, func(t *testing.T, w *world) {
+		a, b := w.pair(files{"photo": "0"})
+		b.flip("files", "head", []byte("photo"))
+
+		b.wantDamagedIndex()
+		syncAll(a)
+		wantFiles(files{"photo": "0"}, a, b)
+	})
+}
+
+func TestHeadInAnotherEncodingIsNoDamage(t *testing.T) {
+	t.Parallel()
+	_, a, b := pair(t, files{"f": "0"})
+	f, err := b.db.file("f")
+	check(t, err)
+
+	data := append(encode(f.head), 23, 1) // an unknown field
+	data[0]++                             // the number of fields
+	id := sha256.Sum256(data)
+	check(t, b.db.exec("UPDATE files SET head = ?1, base = ?1 WHERE path = 'f'", data))
+	check(t, b.db.exec("UPDATE versions SET record = ?, id = ? WHERE path = 'f'", data, id[:]))
+
+	b.apply(files{"f": "edited"})
+	syncAll(b, a)
+	wantFiles(files{"f": "edited"}, a, b)
 }

@@ -139,8 +139,9 @@ func (x *index) hasHeads() (found bool, err error) {
 }
 
 // isLogged reports whether the history holds exactly this version.
-func (x *index) isLogged(r record) (found bool, err error) {
-	id := r.id()
-	err = x.query("SELECT 1 FROM versions WHERE path = ? AND id = ?", func(*sqlite.Stmt) error { found = true; return nil }, r.Path, id[:])
+func (x *index) isLogged(r record) (bool, error) { return x.hasVersionID(r.Path, r.id()) }
+
+func (x *index) hasVersionID(name string, id hash) (found bool, err error) {
+	err = x.query("SELECT 1 FROM versions WHERE path = ? AND id = ?", func(*sqlite.Stmt) error { found = true; return nil }, name, id[:])
 	return found, err
 }

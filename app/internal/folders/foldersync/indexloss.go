@@ -1,6 +1,7 @@
 package foldersync
 
 import (
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -29,6 +30,22 @@ func indexError(err error) error {
 		return fmt.Errorf("%w: %w: %w", ErrState, ErrIndexDamaged, err)
 	}
 	return fmt.Errorf("%w: %w", ErrState, err)
+}
+
+// checkHead returns [ErrIndexDamaged] unless the head of a path, if any, is one of its versions. It
+// hashes the stored bytes, because another release may encode the same record differently.
+func (x *index) checkHead(name string) error {
+	var head []byte
+	err := x.query("SELECT head FROM files WHERE path = ?", func(s *sqlite.Stmt) error { head = columnBytes(s, 0); return nil }, name)
+	if err != nil || len(head) == 0 {
+		return err
+	}
+
+	found, err := x.hasVersionID(name, sha256.Sum256(head))
+	if err != nil || found {
+		return err
+	}
+	return fmt.Errorf("%w: %w: the record of %q does not match its hash", ErrState, ErrIndexDamaged, name)
 }
 
 // isLost reports whether a database in a state directory is missing or has been emptied. SQLite

@@ -50,6 +50,9 @@ type merger struct {
 // interrupted or that the relay was restored, so this computer may have the only copy. The same
 // cases therefore repair a crash and a restore, and the sync needs no journal.
 func (m *merger) merge(ctx context.Context, name string) error {
+	if err := m.log.index.checkHead(name); err != nil {
+		return err
+	}
 	if err := m.checkInTheWay(name); err != nil {
 		return err
 	}
