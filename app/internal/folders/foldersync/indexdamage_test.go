@@ -98,3 +98,28 @@ func TestHeadInAnotherEncodingIsNoDamage(t *testing.T) {
 	syncAll(b, a)
 	wantFiles(files{"f": "edited"}, a, b)
 }
+
+func TestDamagedPlaceSkipsNoVersion(t *testing.T) {
+	t.Parallel()
+	_, a, b := pair(t, files{"f": "shared"})
+	b.flip("pieces", "hash", hashOfContent("shared"))
+
+	a.apply(files{"copy": "shared"})
+	syncAll(a)
+	b.wantDamagedIndex()
+}
+
+func TestVersionWithoutContentIsNoDamage(t *testing.T) {
+	t.Parallel()
+	w, a, b := pair(t, files{"f": "expired"})
+	a.apply(files{"f": "current"})
+	syncAll(a)
+	w.runCleanup(a, keepNothing)
+
+	for _, absent := range []string{"expired", "never announced"} {
+		chunks := []chunk{chunkOf([]byte("current")), chunkOf([]byte(absent))}
+		a.push(entryOf(record{Path: absent, Kind: kindFile, Vector: successor(nil, nil, 1), Chunks: chunks}))
+	}
+	syncAll(a, b)
+	wantFiles(files{"f": "current"}, a, b)
+}

@@ -48,6 +48,37 @@ func (x *index) checkHead(name string) error {
 	return fmt.Errorf("%w: %w: the record of %q does not match its hash", ErrState, ErrIndexDamaged, name)
 }
 
+// checkPlaces returns [ErrIndexDamaged] if one of the chunks has no place although a live blob
+// holds it. Neither a restore nor a clean-up leads to that state. Unless chunks is empty, it reads
+// all announcements.
+func (x *index) checkPlaces(chunks map[hash]bool) error {
+	if len(chunks) == 0 {
+		return nil
+	}
+
+	return x.query("SELECT announcement FROM blobs WHERE NOT retired", func(s *sqlite.Stmt) error {
+		var a announcement
+		if err := readColumn(s, 0, &a); err != nil {
+			return err
+		}
+
+		for _, p := range a.Pieces {
+			if !chunks[p.Hash] {
+				continue
+			}
+
+			places, err := x.places(p.Hash)
+			if err != nil {
+				return err
+			}
+			if len(places) == 0 {
+				return fmt.Errorf("%w: it lacks a chunk of blob %s", ErrIndexDamaged, a.ID)
+			}
+		}
+		return nil
+	})
+}
+
 // isLost reports whether a database in a state directory is missing or has been emptied. SQLite
 // would take a file of up to one byte for a new database.
 func isLost(state, name string) bool {

@@ -140,9 +140,13 @@ func (r *replica) apply(e client.Entry, decoded entry) error {
 		return err
 	}
 
+	skipped := make(map[hash]bool) // the chunks of incomplete versions
 	err = r.eachRecord(e, decoded.Records, func(v record, n int) error {
 		// A version that met a restore or a clean-up may lack chunks. Its author resends it.
 		if complete, err := r.index.hasChunks(v, included); err != nil || !complete {
+			for _, c := range v.Chunks {
+				skipped[c.Hash] = true
+			}
 			return err
 		}
 		r.newest = e.Cursor.Seq
@@ -153,6 +157,9 @@ func (r *replica) apply(e client.Entry, decoded entry) error {
 		return r.index.advanceHead(v)
 	})
 	if err != nil {
+		return err
+	}
+	if err := r.index.checkPlaces(skipped); err != nil {
 		return err
 	}
 
