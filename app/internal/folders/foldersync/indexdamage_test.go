@@ -72,7 +72,7 @@ func (c *machine) wantDamagedIndex() {
 }
 
 func TestDamagedHeadIsNotApplied(t *testing.T) {
-	inBothFormats(t, func(t *testing.T, w *world) {
+	inBothFormats(t, func(_ *testing.T, w *world) {
 		a, b := w.pair(files{"photo": "0"})
 		b.flip("files", "head", []byte("photo"))
 
