@@ -69,6 +69,7 @@ func (s *Stream) checkAccess(ctx context.Context) error {
 		return nil
 	}
 
+	wasHeld := s.state.IsHeld()
 	s.state.Hold(access)
 	if missing || replaced {
 		s.unconfirmed = nil
@@ -78,8 +79,14 @@ func (s *Stream) checkAccess(ctx context.Context) error {
 	if errors.Is(err, context.DeadlineExceeded) {
 		err = fmt.Errorf("%w: %w", ErrUnavailable, err)
 	}
-	s.unconfirmed = fmt.Errorf("%w; nothing is queued or sent until the relay confirms the new access key", err)
-	return s.unconfirmed
+	err = fmt.Errorf("%w; the unsent items wait until the relay confirms the new access key", err)
+
+	// A request without an answer leaves the relay's earlier answer in force.
+	refused := errors.Is(err, ErrRevoked) || errors.Is(err, ErrForbidden)
+	if refused || !wasHeld {
+		s.unconfirmed = err
+	}
+	return err
 }
 
 // confirm returns nil if the relay has the stream with an identity.

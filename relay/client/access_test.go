@@ -2,6 +2,7 @@ package client
 
 import (
 	"bytes"
+	"context"
 	"net/http"
 	"os"
 	"sync/atomic"
@@ -184,6 +185,24 @@ func TestRefusedAccessKeyQueuesNothing(t *testing.T) {
 			receive(t, s, "sent", "queued", "corrected")
 		})
 	}
+}
+
+func TestPushAfterWipeSurvivesUnansweredChecks(t *testing.T) {
+	f := newFixture(t)
+	o := f.withNewAccessKey(f.options("p"), "old", "app")
+	leaveQueue(t, o)
+	f.wipe()
+	s := open(t, f.withNewAccessKey(o, "new", "app"))
+
+	canceled, cancel := context.WithCancel(t.Context())
+	cancel()
+	expect(t, s.Pull(canceled), context.Canceled)
+	push(t, s, "canceled")
+
+	f.inject(offline)
+	wantError(t, s.Flush(t.Context()), ErrUnavailable)
+	push(t, s, "offline")
+	expect(t, s.Unsent(), nil, "canceled", "offline")
 }
 
 func TestResetConfirmsAccessKey(t *testing.T) {

@@ -39,7 +39,7 @@ func (s *Stream) Push(items ...[]byte) error {
 	defer s.mu.Unlock()
 
 	if s.unconfirmed != nil && len(items) > 0 {
-		return s.unconfirmed
+		return fmt.Errorf("no item was queued: %w", s.unconfirmed)
 	}
 
 	if err := s.state.Enqueue(s.batches(items)); err != nil {

@@ -35,8 +35,8 @@ type Options struct {
 	// reason: [ErrNotFound] or [ErrReplaced] for another account or a wiped relay, or the failure of
 	// the request. Open returns that reason only if the passphrase and Key do not open the file.
 	//
-	// After a failed request, Push returns the reason too. After ErrNotFound or ErrReplaced, it stores
-	// the items apart, for the new key alone. They join the queue after a confirmation or a Reset with that key.
+	// While the relay has not answered, or refuses the key, Push fails too. After ErrNotFound or ErrReplaced,
+	// it stores the items apart, for the new key alone. They join the queue after a confirmation or a Reset with that key.
 	State string
 
 	// Passphrase is used byte for byte, without trimming or Unicode normalization.
