@@ -96,7 +96,9 @@ async function checkUntilServed() {
       return attempt === 1
     }
 
-    await new Promise((resolve) => setTimeout(resolve, retryDelay))
+    do {
+      await new Promise((resolve) => setTimeout(resolve, retryDelay))
+    } while (document.hidden)
   }
 }
 
