@@ -20,7 +20,7 @@ func TestReadmeWithoutDisplay(t *testing.T) {
 	for _, match := range regexp.MustCompile("`hearth (.*?)`").FindAllStringSubmatch(section, -1) {
 		steps = append(steps, match[1])
 	}
-	const followed = "serve --share, pair, link DIGITS, sync ~/Documents --stream documents, streams, refusals"
+	const followed = "serve --share, pair, link DIGITS, sync ~/Documents --stream documents, status, streams, refusals"
 	if got := strings.Join(steps, ", "); got != followed {
 		t.Fatalf("Getting started says %q, but this test follows %q", got, followed)
 	}
