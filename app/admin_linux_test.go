@@ -18,15 +18,9 @@ func TestAdministratorAppliesRuleWithRelaySettings(t *testing.T) {
 	nasNet, laptopNet := apptest.NewNamespaces(t)
 	nas := apptest.NewComputer(t, headlessBinary(t), nasNet)
 	laptop := apptest.NewComputer(t, headlessBinary(t), laptopNet)
-	write := func(path, text string) {
-		t.Helper()
-		if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
 
-	write(filepath.Join(nas.Folder, "settings.json"), `{"automations": {"webhooks": ["127.0.0.1:9"],
-		"secrets": {"token": "a long random string"}, "programs": {"light": {"path": "/bin/true"}}}}`)
+	putFile(t, nas.Folder, "settings.json", []byte(`{"automations": {"webhooks": ["127.0.0.1:9"],
+		"secrets": {"token": "a long random string"}, "programs": {"light": {"path": "/bin/true"}}}}`))
 	startShared(nas)
 	_, linkPrints := laptop.Start("link", pairingCode(t, nas), "--relay", apptest.HomeAddr)
 	linkPrints("msg=connected")
@@ -37,7 +31,6 @@ func TestAdministratorAppliesRuleWithRelaySettings(t *testing.T) {
 	nas.Run(0, "", "keys", "admin", saved.Name)
 	awaitStatus(t, laptop, `"admin": true`, true)
 
-	rule := filepath.Join(t.TempDir(), "rule.yaml")
 	for _, c := range []struct {
 		code       int
 		want, then string
@@ -47,7 +40,8 @@ func TestAdministratorAppliesRuleWithRelaySettings(t *testing.T) {
 		{1, "allow 127.0.0.1:10", `{action: webhook, params: {url: "http://127.0.0.1:10/"}}`},
 		{1, "rule.yaml:1: then.params.program", `{action: exec, params: {program: heater}}`},
 	} {
-		write(rule, `{name: bell, streams: [door], when: {filter: {kind: on, types: [ring]}}, then: `+c.then+`}`)
+		text := `{name: bell, streams: [door], when: {filter: {kind: on, types: [ring]}}, then: ` + c.then + `}`
+		rule := putFile(t, t.TempDir(), "rule.yaml", []byte(text))
 		laptop.Run(c.code, c.want, "rules", "apply", rule)
 		if c.code == 0 {
 			laptop.Run(0, c.want, "rules", "test", rule)
