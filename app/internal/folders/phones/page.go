@@ -18,7 +18,7 @@ import (
 const pagePolicy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; media-src 'self'; " +
 	"connect-src 'self' http://*.local:* https://*.local:*; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
 
-//go:embed web/page.html web/page.css web/page.js web/icons.svg
+//go:embed web/page.html web/page.css web/*.js web/icons.svg
 var web embed.FS
 
 var templates = sync.OnceValue(func() *template.Template {
@@ -27,10 +27,17 @@ var templates = sync.OnceValue(func() *template.Template {
 
 // assetTypes lists the page's files, whose types the system's table may not know.
 var assetTypes = map[string]string{
-	ownPrefix + "page.css":  "text/css; charset=utf-8",
-	ownPrefix + "page.js":   "text/javascript; charset=utf-8",
-	ownPrefix + "icons.svg": "image/svg+xml",
+	ownPrefix + "page.css":   "text/css; charset=utf-8",
+	ownPrefix + "icons.svg":  "image/svg+xml",
+	ownPrefix + "page.js":    scriptType,
+	ownPrefix + "common.js":  scriptType,
+	ownPrefix + "list.js":    scriptType,
+	ownPrefix + "pairing.js": scriptType,
+	ownPrefix + "upload.js":  scriptType,
+	ownPrefix + "viewer.js":  scriptType,
 }
+
+const scriptType = "text/javascript; charset=utf-8"
 
 // page serves a phone's browser.
 type page struct {
