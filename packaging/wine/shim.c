@@ -35,10 +35,23 @@ static NTSTATUS NTAPI set_file_information(HANDLE file, IO_STATUS_BLOCK *io, voi
 	return status;
 }
 
+// If a connection is reset before it is accepted, Wine reports an error that ends a Go server.
+// Go skips the error that Windows reports.
+static BOOL WINAPI socket_result(SOCKET socket, WSAOVERLAPPED *overlapped, DWORD *size, BOOL wait, DWORD *flags) {
+	BOOL succeeded = WSAGetOverlappedResult(socket, overlapped, size, wait, flags);
+	if (!succeeded && WSAGetLastError() == WSAENOTCONN) {
+		WSASetLastError(WSAECONNRESET);
+	}
+	return succeeded;
+}
+
 static void *WINAPI resolve(HMODULE module, const char *symbol) {
 	void *address = GetProcAddress(module, symbol);
 	if (address == GetProcAddress(GetModuleHandleA("ws2_32"), "WSAIoctl")) {
 		return socket_ioctl;
+	}
+	if (address == GetProcAddress(GetModuleHandleA("ws2_32"), "WSAGetOverlappedResult")) {
+		return socket_result;
 	}
 	if (address == GetProcAddress(GetModuleHandleA("ntdll"), "NtSetInformationFile")) {
 		return set_file_information;
