@@ -304,7 +304,8 @@ func TestSeaweedFSMultipartArchive(t *testing.T) {
 	s := startSeaweedFS(t)
 	home := withKey(s.newComputer(apptest.HomeAddr))
 	relay, _ := startShared(home)
-	inEntries := newVideos(t, 36<<20)
+	const entriesSize = 36 << 20
+	inEntries := newVideos(t, entriesSize)
 	createFormat1 := home.Command("append", "entries", "--whole")
 	createFormat1.Stdin = bytes.NewReader(keyEntry(sitePassphrase))
 	if out, err := createFormat1.CombinedOutput(); err != nil {
@@ -315,8 +316,9 @@ func TestSeaweedFSMultipartArchive(t *testing.T) {
 	home.Run(0, "", s.sync(inBlobs, "blobs")...)
 	stopGracefully(t, relay)
 
+	// Both copies of the packs are uploaded before the archive.
 	var backup *exec.Cmd
-	s.interrupt(24<<20, func() { backup, _ = home.Start(s.backup()...) }, func() { killProcess(backup) })
+	s.interrupt(2*entriesSize+20<<20, func() { backup, _ = home.Start(s.backup()...) }, func() { killProcess(backup) })
 	unfinished := func() bool {
 		return strings.Contains(s.rclone("backend", "list-multipart-uploads", rclonePath(backupsURL)), "UploadId")
 	}
