@@ -37,7 +37,6 @@ var accessRoutes = []struct {
 	{"GET", "/.hearth/page.js", "", public},
 	{"GET", "/.hearth/common.js", "", public},
 	{"GET", "/.hearth/list.js", "", public},
-	{"GET", "/.hearth/pairing.js", "", public},
 	{"GET", "/.hearth/upload.js", "", public},
 	{"GET", "/.hearth/viewer.js", "", public},
 	{"GET", "/.hearth/icon.svg", "", public},

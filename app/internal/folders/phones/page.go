@@ -27,14 +27,13 @@ var templates = sync.OnceValue(func() *template.Template {
 
 // assetTypes lists the page's files, whose types the system's table may not know.
 var assetTypes = map[string]string{
-	ownPrefix + "page.css":   "text/css; charset=utf-8",
-	ownPrefix + "icons.svg":  "image/svg+xml",
-	ownPrefix + "page.js":    scriptType,
-	ownPrefix + "common.js":  scriptType,
-	ownPrefix + "list.js":    scriptType,
-	ownPrefix + "pairing.js": scriptType,
-	ownPrefix + "upload.js":  scriptType,
-	ownPrefix + "viewer.js":  scriptType,
+	ownPrefix + "page.css":  "text/css; charset=utf-8",
+	ownPrefix + "icons.svg": "image/svg+xml",
+	ownPrefix + "page.js":   scriptType,
+	ownPrefix + "common.js": scriptType,
+	ownPrefix + "list.js":   scriptType,
+	ownPrefix + "upload.js": scriptType,
+	ownPrefix + "viewer.js": scriptType,
 }
 
 const scriptType = "text/javascript; charset=utf-8"

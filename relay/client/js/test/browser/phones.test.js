@@ -142,6 +142,18 @@ test('a phone uses the page', needsRoot, async (t) => {
     await slow.close()
   })
 
+  await t.test('can fetch its scripts and its style sheet at once, over six connections', async () => {
+    const tab = await page.context().newPage()
+    await tab.goto(`${origin}/photos/`)
+    const tags = tab.locator('script, link[rel=modulepreload], link[rel=stylesheet]')
+    const named = await tags.evaluateAll((all) => all.map((tag) => tag.src ?? tag.href))
+    const fetched = await tab.evaluate(() => performance.getEntriesByType('resource').map((entry) => entry.name))
+    await tab.close()
+
+    assert.deepEqual(fetched.filter((url) => /\.(js|css)$/.test(url)).sort(), named.sort())
+    assert.ok(named.length <= 6, named.join(' '))
+  })
+
   await t.test('shows thumbnails by month, 200 at a time', async () => {
     await page.goto(origin)
     await page.getByRole('link', { name: 'Photos 206 items' }).tap()
