@@ -254,20 +254,27 @@ func TestPowerCutAfterCopy(t *testing.T) {
 }
 
 func TestPowerCutAfterUpload(t *testing.T) {
-	l := newLaptop(newWorld(t), false)
-	syncAll(l.machine)
-	l.apply(files{"new/duplicate.jpg": "1"})
+	for kind, earlier := range map[string]files{
+		"new":       {"new": emptyDir},
+		"duplicate": {"new/photo.jpg": "1"},
+	} {
+		t.Run(kind, func(t *testing.T) {
+			l := newLaptop(newWorld(t), false)
+			syncAll(l.machine)
+			l.apply(earlier)
 
-	p := l.phone()
-	want := files{"new/duplicate.jpg": "1", "new/photo.jpg": "2"}
-	for name, content := range want {
-		u, err := p.CreateNumbered(name, 1)
-		check(t, err)
-		_, err = commit(t.Context(), u, content)
-		check(t, err)
+			p := l.phone()
+			u, err := p.CreateNumbered("new/photo.jpg", 1)
+			check(t, err)
+			_, err = commit(t.Context(), u, "1")
+			check(t, err)
+			p.dropRecent()
+			l.cutNow()
+
+			if kind == "duplicate" { // the cut brings back its temporary file, which a sync deletes
+				syncAll(l.machine)
+			}
+			wantFiles(files{"new/photo.jpg": "1"}, l.machine)
+		})
 	}
-
-	p.dropRecent()
-	l.cutNow()
-	wantFiles(want, l.machine)
 }
