@@ -73,7 +73,7 @@ func (c *condition) holds(e *candidate) bool {
 
 // passingFields returns the indexes of the fields that pass the test, and whether d has the field.
 func (c *condition) passingFields(d document) (indexes []int, found bool) {
-	if c.operator == "" {
+	if c.operator == "" || d.syntax == syntaxBinary {
 		return nil, false
 	}
 
@@ -127,6 +127,10 @@ type lookup struct {
 // For a term with a number, a whole path that holds a word does not hide the others: a Tasmota
 // plug reports both "POWER": "ON" and ENERGY.Power.
 func (c *condition) lookUp(d document) lookup {
+	if d.syntax == syntaxBinary {
+		return lookup{}
+	}
+
 	var all, whole lookup
 	test := func(f field, _ []byte) bool {
 		if c.emptyValue != "" && c.containsPath(f) { // a list of objects has no field of its own

@@ -151,9 +151,9 @@ func chartValue(text []byte) (n float64, states series.StateSet, ok bool) {
 }
 
 func (r Record) walkIndexed(visit func(field) bool) {
-	if r.State.readable() {
+	if d := r.document(); d.syntax != syntaxBinary {
 		w := walker{indexes: true, path: make([]byte, 0, 32), levels: make([]level, 0, 4)} // enough for most records
-		w.walk(r.document(), visit)
+		w.walk(d, visit)
 	}
 }
 

@@ -62,6 +62,23 @@ func TestNumbers(t *testing.T) {
 	}
 }
 
+func TestBinaryContentHasNoValue(t *testing.T) {
+	for _, data := range []string{"0\v ", "7\f", "on\v"} {
+		record := entry(data)
+		if len(record.NumericFields()) > 0 || len(record.Fields()) > 0 {
+			t.Errorf("%q has fields", data)
+		}
+		if text := record.Cells([]string{"value"}, "")[0].Text; text != "" {
+			t.Errorf("%q has the cell %q", data, text)
+		}
+		for _, term := range []string{"value=0", "value<10", "value!=20"} {
+			if finds(t, record, term) {
+				t.Errorf("%s finds %q", term, data)
+			}
+		}
+	}
+}
+
 func TestBooleans(t *testing.T) {
 	for _, record := range []Record{entry(`{"a":false,"b":"true","n":2}`), entry("\xa3\x61a\xf4\x61b\xf5\x61n\x02")} {
 		names := record.NumericFields()
