@@ -8,7 +8,7 @@ tags=$1
 shift
 
 # These files make system calls that Linux lacks, so their versions for Linux stay.
-native='/(foldersync/(fingerprint|placeholder|sys)|link/tcpinfo|procinfo/syscall)_(darwin|linux|other)\.go$'
+native='/(diskspace/samedisk|foldersync/(fingerprint|placeholder|sys)|link/tcpinfo|procinfo/syscall)_(darwin|linux|other)\.go$'
 
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
