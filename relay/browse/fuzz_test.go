@@ -53,7 +53,7 @@ func FuzzEvent(f *testing.F) {
 
 // Each field that is offered for a chart has a finite number.
 func FuzzNumbers(f *testing.F) {
-	for _, seed := range []string{`{"a":[1e400,{"b":" -2.5"}],"a":3}`, `{"on":true,"off":" false"}`, "21.5\n", "0\v ", "\xa1\x61n\xf9\x7c\x00"} {
+	for _, seed := range []string{`{"a":[1e400,{"b":" -2.5"}],"a":3}`, `{"on":true,"off":" false"}`, "21.5\n", "0\v ", "\x1b[1m7", "\xa1\x61n\xf9\x7c\x00"} {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, data string) {

@@ -144,6 +144,7 @@ func (v *valueFinder) mayOccurIn(source []byte) bool {
 }
 
 func chartValue(text []byte) (n float64, states series.StateSet, ok bool) {
+	text = escape.StripColors(text)
 	if n, ok := parseNumber(text); ok {
 		return n, 0, true
 	}

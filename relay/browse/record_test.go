@@ -13,6 +13,7 @@ import (
 	"hearth/internal/base/escape"
 	"hearth/internal/series"
 	"hearth/internal/testutil/alloctest"
+	"hearth/relay/admin"
 )
 
 func TestRow(t *testing.T) {
@@ -72,9 +73,31 @@ func TestBinaryContentHasNoValue(t *testing.T) {
 			t.Errorf("%q has the cell %q", data, text)
 		}
 		for _, term := range []string{"value=0", "value<10", "value!=20"} {
-			if finds(t, record, term) {
+			if searchFinds(t, record, term) {
 				t.Errorf("%s finds %q", term, data)
 			}
+		}
+	}
+}
+
+func TestValueInColors(t *testing.T) {
+	for _, c := range []struct {
+		data, name, term string
+		want             float64
+	}{
+		{"\x1b[31m40\x1b[0m\n", "value", "value>35", 40},
+		{"\x1b[32mon\x1b[0m", "value", "value=on", 1},
+		{`{"t":"\u001b[31m40\u001b[0m"}`, "t", "t>35", 40},
+	} {
+		record := entry(c.data)
+		if got := record.NumericFields(); !slices.Equal(got, []string{c.name}) {
+			t.Errorf("%q has the numeric fields %q", c.data, got)
+		}
+		if got, _, ok := chartedValue(record, c.name); !ok || got != c.want {
+			t.Errorf("%q is charted as %v, %v", c.data, got, ok)
+		}
+		if !searchFinds(t, record, c.term) || rulesOut(t, admin.ScanQuery{Search: c.term}, record) {
+			t.Errorf("%s misses %q", c.term, c.data)
 		}
 	}
 }
