@@ -199,8 +199,11 @@ test-long: ## Run all Go tests except those of real windows; installs Debian pac
 test-race: ## Run the quick tests of the concurrent packages with the race detector
 	$(GO_TEST) $(RACE) -short -count 1 $(PARALLEL) $(CONCURRENT)
 
+# The race detector slows the tests of FOLDERSYNC severalfold, so its random test runs by itself.
 test-race-all: ## Run the long tests of all packages with the race detector; needs root
-	$(GO_TEST) $(RACE) $(ISOLATE) -count 1 -p 2 $(call packages-except,$(WINDOW) $(MISHAPS) ./discovery)
+	$(GO_TEST) $(RACE) $(ISOLATE) -count 1 -p 2 $(call packages-except,$(WINDOW) $(MISHAPS) $(FOLDERSYNC) ./discovery)
+	$(GO_TEST) $(RACE) $(ISOLATE) -count 1 -skip '^TestModel$$' $(FOLDERSYNC)
+	$(GO_TEST) $(RACE) $(ISOLATE) -count 1 -run '^TestModel$$' $(FOLDERSYNC)
 	scripts/rerun.sh $(GO_TEST) $(RACE) $(ISOLATE) -count 1 ./discovery
 
 test-readme: ## Follow the README in a real window; needs root
