@@ -160,6 +160,7 @@ type Folder struct {
 	LeftOff     []string // the directories that are left off this computer; as current as the summary
 	Held        string   // says which large files wait for the home network, or is ""
 	Warning     string   // about a name that Windows forbids, or ""; untrusted text
+	Closed      string   // about paths that a chmod on another computer has closed, or ""; untrusted text
 	Dropped     string   // about files that neither the restored relay nor this computer has, or ""; untrusted text
 	NeedsSpace  bool     // the last failure was a full disk or quota, here or on the relay
 	ProxyLimit  bool     // the last failure was a request that a proxy found too large

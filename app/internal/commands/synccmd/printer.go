@@ -153,7 +153,7 @@ func (p *printer) printResult(s foldersync.Status) {
 	if len(exceptions) > 0 {
 		result += ", except for " + strings.Join(slices.Compact(exceptions), " and ")
 	}
-	for _, text := range []string{s.Dropped, s.Warning} {
+	for _, text := range []string{s.Dropped, s.Warning, s.Closed} {
 		if text != "" {
 			warnOnce(text)
 		}

@@ -241,6 +241,7 @@ func (f *folder) report(s foldersync.Status) {
 			d.Problems = convertProblems(s.Problems)
 			d.Held = held
 			d.Warning = s.Warning
+			d.Closed = s.Closed
 			d.Dropped = s.Dropped
 		})
 	}

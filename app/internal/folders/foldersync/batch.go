@@ -117,6 +117,7 @@ func (b *batch) commit(ctx context.Context) error {
 		}
 	}
 
+	b.rescanPending()
 	b.crashPoint()
 	if err := b.log.index.saveBases(append(b.bases, versions...)); err != nil {
 		return err
@@ -131,6 +132,21 @@ func (b *batch) commit(ctx context.Context) error {
 		}
 	}
 	return b.uploads.push(ctx, versions...)
+}
+
+// rescanPending makes a scan find the changes of access that a new head has passed, also after a crash.
+func (b *batch) rescanPending() {
+	for i, f := range b.bases {
+		if !f.isPending() {
+			continue
+		}
+
+		b.bases[i].stamp = stampUnknown
+		if f.base.Kind == kindDir {
+			b.bases[i].stamp = stampFormerDir
+		}
+		b.queue.rescan(f.base.Path)
+	}
 }
 
 // syncLocalChanges flushes the files that the batch sends or adopts.

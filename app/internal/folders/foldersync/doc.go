@@ -12,6 +12,9 @@
 // is the version from which this computer's file derives. A merge reconciles the file, the base and
 // the head.
 //
+// A path's level (type privacy) is open, closed or private. A mark is a record that reports a chmod
+// before a version. The rights of a copy say who has restricted it; rights.go gives the laws.
+//
 // A chunk is a part of a file's content, named by its hash. A piece is an encrypted chunk in a
 // blob, and a span is adjacent pieces that one request reads. A writer announces a blob in the log
 // after storing it, and a clean-up retires it in the log before deleting it. A version that has

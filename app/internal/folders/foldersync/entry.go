@@ -150,7 +150,8 @@ func (a announcement) size() (n int64) {
 
 // entryWriter spreads items over entries, in order.
 type entryWriter struct {
-	entry entry // being filled; its format is that of all
+	entry entry             // being filled; its format is that of all
+	marks []cbor.RawMessage // precede its other records
 	size  int
 	full  [][]byte
 
@@ -185,6 +186,17 @@ func (w *entryWriter) addRecord(r record) {
 	w.grow(len(data))
 }
 
+// addMarked adds a version and its mark to one entry, so that no reader has the mark as a head.
+func (w *entryWriter) addMarked(r, mark record) {
+	markData := w.encodeRecord(mark)
+	data := w.encodeRecord(r)
+
+	w.marks = append(w.marks, markData)
+	w.entry.Records = append(w.entry.Records, data)
+	w.records++
+	w.grow(len(markData) + len(data))
+}
+
 func (w *entryWriter) addHistory(r record) {
 	data := w.encodeRecord(r)
 	w.entry.History = append(w.entry.History, data)
@@ -215,7 +227,9 @@ func (w *entryWriter) grow(n int) {
 
 func (w *entryWriter) closeEntry() {
 	if w.size > 0 {
+		w.entry.Records = append(w.marks, w.entry.Records...)
 		w.full = append(w.full, encodeEntry(w.entry))
+		w.marks = nil
 		w.entry = entry{format: w.entry.format}
 		w.size = 0
 	}

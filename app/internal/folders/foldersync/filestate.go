@@ -5,11 +5,11 @@ import "maps"
 // fileState is a row of the files table.
 type fileState struct {
 	head, base record
+	rights
 	stamp      stamp
 	executable bool
-	access     privacy // see [tree.access]; unknown if a release up to 0.12 has found it not private
-	upgraded   bool    // the row is from version 1 or 2, which lack access
-	modified   int64   // Unix nanoseconds; 0 in a row from version 1 or 2
+	upgraded   bool  // the row is from version 1 or 2, which lack access
+	modified   int64 // Unix nanoseconds; 0 in a row from version 1 or 2
 }
 
 // hasApplied reports whether the base is the head, or descends from it.
@@ -29,28 +29,26 @@ func (f fileState) isNeedlessDeletion() bool {
 	return f.head.Kind == kindNone && f.base.Kind == kindNone && f.headFollows()
 }
 
-// hasLostPrivacy reports whether the base has lost a race against a head that forbids less.
-func (f fileState) hasLostPrivacy() bool {
-	return f.base.Privacy.exceeds(f.head.Privacy) && !f.head.Vector.includes(f.base.Vector)
-}
-
-// noteAccess records the access to the successor of l. If l has been restricted but the new base
-// has not, it leaves that change for the next scan to find.
-func (f fileState) noteAccess(l local, access privacy) fileState {
-	f.access = access
-	wasRestricted := l.info != nil && l.Privacy.exceeds(f.base.Privacy)
-	switch {
-	case wasRestricted && !l.Privacy.exceeds(access):
-		f.access = public
-		f.stamp = stampUnknown
-	case l.closedEarlier && closed.exceeds(f.base.Privacy):
-		f.access = privacyUnknown
+// newer returns the head if it is new and of a kind, and otherwise the base.
+func (f fileState) newer(k kind) record {
+	if f.hasApplied() || f.head.Kind != k {
+		return f.base
 	}
-	return f
+	return f.head
 }
 
-// storedAccess has the values of the column "private". Release 0.12 reads text as false, so it
-// can still use the index.
+// unloggedRights returns the rights without a change that the log has. A change whose version has
+// lost a race is pending again.
+func (f fileState) unloggedRights() rights {
+	r := f.rights
+	if r.isSent && f.head.Vector.includes(f.base.Vector) {
+		r.change = privacyUnknown
+	}
+	r.isSent = r.isSent && f.isUnsent()
+	return r
+}
+
+// storedAccess has the values of the column "private".
 var storedAccess = [...]string{privacyUnknown: "0", private: "1", public: "public", closed: "closed"}
 
 func parseAccess(stored string) privacy {

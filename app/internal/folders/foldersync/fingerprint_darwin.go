@@ -1,7 +1,9 @@
 package foldersync
 
 import (
+	"io/fs"
 	"os"
+	"syscall"
 
 	"golang.org/x/sys/unix"
 )
@@ -20,4 +22,9 @@ func identifyDir(dir *os.File) (inode uint64, born int64) {
 		return stat.Ino, stat.Btim.Nano()
 	}
 	return 0, 0
+}
+
+// birthOf returns the birth time of the path with a name and info, or 0.
+func birthOf(_ string, info fs.FileInfo) int64 {
+	return max(info.Sys().(*syscall.Stat_t).Birthtimespec.Nano(), 0)
 }

@@ -1,6 +1,7 @@
 package foldersync
 
 import (
+	"io/fs"
 	"os"
 	"time"
 
@@ -19,9 +20,9 @@ func identifyDir(dir *os.File) (inode uint64, born int64) {
 
 	switch magic := uint32(disk.Type); {
 	case hasStableInodes(magic):
-		return stat.Ino, birthTime(fd)
+		return stat.Ino, birthTime(fd, "")
 	case magic == unix.OVERLAYFS_SUPER_MAGIC:
-		return 0, birthTime(fd)
+		return 0, birthTime(fd, "")
 	}
 	return 0, 0
 }
@@ -38,10 +39,14 @@ func hasStableInodes(magic uint32) bool {
 	return false
 }
 
-// birthTime returns 0 if the kernel or the file system has no birth times.
-func birthTime(fd int) int64 {
+// birthOf returns the birth time of the path with a name and info, or 0.
+func birthOf(name string, _ fs.FileInfo) int64 { return birthTime(unix.AT_FDCWD, name) }
+
+// birthTime returns the birth time of a name in the directory fd, or of fd itself for "". It returns 0
+// if the kernel or the file system has no birth times.
+func birthTime(fd int, name string) int64 {
 	var stat unix.Statx_t
-	err := unix.Statx(fd, "", unix.AT_EMPTY_PATH, unix.STATX_BTIME, &stat)
+	err := unix.Statx(fd, name, unix.AT_EMPTY_PATH|unix.AT_SYMLINK_NOFOLLOW, unix.STATX_BTIME, &stat)
 	if err != nil || stat.Mask&unix.STATX_BTIME == 0 {
 		return 0
 	}

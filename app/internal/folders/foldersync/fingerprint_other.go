@@ -2,6 +2,11 @@
 
 package foldersync
 
-import "os"
+import (
+	"io/fs"
+	"os"
+)
 
 func identifyDir(*os.File) (inode uint64, born int64) { return 0, 0 }
+
+func birthOf(string, fs.FileInfo) int64 { return 0 }

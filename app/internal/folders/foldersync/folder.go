@@ -54,6 +54,8 @@ type Folder struct {
 	disk           disk
 	progress       progress
 	windows        windowsNames
+	closings       closings
+	oldRights      oldRights
 	dropped        unrecovered
 	deletions      ownDeletions
 	removals       removals

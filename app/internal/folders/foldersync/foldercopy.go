@@ -152,6 +152,12 @@ func isDifferentFile(l local, f fileState, device uint64) bool {
 // keepBase returns the row of a path with the content of its base. The copy's date and permissions
 // are no changes: an interrupted restore leaves files that are private, and dated now.
 func keepBase(t *tree, l local, f fileState) fileState {
+	if l.access != f.access {
+		f.rights = rights{access: l.access, taken: f.taken}
+	}
+	l.rights = f.rights
+	l.inode = t.identify(l.location)
+
 	state := l.syncedAs(f.base)
 	if l.Kind == kindFile && l.Modified != f.modified {
 		state = t.redate(l, f.base)

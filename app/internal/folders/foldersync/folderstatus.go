@@ -50,6 +50,10 @@ func (f *Folder) reportResult() error {
 	if err != nil {
 		return err
 	}
+	f.status.Closed, err = f.closings.notice(f.db)
+	if err != nil {
+		return err
+	}
 	f.status.Dropped, err = f.dropped.warning(f.stateDir, f.db)
 	if err != nil {
 		return err

@@ -6,9 +6,7 @@ import (
 	_ "embed" // for the schema
 	"errors"
 	"fmt"
-	"path"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"zombiezen.com/go/sqlite"
@@ -31,6 +29,8 @@ var (
 	schema4 string
 	//go:embed schema5.sql
 	schema5 string
+	//go:embed schema6.sql
+	schema6 string
 )
 
 // ErrDataFull is a cause of [ErrState].
@@ -129,7 +129,7 @@ func (x *index) readFolder() error {
 
 // migrations returns the scripts that the index lacks.
 func (x *index) migrations() ([]string, error) {
-	scripts := []string{schema1, schema2, schema3, schema4, schema5}
+	scripts := []string{schema1, schema2, schema3, schema4, schema5, schema6}
 	version := 0
 	if err := x.query("PRAGMA user_version", func(s *sqlite.Stmt) error { version = s.ColumnInt(0); return nil }); err != nil {
 		return nil, err
@@ -258,85 +258,6 @@ func readColumn[T any](s *sqlite.Stmt, column int, value *T) error {
 	return decoding.Unmarshal(columnBytes(s, column), value)
 }
 
-func (x *index) file(name string) (f fileState, err error) {
-	err = x.query("SELECT head, base, stamp, executable, modified, private FROM files WHERE path = ?", func(s *sqlite.Stmt) error {
-		err := errors.Join(readColumn(s, 0, &f.head), readColumn(s, 1, &f.base))
-		f.stamp = stamp(s.ColumnInt64(2))
-		f.executable = s.ColumnBool(3)
-		f.access = parseAccess(s.ColumnText(5))
-		f.upgraded = s.ColumnIsNull(5)
-		f.modified = s.ColumnInt64(4)
-		return err
-	}, name)
-	return f, err
-}
-
-// saveBases stores all fields but head in one transaction.
-func (x *index) saveBases(files []fileState) error {
-	if len(files) == 0 {
-		return nil
-	}
-	return x.transaction(func() error {
-		for _, f := range files {
-			args := []any{f.base.Path, encode(f.base), nil, nil, f.modified, storedAccess[f.access]}
-			if f.base.Kind != kindNone {
-				args[2], args[3] = f.stamp, f.executable
-			}
-			if err := x.exec(`INSERT INTO files (path, base, stamp, executable, modified, private) VALUES (?1, ?2, ?3, ?4, ?5, ?6)
-				ON CONFLICT DO UPDATE SET base = ?2, stamp = ?3, executable = ?4, modified = ?5, private = ?6`, args...); err != nil {
-				return err
-			}
-		}
-		return nil
-	})
-}
-
-// listBases returns the sorted paths that have a base, and the total size of the bases in bytes.
-func (x *index) listBases() (names []string, size int64, err error) {
-	err = x.queryRecords("SELECT base FROM files WHERE base IS NOT NULL ORDER BY path", func(base record, _ *sqlite.Stmt) error {
-		names = append(names, base.Path)
-		size += base.size()
-		return nil
-	})
-	return names, size, err
-}
-
-// dropBases forgets that the paths existed locally.
-func (x *index) dropBases(names []string) error {
-	return x.transaction(func() error {
-		for _, name := range names {
-			if err := x.exec("UPDATE files SET base = NULL, stamp = NULL, executable = NULL WHERE path = ?", name); err != nil {
-				return err
-			}
-		}
-		return nil
-	})
-}
-
-// stamps returns the stamps of the paths within dir that existed at the last sync.
-func (x *index) stamps(dir string) (map[string]stamp, error) {
-	from, to := dir, dir+"0" // '0' follows '/'
-	if dir == "." {
-		from, to = "", "\xff"
-	}
-	stamps := make(map[string]stamp)
-	err := x.query("SELECT path, stamp FROM files WHERE path >= ? AND path < ? AND stamp IS NOT NULL", func(s *sqlite.Stmt) error {
-		if name := s.ColumnText(0); within(name, dir) {
-			stamps[name] = stamp(s.ColumnInt64(1))
-		}
-		return nil
-	}, from, to)
-	return stamps, err
-}
-
-func (x *index) conflicts() (names []string, err error) {
-	err = x.query("SELECT path FROM files INDEXED BY conflicts WHERE stamp IS NOT NULL AND instr(path, '"+conflictTag+"') ORDER BY path",
-		func(s *sqlite.Stmt) error { names = append(names, s.ColumnText(0)); return nil })
-
-	// A directory that is a conflict copy counts once.
-	return slices.DeleteFunc(names, func(name string) bool { return !strings.Contains(path.Base(name), conflictTag) }), err
-}
-
 // outgrown visits the heads with [record.Outgrown] that have been applied.
 func (x *index) outgrown(visit func(record)) error {
 	return x.queryRecords("SELECT head FROM files INDEXED BY outgrown WHERE outgrown AND head = base", func(r record, _ *sqlite.Stmt) error { visit(r); return nil })
@@ -410,6 +331,10 @@ func (x *index) addVersion(r record, seq uint64, n int) error {
 // advanceHead makes r the head if it descends from the head, so a replayed or concurrent
 // version changes no file.
 func (x *index) advanceHead(r record) error {
+	if r.Privacy.isMark() {
+		return nil
+	}
+
 	f, err := x.file(r.Path)
 	if err != nil || !r.Vector.after(f.head.Vector) {
 		return err

@@ -45,7 +45,8 @@ func TestIndexWithoutConfirmationsOpens(t *testing.T) {
 	a.close()
 
 	tables := map[string]string{"purges": "size, version, content, logged", "folder": "start, max_file_size, joined, forgotten, announced"}
-	for table := range strings.FieldsSeq("files versions chunks entries old_sizes blobs pieces uses lists") {
+	tables["files"] = "path, head, base, stamp, executable, modified, private, outgrown"
+	for table := range strings.FieldsSeq("versions chunks entries old_sizes blobs pieces uses lists") {
 		tables[table] = "*"
 	}
 	a.downgrade([]string{schema1, schema2, schema3}, tables)
@@ -87,11 +88,21 @@ func TestEarlierIndexOpens(t *testing.T) {
 	})
 }
 
+// dropRights takes the index back to version 5, that of release 0.13.
+func (c *machine) dropRights() {
+	script := "DROP INDEX unseen; PRAGMA user_version = 5;"
+	for _, column := range []string{"inode", "taken", "withheld", "change", "change_sent"} {
+		script += "ALTER TABLE files DROP " + column + ";"
+	}
+	check(c.t, sqlitex.ExecuteScript(c.db.conn, script, nil))
+}
+
 func TestIndexOfEarlierSyncIsNotConverted(t *testing.T) {
 	t.Parallel()
 	w, a, _ := pair(t, files{"f": "0"})
 
 	// a holds the lock, like a running sync of release 0.4.
+	a.dropRights()
 	check(t, sqlitex.ExecuteScript(a.db.conn, "DROP TABLE former_heads; ALTER TABLE folder DROP restored; PRAGMA user_version = 4;", nil))
 
 	_, err := openSnapshot(t.Context(), a.o.withDefaults())

@@ -132,6 +132,10 @@ func (x *index) readSteps(condition string, arg any) (*timeline, error) {
 	t := &timeline{paths: make(map[string][]*step), heads: make(map[string]*step)}
 	sql := "SELECT record, seq, n FROM versions WHERE " + condition + " ORDER BY seq, n"
 	err := x.queryRecords(sql, func(r record, row *sqlite.Stmt) error {
+		if r.Privacy.isMark() {
+			return nil
+		}
+
 		s := &step{record: r, seq: uint64(row.ColumnInt64(1)), n: row.ColumnInt(2), index: -1, previous: cmp.Or(t.heads[r.Path], noStep)}
 		t.paths[r.Path] = append(t.paths[r.Path], s)
 		if r.Vector.after(s.previous.Vector) {

@@ -18,11 +18,11 @@ import (
 var layers = [][]string{
 	{ // log and disk
 		"entry", "record", "vector", "descent", "chunk", "cache", "filestate", "index", "replica", "packer", "filler", "connection",
-		"tree", "local", "stamp", "names", "placeholder", "sys_", "walker", "ignore", "library", "backupfolder", "scratch", "privacy", "space", "temps", "disk",
+		"tree", "local", "stamp", "names", "placeholder", "sys_", "walker", "ignore", "library", "backupfolder", "scratch", "privacy", "rights", "space", "temps", "disk",
 	},
 	{"queue", "task", "progress"},
 	{"transfer", "job", "uploader", "downloader"},
-	{"round", "scanner", "scheduler", "merger", "batch", "renames", "removals", "lineage", "owndeletions", "dirdates", "formerrules", "unsent"},
+	{"round", "scanner", "scheduler", "merger", "batch", "renames", "removals", "lineage", "owndeletions", "dirdates", "closings", "formerrules", "unsent"},
 	{"pass", "folder"},
 }
 
@@ -122,4 +122,4 @@ func fieldName(expr ast.Expr) *ast.Ident {
 }
 
 // embeddable lists the plain values that a type may extend.
-var embeddable = []string{"record", "location", "CleanupEffect", "WrappedFolder"}
+var embeddable = []string{"record", "location", "rights", "CleanupEffect", "WrappedFolder"}

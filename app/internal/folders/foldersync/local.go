@@ -9,23 +9,25 @@ import (
 type local struct {
 	record
 	location
-	stamp  stamp
-	access privacy // the privacy that the mode and the ACL give the path
+	stamp stamp
 
-	// closedEarlier says that the path may have been closed since before a join or an upgrade, and that no
-	// version says so. That alone is no change to send, but the next version is closed.
-	closedEarlier bool
+	// A tree sets only the access, which is what the mode and the ACL give the path. See [merger.withRights].
+	rights
+	modeChange modeChange
 }
 
 // syncedAs returns the index row that records base as the origin of l.
 func (l local) syncedAs(base record) fileState {
-	return fileState{base: base, stamp: l.stamp, executable: isExecutable(l.info), modified: l.Modified}.noteAccess(l, l.access)
+	return fileState{base: base, rights: l.rights, stamp: l.stamp, executable: isExecutable(l.info), modified: l.Modified}
 }
 
 // removed returns the state of the path after its file is gone.
 func (l local) removed() local {
 	return local{Path: l.Path, disk: l.disk}
 }
+
+// isNew reports whether l is a free path that takes over the rights of no existing copy.
+func (l local) isNew() bool { return l.Kind == kindNone && l.access == privacyUnknown }
 
 func isExecutable(info fs.FileInfo) bool {
 	return info != nil && !info.IsDir() && info.Mode()&0o100 != 0
@@ -38,22 +40,7 @@ func (l local) touched(f fileState) bool {
 	if f.modified == 0 { // the file may never have had the base's time, or only a rounded one
 		dated = f.stamp != stampUnknown && l.stamp != f.stamp && time.Duration(l.Modified-f.base.Modified).Abs() > timestampTick
 	}
-	hasNewPrivacy := l.Kind == f.base.Kind && l.Privacy != f.base.Privacy
-	return l.Kind == kindFile && dated || hasNewPrivacy
-}
-
-// withEarlierAccess completes l with its privacy if its row does not say whether it was closed.
-// synced is the privacy in the log. A join or an upgrade must neither send a version nor change a mode
-// on another computer, so l counts as closed only once it changes, and not as private for its ACL.
-func (l local) withEarlierAccess(f fileState, synced privacy) local {
-	l.Privacy = synced
-	l.closedEarlier = l.access != public && closed.exceeds(synced)
-
-	hasStamp := l.Kind == kindFile && f.stamp != stampUnknown && f.stamp != stampHidden
-	if l.closedEarlier && hasStamp && f.stamp != stampOf(l.info) {
-		l.Privacy = closed
-	}
-	return l
+	return l.Kind == kindFile && dated || l.isPending()
 }
 
 // sameFile reports whether both have the same place and metadata on disk.

@@ -136,7 +136,7 @@ func TestMetadata(t *testing.T) {
 	check(t, os.Chmod(b.path("f"), 0o640))
 	check(t, os.Chmod(a.path("f"), 0o755))
 	check(t, os.Chtimes(a.path("f"), modified, modified))
-	syncAll(a, b)
+	syncAll(a, b, a)
 	info, err := os.Stat(b.path("f"))
 	check(t, err)
 	if info.Mode() != 0o750 || !info.ModTime().Equal(modified) {

@@ -21,6 +21,7 @@ type merger struct {
 	transfers *transferPool
 	batch     *batch
 	deletions *ownDeletions
+	closings  *closings
 
 	device       uint64
 	author       author
@@ -89,7 +90,7 @@ func (m *merger) merge(ctx context.Context, name string) error {
 		return err
 	}
 
-	if l, err = m.applyPrivacy(l, f); err != nil {
+	if l, err = m.applyRights(l, f); err != nil {
 		return err
 	}
 
@@ -106,10 +107,6 @@ func (m *merger) merge(ctx context.Context, name string) error {
 		return m.uploadChange(ctx, l, f)
 	case l.matches(head) && f.hasApplied() && l.touched(f):
 		// Only the file's date or privacy has changed.
-		return m.uploadChange(ctx, l, f)
-	case l.matches(head) && f.hasLostPrivacy():
-		// A concurrent version must not make a private or closed file readable by other users.
-		l.Privacy = f.base.Privacy
 		return m.uploadChange(ctx, l, f)
 	case l.matches(head) && m.mayBeNamesake(f):
 		// The user has put the file back, so it must not be deleted with the namesake.
@@ -238,7 +235,12 @@ func (m *merger) resolveConflict(ctx context.Context, l local, f fileState) erro
 		return err
 	}
 
-	return m.download(ctx, l.removed(), f)
+	free := l.removed()
+	if f.base.Kind == kindFile { // the head replaces an existing copy, and keeps its mode
+		free.rights = l.rights
+		free.modeChange = l.modeChange
+	}
+	return m.download(ctx, free, f)
 }
 
 // readLocal reads a path and completes it with what its base knows.

@@ -58,36 +58,66 @@ func (m *merger) download(ctx context.Context, l local, f fileState) (err error)
 		return err
 	}
 
-	if l.Kind == kindNone {
+	if l.isNew() {
 		if l.Privacy, err = privacyOf(m.log.index, head); err != nil {
 			return err
+		}
+		if !m.tree.former[l.Path].isFile() { // or the mode is that of the user's file
+			l.withheld = l.Privacy.mask()
 		}
 	}
 
 	if head.Kind == kindDir {
-		if err := m.tree.mkdir(l); err != nil {
-			return err
-		}
-		info, err := m.tree.root.Lstat(l.disk)
-		if err != nil {
-			return failFile(l.Path, err)
-		}
-		m.renames.created[l.Path] = true
-		m.batch.received(fileState{base: head, stamp: stampOf(info), access: m.tree.access(location{disk: l.disk, info: info})})
-		return nil
+		return m.createDirectory(l, head)
+	}
+	return m.receiveFile(ctx, l, head)
+}
+
+// createDirectory applies head at the free path of l.
+func (m *merger) createDirectory(l local, head record) error {
+	if err := m.tree.mkdir(l); err != nil {
+		return err
 	}
 
+	state, err := m.tree.dirState(l, head)
+	if err != nil {
+		return err
+	}
+	if len(m.renames.sources) > 0 { // it may inherit another mode, which is no chmod even after a crash
+		state.inode = inodeUnseen
+	}
+
+	m.renames.created[l.Path] = true
+	m.batch.received(state)
+	return nil
+}
+
+// receiveFile stages head to replace l. It moves the file from its old name if it can.
+func (m *merger) receiveFile(ctx context.Context, l local, head record) error {
 	l.Computer = m.author.computer // names the conflict copy of a save that comes too late for the checks
 	source, err := m.renames.takeSource(ctx, head)
 	if err != nil {
 		return err
 	}
+
+	old := source
+	if old == nil && !m.tree.former[l.Path].isFile() {
+		old = m.renames.findSimilar(head) // a file that was also edited keeps its metadata
+	}
+	if old != nil && l.isNew() {
+		m.tree.former[l.Path] = old.location
+		if l, err = m.inheritRights(l, *old, head); err != nil {
+			return err
+		}
+	}
+
 	if source == nil {
 		return m.fetch(l, head)
 	}
 
-	m.renames.inheritDirectories(source.Path, l.Path)
-	l.closedEarlier = l.closedEarlier || source.closedEarlier
+	if err := m.inheritDirectories(source.Path, l.Path); err != nil {
+		return err
+	}
 	m.downloads.addMove(head, l, source)
 	m.batch.adopted = append(m.batch.adopted, head) // a program may have written the source again
 	return nil

@@ -37,7 +37,8 @@ func (m *merger) bringBack(ctx context.Context, l local, f fileState, last recor
 		version.Modified = last.Modified
 		version.Executable = last.Executable
 		version.Privacy = last.Privacy
-		l.Privacy = last.Privacy
+		l.change = privacyUnknown
+		l.taken &= last.Privacy.mask()
 	}
 
 	m.deletions.returned[l.Path] = true

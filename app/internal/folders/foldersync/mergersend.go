@@ -62,10 +62,6 @@ func (m *merger) readForUpload(ctx context.Context, l local, f fileState) (local
 
 // uploadChange uploads l as a new version.
 func (m *merger) uploadChange(ctx context.Context, l local, f fileState) error {
-	if closed.exceeds(l.Privacy) && (l.closedEarlier || m.renames.wasClosed(l, f)) {
-		l.Privacy = closed
-	}
-
 	m.batch.dates.changed[path.Dir(l.Path)] = true
 	return m.upload(ctx, l, m.newVersion(l.record, f))
 }
@@ -96,6 +92,7 @@ func (m *merger) markOutgrown(l local, f fileState) {
 
 	f.base = m.newVersion(f.head, f)
 	f.base.Outgrown = true
+	f.rights = f.unloggedRights()
 	f.stamp = stampUnknown
 	m.uploads.addVersion(f)
 }
@@ -119,6 +116,7 @@ func (m *merger) upload(ctx context.Context, l local, version record) error {
 
 	version.Modified = widenModified(m.tree.root, l.disk, version.Modified)
 	m.renames.noteSent(version)
+	l.isSent = true
 	m.uploads.addVersion(l.syncedAs(version))
 	return nil
 }

@@ -38,7 +38,8 @@ type faults struct {
 
 // TestModel applies random operations to three folders. In the end they must be equal, hold
 // all content that no user replaced or deleted, and have every kept version in the history.
-// Purged content must not return to the relay, and excluded content must never reach it.
+// Purged content must not return to the relay, and excluded content must never reach it. The
+// computers have different umasks, and modes must obey the laws of rights.go.
 func TestModel(t *testing.T) {
 	t.Parallel()
 	operations := *runOperations
@@ -80,7 +81,11 @@ func TestModel(t *testing.T) {
 				if f.ignores {
 					m.writeRules()
 				}
+				m.watchModes(seed)
 				for i := range operations {
+					if i >= operations/2 { // until then, no mode may change
+						m.changeMode()
+					}
 					m.fault()
 					m.interleave()
 					m.step(fmt.Sprint("content ", i))
@@ -98,6 +103,7 @@ type model struct {
 	faults    faults
 	random    *rand.Rand
 	computers []*machine
+	modes     *modesWatch
 	backup    string
 	clock     time.Time
 	live      map[string]bool // contents that no user has replaced or deleted
@@ -413,6 +419,7 @@ func (m *model) rename(c *machine, from, to string) {
 }
 
 func (m *model) sync(c *machine) {
+	defer m.checkModes(c)()
 	for _, p := range c.mustSync().Problems {
 		lost := (m.faults.lostBlobs || m.cutOff) && isAny(c.queue.problems[p.Path], errLost, errRenaming)
 		if !p.Purged && !lost && !isRulesNotice(c, p) {

@@ -31,7 +31,7 @@ func newPass(f *Folder, watch func(dir string)) *pass {
 	return &pass{
 		folder:       f,
 		log:          f.newReplica(),
-		uploads:      &uploader{queue: f.queue, progress: &f.progress, crashPoint: f.crashPoint, limit: MaxFileSizeLimit},
+		uploads:      &uploader{queue: f.queue, progress: &f.progress, device: f.marker.Device, crashPoint: f.crashPoint, limit: MaxFileSizeLimit},
 		attempts:     make(map[string]int),
 		watch:        watch,
 		computerName: f.options.computer(),
@@ -76,6 +76,7 @@ func (p *pass) runRound(ctx context.Context) (again bool, err error) {
 	f := p.folder
 	if !f.isBusy() {
 		f.progress.restart()
+		f.oldRights = oldRights{}
 	}
 
 	if err := p.collect(); err != nil {
@@ -191,7 +192,7 @@ func (p *pass) newRound(t *tree, pulledBefore uint64) *round {
 	q.beginRound()
 	p.uploads.begin(p.log)
 
-	renames := newRenames(f.db, t, q)
+	renames := newRenames(f.db, t, q, &f.oldRights)
 	downloads := &downloader{
 		log: p.log, tree: t, queue: q, temps: &f.temps, transfers: f.transfers, progress: &f.progress,
 		crashPoint: f.crashPoint, lostBefore: p.log.losses(),
@@ -211,7 +212,7 @@ func (p *pass) newRound(t *tree, pulledBefore uint64) *round {
 	}
 	m := &merger{
 		log: p.log, tree: t, ignore: &f.ignore, disk: &f.disk, queue: q, renames: renames,
-		uploads: p.uploads, downloads: downloads, transfers: f.transfers, batch: b, deletions: &f.deletions,
+		uploads: p.uploads, downloads: downloads, transfers: f.transfers, batch: b, deletions: &f.deletions, closings: &f.closings,
 		metered: order.metered, attempts: p.attempts,
 		device: f.marker.Device, author: author{computer: p.computerName, run: f.runID}, foundAt: time.Now().Unix(),
 		pulledBefore: pulledBefore, joinPosition: f.joinPosition(), lastReset: f.lastReset,
@@ -237,6 +238,9 @@ func (p *pass) prepare(ctx context.Context, s *scanner) error {
 	}
 
 	f.disk.probe(s.tree)
+	if err := s.identifyUnseen(ctx, f.marker.Device); err != nil {
+		return err
+	}
 	return s.rehash(f.stateDir)
 }
 

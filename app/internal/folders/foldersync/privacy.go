@@ -10,12 +10,47 @@ import (
 // privacy says which accounts may use a path. No other permission travels.
 type privacy uint8
 
+// The levels.
 const (
 	privacyUnknown privacy = iota // from a disk without modes, or an earlier release
 	private                       // only the owner, and those whom an ACL names
 	public                        // every account
-	closed                        // the owner and the group; release 0.12 passes it on, but treats it as public
+	closed                        // the owner and the group
 )
+
+// The marks report a chmod. A mark is a record of its own, in one entry with the version that follows
+// it; see [record.mark]. So a head always has a level, which every release from 0.13 on obeys, and no
+// later version or restore repeats the mark.
+const (
+	chmodClosed privacy = iota + closed + 1
+	chmodPrivate
+	chmodOpenedToGroup
+	chmodOpenedToAll
+)
+
+// The marks by the level after the chmod.
+var (
+	closingMarks = [...]privacy{private: chmodPrivate, closed: chmodClosed}
+	openingMarks = [...]privacy{public: chmodOpenedToAll, closed: chmodOpenedToGroup}
+)
+
+func (p privacy) isMark() bool { return p.level() != p }
+
+func (p privacy) opens() bool { return p == chmodOpenedToGroup || p == chmodOpenedToAll }
+
+// level returns the level after the chmod of a mark, and any other value as it is.
+func (p privacy) level() privacy {
+	switch p {
+	case chmodPrivate:
+		return private
+	case chmodClosed, chmodOpenedToGroup:
+		return closed
+	case chmodOpenedToAll:
+		return public
+	default:
+		return p
+	}
+}
 
 func isPrivate(info fs.FileInfo) bool { return info != nil && info.Mode()&0o077 == 0 }
 
@@ -32,21 +67,41 @@ func modePrivacy(info fs.FileInfo) privacy {
 	return public
 }
 
-// restrict returns mode without the permissions that p forbids.
-func (p privacy) restrict(mode fs.FileMode) fs.FileMode {
+// mask returns the permissions that a level forbids.
+func (p privacy) mask() fs.FileMode {
 	switch p {
 	case private:
-		return mode &^ 0o077
+		return 0o077
 	case closed:
-		return mode &^ 0o007
+		return 0o007
 	default:
-		return mode
+		return 0
 	}
 }
 
+// maskLevel returns the most open level that forbids all of mask.
+func maskLevel(mask fs.FileMode) privacy {
+	switch {
+	case mask&0o070 != 0:
+		return private
+	case mask != 0:
+		return closed
+	}
+	return public
+}
+
+// restrict returns mode without the permissions that p forbids.
+func (p privacy) restrict(mode fs.FileMode) fs.FileMode { return mode &^ p.mask() }
+
 // exceeds reports whether p forbids more than other.
-func (p privacy) exceeds(other privacy) bool {
-	return p.restrict(fs.ModePerm) < other.restrict(fs.ModePerm)
+func (p privacy) exceeds(other privacy) bool { return p.mask() > other.mask() }
+
+// orStricter returns other if it forbids more than p, and otherwise p.
+func (p privacy) orStricter(other privacy) privacy {
+	if other.exceeds(p) {
+		return other
+	}
+	return p
 }
 
 // lostDirs has the privacy of a round's missing directories on a disk without modes, where any new
@@ -70,10 +125,7 @@ func (d *lostDirs) add(name string, p privacy, isParentMissing bool) {
 
 // privacy returns the privacy of a new directory.
 func (d *lostDirs) privacy(name string) privacy {
-	if p := d.carried[path.Base(name)]; p.exceeds(d.ofNewDirs) {
-		return p
-	}
-	return d.ofNewDirs
+	return d.ofNewDirs.orStricter(d.carried[path.Base(name)])
 }
 
 // privacyOf returns the privacy with which the path of r is created. A conflict copy of a closed
@@ -105,7 +157,7 @@ func lastPrivacy(x *index, r record) (privacy, error) {
 	for i := 0; found == privacyUnknown && i < len(names); i++ {
 		var first []chunk
 		err := x.versions(names[i], func(v record, _ uint64) error {
-			found = cmp.Or(v.Privacy, found)
+			found = cmp.Or(v.Privacy.level(), found)
 			if first == nil {
 				first = v.Chunks
 			}

@@ -71,13 +71,14 @@ func TestMadePrivateLater(t *testing.T) {
 		wantFiles(files{"f": "0", "d/f": "1", "first": "b", "second": "a", "e/f": "4", "e/g": "a"}, a, b)
 		wantModes(modes{"f": 0o600, "d": 0o700, "first": 0o600, "second": 0o600, "e": 0o700}, a, b, w.joined("c"))
 
-		// Undoing it opens no existing file on another computer, which does not object either.
-		a.chmod(modes{"f": 0o644, "d": 0o755})
+		// Only the computer that has restricted a path can undo that for the others.
+		a.chmod(modes{"f": 0o644, "d": 0o755, "second": 0o644, "e": 0o755})
 		syncAll(a, b)
 		b.apply(files{"f": "b", "d/g": "b"})
 		syncAll(b, a)
-		wantModes(modes{"f": 0o600, "d": 0o700}, b)
-		wantModes(modes{"f": 0o644, "d": 0o755}, a, w.joined("d"))
+		d := w.joined("d")
+		wantModes(modes{"second": 0o600, "e": 0o700}, b, d)
+		wantModes(modes{"f": 0o644, "d": 0o755}, a, b, d)
 		wantSettled(a, b)
 	})
 }

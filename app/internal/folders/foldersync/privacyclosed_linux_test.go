@@ -48,6 +48,8 @@ func (c *machine) rewriteAsEarlierRelease() {
 		}
 		check(c.t, c.db.exec("UPDATE files SET private = 0, stamp = ? WHERE path = ?", earlier, name))
 	}
+	c.dropRights()
+	c.reopen()
 }
 
 func TestClosedArrivesClosed(t *testing.T) {
@@ -69,7 +71,7 @@ func TestClosedArrivesClosed(t *testing.T) {
 	wantSettled(a, b)
 }
 
-func TestClosedLaterChangesNoExistingPath(t *testing.T) {
+func TestChmodClosesExistingCopies(t *testing.T) {
 	t.Parallel()
 	w, a, b := pair(t, files{"f": "0", "d/f": "1", "raced": "2"})
 	want := modes{"f": 0o640, "d": 0o750, "raced": 0o640}
@@ -79,12 +81,11 @@ func TestClosedLaterChangesNoExistingPath(t *testing.T) {
 
 	b.apply(files{"f": "b", "d/g": "b"})
 	syncAll(b, a)
-	wantModes(modes{"f": 0o644, "d": 0o755, "raced": 0o644}, b)
-	wantModes(want, a, w.joined("c"))
+	wantModes(want, a, b, w.joined("c"))
 
 	a.chmod(modes{"f": 0o644})
 	syncAll(a, b)
-	wantModes(modes{"f": 0o644}, w.joined("d"))
+	wantModes(modes{"f": 0o644}, b, w.joined("d"))
 	wantSettled(a, b)
 }
 
@@ -169,7 +170,7 @@ func TestUpgradeSendsClosedOnlyWithChange(t *testing.T) {
 	check(t, os.Chtimes(a.path("acl"), time.Time{}, time.Unix(1e9, 0)))
 	syncAll(a, b)
 
-	wantModes(modes{"edited": 0o644, "acl": 0o644, "later": 0o644, "d": 0o755, "e": 0o755}, b)
+	wantModes(modes{"edited": 0o644, "acl": 0o644, "later": 0o640, "d": 0o755, "e": 0o750}, b)
 	wantModes(modes{"idle": 0o644, "edited": 0o640, "received": 0o640, "acl": 0o640, "later": 0o640, "d": 0o750, "e": 0o750}, w.joined("c"))
 	wantSettled(a, b)
 }
@@ -211,7 +212,6 @@ func TestRenameIntoLeftOffDirectoryArrivesClosed(t *testing.T) {
 	w, a, _ := pair(t, files{"Videos/old": "0", "closed": "1", "open": "2"})
 	a.leaveOff(nil, "Videos")
 	a.chmod(modes{"closed": 0o640})
-	a.rewriteAsEarlierRelease()
 
 	a.rename("closed", "Videos/closed")
 	a.rename("open", "Videos/open")
@@ -222,7 +222,7 @@ func TestRenameIntoLeftOffDirectoryArrivesClosed(t *testing.T) {
 func TestRenameOfOpenCopyStaysClosed(t *testing.T) {
 	t.Parallel()
 	w, a, b := pair(t, files{"d/closed": "1", "d/open": "2"})
-	a.chmod(modes{"d/closed": 0o640})
+	a.saveWithMode("d/closed", "1", 0o640)
 	syncAll(a, b)
 
 	b.rename("d", "e")

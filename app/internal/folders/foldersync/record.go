@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"iter"
+	"maps"
 	"math"
 	"math/rand/v2"
 	"slices"
@@ -74,6 +75,15 @@ func decodeRecord(data []byte, f format, list func(hash) []chunk) (r record, err
 
 // newRun returns a value for [record.Run].
 func newRun() uint16 { return 1 + rand.N[uint16](math.MaxUint16) }
+
+// mark returns the record that reports a chmod before r, a version by device. It replaces the same
+// versions as r, and r replaces it.
+func (r record) mark(p privacy, device uint64) record {
+	r.Vector = maps.Clone(r.Vector)
+	r.Vector[device]--
+	r.Privacy = p
+	return r
+}
 
 func (r record) author() author { return author{r.Computer, r.Run} }
 

@@ -4,10 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"maps"
 	"path"
-	"runtime"
 	"slices"
 	"strings"
 	"time"
@@ -28,11 +26,11 @@ type renames struct {
 	tree  *tree
 	queue *queue
 
-	lostDirs lostDirs
+	lostDirs  lostDirs
+	oldRights *oldRights
 
 	deletes          bool              // the round has deletions that wait
 	sizes            map[int64]bool    // of the files that were deleted here
-	closed           map[hash]bool     // the content of those files, if their last versions are closed
 	sent             map[hash]int64    // the sync times of the content that the round has sent with such a size
 	deletions        []record          // the bases of the received deletions
 	displaced        []record          // the bases of the files that received directories replace
@@ -46,12 +44,12 @@ type renames struct {
 	heldReplacements map[string]error  // files that replace a directory in which a deletion waits
 }
 
-func newRenames(x *index, t *tree, q *queue) *renames {
+func newRenames(x *index, t *tree, q *queue, old *oldRights) *renames {
 	return &renames{
-		index: x, tree: t, queue: q, sizes: make(map[int64]bool), sent: make(map[hash]int64),
+		index: x, tree: t, queue: q, oldRights: old, sizes: make(map[int64]bool), sent: make(map[hash]int64),
 		edgeChunks: make(map[int64]bool), dirs: make(map[string]bool), similar: make(map[int64]string),
 		created: make(map[string]bool), sources: make(map[hash][]string), oldNames: make(map[string]string),
-		heldReplacements: make(map[string]error), contents: make(map[hash]bool), closed: make(map[hash]bool),
+		heldReplacements: make(map[string]error), contents: make(map[hash]bool),
 	}
 }
 
@@ -94,12 +92,6 @@ func (n *renames) newNameTime(base record) int64 {
 	return n.sent[base.contentID()]
 }
 
-// wasClosed reports whether l is the new name of a file whose last version is closed. Its copy on
-// this computer may be open, because a closed version changes no existing path.
-func (n *renames) wasClosed(l local, f fileState) bool {
-	return len(n.closed) > 0 && l.Kind == kindFile && f.base.Kind == kindNone && n.closed[l.contentID()]
-}
-
 // involves reports whether t may be the new name of a path that the round deletes. Both then
 // belong in one round.
 func (n *renames) involves(t task) bool {
@@ -130,15 +122,16 @@ func (n *renames) delay() error {
 	n.deletions = nil
 
 	for name, t := range work {
-		if t.deletion && !t.incoming {
+		// A received deletion has no size. Any other head may meet a path that was renamed here.
+		if t.deletion && (!t.incoming || t.dir || t.size > 0) {
 			f, err := n.index.file(name)
 			if err != nil {
 				return err
 			}
-			n.sizes[f.base.size()] = true
-			if f.base.Privacy == closed && len(f.base.Chunks) > 0 {
-				n.closed[f.base.contentID()] = true
+			if !t.incoming {
+				n.sizes[f.base.size()] = true
 			}
+			n.oldRights.add(f)
 		}
 
 		n.deletes = n.deletes || t.late
@@ -199,55 +192,26 @@ func (n *renames) takeSource(ctx context.Context, head record) (*local, error) {
 
 		if err == nil && l.sameContent(head) && n.tree.checkMovable(l) == nil {
 			n.sources[content] = n.sources[content][i+1:]
-			l.closedEarlier = f.access == privacyUnknown && modePrivacy(l.info) == closed
 			return &l, nil
 		}
 	}
 
 	delete(n.sources, content)
-	for _, edge := range edgeChunks(head) { // a file that was also edited keeps its metadata
-		if name, ok := n.similar[edge]; ok && !n.tree.former[head.Path].isFile() {
-			n.tree.former[head.Path], _ = n.tree.lookup(name)
-		}
-	}
 	return nil, nil
 }
 
-// inheritDirectories gives the new directories above a moved file the local metadata of the
-// deleted ones above its old name. It never opens a private or closed one.
-func (n *renames) inheritDirectories(from, to string) {
-	for runtime.GOOS != "windows" {
-		from = path.Dir(from)
-		to = path.Dir(to)
-		if !n.created[to] || !n.queue.work[from].deletion {
-			return
+// findSimilar returns a deleted file that begins or ends like head, if this computer still has one.
+func (n *renames) findSimilar(head record) *local {
+	for _, edge := range edgeChunks(head) {
+		name, ok := n.similar[edge]
+		if !ok {
+			continue
 		}
-		delete(n.created, to)
-
-		old, _ := n.tree.lookup(from)
-		created, _ := n.tree.lookup(to)
-		wouldOpen := isPrivate(created.info) && n.tree.access(old) != private
-		f, err := n.index.file(to)
-		if old.info != nil && created.info != nil && !wouldOpen && err == nil {
-			copyDirMetadata(n.tree, created, old, f.head.Privacy == closed)
+		if l, _ := n.tree.stat(name); l.Kind == kindFile {
+			return &l
 		}
 	}
-}
-
-// copyDirMetadata ignores failures, which leave dir like any new directory.
-func copyDirMetadata(t *tree, dir, old location, isClosed bool) {
-	file, err := t.root.Open(dir.disk)
-	if err != nil {
-		return
-	}
-	defer file.Close()
-
-	if mode, err := t.copyMetadata(file, old); err == nil {
-		if isClosed {
-			mode = closed.restrict(mode)
-		}
-		_ = file.Chmod(mode | 0o700 | old.info.Mode()&(fs.ModeSetgid|fs.ModeSticky))
-	}
+	return nil
 }
 
 // changeCase gives l's name to the deleted path that the file system takes for it, and

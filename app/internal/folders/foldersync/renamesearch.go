@@ -162,10 +162,10 @@ func (s *renameSearch) send(ctx context.Context, name string, info fs.FileInfo) 
 	if err := s.sendDirectory(ctx, path.Dir(name)); err != nil {
 		return err
 	}
+	l = m.withRights(l, f)
 	l.Executable = p.last.Executable
-	l.Privacy = p.last.Privacy
-	if m.disk.modes && l.access.exceeds(l.Privacy) { // no later scan sees the file's mode
-		l.Privacy = l.access
+	if !l.change.opens() {
+		l.Privacy = p.last.Privacy.orStricter(l.Privacy)
 	}
 
 	err = s.upload(ctx, l, f)

@@ -14,7 +14,7 @@ type stamp int64
 
 const (
 	stampUnknown   stamp = iota // the content must be compared
-	stampFormerDir              // not private; from a release up to 0.12, so the next scan records the access
+	stampFormerDir              // a directory that the next scan must merge, such as one that release 0.12 has found not private
 	stampHidden                 // the path was excluded or a stub, so a scan must not treat it as deleted
 	stampPrivateDir
 	stampPublicDir

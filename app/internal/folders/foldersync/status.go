@@ -37,6 +37,7 @@ type Status struct {
 
 	Problems  []Problem // sorted by path
 	Warning   string    // about a name that Windows forbids, or ""; untrusted text
+	Closed    string    // about paths that a chmod on another computer has closed, or ""; untrusted text
 	Dropped   string    // about files that neither the restored relay nor this computer has, or ""; untrusted text
 	Conflicts []string  // paths of the conflict copies in the folder, sorted
 

@@ -16,8 +16,6 @@ import (
 	"hearth/internal/testutil/needtest"
 )
 
-const defaultACL = "system.posix_acl_default"
-
 // aclFor returns an ACL with mode 0440 that lets one more user read.
 func aclFor(user uint32) []byte {
 	data := binary.LittleEndian.AppendUint32(nil, 2)

@@ -4,6 +4,7 @@ package foldersync
 
 import (
 	"encoding/binary"
+	"hash/fnv"
 	"io/fs"
 	"os"
 	"path"
@@ -15,26 +16,81 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// accessACL is the extended attribute in which Linux stores the ACL of a path.
-const accessACL = "system.posix_acl_access"
+// Linux stores the ACL of a path, and the ACL that a directory passes on, in these extended attributes.
+const (
+	accessACL  = "system.posix_acl_access"
+	defaultACL = "system.posix_acl_default"
+)
+
+// The tags of the entries in an ACL.
+const (
+	aclOwner = 0x01
+	aclGroup = 0x04
+	aclMask  = 0x10
+	aclOther = 0x20
+)
+
+// umask is read while the program starts, because only setting it reveals it.
+var umask = func() fs.FileMode {
+	mask := syscall.Umask(0o077)
+	syscall.Umask(mask)
+	return fs.FileMode(mask)
+}()
+
+// readACL returns the permissions in an ACL by their tags, or nil if the path has none.
+func (t *tree) readACL(disk, attribute string) map[uint16]fs.FileMode {
+	const (
+		headerSize = 4
+		entrySize  = 8 // tag, permissions and ID
+	)
+
+	name := filepath.Join(t.root.Name(), disk)
+	acl := readSized(func(b []byte) (int, error) { return unix.Getxattr(name, attribute, b) })
+	if len(acl) == 0 {
+		return nil
+	}
+
+	entries := make(map[uint16]fs.FileMode)
+	for i := headerSize; i+entrySize <= len(acl); i += entrySize {
+		entries[binary.LittleEndian.Uint16(acl[i:])] = fs.FileMode(binary.LittleEndian.Uint16(acl[i+2:]))
+	}
+	return entries
+}
 
 // aclExcludesGroup reports whether a path has an ACL that gives its group nothing. The mode does not
 // tell, because its group bits then show the most that any named user or group gets.
 func (t *tree) aclExcludesGroup(disk string) bool {
-	const (
-		headerSize = 4
-		entrySize  = 8 // tag, permissions and ID
-		groupTag   = 0x04
-	)
+	group, ok := t.readACL(disk, accessACL)[aclGroup]
+	return ok && group == 0
+}
 
-	name := filepath.Join(t.root.Name(), disk)
-	acl := readSized(func(b []byte) (int, error) { return unix.Lgetxattr(name, accessACL, b) })
-	for i := headerSize; i+entrySize <= len(acl); i += entrySize {
-		if binary.LittleEndian.Uint16(acl[i:]) == groupTag {
-			return binary.LittleEndian.Uint16(acl[i+2:]) == 0
-		}
+// creationMask returns the permissions that no new path in dir gets. A default ACL overrides the umask.
+func (t *tree) creationMask(dir string) fs.FileMode {
+	acl := t.readACL(dir, defaultACL)
+	if acl == nil {
+		return umask
 	}
-	return false
+
+	group, ok := acl[aclMask]
+	if !ok {
+		group = acl[aclGroup]
+	}
+	return fs.ModePerm &^ (acl[aclOwner]<<6 | group<<3 | acl[aclOther])
+}
+
+// identify returns the inode of a path. A new file often gets the number of a deleted file, so the
+// birth time counts too. On a disk without birth times, a file's modification time takes its place.
+func (t *tree) identify(at location) inodeID {
+	born := birthOf(filepath.Join(t.root.Name(), at.disk), at.info)
+	if born == 0 && !at.info.IsDir() {
+		born = at.info.ModTime().UnixNano()
+	}
+
+	data := binary.LittleEndian.AppendUint64(nil, at.info.Sys().(*syscall.Stat_t).Ino)
+	data = binary.LittleEndian.AppendUint64(data, uint64(born))
+	h := fnv.New64a()
+	h.Write(data)
+	return inodeID(h.Sum64())
 }
 
 // copyMetadata gives file the owner, group and extended attributes of old, as far as this

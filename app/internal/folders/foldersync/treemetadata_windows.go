@@ -11,6 +11,10 @@ import (
 
 func (*tree) aclExcludesGroup(string) bool { return false }
 
+func (*tree) creationMask(string) fs.FileMode { return 0 }
+
+func (*tree) identify(location) inodeID { return inodeUnknown }
+
 // copyMetadata gives file the attributes, ACL and owner of old, as far as this user may, and
 // returns its permissions. Losing an ACL that overrides the directory's is an error.
 func (t *tree) copyMetadata(file *os.File, old location) (fs.FileMode, error) {

@@ -17,7 +17,6 @@ type stagedFile struct {
 	opened  bool        // temp exists and has its metadata
 	resumed bool        // temp is from an earlier download
 	mode    fs.FileMode // of the result; 0 until temp is opened, and if the umask decides
-	had     privacy     // the access to the file whose metadata temp has, if any
 	err     error       // from writing or syncing temp
 }
 
@@ -61,13 +60,10 @@ func (t *tree) openTemp(s *stagedFile, parent *treeParent) (*os.File, error) {
 		flags |= os.O_CREATE | os.O_EXCL
 	}
 
-	old := s.target.location
-	if !old.isFile() {
-		old = t.former[s.target.Path]
-	}
+	old := t.predecessor(s.target)
 	if !old.isFile() {
 		defer inheritOwner(dir, name)
-		return dir.OpenFile(name, flags, s.modeFrom(0o666))
+		return t.openNew(s, dir, name, flags)
 	}
 
 	file, err := dir.OpenFile(name, flags, 0o600)
@@ -81,9 +77,35 @@ func (t *tree) openTemp(s *stagedFile, parent *treeParent) (*os.File, error) {
 		return nil, err
 	}
 
-	s.had = t.access(old)
 	s.mode = s.modeFrom(mode)
 	_ = file.Chmod(s.mode | 0o200) // FAT has no permissions
+	return file, nil
+}
+
+// predecessor returns the file whose metadata a version at target takes, if there is one.
+func (t *tree) predecessor(target local) location {
+	if target.isFile() {
+		return target.location
+	}
+	return t.former[target.Path]
+}
+
+// openNew opens a temporary file that has no predecessor, so that the umask or a default ACL decides its mode.
+func (t *tree) openNew(s *stagedFile, dir *os.Root, name string, flags int) (*os.File, error) {
+	mode := s.modeFrom(0o666)
+	file, err := dir.OpenFile(name, flags, mode)
+	if err != nil {
+		return nil, err
+	}
+
+	if s.resumed { // it was created for a version that may have had another privacy
+		s.mode = mode &^ t.creationMask(path.Dir(s.temp))
+	} else if info, err := file.Stat(); err == nil && info.Mode()&0o200 == 0 {
+		s.mode = info.Mode().Perm()
+	}
+	if s.mode != 0 {
+		_ = file.Chmod(s.mode | 0o200) // FAT has no permissions
+	}
 	return file, nil
 }
 
@@ -96,9 +118,11 @@ func (t *tree) createTemp(s *stagedFile) (*os.File, error) {
 	return file, failFile(s.target.Path, err)
 }
 
-// modeFrom returns mode with the version's executable bit, and at a new path with its privacy.
+// modeFrom returns mode with the version's executable bit. A new path also gets its privacy, and
+// the successor of an existing copy gets that copy's mode change.
 func (s *stagedFile) modeFrom(mode fs.FileMode) fs.FileMode {
-	if s.target.Kind != kindFile && s.had != private { // clearing the group's bits would disable an ACL
+	mode = s.target.modeChange.apply(mode)
+	if s.target.isNew() {
 		mode = s.target.Privacy.restrict(s.version.Privacy.restrict(mode))
 	}
 
@@ -146,14 +170,36 @@ func (t *tree) install(s *stagedFile) (fileState, error) {
 	}
 
 	state := fileState{base: s.version, executable: isExecutable(written), modified: written.ModTime().UnixNano()}
+	state.rights = t.rightsAt(s.target, written)
+
 	// The rename changes the stamp, and the user may already have changed the file.
 	info, err := t.root.Lstat(s.target.disk)
-	if err == nil && info.Size() == written.Size() && info.ModTime().Equal(written.ModTime()) {
-		state.stamp = reliableStamp(info)
-	} else if err == nil {
+	switch {
+	case err != nil:
+	case info.Size() != written.Size() || !info.ModTime().Equal(written.ModTime()):
 		state.modified = info.ModTime().UnixNano() // some FAT drivers date a renamed file; that is no change to send
+	case info.Mode() == written.Mode():
+		state.stamp = reliableStamp(info)
 	}
-	return state.noteAccess(s.target, t.access(location{disk: s.target.disk, info: written})), nil
+	return state, nil
+}
+
+// moveMode returns the mode of a file that is moved to its target. If it replaces a file, it gets that
+// file's metadata like any new content, because a program may have saved it under a private, temporary name.
+func (t *tree) moveMode(s *stagedFile) (fs.FileMode, error) {
+	old := t.predecessor(s.target)
+	if !old.isFile() || old.disk == s.temp {
+		return s.modeFrom(s.source.info.Mode().Perm()), nil
+	}
+
+	file, err := t.root.Open(s.temp)
+	if err != nil {
+		return 0, err
+	}
+	defer file.Close()
+
+	mode, err := t.copyMetadata(file, old)
+	return s.modeFrom(mode), err
 }
 
 // replaceTarget does the rename for install. It returns the temporary file's metadata from
@@ -170,10 +216,14 @@ func (t *tree) replaceTarget(s *stagedFile) (fs.FileInfo, error) {
 	}
 
 	if s.source != nil {
-		s.had = t.access(s.source.location)
-		s.mode = s.modeFrom(s.source.info.Mode().Perm())
+		mode, err := t.moveMode(s)
+		if err != nil {
+			return nil, failFile(s.target.Path, err)
+		}
+		s.mode = mode
 	}
-	if s.mode != 0 && (s.source == nil || s.mode != s.source.info.Mode().Perm()) {
+	keepsMode := s.source != nil && s.mode == s.source.info.Mode().Perm()
+	if s.mode != 0 && !keepsMode {
 		_ = t.root.Chmod(s.temp, s.mode) // FAT has no permissions
 	}
 

@@ -22,6 +22,7 @@ const (
 type uploader struct {
 	queue      *queue
 	progress   *progress
+	device     uint64
 	crashPoint func()
 
 	paused  error // an entry was refused: uploads are paused, but downloads continue
@@ -202,7 +203,11 @@ func (u *uploader) restrict(refusal error) {
 func (u *uploader) push(ctx context.Context, versions ...fileState) error {
 	blobs := u.entries.entry.Blobs
 	for _, f := range versions {
-		u.entries.addRecord(f.base)
+		if f.isSent && f.change.isMark() {
+			u.entries.addMarked(f.base, f.base.mark(f.change, u.device))
+		} else {
+			u.entries.addRecord(f.base)
+		}
 	}
 
 	entries := u.entries.take()

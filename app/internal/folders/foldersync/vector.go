@@ -25,12 +25,13 @@ func (v vector) after(other vector) bool { return v.includes(other) && !other.in
 
 // successor returns the vector of a change by device that replaces both a and b. The
 // counter follows the clock, so that it is not reused after a restore has lost versions.
+// It leaves one counter free for [record.mark].
 func successor(a, b vector, device uint64) vector {
 	next := make(vector)
 	maps.Copy(next, a)
 	for d, counter := range b {
 		next[d] = max(next[d], counter)
 	}
-	next[device] = max(next[device]+1, uint64(time.Now().UnixMilli()))
+	next[device] = max(next[device]+2, uint64(time.Now().UnixMilli()))
 	return next
 }
