@@ -47,6 +47,8 @@ type Served struct {
 
 	mu     sync.Mutex
 	recent *view // see withRecentView; guarded by mu
+
+	nameLocks [256]sync.Mutex // by one byte of a name's hash; see lockName
 }
 
 // served holds a [*Served] for each data folder and folder, so that callers share its recent view.

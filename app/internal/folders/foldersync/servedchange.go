@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"strings"
 
 	"golang.org/x/text/unicode/norm"
@@ -28,8 +29,18 @@ func (c Condition) check(l local) error {
 	return nil
 }
 
+// lockName keeps two requests from creating one name in different letter cases at once.
+func (s *Served) lockName(name string) (unlock func()) {
+	folded := strings.ToLower(norm.NFC.String(name))
+	mu := &s.nameLocks[byte(crc32.ChecksumIEEE([]byte(folded)))]
+	mu.Lock()
+	return mu.Unlock
+}
+
 // Mkdir creates a directory.
 func (s *Served) Mkdir(name string) error {
+	defer s.lockName(name)()
+
 	return s.withView(name, func(v *view, name string) error {
 		l, err := v.findTarget(name, true)
 		if err != nil {
@@ -37,6 +48,9 @@ func (s *Served) Mkdir(name string) error {
 		}
 		if l.info != nil {
 			return ErrExists
+		}
+		if err := v.checkNewName(l, kindDir, ""); err != nil {
+			return err
 		}
 		return v.change(context.Background(), nil, func() error { return v.tree.mkdir(l) })
 	})
@@ -59,6 +73,8 @@ func (s *Served) Remove(ctx context.Context, name string, c Condition, seen *See
 // replaces a file, whose content stays as a conflict copy if the history lacks it, or if seen has
 // another version.
 func (s *Served) Rename(ctx context.Context, from, to string, source, target Condition, seen *Seen) (created bool, err error) {
+	defer s.lockName(to)()
+
 	to = norm.NFC.String(to)
 	err = s.withView(from, func(v *view, from string) error {
 		old, files, err := v.findSource(from, source)
@@ -72,6 +88,9 @@ func (s *Served) Rename(ctx context.Context, from, to string, source, target Con
 		next, err := v.findTarget(to, old.Kind == kindDir)
 		changesCase := errors.Is(err, ErrCollision) && strings.EqualFold(from, to)
 		if err != nil && !changesCase {
+			return err
+		}
+		if err := v.checkNewName(next, old.Kind, from); err != nil {
 			return err
 		}
 		if err := target.check(next); err != nil {

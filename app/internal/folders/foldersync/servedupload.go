@@ -51,8 +51,9 @@ func (s *Served) Create(name string, size int64, c Condition) (*Upload, error) {
 	return s.start(&Upload{served: s, name: name, expected: size, condition: c})
 }
 
-// CreateNumbered is like Create, but adds a number to a name that is taken. If a file with that name
-// or a numbered one has the same content, [Upload.Commit] returns that file and changes nothing.
+// CreateNumbered is like Create, but adds a number to a name that is taken in any letter case, here or
+// in the log. If a file here with that name or a numbered one has the same content, [Upload.Commit]
+// returns that file and changes nothing.
 func (s *Served) CreateNumbered(name string, size int64) (*Upload, error) {
 	return s.start(&Upload{served: s, name: name, expected: size, numbered: true})
 }
@@ -95,10 +96,13 @@ func (s *Served) checkSpace(size int64) error {
 
 // findTarget returns the path that the upload would take now, and the taken paths that it skips.
 func (u *Upload) findTarget(v *view, name string) (l local, taken []local, err error) {
-	l, err = v.findTarget(name, false)
-	for n := 2; u.numbered && (errors.Is(err, ErrCollision) || l.info != nil); n++ {
-		taken = append(taken, l)
-		l, err = v.findTarget(numberedName(name, n), false)
+	if u.numbered {
+		l, taken, err = v.findNumbered(name)
+	} else {
+		l, err = v.findTarget(name, false)
+		if err == nil {
+			err = v.checkNewName(l, kindFile, "")
+		}
 	}
 
 	switch {
@@ -115,7 +119,7 @@ func (u *Upload) findTarget(v *view, name string) (l local, taken []local, err e
 func findDuplicate(ctx context.Context, v *view, source local, candidates []local) (local, bool) {
 	hashSource := sync.OnceValues(func() (local, error) { return v.hash(ctx, source) })
 	for _, l := range candidates {
-		if l.Kind != kindFile || l.info.Size() != source.info.Size() {
+		if !l.isFile() || l.info.Size() != source.info.Size() {
 			continue
 		}
 
@@ -186,6 +190,8 @@ func (u *Upload) Commit(ctx context.Context, modified time.Time) (info Info, cre
 	if err := u.finish(modified); err != nil {
 		return Info{}, false, servedError(err)
 	}
+
+	defer u.served.lockName(u.name)()
 
 	err = u.served.withView(u.name, func(v *view, name string) error {
 		target, taken, err := u.findTarget(v, name)
