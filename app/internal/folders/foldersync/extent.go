@@ -68,7 +68,7 @@ func (e *Extent) add(x *index, name string, at location) error {
 		return nil
 	}
 
-	touched := f.modified != 0 && f.modified != at.info.ModTime().UnixNano()
+	touched := f.modified != 0 && f.modified != clampedNanos(at.info.ModTime())
 	if touched || f.head.size() != at.info.Size() {
 		e.Unsent = true
 	}

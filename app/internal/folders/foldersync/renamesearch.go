@@ -20,7 +20,7 @@ const unscannedAdvice = "so the other computers keep the file. Move it to a dire
 type fileKey struct{ size, modified int64 }
 
 func keyOf(info fs.FileInfo) fileKey {
-	return fileKey{size: info.Size(), modified: info.ModTime().UnixNano()}
+	return fileKey{size: info.Size(), modified: clampedNanos(info.ModTime())}
 }
 
 // renameSearch looks for the new names of missing files in the directories that no scan enters.

@@ -150,7 +150,7 @@ func (s *scanner) hide(ctx context.Context, name string, at location) (fileState
 		return f, err
 	}
 
-	if at.isFile() && f.stamp != stampOf(at.info) && f.modified == at.info.ModTime().UnixNano() {
+	if at.isFile() && f.stamp != stampOf(at.info) && f.modified == clampedNanos(at.info.ModTime()) {
 		if l, err := s.tree.readContext(ctx, name); err != nil || !l.sameContent(f.base) {
 			f.modified = modifiedInPlace
 		}

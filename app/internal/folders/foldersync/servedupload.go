@@ -241,13 +241,13 @@ func (u *Upload) finish(modified time.Time) error {
 		return fmt.Errorf("the upload has %d bytes instead of %d", u.size, u.expected)
 	}
 
-	if !time.Unix(0, modified.UnixNano()).Equal(modified) { // zero, or beyond what a version holds
+	if modified.IsZero() {
 		modified = time.Now()
 	}
 
 	// Closing a file can change its date on Windows and on shares.
 	s := u.staged
-	s.version.Modified = modified.UnixNano()
+	s.version.Modified = clampedNanos(modified)
 	s.err = u.file.Close()
 	u.tree.syncStaged(s)
 	if isGone(s.err) {

@@ -67,7 +67,7 @@ func (t *tree) stat(name string) (local, error) {
 	}
 	l.stamp = reliableStamp(at.info)
 	l.access = t.access(at)
-	l.Modified = at.info.ModTime().UnixNano()
+	l.Modified = clampedNanos(at.info.ModTime())
 	if at.info.IsDir() {
 		l.Kind = kindDir
 		return l, nil

@@ -31,7 +31,7 @@ func widenModified(root *os.Root, disk string, modified int64) int64 {
 	if time.Unix(cutSeconds(stat.Mtime.Sec), nanoseconds).UnixNano() != modified {
 		return modified
 	}
-	return time.Unix(stat.Mtime.Sec, nanoseconds).UnixNano()
+	return clampedNanos(time.Unix(stat.Mtime.Sec, nanoseconds))
 }
 
 // chtimes is like [os.Root.Chtimes]. A modification time after January 2038 needs Linux 5.1.

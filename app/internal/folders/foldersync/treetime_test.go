@@ -1,6 +1,7 @@
 package foldersync
 
 import (
+	"math"
 	"os"
 	"strings"
 	"testing"
@@ -19,6 +20,54 @@ func (c *machine) writeLate(name, content string) {
 	check(c.t, err)
 	defer root.Close()
 	check(c.t, chtimes(root, name, lateDate, lateDate))
+}
+
+// The years 2300 and 1601 lie beyond the times that a version holds.
+var (
+	year2300 = time.Date(2300, 1, 1, 0, 0, 0, 0, time.UTC)
+	year1601 = time.Date(1601, 1, 1, 0, 0, 0, 0, time.UTC)
+)
+
+func TestClampedNanos(t *testing.T) {
+	t.Parallel()
+	for date, want := range map[time.Time]int64{year2300: math.MaxInt64, year1601: math.MinInt64, time.Unix(-1, 1): -999_999_999} {
+		if got := clampedNanos(date); got != want {
+			t.Errorf("clampedNanos(%v) = %d, want %d", date, got, want)
+		}
+	}
+}
+
+// wantDate checks that a file has the time that this disk makes of a time in Unix nanoseconds.
+func (c *machine) wantDate(name string, nanos int64) {
+	c.t.Helper()
+	root, err := os.OpenRoot(c.t.TempDir())
+	check(c.t, err)
+	defer root.Close()
+
+	setModified(root, ".", nanos)
+	want, err := root.Stat(".")
+	check(c.t, err)
+	got, err := os.Stat(c.path(name))
+	check(c.t, err)
+
+	if !got.ModTime().Equal(want.ModTime()) {
+		c.t.Errorf("%s is dated %v, want %v", name, got.ModTime(), want.ModTime())
+	}
+}
+
+func TestDistantDatesFromPhone(t *testing.T) {
+	t.Parallel()
+	_, a, b := pair(t, nil)
+	for name, date := range map[string]time.Time{"future": year2300, "past": year1601} {
+		u, err := a.phone().Create(name, 0, nil)
+		check(t, err)
+		_, _, err = u.Commit(t.Context(), date)
+		check(t, err)
+	}
+
+	syncAll(a, b)
+	b.wantDate("future", math.MaxInt64)
+	b.wantDate("past", math.MinInt64)
 }
 
 func TestLateDateOnPhone(t *testing.T) {

@@ -154,8 +154,8 @@ func (t *tree) redate(l local, base record) fileState {
 	setModified(t.root, l.disk, base.Modified)
 
 	state := l.syncedAs(base)
-	if info, err := t.root.Lstat(l.disk); err == nil && info.ModTime().UnixNano() != l.Modified {
-		state.modified = info.ModTime().UnixNano()
+	if info, err := t.root.Lstat(l.disk); err == nil && clampedNanos(info.ModTime()) != l.Modified {
+		state.modified = clampedNanos(info.ModTime())
 		state.stamp = stampUnknown // a write may have come between
 	}
 	return state
@@ -169,7 +169,7 @@ func (t *tree) install(s *stagedFile) (fileState, error) {
 		return fileState{}, err
 	}
 
-	state := fileState{base: s.version, executable: isExecutable(written), modified: written.ModTime().UnixNano()}
+	state := fileState{base: s.version, executable: isExecutable(written), modified: clampedNanos(written.ModTime())}
 	state.rights = t.rightsAt(s.target, written)
 
 	// The rename changes the stamp, and the user may already have changed the file.
@@ -177,7 +177,7 @@ func (t *tree) install(s *stagedFile) (fileState, error) {
 	switch {
 	case err != nil:
 	case info.Size() != written.Size() || !info.ModTime().Equal(written.ModTime()):
-		state.modified = info.ModTime().UnixNano() // some FAT drivers date a renamed file; that is no change to send
+		state.modified = clampedNanos(info.ModTime()) // some FAT drivers date a renamed file; that is no change to send
 	case info.Mode() == written.Mode():
 		state.stamp = reliableStamp(info)
 	}

@@ -161,7 +161,7 @@ func (u unsentSearch) isSent(name, disk string, info fs.FileInfo) (bool, error) 
 	}
 
 	// A version has the whole time, and f.modified has the time that stat reported.
-	reported := info.ModTime().UnixNano()
+	reported := clampedNanos(info.ModTime())
 	if modified != reported && modified != widenModified(u.tree.root, disk, reported) {
 		return false, nil
 	}

@@ -304,9 +304,8 @@ func (v *view) belongs(head record) bool {
 // 2038 to 2106 before 1970. Other dates cost no system call, because a listing can have thousands.
 func (v *view) describe(l local, info fs.FileInfo) Info {
 	i := newInfo(l.Path, info)
-	if cut := i.Modified.UnixNano(); cut < 0 {
-		lost := widenModified(v.tree.root, l.disk, cut) - cut
-		i.Modified = i.Modified.Add(time.Duration(lost))
+	if cut := clampedNanos(i.Modified); cut < 0 {
+		i.Modified = time.Unix(0, widenModified(v.tree.root, l.disk, cut))
 	}
 	return i
 }
@@ -319,7 +318,7 @@ func newLocal(name string, at location) local {
 	}
 
 	l.stamp = stampOf(at.info)
-	l.Modified = at.info.ModTime().UnixNano()
+	l.Modified = clampedNanos(at.info.ModTime())
 	l.Executable = isExecutable(at.info)
 	l.Kind = kindFile
 	if at.info.IsDir() {

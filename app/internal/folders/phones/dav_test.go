@@ -319,6 +319,15 @@ func TestDAVOddDatesCostNoUpload(t *testing.T) {
 	awaitReplica(h, joinSecond(h))
 }
 
+func TestParseMtimeKeepsDistantDates(t *testing.T) {
+	t.Parallel()
+	for text, year := range map[string]int{"10413792000": 2300, "-11644473600.0": 1601} {
+		if got, want := parseMtime(text), time.Date(year, 1, 1, 0, 0, 0, 0, time.UTC); !got.Equal(want) {
+			t.Errorf("parseMtime(%q) = %v, want %v", text, got, want)
+		}
+	}
+}
+
 func TestDAVUnmodifiedSince(t *testing.T) {
 	t.Parallel()
 	h := newHome(t)

@@ -23,7 +23,7 @@ func FuzzParseMtime(f *testing.F) {
 
 		var seconds float64
 		_, err := fmt.Sscanf(text+"\n", "%f\n", &seconds)
-		if off := float64(got.UnixNano())/1e9 - seconds; err != nil || off < -1e-3 || off > 1e-3 {
+		if off := float64(got.UnixMicro())/1e6 - seconds; err != nil || off < -1e-3 || off > 1e-3 {
 			t.Errorf("parseMtime(%q) = %v", text, got)
 		}
 	})

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"net/http"
 	"net/url"
+	"strconv"
 	"strings"
 	"time"
 
@@ -74,14 +75,20 @@ func listsETag(list, etag string) bool {
 	return false
 }
 
-var decimal = lazyregexp.New(`^-?[0-9]+(\.[0-9]+)?$`)
+// unixSeconds allows 11 digits. A longer number counts milliseconds or a smaller unit.
+var unixSeconds = lazyregexp.New(`^-?[0-9]{1,11}(\.[0-9]+)?$`)
 
 // parseMtime parses X-OC-Mtime: seconds since 1970, with or without a fraction. It returns the
-// zero time for other text, and for a year outside 1678 to 2261.
+// zero time for other text.
 func parseMtime(text string) time.Time {
-	elapsed, err := time.ParseDuration(text + "s")
-	if err != nil || !decimal().MatchString(text) {
+	if !unixSeconds().MatchString(text) {
 		return time.Time{}
+	}
+
+	elapsed, err := time.ParseDuration(text + "s")
+	if err != nil { // more than 292 years
+		seconds, _ := strconv.ParseFloat(text, 64) // the pattern has checked it
+		return time.UnixMicro(int64(seconds * 1e6))
 	}
 	return time.Unix(0, 0).Add(elapsed)
 }
