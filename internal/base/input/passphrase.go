@@ -12,6 +12,9 @@ import (
 // the encrypted data can try shorter passphrases without a rate limit.
 const minPassphrase = 12
 
+// ErrShortPassphrase is the refusal of [CheckPassphrase].
+var ErrShortPassphrase = fmt.Errorf("a new passphrase needs at least %d characters, because a shorter one can be guessed; use four or more random words", minPassphrase)
+
 // PassphraseWarning describes a new passphrase that is easy to guess. It returns "" for
 // longer ones and for empty text. The result has no "warning:" prefix.
 func PassphraseWarning(text string) string {
@@ -27,5 +30,5 @@ func CheckPassphrase(text string) error {
 	if utf8.RuneCountInString(norm.NFC.String(strings.TrimSpace(text))) >= minPassphrase {
 		return nil
 	}
-	return fmt.Errorf("a new passphrase needs at least %d characters, because a shorter one can be guessed; use four or more random words", minPassphrase)
+	return ErrShortPassphrase
 }

@@ -36,6 +36,7 @@ type addDialog struct {
 
 	selective, login     *widgets.Check
 	passphrase, repeated *widgets.Entry
+	note                 *widgets.Paragraph // below a new passphrase; or nil
 	failure              *widgets.Paragraph
 	start                *widgets.Button
 	form                 *fyne.Container
@@ -204,7 +205,8 @@ func (d *addDialog) showForm(p computer.FolderPreview) {
 		fields.Add(widgets.Field("Repeat", d.repeated))
 		d.form.Add(fields)
 		if !moved {
-			d.form.Add(passphraseNote(d.passphrase, newPassphraseNote, func() { d.showError(nil) }))
+			d.note = passphraseNote(d.passphrase, func() { d.showError(nil) })
+			d.form.Add(d.note)
 		}
 	}
 
@@ -315,6 +317,10 @@ func (d *addDialog) finish() {
 }
 
 func (d *addDialog) showError(err error) {
+	if d.note != nil && errors.Is(err, input.ErrShortPassphrase) {
+		d.note.Set(newPassphraseNote) // the error repeats its warning
+	}
+
 	d.failure.SetOrHide(format.Error(err))
 	d.dialog.Show(d.form, d.passphrase)
 }

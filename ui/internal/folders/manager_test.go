@@ -12,6 +12,7 @@ import (
 
 	"fyne.io/fyne/v2/theme"
 
+	"hearth/internal/base/input"
 	"hearth/relay/admin/computer"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/uitest"
@@ -71,6 +72,34 @@ func (s fixture) chooseMore(label string) {
 	s.Drain()
 }
 
+func (s fixture) wantLengthRuleOnce() {
+	s.T.Helper()
+	text := strings.Join(strings.Fields(uitest.VisibleText(s.Dialog())), " ")
+	if n := strings.Count(text, "at least 12 characters"); n != 1 {
+		s.T.Errorf("the rule appears %d times, want once: %s", n, text)
+	}
+}
+
+func TestAddRefusesShortPassphrase(t *testing.T) {
+	s, m := openManaged(t, computer.Folder{Dir: "/photos"})
+	uitest.TapText(t, s.View.MainAction(), "Add folder…")
+	s.TapDialog("Another folder…")
+	s.Submit(t.TempDir())
+
+	entries := uitest.FindAll[*widgets.Entry](s.Dialog())
+	for _, entry := range entries {
+		entry.SetText("short")
+	}
+	s.wantLengthRuleOnce()
+
+	m.Err = input.CheckPassphrase("short")
+	s.TapDialog("Add")
+	s.wantLengthRuleOnce()
+
+	entries[0].SetText("twelve chars")
+	uitest.WantNoText(t, s.Dialog(), "at least 12 characters")
+}
+
 func TestMove(t *testing.T) {
 	s, m := openManaged(t, computer.Folder{Dir: "/photos", Stream: "photos"})
 	s.chooseMore("Move to a new passphrase…")
@@ -81,6 +110,7 @@ func TestMove(t *testing.T) {
 	entries[1].SetText("short")
 	s.TapDialog("Move folder")
 	s.wantCalls()
+	s.wantLengthRuleOnce()
 
 	for _, entry := range entries {
 		entry.SetText("twelve chars")

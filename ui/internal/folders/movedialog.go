@@ -23,6 +23,7 @@ const newPassphraseNote = "Write the passphrase down: other computers need it to
 func (v *Screen) openMoveDialog(f computer.Folder) {
 	var d *taskDialog
 	var passphrase, repeated *widgets.Entry
+	var note *widgets.Paragraph
 	lost := widgets.NewCheck("My recovery file was lost or stolen, and not replaced since", func(bool) {})
 	submit := func() {
 		if passphrase.Text != repeated.Text {
@@ -30,6 +31,7 @@ func (v *Screen) openMoveDialog(f computer.Folder) {
 			return
 		}
 		if err := input.CheckPassphrase(passphrase.Text); err != nil { // before a lost file is reported
+			note.Set(newPassphraseNote) // the error repeats its warning
 			d.showError(err)
 			return
 		}
@@ -66,6 +68,7 @@ func (v *Screen) openMoveDialog(f computer.Folder) {
 
 	passphrase = newEntry(true, submit)
 	repeated = newEntry(true, submit)
+	note = passphraseNote(passphrase, func() { d.showError(nil) })
 	d.task.Button.Importance = widget.HighImportance
 	showForm := func(key string) {
 		effect := "Otherwise the current file, with the key " + recovery.KeyID(key) + ", also opens the moved folder. " +
@@ -77,7 +80,7 @@ func (v *Screen) openMoveDialog(f computer.Folder) {
 			widgets.NewParagraph("Hearth copies the current files on the relay and encrypts them with a new folder key, which a lost or stolen computer does not have. "+
 				history+" stay in the old copy. History restores them until you erase it.", style.ColorMuted),
 			widgets.VBox(style.SmallGap, widgets.Field("Passphrase", passphrase), widgets.Field("Repeat", repeated)),
-			passphraseNote(passphrase, newPassphraseNote, func() { d.showError(nil) }),
+			note,
 			question,
 		)
 	}
@@ -104,8 +107,8 @@ func coveringKey(c computer.Coverage, f computer.Folder) string {
 }
 
 // passphraseNote returns a note that gains a warning while a new passphrase is too short.
-func passphraseNote(passphrase *widgets.Entry, text string, onResize func()) *widgets.Paragraph {
-	note := widgets.NewParagraph(text, theme.ColorNameWarning)
+func passphraseNote(passphrase *widgets.Entry, onResize func()) *widgets.Paragraph {
+	note := widgets.NewParagraph(newPassphraseNote, theme.ColorNameWarning)
 	var shown string
 	passphrase.OnChanged = widgets.GuardArg(func(typed string) {
 		var warning string
@@ -115,7 +118,7 @@ func passphraseNote(passphrase *widgets.Entry, text string, onResize func()) *wi
 
 		if warning != shown {
 			shown = warning
-			note.Set(text + " " + wording.Sentence(warning))
+			note.Set(newPassphraseNote + " " + wording.Sentence(warning))
 			onResize()
 		}
 	})
