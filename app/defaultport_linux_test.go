@@ -43,6 +43,13 @@ func TestFolderStaysWithRelayOnDefaultPort(t *testing.T) {
 	check(t, os.Remove(pins[0]))
 	user.Run(0, "", "sync", diary, "--once")
 
+	// A stored pin may lack the relay's ID.
+	dropID := func() { check(t, os.WriteFile(pins[0], []byte("port "), 0o600)) }
+	dropID()
+	user.Run(0, "", "sync", diary, "--once")
+	pin, err := os.ReadFile(pins[0])
+	check(t, err)
+
 	// A running sync sees another account's relay take the port.
 	sync, syncPrints := user.Start("sync", diary)
 	syncPrints("Synced")
@@ -51,6 +58,9 @@ func TestFolderStaysWithRelayOnDefaultPort(t *testing.T) {
 	syncPrints("different relay")
 	stopGracefully(t, sync)
 	wantRefused(account)
+	dropID()
+	wantRefused(account)
+	check(t, os.WriteFile(pins[0], pin, 0o600))
 	stop()
 	user.Run(1, "unavailable", "sync", diary, "--once")
 

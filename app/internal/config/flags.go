@@ -58,7 +58,6 @@ func (f RelayFlags) Settings(command *kong.Context) (Settings, error) {
 	if f.Data != "" {
 		data.Origin = originOf(command, "data")
 	}
-	f.warnFormerFolder(command.Stderr, folder)
 	warnIgnoredVariables(command, folder)
 	if err := FillEmptyFile(command.Stderr, folder); err != nil {
 		return Settings{}, err

@@ -37,7 +37,7 @@ func TestFlagsAndVariables(t *testing.T) {
 		{"HEARTH_HOSTS=a.lan:1", "", "invalid hosts from the environment", ""},
 		{"HEARTH_HOSTS=a.lan:1", "--host b.lan --host *.lan", "hosts=[b.lan *.lan]", "hosts from the flag"},
 		{"", "", "data=" + filepath.Join(home, "new"), ""},
-		{"", "--data=~/old", "data=" + filepath.Join(home, "old"), "using "},
+		{"", "--data=~/old", "data=" + filepath.Join(home, "old"), ""},
 		{"", "a,b - ~ --every 1d", "every=24h0m0s files=[a,b - " + home + "]", ""},
 		{"", "--every 05:00", "every=5h0m0s", "05:00 means"},
 		{"", "--every 1y6m", "every=8760h6m0s", "the m in 1y6m means minutes"},

@@ -3,16 +3,12 @@ package config
 import (
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
-	"strconv"
-	"unicode/utf8"
 
 	"github.com/adrg/xdg"
 
-	"hearth/app/internal/terminal"
 	"hearth/internal/base/input"
 	"hearth/relay/datafolder"
 )
@@ -35,28 +31,6 @@ func (f FolderFlag) Path() (string, error) {
 		return "", fmt.Errorf("resolve data folder %s: %w", f.Data, err)
 	}
 	return path, nil
-}
-
-// warnFormerFolder warns if the data folder also exists where an earlier release put it: under a
-// folder named "~", or with U+FFFD for each byte that is not UTF-8. The relay would otherwise seem
-// to have lost its data.
-func (f FolderFlag) warnFormerFolder(w io.Writer, folder string) {
-	if f.Data == "" {
-		return
-	}
-
-	shown := folder
-	if !utf8.ValidString(folder) {
-		shown = strconv.Quote(folder) // both paths would look the same
-	}
-
-	literal, _ := filepath.Abs(f.Data) // empty after an error
-	replaced, _ := FolderFlag{Data: string([]rune(f.Data))}.Path()
-	for _, former := range []string{literal, replaced} {
-		if _, err := os.Stat(former); err == nil && former != folder {
-			terminal.PrintWarning(w, fmt.Sprintf("using %s, but %s exists too: if your data is there, pass that path to --data", shown, former))
-		}
-	}
 }
 
 // DefaultFolder returns Hearth's folder in the platform's user data directory.

@@ -17,8 +17,7 @@ import (
 // pathsFile, in the state directory, holds the marker's change time, the folder's path, its
 // [fingerprint] and its former paths. NULs separate them, because a path need not be text.
 //
-// Release 0.8 keeps the fingerprint as a former path, and updates only the change time. So the
-// fingerprint counts only while both agree.
+// A file from release 0.8 has no fingerprint apart from the change time.
 const (
 	pathsFile         = "paths"
 	fingerprintFormat = "fingerprint %d %d %d %d"
@@ -72,7 +71,7 @@ func readRemembered(state string) Remembered {
 		n, _ := fmt.Sscanf(field, fingerprintFormat, &saved.changed, &saved.inode, &saved.born, &saved.dated)
 		if n < 3 { // 0.11 and earlier write no date
 			r.former = append(r.former, field)
-		} else if saved.changed == r.fingerprint.changed {
+		} else {
 			r.fingerprint = saved
 		}
 	}

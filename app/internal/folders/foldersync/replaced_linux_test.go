@@ -165,21 +165,17 @@ func TestOlderCopyRevertsNothing(t *testing.T) {
 
 func TestUnknownFingerprintIsOnlyRecorded(t *testing.T) {
 	t.Parallel()
-	for name, former := range map[string]string{"upgrade": "", "after a downgrade": "\x00fingerprint 2 3 4"} {
-		t.Run(name, func(t *testing.T) {
-			_, a, b := pair(t, files{"deleted": "0", "old/video": "1"})
-			state := b.stateDir
-			dir := readRemembered(state).Dir // without symbolic links
-			wantOfflineChangesSynced(a, b, func() {
-				check(t, os.WriteFile(filepath.Join(state, pathsFile), []byte("1\x00"+dir+former+"\x00/former"), 0o600))
-			})
+	_, a, b := pair(t, files{"deleted": "0", "old/video": "1"})
+	state := b.stateDir
+	dir := readRemembered(state).Dir // without symbolic links
+	wantOfflineChangesSynced(a, b, func() {
+		check(t, os.WriteFile(filepath.Join(state, pathsFile), []byte("1\x00"+dir+"\x00/former"), 0o600))
+	})
 
-			current, err := readFingerprint(b.o.Dir)
-			check(t, err)
-			if r := readRemembered(state); r.fingerprint != current || !slices.Equal(r.former, []string{"/former"}) {
-				t.Errorf("got %+v, want %+v", r, current)
-			}
-		})
+	current, err := readFingerprint(b.o.Dir)
+	check(t, err)
+	if r := readRemembered(state); r.fingerprint != current || !slices.Equal(r.former, []string{"/former"}) {
+		t.Errorf("got %+v, want %+v", r, current)
 	}
 }
 

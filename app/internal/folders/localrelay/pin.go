@@ -74,7 +74,7 @@ func checkSameRelay(state, pinned, current string, relay client.Relay) (err erro
 	case pinned == pinOwn && (isOnPort || current == pinDefaultFolder):
 		return checkHasStream(state, relay) // the own relay may have moved there, or release 0.7 has written the pin
 	case pinned == pinPort && isOnPort:
-		return nil // a link of a release up to 0.7 does not name its relay
+		return checkHasStream(state, relay) // the pin has no ID if a link of a release up to 0.7 had the port
 	case wasOnPort && (current == pinOwn || current == pinDefaultFolder):
 		is, err = identify(relay.URL)
 	}
