@@ -147,6 +147,7 @@ func Open(ctx context.Context, o Options) (*Folder, error) {
 		damagedBlobs:       make(map[client.BlobID]bool),
 		unconfirmedUploads: make(map[client.BlobID]bool),
 		awaitedRenames:     make(map[string]string),
+		closings:           make(closings),
 		runID:              newRun(), crashPoint: func() {},
 	}
 	f.transfers = newTransferPool(filepath.Join(f.stateDir, indexFile))

@@ -18,7 +18,7 @@ import (
 var layers = [][]string{
 	{ // log and disk
 		"entry", "record", "vector", "descent", "chunk", "cache", "filestate", "index", "replica", "packer", "filler", "connection",
-		"tree", "local", "stamp", "names", "placeholder", "sys_", "walker", "ignore", "library", "backupfolder", "scratch", "privacy", "rights", "space", "temps", "disk",
+		"tree", "local", "stamp", "names", "placeholder", "sys_", "walker", "ignore", "library", "backupfolder", "scratch", "privacy", "rights", "chmods", "space", "temps", "disk",
 	},
 	{"queue", "task", "progress"},
 	{"transfer", "job", "uploader", "downloader"},

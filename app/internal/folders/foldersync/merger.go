@@ -21,7 +21,7 @@ type merger struct {
 	transfers *transferPool
 	batch     *batch
 	deletions *ownDeletions
-	closings  *closings
+	closings  closings
 
 	device       uint64
 	author       author

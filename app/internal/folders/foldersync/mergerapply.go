@@ -59,11 +59,8 @@ func (m *merger) download(ctx context.Context, l local, f fileState) (err error)
 	}
 
 	if l.isNew() {
-		if l.Privacy, err = privacyOf(m.log.index, head); err != nil {
+		if l, err = m.withNewRights(l, head); err != nil {
 			return err
-		}
-		if !m.tree.former[l.Path].isFile() { // or the mode is that of the user's file
-			l.withheld = l.Privacy.mask()
 		}
 	}
 

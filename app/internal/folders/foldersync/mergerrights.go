@@ -1,7 +1,6 @@
 package foldersync
 
 import (
-	"cmp"
 	"io/fs"
 	"path"
 	"runtime"
@@ -67,11 +66,18 @@ func (m *merger) applyRights(l local, f fileState) (local, error) {
 		return l, nil
 	case isNewCopy:
 		return m.closeConflictCopy(l)
-	case f.hasApplied() || f.head.Kind != l.Kind:
+	}
+
+	// A path that was renamed here still follows the head of its old name.
+	source := f
+	if f.newer(l.Kind).Kind != l.Kind && len(m.renames.oldRights.behind) > 0 {
+		source = m.renames.oldRights.behind[m.tree.identify(l.location)]
+	}
+	if source.hasApplied() || source.head.Kind != l.Kind {
 		return l, nil
 	}
 
-	l, author, err := m.planModeChange(l, f, f.head)
+	l, author, err := m.planModeChange(l, source, source.head)
 	mode := l.modeChange.apply(l.info.Mode())
 	if err != nil || mode == l.info.Mode() {
 		return l, err
@@ -108,31 +114,13 @@ func (m *merger) planModeChange(l local, f fileState, head record) (_ local, aut
 		return l, "", nil
 	}
 
-	level := head.Privacy
-	if level == privacyUnknown && f.base.Privacy != privacyUnknown {
-		if level, err = lastPrivacy(m.log.index, head); err != nil {
-			return l, "", err
-		}
+	c, err := readChmods(m.log.index, l, f, head)
+	if err != nil {
+		return l, "", err
 	}
 
-	var c chmods
-	mayClose := level.exceeds(l.access) || level.exceeds(f.access)
-	mayOpen := level.restrict(l.withheld) != 0
-	if mayClose || mayOpen {
-		if c, err = readChmods(m.log.index, f, head); err != nil {
-			return l, "", err
-		}
-	}
-
-	// A rename keeps the level. So a stricter level at a new name is that of a chmod, or of another original.
-	becomesPrivate := level == private && f.base.Privacy != private
-	isStricterName := head.Path != l.Path && mayClose && level.exceeds(c.oldLevel)
-	if (becomesPrivate || isStricterName) && level.exceeds(c.closedTo) {
-		c.closedTo = level
-		c.author = head.Computer
-	}
-	if c.closedTo.exceeds(level) {
-		c.closedTo = level
+	if c.unseen != privacyUnknown && !l.isPending() {
+		l.change = closingMarks[c.unseen]
 	}
 
 	switch {
@@ -146,7 +134,7 @@ func (m *merger) planModeChange(l local, f fileState, head record) (_ local, aut
 		l.change = f.unloggedRights().change
 		l.taken = f.taken
 	case c.openedTo != privacyUnknown:
-		released := level.orStricter(c.openedTo).restrict(l.withheld)
+		released := c.openedTo.restrict(l.withheld)
 		l.modeChange.grant = released &^ m.tree.creationMask(path.Dir(l.disk))
 		l.withheld &^= released
 	}
@@ -155,48 +143,18 @@ func (m *merger) planModeChange(l local, f fileState, head record) (_ local, aut
 	return l, c.author, nil
 }
 
-// chmods is the sum of the marks that a copy has not followed yet.
-type chmods struct {
-	closedTo, openedTo privacy
-	author             string  // of closedTo
-	oldLevel           privacy // the last level of the copy's own path
-}
-
-// readChmods reads the marks between the base and the head of f, and those of next if that is at a new name.
-func readChmods(x *index, f fileState, next record) (c chmods, err error) {
-	read := func(base, head record) error {
-		return x.versions(head.Path, func(v record, _ uint64) error {
-			switch {
-			case !head.Vector.includes(v.Vector) || base.Vector.includes(v.Vector):
-			case v.Privacy.isMark():
-				c.add(v)
-			case v.Path == f.head.Path:
-				c.oldLevel = cmp.Or(v.Privacy, c.oldLevel)
-			}
-			return nil
-		})
+// withNewRights completes l, a free path, with the privacy and the rights with which head arrives there.
+func (m *merger) withNewRights(l local, head record) (_ local, err error) {
+	l.Privacy, err = privacyOf(m.log.index, head)
+	if err != nil || !l.Privacy.exceeds(public) {
+		return l, err
 	}
 
-	c.oldLevel = f.base.Privacy
-	if err := read(f.base, f.head); err != nil || next.Path == f.head.Path {
-		return c, err
+	if !m.tree.former[l.Path].isFile() { // or the mode is that of the user's file
+		l.withheld = l.Privacy.mask()
 	}
-	err = read(record{}, next)
-	return c, err
-}
-
-func (c *chmods) add(mark record) {
-	level := mark.Privacy.level()
-	switch {
-	case mark.Privacy.opens():
-		c.openedTo = level
-		if c.closedTo.exceeds(level) {
-			c.closedTo = level
-		}
-	case level.exceeds(c.closedTo):
-		c.closedTo = level
-		c.author = mark.Computer
-	}
+	l.taken, err = loggedRestriction(m.log.index, head, m.device) // the path may have been left off
+	return l, err
 }
 
 // inheritRights returns l, a free path for head, with the rights of the copy that head renames.

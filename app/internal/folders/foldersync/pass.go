@@ -212,7 +212,7 @@ func (p *pass) newRound(t *tree, pulledBefore uint64) *round {
 	}
 	m := &merger{
 		log: p.log, tree: t, ignore: &f.ignore, disk: &f.disk, queue: q, renames: renames,
-		uploads: p.uploads, downloads: downloads, transfers: f.transfers, batch: b, deletions: &f.deletions, closings: &f.closings,
+		uploads: p.uploads, downloads: downloads, transfers: f.transfers, batch: b, deletions: &f.deletions, closings: f.closings,
 		metered: order.metered, attempts: p.attempts,
 		device: f.marker.Device, author: author{computer: p.computerName, run: f.runID}, foundAt: time.Now().Unix(),
 		pulledBefore: pulledBefore, joinPosition: f.joinPosition(), lastReset: f.lastReset,

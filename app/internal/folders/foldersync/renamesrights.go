@@ -5,6 +5,8 @@ package foldersync
 type oldRights struct {
 	byInode   map[inodeID]oldName
 	byContent map[hash]oldName // for a disk on which inodes change
+
+	behind map[inodeID]fileState // the paths with a new head, which may report a chmod
 }
 
 type oldName struct {
@@ -13,21 +15,27 @@ type oldName struct {
 }
 
 func (o *oldRights) add(f fileState) {
-	isOpen := f.access == public && !f.base.Privacy.exceeds(public)
-	if isOpen && f.change == privacyUnknown || f.base.Kind == kindNone {
-		return
-	}
-
 	if o.byInode == nil {
 		o.byInode = make(map[inodeID]oldName)
 		o.byContent = make(map[hash]oldName)
+		o.behind = make(map[inodeID]fileState)
+	}
+
+	if f.base.Kind == kindNone {
+		return
+	}
+	if !f.hasApplied() {
+		o.behind[f.inode] = f
+	}
+
+	isOpen := f.access == public && !f.base.Privacy.exceeds(public)
+	if isOpen && f.change == privacyUnknown {
+		return
 	}
 
 	old := oldName{level: f.base.Privacy, rights: f.unloggedRights()}
 	old.rights.isSent = false
-	if f.inode != inodeUnknown {
-		o.byInode[f.inode] = old
-	}
+	o.byInode[f.inode] = old
 	if len(f.base.Chunks) > 0 {
 		o.byContent[f.base.contentID()] = old
 	}

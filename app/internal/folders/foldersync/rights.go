@@ -100,3 +100,27 @@ func (c modeChange) apply(mode fs.FileMode) fs.FileMode {
 	granted := c.grant & (owner>>3 | owner>>6)
 	return c.limit.restrict(mode | granted)
 }
+
+// loggedRestriction returns what the log shows that device has restricted of the path of last. It
+// stands in for [rights.taken] if no row has that, and takes a rename for a restriction.
+func loggedRestriction(x *index, last record, device uint64) (taken fs.FileMode, err error) {
+	if !last.Privacy.exceeds(public) || last.Vector[device] == 0 {
+		return 0, nil
+	}
+
+	var previous record
+	err = x.versions(last.Path, func(v record, _ uint64) error {
+		if !last.Vector.includes(v.Vector) {
+			return nil
+		}
+
+		mask := v.Privacy.level().mask()
+		if v.Vector[device] > previous.Vector[device] {
+			taken |= mask &^ previous.Privacy.level().mask()
+		}
+		taken &= mask
+		previous = v
+		return nil
+	})
+	return taken, err
+}

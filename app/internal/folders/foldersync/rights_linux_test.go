@@ -167,6 +167,57 @@ func TestOwnRestrictionNeverOpens(t *testing.T) {
 	wantSettled(a, b, c)
 }
 
+func TestRenameFollowsChmodOfOldName(t *testing.T) {
+	t.Parallel()
+	w, a, b := pair(t, files{"d/f": "0", "f": "1"})
+	a.chmod(modes{"d": 0o700, "f": 0o640})
+	syncAll(a)
+
+	b.rename("d", "e")
+	b.rename("f", "g")
+	syncAll(b)
+	want := modes{"e": 0o700, "g": 0o640}
+	wantModes(want, b, w.joined("c"))
+
+	syncAll(a, b)
+	wantModes(want, a)
+	a.chmod(modes{"e": 0o755, "g": 0o644})
+	syncAll(a, b)
+	wantModes(modes{"e": 0o755, "g": 0o644}, b)
+}
+
+// Release 0.13 sends such a rename, and so does a computer whose sync races with the chmod.
+func TestChmodIsRepeatedAfterOpenRename(t *testing.T) {
+	t.Parallel()
+	_, a, b := pair(t, files{"f": "1"})
+	a.chmod(modes{"f": 0o640})
+	syncAll(a)
+
+	f, err := a.db.file("f")
+	check(t, err)
+	a.pushWithPrivacy("f", "g", public)
+	a.push(entryIn(a.db.format(), record{Path: "f", Vector: successor(f.head.Vector, nil, 1)}))
+	syncAll(b, a, b)
+	wantModes(modes{"g": 0o640}, a, b)
+	wantSettled(a, b)
+}
+
+func TestLeftOffDirectoryOpensAfterReturn(t *testing.T) {
+	t.Parallel()
+	_, a, b := pair(t, files{"d/f": "0"})
+	a.chmod(modes{"d/f": 0o640})
+	syncAll(a, b)
+	a.leaveOff(nil, "d")
+	syncAll(a)
+	check(t, a.BringBack([]string{"d"}))
+	syncAll(a)
+	wantModes(modes{"d/f": 0o640}, a, b)
+
+	a.chmod(modes{"d/f": 0o644})
+	syncAll(a, b)
+	wantModes(modes{"d/f": 0o644}, b)
+}
+
 func TestChmodSurvivesKillsAndRaces(t *testing.T) {
 	t.Parallel()
 	for n := 1; n <= 4; n++ {
@@ -296,7 +347,7 @@ func TestFolderNamesComputerThatHasClosed(t *testing.T) {
 		t.Errorf("the author says %q", got)
 	}
 
-	want := `Other accounts have lost their access to "d" and 1 more path because of a change on a; a chmod there undoes that`
+	want := `Other accounts have lost their access to "d" and more because of a change on a; to undo that, run chmod there or here`
 	if got := b.mustSync().Closed; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
@@ -322,4 +373,8 @@ func TestCopyOfAnotherAccountIsReportedAsOpen(t *testing.T) {
 		t.Errorf("the folder says %q", got)
 	}
 	wantModes(modes{"edited": 0o640, "same": 0o644}, b)
+
+	a.apply(files{"same": "another secret"})
+	syncAll(a, b)
+	wantModes(modes{"same": 0o640}, b)
 }

@@ -42,15 +42,11 @@ func (s *scanner) identify(name string, device uint64) (fileState, error) {
 		return f, err
 	}
 
-	if f.base.Privacy.exceeds(public) {
-		isOwn, err := hasRestricted(s.log.index, f.base, device)
-		if err != nil {
-			return f, err
-		}
-		if isOwn {
-			f.taken = f.base.Privacy.mask() & f.access.mask()
-		}
+	taken, err := loggedRestriction(s.log.index, f.base, device)
+	if err != nil {
+		return f, err
 	}
+	f.taken |= taken & f.access.mask()
 
 	f.inode = inodeUnknown
 	l, _ := s.tree.stat(name) // its merge reports a failure
@@ -63,20 +59,4 @@ func (s *scanner) identify(name string, device uint64) (fileState, error) {
 		f.rights = f.assume(l.access, f.base.Privacy)
 	}
 	return f, nil
-}
-
-// hasRestricted reports whether device has made the version with which a path got the privacy of base.
-func hasRestricted(x *index, base record, device uint64) (isOwn bool, err error) {
-	var previous record
-	err = x.versions(base.Path, func(v record, _ uint64) error {
-		if !base.Vector.includes(v.Vector) {
-			return nil
-		}
-		if v.Privacy.level() != previous.Privacy.level() {
-			isOwn = v.Vector[device] > previous.Vector[device]
-		}
-		previous = v
-		return nil
-	})
-	return isOwn, err
 }
