@@ -196,7 +196,7 @@ func (f *filler) write(e extent, data []byte) {
 	case len(data) != int(e.size):
 		s.err = errInvalidVersion
 	default:
-		s.err = writeSparse(f.file, e, data)
+		s.err = f.writeChunk(e, data)
 		if len(data) >= minChunk2 {
 			startWriteback(f.file, e.offset, int64(len(data)))
 		}
@@ -209,11 +209,37 @@ func (f *filler) write(e extent, data []byte) {
 	f.advance(int64(e.size))
 }
 
+// writeChunk writes a chunk to the current file. On a file system that is not trusted, it reads a
+// chunk with holes back, and fills holes that are not zeros.
+func (f *filler) writeChunk(e extent, data []byte) error {
+	trusted := f.tree.isTrusted(e.file.temp)
+	hasHoles, err := writeSparse(f.file, e, data, e.isLast || !trusted)
+	if err != nil || trusted || !hasHoles || f.readsBack(e, data) {
+		return err
+	}
+
+	_, err = f.file.WriteAt(data, e.offset)
+	return err
+}
+
+// readsBack reports whether a temporary file has data at e.
+func (f *filler) readsBack(e extent, data []byte) bool {
+	file, err := f.tree.root.Open(e.file.temp)
+	if err != nil {
+		return false
+	}
+	defer file.Close()
+
+	found := make([]byte, len(data))
+	_, err = file.ReadAt(found, e.offset)
+	return err == nil && bytes.Equal(found, data)
+}
+
 // writeSparse writes a chunk, but leaves holes for blocks of zeros, so that a sparse file stays
-// sparse. It always writes the last byte of a file, which sets the size.
-func writeSparse(file *os.File, e extent, data []byte) error {
+// sparse. With extend, it always writes the last byte, so that the file reaches the chunk's end.
+func writeSparse(file *os.File, e extent, data []byte, extend bool) (hasHoles bool, err error) {
 	end := len(data)
-	if e.isLast {
+	if extend {
 		end--
 	}
 
@@ -225,13 +251,13 @@ func writeSparse(file *os.File, e extent, data []byte) error {
 		}
 
 		if _, err := file.WriteAt(data[start:i], e.offset+int64(start)); err != nil {
-			return err
+			return false, err
 		}
 		start = i + len(block)
 	}
 
-	_, err := file.WriteAt(data[start:], e.offset+int64(start))
-	return err
+	_, err = file.WriteAt(data[start:], e.offset+int64(start))
+	return start > 0, err
 }
 
 // open makes s the current file, unless it has failed.

@@ -21,6 +21,10 @@ func startWriteback(*os.File, int64, int64) {}
 
 func isMountRoot(string) bool { return false }
 
+func isTrustedType(stat *unix.Statfs_t) bool {
+	return unix.ByteSliceToString(stat.Fstypename[:]) == "apfs"
+}
+
 func renameAt(fromDir int, from string, toDir int, to string, mode renameMode) error {
 	if mode == renameExchange {
 		return unix.RenameatxNp(fromDir, from, toDir, to, unix.RENAME_SWAP)

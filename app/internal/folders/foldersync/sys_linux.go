@@ -37,6 +37,19 @@ func startWriteback(file *os.File, offset, length int64) {
 	_ = unix.SyncFileRange(int(file.Fd()), offset, length, unix.SYNC_FILE_RANGE_WRITE)
 }
 
+// isTrustedType lists the file systems for [tree.isTrusted]. FAT before Linux 6.0 and ZFS before 2.2
+// refuse an exchange. All FUSE drivers share one type, so none is listed.
+func isTrustedType(stat *unix.Statfs_t) bool {
+	const zfs = 0x2fc12fc1
+
+	switch uint32(stat.Type) {
+	case unix.EXT4_SUPER_MAGIC, unix.XFS_SUPER_MAGIC, unix.BTRFS_SUPER_MAGIC, unix.F2FS_SUPER_MAGIC, unix.BCACHEFS_SUPER_MAGIC,
+		unix.TMPFS_MAGIC, unix.OVERLAYFS_SUPER_MAGIC, unix.MSDOS_SUPER_MAGIC, zfs:
+		return true
+	}
+	return false
+}
+
 func renameAt(fromDir int, from string, toDir int, to string, mode renameMode) error {
 	if mode == renameExchange {
 		return unix.Renameat2(fromDir, from, toDir, to, unix.RENAME_EXCHANGE)

@@ -28,6 +28,7 @@ type tree struct {
 	former         map[string]location // by path: a file under another name whose metadata a new file takes
 	mounts         map[string]bool     // the remembered mount points on disk; true once found unmounted
 	newMounts      map[string]bool     // the other mount points that have been listed
+	trusted        map[string]bool     // the results of isTrusted, by the directory on disk
 	hashed         int64               // bytes that split has read
 	splitter       splitter
 	flusher        *flusher         // nil except on macOS
@@ -66,7 +67,7 @@ func openTree(dir string, maxFileSize int64, chunking func(size int64) (format, 
 	return &tree{
 		root: root, rootFileSystem: fileSystemID(info), maxFileSize: maxFileSize, chunking: chunking, flusher: newFlusher(),
 		dirs: make(map[string]*directory), changed: make(map[string]bool), former: make(map[string]location),
-		mounts: make(map[string]bool), newMounts: make(map[string]bool),
+		mounts: make(map[string]bool), newMounts: make(map[string]bool), trusted: make(map[string]bool),
 		renameAs: renameAs, afterCheck: func(string) {},
 	}, nil
 }

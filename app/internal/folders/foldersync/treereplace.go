@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"os"
 	"path"
 	"slices"
 	"syscall"
@@ -17,6 +18,10 @@ import (
 // A program can save a file between the last check and the rename or removal, because no file system
 // has a conditional rename. So the old file first becomes a spare, with a temporary name under which
 // no program looks for it. The spare is deleted only if it is still unchanged and closed.
+//
+// A driver can ignore the flags of a rename and report success. An exchange then overwrites one of
+// the two files. So only known file systems are trusted with flags, and a name is deleted only after
+// its successor has been seen.
 
 // renameMode selects a kind of rename that not every file system has.
 type renameMode int
@@ -28,6 +33,28 @@ const (
 
 func isUnsupported(err error) bool { return isAny(err, errors.ErrUnsupported, syscall.EINVAL) }
 
+// isTrusted reports whether the directory of a path on disk is on a file system that is known to obey
+// or refuse the flags of a rename, and to fill holes with zeros.
+func (t *tree) isTrusted(disk string) bool {
+	dir := path.Dir(disk)
+	trusted, known := t.trusted[dir]
+	if !known {
+		trusted = isTrustedDir(t.root, dir)
+		t.trusted[dir] = trusted
+	}
+	return trusted
+}
+
+// holds reports whether a path on disk has the file that want describes under another name. FUSE
+// drivers may number each name's inode differently.
+func (t *tree) holds(disk string, want fs.FileInfo) bool {
+	info, err := t.root.Lstat(disk)
+	if err != nil || info.Mode().Type() != want.Mode().Type() {
+		return false
+	}
+	return os.SameFile(info, want) || info.Size() == want.Size() && info.ModTime().Equal(want.ModTime())
+}
+
 // replace renames from to the path of target, which the caller has just checked. A save since that
 // check becomes a conflict copy. If the path was free and is taken now, replace fails with errChanged.
 func (t *tree) replace(from string, target local) error {
@@ -38,13 +65,22 @@ func (t *tree) replace(from string, target local) error {
 		return t.renameToFree(from, target.disk)
 	}
 
+	arriving, err := t.root.Lstat(from)
+	if err != nil {
+		return err
+	}
+
 	spare := tempName(target.disk)
 	release := holdTemp(spare)
 
-	spare, err := t.renameOver(from, target, spare)
+	spare, err = t.renameOver(from, target, spare)
 	if spare == "" {
 		release()
 		return err
+	}
+
+	if !t.holds(target.disk, arriving) {
+		return t.putBack(target, spare, release)
 	}
 
 	if !t.wasSaved(target, spare) {
@@ -68,8 +104,11 @@ func (t *tree) replace(from string, target local) error {
 // renameOver renames from over target, and tries to keep the old file at spare. It returns the
 // path of that file, or "" after a failure and if the file system cannot keep the file.
 func (t *tree) renameOver(from string, target local, spare string) (string, error) {
-	// In this order, a watcher's last event for the target is the arrival of a file.
-	err := t.renameAs(t.root, target.disk, from, renameExchange)
+	err := errors.ErrUnsupported
+	if t.isTrusted(target.disk) {
+		// In this order, a watcher's last event for the target is the arrival of a file.
+		err = t.renameAs(t.root, target.disk, from, renameExchange)
+	}
 	if err == nil {
 		if t.root.Rename(from, spare) != nil { // a full disk may have no room for the name
 			spare = from
@@ -94,22 +133,50 @@ func (t *tree) renameOver(from string, target local, spare string) (string, erro
 
 // renameToFree is like a rename, but fails with errChanged if the new name is taken.
 func (t *tree) renameToFree(from, to string) error {
-	err := t.renameAs(t.root, from, to, renameExclusive)
-	if err == nil {
+	if t.isTrusted(to) && t.renameAs(t.root, from, to, renameExclusive) == nil {
 		return nil
 	}
 
 	// A user's file takes no link, because the removal could delete a save.
-	if isUnsupported(err) && isReserved(path.Base(from)) && t.root.Link(from, to) == nil {
-		_ = t.root.Remove(from) // a later scan deletes a leftover
-		return nil
+	if isReserved(path.Base(from)) {
+		err := t.moveByLink(from, to)
+		if err == nil {
+			return nil
+		}
+		if errors.Is(err, fs.ErrExist) {
+			return errChanged
+		}
 	}
 
-	_, missing := t.root.Lstat(to)
-	if missing == nil || errors.Is(err, fs.ErrExist) {
+	if _, err := t.root.Lstat(to); err == nil {
+		return errChanged
+	}
+
+	// Even if the driver ignores the flag, the kernel refuses a name that a program here has just taken.
+	switch err := t.renameAs(t.root, from, to, renameExclusive); {
+	case err == nil:
+		return nil
+	case errors.Is(err, fs.ErrExist):
 		return errChanged
 	}
 	return t.root.Rename(from, to)
+}
+
+// moveByLink renames a temporary file with a hard link, which fails if the new name is taken.
+func (t *tree) moveByLink(from, to string) error {
+	info, err := t.root.Lstat(from)
+	if err != nil {
+		return err
+	}
+	if err := t.root.Link(from, to); err != nil {
+		return err
+	}
+	if !t.holds(to, info) {
+		return errChanged
+	}
+
+	_ = t.root.Remove(from) // a later scan deletes a leftover
+	return nil
 }
 
 // unlink deletes a file that the caller has just checked. After a save since that check, it puts
@@ -132,7 +199,12 @@ func (t *tree) unlink(l local) error {
 		release()
 		return nil
 	}
+	return t.putBack(l, spare, release)
+}
 
+// putBack gives spare the name of l again, or else makes it a conflict copy. It then calls release,
+// and fails with errChanged.
+func (t *tree) putBack(l local, spare string, release func()) error {
 	if t.renameToFree(spare, l.disk) != nil {
 		if err := t.keepSpare(l, spare); err != nil {
 			return err // the spare stays held

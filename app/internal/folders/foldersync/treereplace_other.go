@@ -7,4 +7,6 @@ import (
 	"os"
 )
 
+func isTrustedDir(*os.Root, string) bool { return false }
+
 func renameAs(*os.Root, string, string, renameMode) error { return errors.ErrUnsupported }

@@ -154,3 +154,24 @@ func TestTwoSavesDuringDeletionAreKept(t *testing.T) {
 	wantError(t, r.disk.unlink(r.checked), errChanged)
 	wantFiles(files{"f": "3", "f(b)": "2"}, r.machine)
 }
+
+func TestFalseExchangeDeletesNothing(t *testing.T) {
+	t.Parallel()
+	r, temp := newRacingTree(t, time.Hour)
+	r.disk.trusted["."] = true
+	r.disk.renameAs = func(root *os.Root, from, to string, _ renameMode) error { return root.Rename(from, to) }
+
+	wantError(t, r.disk.replace(temp, r.checked), errChanged)
+	wantFiles(files{"f": "1"}, r.machine)
+}
+
+func TestUnknownFileSystemIsNotAskedToExchange(t *testing.T) {
+	t.Parallel()
+	r, temp := newRacingTree(t, time.Hour)
+	r.disk.trusted["."] = false
+	r.disk.renameAs = func(root *os.Root, from, to string, _ renameMode) error { return root.Rename(from, to) }
+
+	wantError(t, r.disk.replace(temp, r.checked.removed()), errChanged)
+	check(t, r.disk.replace(temp, r.checked))
+	wantFiles(files{"f": "new"}, r.machine)
+}

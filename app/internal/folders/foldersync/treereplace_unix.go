@@ -6,7 +6,22 @@ import (
 	"os"
 	"path"
 	"syscall"
+
+	"golang.org/x/sys/unix"
 )
+
+// isTrustedDir is [tree.isTrusted] for a directory, without the cache.
+func isTrustedDir(root *os.Root, disk string) bool {
+	dir, err := root.OpenFile(disk, os.O_RDONLY|syscall.O_DIRECTORY, 0)
+	if err != nil {
+		return false
+	}
+	defer dir.Close()
+
+	var stat unix.Statfs_t
+	err = unix.Fstatfs(int(dir.Fd()), &stat)
+	return err == nil && isTrustedType(&stat)
+}
 
 // renameAs is like [os.Root.Rename] with a mode.
 func renameAs(root *os.Root, from, to string, mode renameMode) error {

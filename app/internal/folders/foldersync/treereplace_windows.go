@@ -8,6 +8,9 @@ import (
 	"golang.org/x/sys/windows"
 )
 
+// isTrustedDir reports true, because renameAs needs no flag: a plain move replaces nothing on Windows.
+func isTrustedDir(*os.Root, string) bool { return true }
+
 // renameAs is like [os.Root.Rename] with a mode. Windows has no exchange.
 func renameAs(root *os.Root, from, to string, mode renameMode) error {
 	fromName, err := windows.UTF16PtrFromString(filepath.Join(root.Name(), from))
