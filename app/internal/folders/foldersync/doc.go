@@ -37,6 +37,9 @@
 // To leave a directory off is to exclude it on this computer only. An eviction deletes its files
 // here, after reading them back from the relay. Custody is what the relay has of some content.
 //
+// A displaced file is another account's file that was replaced or deleted while a program may have had
+// it open. It stays in a hidden directory for a day, and a sweep makes it a conflict copy if it changes.
+//
 // A move copies the folder to a new stream with a new key, and ends the earlier stream. A reset
 // forgets the log after a move or a restore of the relay. A former head is a head from before the
 // reset that this computer cannot send from its own files, and a replay logs it again. A namesake

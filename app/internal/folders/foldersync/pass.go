@@ -119,11 +119,13 @@ func (p *pass) runRound(ctx context.Context) (again bool, err error) {
 		return false, err
 	}
 
+	freed := p.sweep(t)
+
 	// A canceled upload leaves announcements to send, and an unused download its file. What the
 	// round has replaced or deleted may have made room.
 	madeRoom := f.status.Received > received && len(f.queue.waiting) > 0 && !f.isBusy()
 	again = r.merger.pulled || p.uploads.pushed || len(f.queue.dirty) > 0
-	return again || r.scheduler.canceledAnyJob || unused || madeRoom, nil
+	return again || r.scheduler.canceledAnyJob || unused || madeRoom || freed, nil
 }
 
 // removeEnded drops the jobs that have ended. It reports whether the round has left the file of one unused.

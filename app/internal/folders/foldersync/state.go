@@ -162,6 +162,7 @@ func Forget(data, dir string) error {
 		if err := returnKeptRules(state, dir); err != nil {
 			return errors.Join(fmt.Errorf("keep the rules of a missing ignore file: %w", err), lock.Unlock())
 		}
+		sweepAll(data, dir)
 		markerErr = os.Remove(filepath.Join(dir, markerName))
 	}
 
@@ -172,4 +173,12 @@ func Forget(data, dir string) error {
 	unlockErr := lock.Unlock()
 	stateErr := os.RemoveAll(state)
 	return errors.Join(markerErr, copyErr, unlockErr, stateErr)
+}
+
+// sweepAll leaves no displaced file in a folder that no sync will sweep again. After a failure, the files stay.
+func sweepAll(data, dir string) {
+	_ = withTree(data, dir, func(_ *index, t *tree) error {
+		t.sweep("", func(displacedFile) bool { return true }, func(string, error) {})
+		return t.syncDirs()
+	})
 }

@@ -5,6 +5,7 @@ import (
 	"path"
 	"strings"
 	"sync"
+	"time"
 )
 
 // parkedName is the name of a partial download within the directory in which it is parked.
@@ -23,7 +24,7 @@ func holdTemp(disk string) (release func()) {
 
 // isLeftover reports whether a base name is that of a temporary file that this process does not hold.
 func isLeftover(name string) bool {
-	if !strings.HasPrefix(name, tempPrefix) {
+	if !strings.HasPrefix(name, tempPrefix) || name == displacedDir {
 		return false
 	}
 	_, held := heldTemps.Load(name)
@@ -34,6 +35,7 @@ func isLeftover(name string) bool {
 type temps struct {
 	parts   map[string]bool // partial downloads by their path on disk; true if no job writes it
 	cleaned bool            // no others are left over
+	swept   time.Time       // when the displaced files were last checked
 }
 
 // partKey returns the part of the name of a partial download that identifies its content.

@@ -30,10 +30,11 @@ type tree struct {
 	newMounts      map[string]bool     // the other mount points that have been listed
 	trusted        map[string]bool     // the results of isTrusted, by the directory on disk
 	hashed         int64               // bytes that split has read
+	displacedRoom  int64               // bytes that the tree may still displace
 	splitter       splitter
 	flusher        *flusher         // nil except on macOS
 	writers        procinfo.Writers //nolint:unused // only macOS needs a snapshot of the open files
-	kept           []string         // the conflict copies from keepSpare, which no scan has seen
+	kept           []string         // the conflict copies from keepSpare and their new parents, which no scan has seen
 
 	// Tests replace these.
 	renameAs   func(root *os.Root, from, to string, mode renameMode) error
@@ -68,7 +69,7 @@ func openTree(dir string, maxFileSize int64, chunking func(size int64) (format, 
 		root: root, rootFileSystem: fileSystemID(info), maxFileSize: maxFileSize, chunking: chunking, flusher: newFlusher(),
 		dirs: make(map[string]*directory), changed: make(map[string]bool), former: make(map[string]location),
 		mounts: make(map[string]bool), newMounts: make(map[string]bool), trusted: make(map[string]bool),
-		renameAs: renameAs, afterCheck: func(string) {},
+		displacedRoom: maxDisplaced, renameAs: renameAs, afterCheck: func(string) {},
 	}, nil
 }
 

@@ -8,3 +8,6 @@ func (t *tree) isOpenForWriting(at location) bool {
 	stat := at.info.Sys().(*syscall.Stat_t)
 	return t.writers.Has(uint32(stat.Dev), stat.Ino)
 }
+
+// hidesWriters reports whether a file belongs to another account, whose processes isOpenForWriting misses.
+func (*tree) hidesWriters(at location) bool { return !isOwn(at.info) }

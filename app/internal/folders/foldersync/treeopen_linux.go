@@ -18,11 +18,32 @@ func (t *tree) isOpenForWriting(at location) bool {
 	}
 	defer file.Close()
 
-	_, err = unix.FcntlInt(file.Fd(), unix.F_SETLEASE, unix.F_RDLCK)
+	return errors.Is(tryLease(file), unix.EAGAIN) && hasLocalLeases(file)
+}
+
+// hidesWriters reports whether isOpenForWriting cannot tell, because the file belongs to another account.
+// Even root may lack the right to a lease, as in a container.
+func (t *tree) hidesWriters(at location) bool {
+	if isOwn(at.info) {
+		return false
+	}
+
+	file, err := t.root.Open(at.disk)
+	if err != nil {
+		return false
+	}
+	defer file.Close()
+
+	return errors.Is(tryLease(file), unix.EACCES)
+}
+
+// tryLease takes a read lease, and gives it back.
+func tryLease(file *os.File) error {
+	_, err := unix.FcntlInt(file.Fd(), unix.F_SETLEASE, unix.F_RDLCK)
 	if err == nil {
 		_, _ = unix.FcntlInt(file.Fd(), unix.F_SETLEASE, unix.F_UNLCK) // closing is not enough during a fork
 	}
-	return errors.Is(err, unix.EAGAIN) && hasLocalLeases(file)
+	return err
 }
 
 // hasLocalLeases reports whether this kernel alone grants the leases of a file. NFS and SMB also

@@ -25,3 +25,6 @@ func (t *tree) isOpenForWriting(at location) bool {
 	}
 	return errors.Is(err, windows.ERROR_SHARING_VIOLATION)
 }
+
+// hidesWriters reports false, because isOpenForWriting sees the processes of all accounts.
+func (*tree) hidesWriters(location) bool { return false }

@@ -73,7 +73,8 @@ func (t *tree) replace(from string, target local) error {
 	spare := tempName(target.disk)
 	release := holdTemp(spare)
 
-	spare, err = t.renameOver(from, target, spare)
+	displaces := t.prepareDisplacing(target)
+	spare, err = t.renameOver(from, target, spare, displaces)
 	if spare == "" {
 		release()
 		return err
@@ -84,7 +85,7 @@ func (t *tree) replace(from string, target local) error {
 	}
 
 	if !t.wasSaved(target, spare) {
-		_ = t.root.Remove(spare) // a later scan deletes a leftover
+		t.dropSpare(target, spare, displaces)
 		release()
 		return nil
 	}
@@ -103,7 +104,7 @@ func (t *tree) replace(from string, target local) error {
 
 // renameOver renames from over target, and tries to keep the old file at spare. It returns the
 // path of that file, or "" after a failure and if the file system cannot keep the file.
-func (t *tree) renameOver(from string, target local, spare string) (string, error) {
+func (t *tree) renameOver(from string, target local, spare string, displaces bool) (string, error) {
 	err := errors.ErrUnsupported
 	if t.isTrusted(target.disk) {
 		// In this order, a watcher's last event for the target is the arrival of a file.
@@ -127,6 +128,12 @@ func (t *tree) renameOver(from string, target local, spare string) (string, erro
 
 	if err := t.checkStamp(target); err != nil { // the attempts have taken time
 		return "", err
+	}
+
+	// Linux may refuse a link to another account's file. The path is then free for an instant.
+	if displaces && isUnsupported(err) && t.root.Rename(target.disk, spare) == nil {
+		_ = t.renameToFree(from, target.disk) // replace looks whether the file has arrived
+		return spare, nil
 	}
 	return "", t.root.Rename(from, target.disk)
 }
@@ -182,6 +189,7 @@ func (t *tree) moveByLink(from, to string) error {
 // unlink deletes a file that the caller has just checked. After a save since that check, it puts
 // the file back and fails with errChanged.
 func (t *tree) unlink(l local) error {
+	displaces := t.prepareDisplacing(l)
 	t.afterCheck(l.Path)
 	spare := tempName(l.disk)
 	release := holdTemp(spare)
@@ -195,7 +203,7 @@ func (t *tree) unlink(l local) error {
 	}
 
 	if !t.wasSaved(l, spare) {
-		_ = t.root.Remove(spare) // a later scan deletes a leftover
+		t.dropSpare(l, spare, displaces)
 		release()
 		return nil
 	}
@@ -233,6 +241,14 @@ func (t *tree) wasSaved(l local, spare string) bool {
 	l.location = location{disk: spare, info: info}
 	chunks, err := t.split(l, nil)
 	return err != nil || !slices.Equal(chunks, l.Chunks)
+}
+
+// dropSpare displaces or deletes spare, which is the unchanged file l. A full disk, or a mount point
+// between the file and the folder's top, prevents displacing.
+func (t *tree) dropSpare(l local, spare string, displaces bool) {
+	if !displaces || t.displace(l, spare) != nil {
+		_ = t.root.Remove(spare) // a later scan deletes a leftover
+	}
 }
 
 // keepSpare turns spare into a conflict copy of l.

@@ -3,12 +3,18 @@
 package foldersync
 
 import (
+	"io/fs"
 	"os"
 	"path"
 	"syscall"
 
 	"golang.org/x/sys/unix"
 )
+
+// isOwn reports whether a path belongs to this process's account.
+func isOwn(info fs.FileInfo) bool { return info.Sys().(*syscall.Stat_t).Uid == uint32(os.Geteuid()) }
+
+func hasOtherLinks(info fs.FileInfo) bool { return info.Sys().(*syscall.Stat_t).Nlink > 1 }
 
 // isTrustedDir is [tree.isTrusted] for a directory, without the cache.
 func isTrustedDir(root *os.Root, disk string) bool {
