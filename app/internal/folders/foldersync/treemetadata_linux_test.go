@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"strings"
@@ -91,7 +92,9 @@ func TestMetadataWithoutPrivileges(t *testing.T) {
 
 	dropCapabilities(t)
 	syncAll(a, b)
-	wantFiles(want, b)
+	if got := userFiles(b); !maps.Equal(got, want) { // the other account's old file stays hidden for a day
+		t.Errorf("got %v, want %v", got, want)
+	}
 	for name, want := range map[string]string{"foreign": "644 0:0", "read-only": readOnly} {
 		if got := metadata(t, b.path(name)); got != want {
 			t.Errorf("%s has %s, want %s", name, got, want)
