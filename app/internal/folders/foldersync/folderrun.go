@@ -161,12 +161,19 @@ func (f *Folder) expandMarker(dirty map[string]bool) map[string]bool {
 func (f *Folder) wait(ctx context.Context, w *folderwatch.Watcher, retry <-chan time.Time) (map[string]bool, error) {
 	q := f.queue
 	nextScan := q.scanned.Add(w.ScanDelay(q.scanTime, q.idleTime()))
-	if f.removals.isWaiting() && f.removals.deadline().Before(nextScan) {
-		nextScan = f.removals.deadline()
-	}
 	if time.Now().After(nextScan) {
 		return everything(), nil
 	}
+
+	var released <-chan time.Time
+	if f.removals.isWaiting() {
+		remaining := time.Until(f.removals.deadline())
+		if remaining <= 0 {
+			return f.flushChanges(w), nil
+		}
+		released = time.After(remaining)
+	}
+
 	if f.hasBacklog() {
 		return f.changesSoFar(w), nil
 	}
@@ -215,6 +222,8 @@ func (f *Folder) wait(ctx context.Context, w *folderwatch.Watcher, retry <-chan 
 			return q.retries(), nil
 		case <-time.After(time.Until(nextScan)):
 			return everything(), nil
+		case <-released:
+			return f.flushChanges(w), nil
 		case changed := <-w.Changes():
 			dirty := f.expandMarker(changed)
 			if len(dirty) == 0 {
@@ -238,6 +247,14 @@ func (f *Folder) wait(ctx context.Context, w *folderwatch.Watcher, retry <-chan 
 			}
 		}
 	}
+}
+
+// flushChanges returns the paths to scan, so that the next round finds all removals until now.
+func (f *Folder) flushChanges(w *folderwatch.Watcher) map[string]bool {
+	f.queue.noteFlush(time.Now())
+	dirty := f.expandMarker(w.Flush())
+	maps.Copy(dirty, f.queue.takeGrowing())
+	return dirty
 }
 
 // changesSoFar returns the paths to scan between the rounds of a backlog.

@@ -45,6 +45,7 @@ type queue struct {
 	unsent   map[string]bool // directories that are left off; no watcher sees new files in their subdirectories
 	scanned  time.Time       // the end of the last full scan
 	scanTime time.Duration   // its duration
+	seen     time.Time       // earlier removals are in dirty, or a round has found them
 	changed  time.Time       // the end of the last pass that sent or received a change, or the start
 	merged   int             // paths in the last round
 
@@ -85,7 +86,11 @@ func (q *queue) rescanAll() { q.rescan(".") }
 func (q *queue) noteFullScan(start time.Time) {
 	q.scanned = time.Now()
 	q.scanTime = q.scanned.Sub(start)
+	q.seen = start
 }
+
+// noteFlush records that the watcher has reported all removals before start.
+func (q *queue) noteFlush(start time.Time) { q.seen = start }
 
 // noteChange records that a pass has just sent or received a change.
 func (q *queue) noteChange() { q.changed = time.Now() }

@@ -14,7 +14,7 @@ const (
 //
 // A program that deletes the whole folder removes one file after the other, and can stall for seconds.
 // The sync stops once the marker is gone, so the other computers keep the files whose deletions
-// still wait. Only a full scan ends the wait, because no event may have reported the latest removals.
+// still wait. The wait ends only once the latest removals are known, from the watcher or a full scan.
 type removals struct {
 	pause time.Duration // without a removal, which ends a series; 0 if no deletion waits
 
@@ -29,8 +29,8 @@ type removals struct {
 }
 
 // review decides whether the deletions of a round wait. bases are the bases of the removed paths,
-// including the paths that already wait. scanned is the start of the last full scan.
-func (r *removals) review(bases []record, scanned time.Time) {
+// including the paths that already wait. All removals before the time seen have been found.
+func (r *removals) review(bases []record, seen time.Time) {
 	now := time.Now()
 	if !r.isWaiting() {
 		r.waitStart = now
@@ -52,7 +52,7 @@ func (r *removals) review(bases []record, scanned time.Time) {
 	r.released = nil
 	switch {
 	case r.count < massRemovals:
-	case scanned.Before(r.deadline()):
+	case seen.Before(r.deadline()):
 		r.waiting = removed
 	default:
 		r.released = make(map[string]int64)
@@ -64,7 +64,7 @@ func (r *removals) review(bases []record, scanned time.Time) {
 
 func (r *removals) isWaiting() bool { return len(r.waiting) > 0 }
 
-// deadline returns the time from which a full scan ends the wait.
+// deadline returns the time from which the wait can end.
 func (r *removals) deadline() time.Time {
 	return r.waitStart.Add(min(r.last.Sub(r.waitStart)+r.pause, maxRemovalWait))
 }

@@ -149,7 +149,7 @@ func (r *round) reviewRemovals(missing []missingPath, s stuck) {
 	}
 
 	bases := r.renames.findRemoved(missing, s, r.removals.waiting)
-	r.removals.review(bases, r.queue.scanned.Add(-r.queue.scanTime))
+	r.removals.review(bases, r.queue.seen)
 }
 
 func (r *round) mergeAll(ctx context.Context, names []string, s stuck) error {

@@ -58,6 +58,7 @@ type Watcher struct {
 	checks  <-chan time.Time  // ticks when it is time to look for missed changes
 	stop    func()
 	changes chan map[string]bool
+	flushes chan struct{}
 	partial atomic.Bool // some directories are not watched
 	trusted atomic.Bool // the disk is local, and no check has failed
 	watched sync.Map    // the mode of each directory
@@ -73,7 +74,10 @@ func New(dir string, filter Filter) *Watcher {
 // startWatcher watches nothing on systems such as macOS, where fsnotify needs a descriptor for
 // every file.
 func startWatcher(dir string, filter Filter, system string, checks <-chan time.Time) *Watcher {
-	w := &Watcher{dir: dir, filter: filter, checks: checks, stop: func() {}, changes: make(chan map[string]bool)}
+	w := &Watcher{
+		dir: dir, filter: filter, checks: checks, stop: func() {},
+		changes: make(chan map[string]bool), flushes: make(chan struct{}),
+	}
 	w.root, _ = statDir(dir) // the first pass reports the error
 
 	canWatch := system == "linux" || system == "windows"
@@ -100,6 +104,29 @@ func statDir(name string) (fs.FileInfo, error) {
 // Changes delivers sets of changed paths. The paths are relative, with slashes and in NFC;
 // "." asks for a full scan.
 func (w *Watcher) Changes() <-chan map[string]bool { return w.changes }
+
+// Flush returns the changes that [Watcher.Changes] has not delivered yet, which may be none. It asks
+// for a full scan if events may be missing. Like Changes, it waits until the events pause.
+func (w *Watcher) Flush() map[string]bool {
+	everything := map[string]bool{".": true}
+	if !w.Trusted() {
+		return everything
+	}
+
+	failed := time.After(2 * maxDelay) // on Windows, the watch can end at any time
+	select {
+	case w.flushes <- struct{}{}:
+	case <-failed:
+		return everything
+	}
+
+	select {
+	case dirty := <-w.changes:
+		return dirty
+	case <-failed:
+		return everything
+	}
+}
 
 // Close stops watching.
 func (w *Watcher) Close() {
@@ -130,6 +157,9 @@ func (w *Watcher) Add(dir string) {
 
 // Partial reports whether some or all directories are not watched.
 func (w *Watcher) Partial() bool { return w.partial.Load() }
+
+// Trusted reports whether the disk is local and all directories are watched, so that each removal raises an event.
+func (w *Watcher) Trusted() bool { return w.trusted.Load() && !w.partial.Load() }
 
 // ScanDelay returns the time until the next full scan, given the duration of the last, and how long
 // the folder had been idle at its end.
@@ -204,6 +234,12 @@ func (w *Watcher) collect(events <-chan fsnotify.Event, lost <-chan error) {
 			elapsed := now.Round(0).Sub(checked)
 			checked = now
 			if !w.missedChanges(elapsed) {
+				continue
+			}
+		case <-w.flushes:
+			if !w.missedChanges(time.Now().Round(0).Sub(checked)) {
+				out = nil
+				settled = time.After(writePause) // the system may still hold events
 				continue
 			}
 		case _, ok := <-lost:

@@ -183,3 +183,19 @@ func TestScanAfterRemount(t *testing.T) {
 	wantScan(t, w)
 	wantScanDelay(t, w, time.Second, time.Minute)
 }
+
+func TestFlushAfterParentIsReplaced(t *testing.T) {
+	t.Parallel()
+	parent := filepath.Join(t.TempDir(), "parent")
+	dir := filepath.Join(parent, "folder")
+	check(t, os.MkdirAll(dir, 0o700))
+	w, _ := watchLocal(t, dir)
+
+	check(t, os.Rename(parent, parent+".old"))
+	check(t, os.MkdirAll(dir, 0o700))
+	for range 2 {
+		if got := w.Flush(); !got["."] {
+			t.Errorf("got %v, want a full scan", got)
+		}
+	}
+}
