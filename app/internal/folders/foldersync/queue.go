@@ -372,6 +372,25 @@ func (q *queue) takeGrowing() map[string]bool {
 // report records the problem of a path until the path is scanned again.
 func (q *queue) report(name string, err error) { q.problems[name] = err }
 
+// park forgets that the deletions of some paths have had to wait, so that no round retries them.
+func (q *queue) park(names map[string]bool) {
+	for name := range names {
+		if isAny(q.problems[name], errRemoving, errOccupied) {
+			delete(q.problems, name)
+		}
+	}
+}
+
+// unpark adds the deletions of some paths to the work, unless the round's scan has examined the paths.
+func (q *queue) unpark(names, dirty map[string]bool) {
+	for name := range names {
+		_, isWork := q.work[name]
+		if !isWork && !covers(dirty, name) {
+			q.addWork(name, task{deletion: true, late: true})
+		}
+	}
+}
+
 // retryProblems forgets the problems that each round examines again.
 func (q *queue) retryProblems() {
 	for name, err := range q.problems {

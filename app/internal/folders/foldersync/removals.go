@@ -22,6 +22,7 @@ type removals struct {
 	last      time.Time // when a round found the last of them
 	waitStart time.Time
 	waiting   map[string]bool // the paths whose deletions wait
+	parked    parkedDeletions // describes those paths
 
 	// released holds the sync times of the deletions whose wait this round ends, by path. They date from
 	// the start of the wait, so that the history shows one change, and one undo brings all files back.

@@ -1,6 +1,9 @@
 package foldersync
 
 import (
+	"maps"
+	"os"
+	"path/filepath"
 	"testing"
 	"time"
 
@@ -41,5 +44,104 @@ func TestWatcherEndsTheWaitWithoutAFullScan(t *testing.T) {
 	wantFiles(files{}, b)
 	if !a.queue.scanned.Equal(scanned) {
 		t.Error("the whole folder was scanned")
+	}
+}
+
+// mostMerged returns the largest number of paths that a round of a pass merges.
+func (c *machine) mostMerged(dirty ...string) (most int) {
+	c.crashPoint = func() { most = max(most, c.queue.merged) }
+	c.queue.resetMerged()
+	c.pass(dirty...)
+	return max(most, c.queue.merged)
+}
+
+func TestOtherChangesExamineNoWaitingDeletion(t *testing.T) {
+	t.Parallel()
+	want := distinctFiles("d", 2*massRemovals)
+	want["note"] = "1"
+	a, b := delayingPair(t, want)
+	a.apply(files{"d": gone})
+	a.pass("d")
+
+	// The files have the size of the deleted files.
+	changes := files{"note": "xx", "new": "yy", "received": "zz"}
+	a.apply(files{"note": "xx", "new": "yy"})
+	for _, name := range []string{"note", "new"} {
+		check(t, os.Chtimes(a.path(name), time.Time{}, time.Unix(1e9, 0)))
+	}
+	b.apply(files{"received": "zz"})
+	b.mustSync()
+	if got := a.mostMerged("note", "new"); got > len(changes) {
+		t.Errorf("a round has merged %d paths, want at most %d", got, len(changes))
+	}
+
+	maps.Copy(want, changes)
+	syncAll(b)
+	wantFiles(want, b)
+
+	a.endWait()
+	syncAll(b)
+	wantFiles(changes, a, b)
+}
+
+// endWait sends the deletions that wait, without a scan.
+func (c *machine) endWait() {
+	c.removals.pause = time.Nanosecond
+	c.queue.noteFlush(c.removals.deadline())
+	c.pass()
+}
+
+func TestRelatedChangesExamineWaitingDeletions(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		change func(a, b *machine, outside string)
+		dirty  []string
+		want   files // apart from the files in "waits"
+	}{
+		"the directory returns": {
+			change: func(a, _ *machine, outside string) { check(a.t, os.Rename(outside, a.path("d"))) },
+			dirty:  []string{"d"},
+			want:   files{"d/f": "1"},
+		},
+		"the file returns under a new name": {
+			change: func(a, _ *machine, outside string) { check(a.t, os.Rename(filepath.Join(outside, "f"), a.path("new"))) },
+			dirty:  []string{"new"},
+			want:   files{"d": emptyDir, "new": "1"},
+		},
+		"a name in another case appears": {
+			change: func(a, _ *machine, _ string) { a.apply(files{"D/other": "2"}) },
+			dirty:  []string{"D"},
+			want:   files{"D/other": "2"},
+		},
+		"an edit arrives": {
+			change: func(_, b *machine, _ string) {
+				b.apply(files{"d/f": "edited"})
+				b.mustSync()
+			},
+			want: files{"d/f": "edited"},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			initial := distinctFiles("waits", massRemovals)
+			initial["d/f"] = "1"
+			a, b := delayingPair(t, initial)
+			outside := filepath.Join(t.TempDir(), "d")
+			check(t, os.Rename(a.path("d"), outside))
+			a.apply(files{"waits": gone})
+			a.pass("d", "waits")
+
+			c.change(a, b, outside)
+			a.pass(c.dirty...)
+			want := distinctFiles("waits", massRemovals)
+			maps.Copy(want, c.want)
+			syncAll(b)
+			wantFiles(want, b)
+
+			a.endWait()
+			syncAll(b)
+			delete(c.want, "d")
+			wantFiles(c.want, a, b)
+		})
 	}
 }

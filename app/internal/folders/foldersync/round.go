@@ -28,6 +28,7 @@ type round struct {
 
 	awaitedRenames map[string]string // new names for which deletions wait, by the old names
 	committing     []string          // the merged files, which are done after the commit
+	leavesParked   bool              // the round does not examine the deletions that wait in removals
 }
 
 func (r *round) run(ctx context.Context) error {
@@ -93,6 +94,11 @@ func (r *round) plan(ctx context.Context) (early, late []string, err error) {
 		return nil, nil, err
 	}
 
+	r.leavesParked = r.canLeaveParked(dirty)
+	if !r.leavesParked {
+		r.queue.unpark(r.removals.waiting, dirty)
+	}
+
 	if err := r.former.admit(r.scanner.withheld, dirty["."]); err != nil {
 		return nil, nil, err
 	}
@@ -110,9 +116,26 @@ func (r *round) plan(ctx context.Context) (early, late []string, err error) {
 	return early, late, err
 }
 
+// canLeaveParked reports whether deletions wait, and nothing in the round can change that.
+func (r *round) canLeaveParked(dirty map[string]bool) bool {
+	if !r.removals.isWaiting() || !r.queue.seen.Before(r.removals.deadline()) {
+		return false
+	}
+
+	for name := range r.removals.waiting {
+		if covers(dirty, name) {
+			return false
+		}
+	}
+	return !r.removals.parked.isRelated(r.queue.work, r.scanner.tree)
+}
+
 // mergeLate merges deletions once it is known which new paths have failed. They share a batch
 // with the last new paths, so that a receiver sees both parts of a rename.
 func (r *round) mergeLate(ctx context.Context, names []string) error {
+	if len(names) == 0 && r.leavesParked {
+		return nil
+	}
 	if len(names) == 0 {
 		clear(r.awaitedRenames)
 		r.reviewRemovals(nil, stuck{})
@@ -139,17 +162,20 @@ func (r *round) mergeLate(ctx context.Context, names []string) error {
 	}
 
 	r.reviewRemovals(missing, s)
-	return r.mergeAll(ctx, names, s)
+	err = r.mergeAll(ctx, names, s)
+	r.queue.park(r.removals.waiting)
+	return err
 }
 
 // reviewRemovals decides whether the deletions of the removed paths wait.
 func (r *round) reviewRemovals(missing []missingPath, s stuck) {
-	if r.removals.pause == 0 {
+	if r.removals.pause == 0 || r.leavesParked {
 		return
 	}
 
 	bases := r.renames.findRemoved(missing, s, r.removals.waiting)
 	r.removals.review(bases, r.queue.seen)
+	r.removals.parked = parkDeletions(missing, r.removals.waiting)
 }
 
 func (r *round) mergeAll(ctx context.Context, names []string, s stuck) error {
