@@ -60,6 +60,7 @@ type Folder struct {
 	deletions      ownDeletions
 	removals       removals
 	awaitedRenames map[string]string // new names for which deletions wait, by the old names
+	skipped        skippedCache      // nil unless Run can rely on the times of directories
 	replayed       replaySchedule
 	moveRepeated   bool   // the sync has repeated a move that a restore had undone
 	runID          uint16 // random for each start of a sync

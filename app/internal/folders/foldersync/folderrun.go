@@ -98,6 +98,7 @@ func (f *Folder) Run(ctx context.Context) error {
 		f.queue.setRunning(false)
 		f.transfers.outagePatience = 0
 		f.removals = removals{}
+		f.skipped = nil
 	}()
 
 	retry := time.NewTicker(retryInterval)
@@ -109,6 +110,7 @@ func (f *Folder) Run(ctx context.Context) error {
 		f.queue.setUnwatched(w.Partial())
 		err := f.sync(ctx, dirty, w.Add)
 		if err == nil {
+			f.cacheLibraries(ctx, w.Trusted())
 			dirty, err = f.wait(ctx, w, retry.C)
 		}
 		switch {

@@ -223,7 +223,7 @@ func (p *pass) newRound(t *tree, pulledBefore uint64) *round {
 	former := formerRules{index: f.db, tree: t, ignore: &f.ignore, queue: q, state: f.stateDir, joining: f.joining}
 	return &round{
 		queue: q, scanner: s, scheduler: order, merger: m, renames: renames, removals: &f.removals,
-		batch: b, former: former, progress: &f.progress, awaitedRenames: f.awaitedRenames,
+		batch: b, former: former, progress: &f.progress, awaitedRenames: f.awaitedRenames, skipped: f.skipped,
 		loadRules: func(ctx context.Context) (bool, error) { return f.loadRules(ctx, t) },
 		endJoin:   func(ctx context.Context) error { return f.endJoin(ctx, m) },
 	}

@@ -32,8 +32,9 @@ type renameSearch struct {
 	merger   *merger
 	missing  map[fileKey][]missingPath // that have not been found yet
 	skipped  []string                  // directories
-	targets  map[string]string         // the new names that cannot be sent, by the old names
-	sentDirs map[string]bool           // the left-off directories above the files that were sent
+	cache    skippedCache
+	targets  map[string]string // the new names that cannot be sent, by the old names
+	sentDirs map[string]bool   // the left-off directories above the files that were sent
 }
 
 // searchRenames sends the renames into left-off directories. It returns the new names for which
@@ -41,8 +42,10 @@ type renameSearch struct {
 //
 // A library can be large, so previous holds the last round's result for the skipped directories,
 // with "" for a file that was not found. searchRenames updates it.
-func searchRenames(ctx context.Context, m *merger, missing []missingPath, previous map[string]string) (map[string]string, error) {
-	s := &renameSearch{merger: m, missing: make(map[fileKey][]missingPath), targets: make(map[string]string), sentDirs: make(map[string]bool)}
+func searchRenames(ctx context.Context, m *merger, missing []missingPath, previous map[string]string, cache skippedCache) (map[string]string, error) {
+	s := &renameSearch{
+		merger: m, cache: cache, missing: make(map[fileKey][]missingPath), targets: make(map[string]string), sentDirs: make(map[string]bool),
+	}
 	for _, p := range missing {
 		if p.last.Kind == kindFile && m.renames.newNameTime(p.last) == 0 {
 			s.missing[p.key] = append(s.missing[p.key], p)
@@ -56,6 +59,7 @@ func searchRenames(ctx context.Context, m *merger, missing []missingPath, previo
 		if err := s.searchLeftOff(ctx); err != nil {
 			return nil, err
 		}
+		maps.DeleteFunc(cache, func(dir string, _ *skippedDir) bool { return !slices.Contains(s.skipped, dir) })
 	}
 
 	s.searchSkipped(ctx, previous)
@@ -260,7 +264,7 @@ func (s *renameSearch) searchSkipped(ctx context.Context, previous map[string]st
 	}
 }
 
-// searchDirectory searches a skipped directory. It does not use [fs.WalkDir], which needs names in UTF-8.
+// searchDirectory searches a skipped directory.
 func (s *renameSearch) searchDirectory(ctx context.Context, dir string) {
 	t := s.merger.tree
 	at, _ := t.lookup(dir)
@@ -269,23 +273,13 @@ func (s *renameSearch) searchDirectory(ctx context.Context, dir string) {
 	}
 
 	top := filepath.Join(t.root.Name(), at.disk)
-	_ = filepath.WalkDir(top, func(disk string, entry fs.DirEntry, unreadable error) error {
-		if len(s.missing) == 0 || ctx.Err() != nil {
-			return fs.SkipAll
-		}
-		if unreadable != nil {
-			return nil //nolint:nilerr // the rest of the directory may have the files
-		}
-
-		info, _ := entry.Info() // the file may have gone
-		switch {
-		case info == nil:
-		case info.IsDir() && fileSystemID(info) != t.rootFileSystem:
-			return fs.SkipDir
-		case isRegular(info):
+	s.cache.dir(dir).search(top, skippedSearch{
+		fileSystem: t.rootFileSystem,
+		wants:      func(key fileKey) bool { return len(s.missing[key]) > 0 },
+		isDone:     func() bool { return len(s.missing) == 0 || ctx.Err() != nil },
+		found: func(disk string, info fs.FileInfo) {
 			s.wait(ctx, dir+norm.NFC.String(filepath.ToSlash(disk[len(top):])), info)
-		}
-		return nil
+		},
 	})
 }
 

@@ -27,8 +27,9 @@ type round struct {
 	endJoin   func(context.Context) error
 
 	awaitedRenames map[string]string // new names for which deletions wait, by the old names
-	committing     []string          // the merged files, which are done after the commit
-	leavesParked   bool              // the round does not examine the deletions that wait in removals
+	skipped        skippedCache
+	committing     []string // the merged files, which are done after the commit
+	leavesParked   bool     // the round does not examine the deletions that wait in removals
 }
 
 func (r *round) run(ctx context.Context) error {
@@ -151,7 +152,7 @@ func (r *round) mergeLate(ctx context.Context, names []string) error {
 		return err
 	}
 
-	unscanned, err := searchRenames(ctx, r.merger, missing, r.awaitedRenames)
+	unscanned, err := searchRenames(ctx, r.merger, missing, r.awaitedRenames, r.skipped)
 	if err != nil {
 		return err
 	}

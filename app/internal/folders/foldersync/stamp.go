@@ -33,6 +33,11 @@ func stampOf(info fs.FileInfo) stamp {
 	if info.IsDir() {
 		return dirStamps[modePrivacy(info)]
 	}
+	return metadataStamp(info)
+}
+
+// metadataStamp is like stampOf, but also covers the times of a directory.
+func metadataStamp(info fs.FileInfo) stamp {
 	data := make([]byte, 0, 32)
 	for _, n := range []int64{info.Size(), info.ModTime().UnixNano(), int64(info.Mode()), changeTime(info)} {
 		data = binary.LittleEndian.AppendUint64(data, uint64(n))
@@ -45,8 +50,11 @@ func stampOf(info fs.FileInfo) stamp {
 // reliableStamp is like stampOf, but returns stampUnknown while another write could leave
 // the metadata unchanged. Call it before reading the content.
 func reliableStamp(info fs.FileInfo) stamp {
-	if !info.IsDir() && time.Since(info.ModTime()).Abs() < timestampTick {
+	if !info.IsDir() && isRecent(info) {
 		return stampUnknown
 	}
 	return stampOf(info)
 }
+
+// isRecent reports whether another change could leave the modification time as it is.
+func isRecent(info fs.FileInfo) bool { return time.Since(info.ModTime()).Abs() < timestampTick }
