@@ -175,6 +175,10 @@ type Folder struct {
 	BothWays bool          // it sends and receives
 	Left     time.Duration // 0 if unknown
 
+	// WaitingDeletions counts the files whose deletions wait until no more files are removed.
+	// It is 0 while the folder transfers content.
+	WaitingDeletions int
+
 	FolderSummary
 }
 

@@ -111,7 +111,7 @@ func (c *card) set(f computer.Folder, now time.Time) (resized bool) {
 	c.setHeader(now)
 	resized = c.message.SetOrHide(explain(f)) || f.State != old.State || f.Message != old.Message
 
-	transfers := f.State == computer.FolderSyncing && f.TotalBytes > 0
+	transfers := f.State == computer.FolderSyncing && f.TotalBytes > 0 && f.WaitingDeletions == 0
 	resized = setVisible(c.progress, transfers) || resized
 	if transfers {
 		c.bar.SetValue(float64(f.DoneBytes) / float64(f.TotalBytes))

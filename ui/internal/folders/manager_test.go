@@ -181,6 +181,14 @@ func TestCleanupNeedsAdministrator(t *testing.T) {
 	uitest.WantText(t, s.Dialog(), "needs an administrator", freeUpSpace)
 }
 
+func TestCardShowsWaitingDeletions(t *testing.T) {
+	s, _ := openManaged(t, computer.Folder{
+		Dir: "/photos", State: computer.FolderSyncing, Done: 1, Total: 1203, DoneBytes: 1e9, TotalBytes: 1e9, WaitingDeletions: 1200,
+	})
+	uitest.WantText(t, s.View.content, "Deletions wait", "1,200 files, for up to a minute")
+	uitest.WantNoText(t, s.View.content, "1.0 GB")
+}
+
 func TestCardShowsBytesAndUploadsPurged(t *testing.T) {
 	s, m := openManaged(t, computer.Folder{
 		Dir: "/photos", State: computer.FolderSyncing, Done: 18, Total: 61, DoneBytes: 1e9, TotalBytes: 3e9,

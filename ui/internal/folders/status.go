@@ -152,6 +152,9 @@ func describeState(f computer.Folder) (string, fyne.ThemeColorName) {
 	case computer.FolderStarting:
 		return "Starting…", style.ColorMuted
 	case computer.FolderSyncing:
+		if f.WaitingDeletions > 0 {
+			return "Deletions wait", theme.ColorNamePrimary
+		}
 		if f.BothWays {
 			return "Sending and receiving", theme.ColorNamePrimary
 		}
@@ -185,6 +188,8 @@ func describeState(f computer.Folder) (string, fyne.ThemeColorName) {
 // describeFacts returns the text that follows the state. "Synced" dates the last pass that left nothing to do.
 func describeFacts(f computer.Folder, now time.Time) (text string) {
 	switch {
+	case f.WaitingDeletions > 0:
+		text = "· " + format.Plural(f.WaitingDeletions, "file", "files") + ", for up to a minute"
 	case f.State == computer.FolderSyncing:
 		if f.Total > 1 {
 			text = "· " + format.Number(f.Done) + " of " + format.Number(f.Total) + " files "

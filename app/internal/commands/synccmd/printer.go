@@ -195,6 +195,8 @@ func (p *printer) prefix() string {
 
 func describeProgress(s foldersync.Status) string {
 	switch {
+	case s.OnlyDeletionsWait():
+		return "Deletions wait: " + countFiles(s.WaitingDeletions)
 	case s.TotalBytes > 0:
 		return fmt.Sprintf("Syncing %s of %s", formatSize(s.DoneBytes), formatSize(s.TotalBytes))
 	case s.Total > 0:

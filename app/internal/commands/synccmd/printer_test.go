@@ -39,3 +39,14 @@ Synced, except for files that do not fit and large files: 0 changes sent, 0 rece
 		t.Errorf("got:\n%s", &out)
 	}
 }
+
+func TestProgressShowsWaitingDeletions(t *testing.T) {
+	for want, s := range map[string]foldersync.Status{
+		"Deletions wait: 30 files": {WaitingDeletions: 30, Total: 32, DoneBytes: 5, TotalBytes: 5},
+		"Syncing 2 B of 5 B":       {WaitingDeletions: 30, Total: 32, DoneBytes: 2, TotalBytes: 5},
+	} {
+		if got := describeProgress(s); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

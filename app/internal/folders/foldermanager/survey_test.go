@@ -238,6 +238,18 @@ func TestPassEndsDuringTransfer(t *testing.T) {
 	want(0)
 }
 
+func TestTransferShowsWaitingDeletions(t *testing.T) {
+	start := time.Now()
+	for done, want := range map[int64]int{2: 0, 5: 30} {
+		tr := transfer{start: start, last: foldersync.Status{WaitingDeletions: 30, DoneBytes: done, TotalBytes: 5}}
+		var got computer.Folder
+		tr.overlay(&got, start.Add(showAfter))
+		if got.WaitingDeletions != want {
+			t.Errorf("after %d of 5 bytes: got %d waiting deletions, want %d", done, got.WaitingDeletions, want)
+		}
+	}
+}
+
 func TestLinkedComputerUsesItsDeviceName(t *testing.T) {
 	data := t.TempDir()
 	apptest.LockFolder(t, data)

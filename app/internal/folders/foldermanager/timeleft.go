@@ -101,6 +101,9 @@ func (t *transfer) overlay(f *computer.Folder, now time.Time) {
 	f.Total = files + t.last.Total
 	f.DoneBytes = bytes + t.last.DoneBytes
 	f.TotalBytes = bytes + t.last.TotalBytes
+	if t.last.OnlyDeletionsWait() {
+		f.WaitingDeletions = t.last.WaitingDeletions
+	}
 }
 
 // left estimates the remaining time. It returns 0 if that is unknown.

@@ -98,6 +98,7 @@ func (f *Folder) Run(ctx context.Context) error {
 		f.queue.setRunning(false)
 		f.transfers.outagePatience = 0
 		f.removals = removals{}
+		f.progress.noteWaitingDeletions(0)
 		f.skipped = nil
 	}()
 

@@ -52,6 +52,9 @@ func (p *progress) expect(w workload) {
 	s.BothWays = min(w.incoming, w.bytes-w.incoming) > smallFile
 }
 
+// noteWaitingDeletions sets the number of files whose deletions wait.
+func (p *progress) noteWaitingDeletions(files int) { p.status.WaitingDeletions = files }
+
 // complete counts a file as done.
 func (p *progress) complete(bytes int64) {
 	p.status.Done = min(p.status.Done+1, p.status.Total)

@@ -7,15 +7,21 @@ import "strings"
 type parkedDeletions struct {
 	names map[string]bool  // in lowercase
 	keys  map[fileKey]bool // of the files
+	files int
 }
 
 // parkDeletions describes the missing paths whose deletions wait.
 func parkDeletions(missing []missingPath, waiting map[string]bool) parkedDeletions {
 	parked := parkedDeletions{names: make(map[string]bool), keys: make(map[fileKey]bool)}
 	for _, p := range missing {
-		if waiting[p.name] {
-			parked.names[strings.ToLower(p.name)] = true
+		if !waiting[p.name] {
+			continue
+		}
+
+		parked.names[strings.ToLower(p.name)] = true
+		if p.base.Kind == kindFile {
 			parked.keys[p.key] = true
+			parked.files++
 		}
 	}
 	return parked

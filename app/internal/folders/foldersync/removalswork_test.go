@@ -75,6 +75,10 @@ func TestOtherChangesExamineNoWaitingDeletion(t *testing.T) {
 		t.Errorf("a round has merged %d paths, want at most %d", got, len(changes))
 	}
 
+	if got := a.status.WaitingDeletions; got != 2*massRemovals {
+		t.Errorf("got %d waiting deletions, want %d", got, 2*massRemovals)
+	}
+
 	maps.Copy(want, changes)
 	syncAll(b)
 	wantFiles(want, b)
@@ -82,6 +86,9 @@ func TestOtherChangesExamineNoWaitingDeletion(t *testing.T) {
 	a.endWait()
 	syncAll(b)
 	wantFiles(changes, a, b)
+	if s := a.status; s.WaitingDeletions != 0 || s.Phase != Idle {
+		t.Errorf("after the wait, the status is %+v", s)
+	}
 }
 
 // endWait sends the deletions that wait, without a scan.

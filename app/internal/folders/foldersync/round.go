@@ -177,6 +177,7 @@ func (r *round) reviewRemovals(missing []missingPath, s stuck) {
 	bases := r.renames.findRemoved(missing, s, r.removals.waiting)
 	r.removals.review(bases, r.queue.seen)
 	r.removals.parked = parkDeletions(missing, r.removals.waiting)
+	r.progress.noteWaitingDeletions(r.removals.parked.files)
 }
 
 func (r *round) mergeAll(ctx context.Context, names []string, s stuck) error {

@@ -28,6 +28,7 @@ type Status struct {
 	From                  string // the computer from which most of these bytes come, or ""; untrusted text
 	BothWays              bool   // more than a small file remains in each direction
 	Sent, Received        int    // changes since the folder was last idle
+	WaitingDeletions      int    // files whose deletions wait until no more files are removed
 	Err                   error
 	Downloaded            bool // a pass has just ended, at worst with refused uploads; transfers may go on
 
@@ -43,6 +44,11 @@ type Status struct {
 
 	// MassChanges lasts until they are undone or dismissed with [DismissMassChanges]. The oldest is first.
 	MassChanges []computer.MassChange
+}
+
+// OnlyDeletionsWait reports whether deletions wait, and no content remains to be transferred.
+func (s Status) OnlyDeletionsWait() bool {
+	return s.WaitingDeletions > 0 && s.DoneBytes == s.TotalBytes
 }
 
 // Problem explains why a path is not synced. Path and Message are untrusted text.
