@@ -206,7 +206,7 @@ func (p *pass) newRound(t *tree, pulledBefore uint64) *round {
 	}
 	s := &scanner{
 		log: p.log, tree: t, ignore: &f.ignore, disk: &f.disk, queue: q, temps: &f.temps,
-		renames: renames, watch: p.watch,
+		renames: renames, removals: &f.removals, watch: p.watch,
 	}
 	order := &scheduler{
 		index: f.db, queue: q, transfers: f.transfers, uploads: p.uploads, renames: renames,

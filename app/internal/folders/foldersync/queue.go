@@ -372,10 +372,11 @@ func (q *queue) takeGrowing() map[string]bool {
 // report records the problem of a path until the path is scanned again.
 func (q *queue) report(name string, err error) { q.problems[name] = err }
 
-// park forgets that the deletions of some paths have had to wait, so that no round retries them.
+// park takes the waiting deletions of some paths out of the work and the problems, so that no round retries them.
 func (q *queue) park(names map[string]bool) {
 	for name := range names {
-		if isAny(q.problems[name], errRemoving, errOccupied) {
+		delete(q.work, name)
+		if err := q.problems[name]; err != nil && isAny(err, errRemoving, errOccupied) {
 			delete(q.problems, name)
 		}
 	}

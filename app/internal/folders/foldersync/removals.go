@@ -70,9 +70,9 @@ func (r *removals) deadline() time.Time {
 	return r.waitStart.Add(min(r.last.Sub(r.waitStart)+r.pause, maxRemovalWait))
 }
 
-// check fails if the deletion of a path waits.
-func (r *removals) check(name string) error {
-	if r.waiting[name] {
+// check fails if the deletion of a path waits. If the round leaves deletions parked, their directories wait too.
+func (r *removals) check(name string, leavesParked bool) error {
+	if r.waiting[name] || leavesParked && r.parked.isBelow(name) {
 		return failFile(name, errRemoving)
 	}
 	return nil

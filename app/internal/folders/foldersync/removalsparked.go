@@ -1,44 +1,49 @@
 package foldersync
 
-import "strings"
+import (
+	"path"
+	"strings"
+)
 
-// parkedDeletions are the deletions that wait in [removals]. There can be very many, so a round
+// parkedDeletions describes the deletions that wait in [removals]. There can be very many, so a round
 // examines them again only if their wait can end, or if its work is related to them.
 type parkedDeletions struct {
-	names map[string]bool  // in lowercase
-	keys  map[fileKey]bool // of the files
-	files int
+	names   map[string]bool  // in lowercase
+	parents map[string]bool  // of the names, at any depth
+	keys    map[fileKey]bool // of the files
+	files   int
 }
 
-// parkDeletions describes the missing paths whose deletions wait.
-func parkDeletions(missing []missingPath, waiting map[string]bool) parkedDeletions {
-	parked := parkedDeletions{names: make(map[string]bool), keys: make(map[fileKey]bool)}
-	for _, p := range missing {
-		if !waiting[p.name] {
-			continue
-		}
-
-		parked.names[strings.ToLower(p.name)] = true
-		if p.base.Kind == kindFile {
-			parked.keys[p.key] = true
-			parked.files++
-		}
-	}
-	return parked
+func newParkedDeletions() parkedDeletions {
+	return parkedDeletions{names: make(map[string]bool), parents: make(map[string]bool), keys: make(map[fileKey]bool)}
 }
 
-// isRelated reports whether the work has another deletion, needs the name of a parked path, or
-// may have the new name of a parked file.
-func (p parkedDeletions) isRelated(work map[string]task, t *tree) bool {
-	for name, task := range work {
-		if task.deletion || covers(p.names, strings.ToLower(name)) {
-			return true
-		}
-
-		at, _ := t.lookup(name) // its merge reports a failure
-		if at.isFile() && p.keys[keyOf(at.info)] {
-			return true
-		}
+// add parks the deletion of a missing path.
+func (p *parkedDeletions) add(missing missingPath) {
+	name := strings.ToLower(missing.name)
+	p.names[name] = true
+	for dir := path.Dir(name); !p.parents[dir]; dir = path.Dir(dir) {
+		p.parents[dir] = true
 	}
-	return false
+
+	if missing.base.Kind == kindFile {
+		p.keys[missing.key] = true
+		p.files++
+	}
+}
+
+// isBelow reports whether a parked path lies below dir.
+func (p *parkedDeletions) isBelow(dir string) bool { return p.parents[strings.ToLower(dir)] }
+
+// isRelated reports whether a task needs the name of a parked path, or may be the new name of a parked file.
+func (p *parkedDeletions) isRelated(name string, work task, t *tree) bool {
+	if covers(p.names, strings.ToLower(name)) {
+		return true
+	}
+	if work.deletion {
+		return false
+	}
+
+	at, _ := t.lookup(name) // its merge reports a failure
+	return p.isBelow(name) || at.isFile() && p.keys[keyOf(at.info)]
 }

@@ -1,6 +1,7 @@
 package foldersync
 
 import (
+	"fmt"
 	"maps"
 	"os"
 	"path/filepath"
@@ -151,4 +152,71 @@ func TestRelatedChangesExamineWaitingDeletions(t *testing.T) {
 			wantFiles(c.want, a, b)
 		})
 	}
+}
+
+func TestFurtherRemovalsExamineNoWaitingDeletion(t *testing.T) {
+	t.Parallel()
+	want := distinctFiles("d", 2*massRemovals)
+	a, b := delayingPair(t, want)
+	for i := range 2 * massRemovals {
+		a.apply(files{fmt.Sprint("d/", i): gone})
+		if i+1 < massRemovals {
+			continue
+		}
+		if got := a.mostMerged("."); got > 1 && i >= massRemovals {
+			t.Errorf("after one more removal, a round has merged %d paths", got)
+		}
+		if got := a.status.WaitingDeletions; got != i+1 {
+			t.Errorf("got %d waiting deletions, want %d", got, i+1)
+		}
+	}
+
+	syncAll(b)
+	wantFiles(want, b)
+
+	a.endWait()
+	syncAll(b)
+	wantFiles(files{"d": emptyDir}, a, b)
+}
+
+func TestDirectoryWaitsForItsWaitingFiles(t *testing.T) {
+	t.Parallel()
+	for name, replacement := range map[string]files{"deleted": {}, "replaced": {"d": "file"}} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			initial := distinctFiles("d", massRemovals)
+			initial["old"] = "1"
+			a, b := delayingPair(t, initial)
+			for name := range distinctFiles("d", massRemovals) {
+				a.apply(files{name: gone})
+			}
+			a.pass("d")
+
+			// Beside a rename, a missing directory does not count as removed.
+			a.apply(files{"d": gone})
+			a.apply(replacement)
+			a.rename("old", "new")
+			a.pass("d", "old", "new")
+			syncAll(b)
+
+			a.endWait()
+			syncAll(b, a)
+			replacement["new"] = "1"
+			wantFiles(replacement, a, b)
+		})
+	}
+}
+
+func TestIgnoreRuleCancelsWaitingDeletions(t *testing.T) {
+	t.Parallel()
+	want := distinctFiles("d", massRemovals)
+	a, b := delayingPair(t, want)
+	a.apply(files{"d": gone})
+	a.pass("d")
+
+	a.apply(files{localIgnoreName: "/d"})
+	a.pass(localIgnoreName)
+	a.endWait()
+	syncAll(b)
+	wantFiles(want, b)
 }

@@ -75,6 +75,7 @@ func (r *round) run(ctx context.Context) error {
 		}
 	}
 	r.queue.clearWork()
+	r.queue.park(r.removals.waiting)
 	r.progress.expect(r.queue.remaining())
 	return r.batch.downloads.outage
 }
@@ -96,7 +97,9 @@ func (r *round) plan(ctx context.Context) (early, late []string, err error) {
 	}
 
 	r.leavesParked = r.canLeaveParked(dirty)
-	if !r.leavesParked {
+	if r.leavesParked {
+		r.queue.park(r.removals.waiting)
+	} else {
 		r.queue.unpark(r.removals.waiting, dirty)
 	}
 
@@ -119,16 +122,24 @@ func (r *round) plan(ctx context.Context) (early, late []string, err error) {
 
 // canLeaveParked reports whether deletions wait, and nothing in the round can change that.
 func (r *round) canLeaveParked(dirty map[string]bool) bool {
-	if !r.removals.isWaiting() || !r.queue.seen.Before(r.removals.deadline()) {
+	waiting := r.removals.waiting
+	if len(waiting) == 0 || !r.queue.seen.Before(r.removals.deadline()) {
 		return false
 	}
 
-	for name := range r.removals.waiting {
-		if covers(dirty, name) {
+	for name := range waiting {
+		if covers(dirty, name) && !r.queue.work[name].deletion { // it is back, or ignored
 			return false
 		}
 	}
-	return !r.removals.parked.isRelated(r.queue.work, r.scanner.tree)
+
+	for name, t := range r.queue.work {
+		isStillMissing := waiting[name] && t.deletion && !t.incoming
+		if !isStillMissing && r.removals.parked.isRelated(name, t, r.scanner.tree) {
+			return false
+		}
+	}
+	return true
 }
 
 // mergeLate merges deletions once it is known which new paths have failed. They share a batch
@@ -163,20 +174,30 @@ func (r *round) mergeLate(ctx context.Context, names []string) error {
 	}
 
 	r.reviewRemovals(missing, s)
-	err = r.mergeAll(ctx, names, s)
-	r.queue.park(r.removals.waiting)
-	return err
+	return r.mergeAll(ctx, names, s)
 }
 
 // reviewRemovals decides whether the deletions of the removed paths wait.
 func (r *round) reviewRemovals(missing []missingPath, s stuck) {
-	if r.removals.pause == 0 || r.leavesParked {
+	if r.removals.pause == 0 {
 		return
 	}
 
 	bases := r.renames.findRemoved(missing, s, r.removals.waiting)
+	if r.leavesParked {
+		for name := range r.removals.waiting {
+			bases = append(bases, record{Path: name})
+		}
+	} else {
+		r.removals.parked = newParkedDeletions()
+	}
 	r.removals.review(bases, r.queue.seen)
-	r.removals.parked = parkDeletions(missing, r.removals.waiting)
+
+	for _, p := range missing {
+		if r.removals.waiting[p.name] {
+			r.removals.parked.add(p)
+		}
+	}
 	r.progress.noteWaitingDeletions(r.removals.parked.files)
 }
 
@@ -254,7 +275,7 @@ func (r *round) mergeTask(ctx context.Context, name string, s stuck) (err error)
 		err = r.renames.checkRenamed(name, s)
 	}
 	if err == nil && deletion {
-		err = r.removals.check(name)
+		err = r.removals.check(name, r.leavesParked)
 	}
 	if err == nil {
 		r.merger.foundAt = cmp.Or(r.removals.released[name], r.queue.work[name].foundAt)

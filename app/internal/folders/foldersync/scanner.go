@@ -8,14 +8,15 @@ import (
 
 // scanner finds the work of a round. It decides nothing: the merge reads each path again.
 type scanner struct {
-	log     *replica
-	tree    *tree
-	ignore  *ignoreRules
-	disk    *disk
-	queue   *queue
-	temps   *temps
-	renames *renames
-	watch   func(dir string) // receives each scanned directory
+	log      *replica
+	tree     *tree
+	ignore   *ignoreRules
+	disk     *disk
+	queue    *queue
+	temps    *temps
+	renames  *renames
+	removals *removals
+	watch    func(dir string) // receives each scanned directory
 
 	withheld []string // the files of the log that the former rules keep from this computer
 }
@@ -117,6 +118,11 @@ func (s *scanner) addMissing(ctx context.Context, known map[string]stamp) error 
 			if err := s.forgetJournal(name); err != nil {
 				return err
 			}
+			continue
+		}
+
+		if excluded == nil && s.removals.waiting[name] && !stamp.isDir() { // it is looked up before its deletion is sent
+			s.queue.addWork(name, task{deletion: true, late: true})
 			continue
 		}
 
