@@ -56,7 +56,7 @@
 //     of local changes from package folderwatch.
 //   - Merge: in a round, the scanner finds the paths that differ, the scheduler orders them, the
 //     merger applies the rules to each, and a batch commits the results. While many files are being
-//     removed, their deletions wait (removals.go).
+//     removed, their deletions wait (removals.go), and unrelated rounds leave them parked.
 //   - Transfers: the uploader and the downloader move the content of small files within a round.
 //     A large file becomes a job, and transfers run the jobs in the background. They change no
 //     file of the user and no row of the index: when a job has ended, its path is merged again.
