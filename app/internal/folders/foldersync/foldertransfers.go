@@ -57,6 +57,7 @@ func (f *Folder) stopTransfers() {
 // forgetWork makes the next pass find again what this one has not merged.
 func (f *Folder) forgetWork() {
 	f.queue.rescanAll()
+	f.removals.parked = parkedDeletions{}
 	if len(f.damagedBlobs) > 0 {
 		f.repaired = time.Time{}
 	}

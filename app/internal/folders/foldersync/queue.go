@@ -374,12 +374,8 @@ func (q *queue) report(name string, err error) { q.problems[name] = err }
 
 // park takes the waiting deletions of some paths out of the work and the problems, so that no round retries them.
 func (q *queue) park(names map[string]bool) {
-	for name := range names {
-		delete(q.work, name)
-		if err := q.problems[name]; err != nil && isAny(err, errRemoving, errOccupied) {
-			delete(q.problems, name)
-		}
-	}
+	maps.DeleteFunc(q.work, func(name string, _ task) bool { return names[name] })
+	maps.DeleteFunc(q.problems, func(name string, err error) bool { return names[name] && isAny(err, errRemoving, errOccupied) })
 }
 
 // unpark adds the deletions of some paths to the work, unless the round's scan has examined the paths.

@@ -8,14 +8,16 @@ import (
 // parkedDeletions describes the deletions that wait in [removals]. There can be very many, so a round
 // examines them again only if their wait can end, or if its work is related to them.
 type parkedDeletions struct {
-	names   map[string]bool  // in lowercase
-	parents map[string]bool  // of the names, at any depth
-	keys    map[fileKey]bool // of the files
-	files   int
+	missing map[string]missingPath // of the files, as a round has found them
+	names   map[string]bool        // in lowercase
+	parents map[string]bool        // of the names, at any depth
+	keys    map[fileKey]bool       // of the files
 }
 
 func newParkedDeletions() parkedDeletions {
-	return parkedDeletions{names: make(map[string]bool), parents: make(map[string]bool), keys: make(map[fileKey]bool)}
+	return parkedDeletions{
+		missing: make(map[string]missingPath), names: make(map[string]bool), parents: make(map[string]bool), keys: make(map[fileKey]bool),
+	}
 }
 
 // add parks the deletion of a missing path.
@@ -28,7 +30,7 @@ func (p *parkedDeletions) add(missing missingPath) {
 
 	if missing.base.Kind == kindFile {
 		p.keys[missing.key] = true
-		p.files++
+		p.missing[missing.name] = missing
 	}
 }
 

@@ -27,10 +27,16 @@ func newMissingPath(name string, f fileState) missingPath {
 	return missingPath{name: name, base: f.base, last: last, key: key}
 }
 
-// findMissing returns the missing paths among the late paths of a round.
-func (n *renames) findMissing(late []string) (missing []missingPath, err error) {
+// findMissing returns the missing paths among the late paths of a round. It does not
+// examine the paths in known again, which an earlier round has found missing.
+func (n *renames) findMissing(late []string, known map[string]missingPath) (missing []missingPath, err error) {
 	for _, name := range late {
 		if t := n.queue.work[name]; !t.deletion || t.incoming {
+			continue
+		}
+
+		if p, ok := known[name]; ok {
+			missing = append(missing, p)
 			continue
 		}
 

@@ -123,7 +123,7 @@ func (r *round) plan(ctx context.Context) (early, late []string, err error) {
 // canLeaveParked reports whether deletions wait, and nothing in the round can change that.
 func (r *round) canLeaveParked(dirty map[string]bool) bool {
 	waiting := r.removals.waiting
-	if len(waiting) == 0 || !r.queue.seen.Before(r.removals.deadline()) {
+	if len(r.removals.parked.names) == 0 || !r.queue.seen.Before(r.removals.deadline()) {
 		return false
 	}
 
@@ -158,7 +158,7 @@ func (r *round) mergeLate(ctx context.Context, names []string) error {
 		return err
 	}
 
-	missing, err := r.renames.findMissing(names)
+	missing, err := r.renames.findMissing(names, r.removals.parked.missing)
 	if err != nil {
 		return err
 	}
@@ -198,7 +198,7 @@ func (r *round) reviewRemovals(missing []missingPath, s stuck) {
 			r.removals.parked.add(p)
 		}
 	}
-	r.progress.noteWaitingDeletions(r.removals.parked.files)
+	r.progress.noteWaitingDeletions(len(r.removals.parked.missing))
 }
 
 func (r *round) mergeAll(ctx context.Context, names []string, s stuck) error {
