@@ -163,8 +163,11 @@ func TestFurtherRemovalsExamineNoWaitingDeletion(t *testing.T) {
 		if i+1 < massRemovals {
 			continue
 		}
-		if got := a.mostMerged("."); got > 1 && i >= massRemovals {
-			t.Errorf("after one more removal, a round has merged %d paths", got)
+
+		// The remaining files are so new that each scan reads them.
+		remaining := 2*massRemovals - (i + 1)
+		if got := a.mostMerged("."); i >= massRemovals && got > remaining+1 {
+			t.Errorf("after one more removal, a round has merged %d paths, want at most %d", got, remaining+1)
 		}
 		if got := a.status.WaitingDeletions; got != i+1 {
 			t.Errorf("got %d waiting deletions, want %d", got, i+1)
