@@ -4,7 +4,7 @@ SHELL := /bin/bash
 .DEFAULT_GOAL := help
 
 # The released commits, oldest first. Every later version opens their data.
-RELEASES := c61a278 b89316e 213324a b6e79b0 a303edc2 31ff9eb0 05c823c4 9a15ed14 a218ad97 7879fb6c 9c6f88b7 586a1b78
+RELEASES := c61a278 b89316e 213324a b6e79b0 a303edc2 31ff9eb0 05c823c4 9a15ed14 a218ad97 7879fb6c 9c6f88b7 586a1b78 740c7126
 
 # All go commands, also those in scripts and tests, get the same flags and so share the build cache.
 # add-flags keeps the user's flags, and adds no flag twice. VCS stamping fails in a clone of another user.
