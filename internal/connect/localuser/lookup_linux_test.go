@@ -7,11 +7,13 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"golang.org/x/sys/unix"
 
 	"hearth/internal/testutil/needtest"
 	"hearth/internal/testutil/porttest"
+	"hearth/internal/testutil/waittest"
 )
 
 func TestOtherAccount(t *testing.T) {
@@ -50,20 +52,35 @@ func TestListenerDoesNotAnswerForClient(t *testing.T) {
 	}
 }
 
+// fillAcceptQueue makes listener drop the SYN of each later client, which then stays in its handshake.
+func fillAcceptQueue(t *testing.T, listener net.Listener) {
+	t.Helper()
+	file, err := listener.(*net.TCPListener).File()
+	check(t, err)
+	defer file.Close()
+	fd := int(file.Fd())
+
+	// With a backlog of 0, the queue holds one connection.
+	check(t, unix.Listen(fd, 0))
+	waiting, err := net.Dial("tcp", listener.Addr().String())
+	check(t, err)
+	t.Cleanup(func() { waiting.Close() })
+
+	// For a listener, Unacked is the length of the queue.
+	waittest.Eventually(t, time.Millisecond, "a full accept queue", func() bool {
+		info, err := unix.GetsockoptTCPInfo(fd, unix.IPPROTO_TCP, unix.TCP_INFO)
+		check(t, err)
+		return info.Unacked == 1
+	})
+}
+
 // Once a closed client has timed out, the accepted socket stays half-closed until the port's next
 // user has begun its handshake.
 func TestConnectingSocketDoesNotAnswerForClient(t *testing.T) {
 	p := newPolicy(t)
 	listener := listen(t, "127.0.0.1:0")
 	conn := dial(t, new(net.Dialer), listener)
-
-	// A listener that drops all packets keeps the next client in its handshake.
-	raw, err := listener.(*net.TCPListener).SyscallConn()
-	check(t, err)
-	dropAll := &unix.SockFprog{Len: 1, Filter: &unix.SockFilter{Code: unix.BPF_RET | unix.BPF_K}}
-	check(t, raw.Control(func(fd uintptr) {
-		check(t, unix.SetsockoptSockFprog(int(fd), unix.SOL_SOCKET, unix.SO_ATTACH_FILTER, dropAll))
-	}))
+	fillAcceptQueue(t, listener)
 
 	next, err := unix.Socket(unix.AF_INET, unix.SOCK_STREAM|unix.SOCK_NONBLOCK|unix.SOCK_CLOEXEC, 0)
 	check(t, err)
