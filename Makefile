@@ -172,6 +172,10 @@ test: ## Run the quick tests, or those of PKG=./ui/...; needs only Go
 	@echo "The quick tests passed. make test-all adds the long tests, the race detector, JavaScript,"
 	@echo "browsers, real windows, mDNS between namespaces and failing disks. It needs root and Debian packages."
 
+# Go's cache of test results ignores the user, so a result from root must not count.
+test-as-user: ## Run the quick tests as an ordinary user, with root's caches; needs root
+	GOFLAGS="$$GOFLAGS -count=1" scripts/as-user.sh $(MAKE) --no-print-directory test
+
 test-macos: ## Run the quick tests with a Mac's temporary path, and then also with its code; needs Linux
 	scripts/long-tmp.sh $(MAKE) --no-print-directory test
 	scripts/imitate-macos.sh $(TEST_TAGS) scripts/long-tmp.sh $(MAKE) --no-print-directory test
@@ -239,7 +243,7 @@ FUZZTIME ?= 20s
 fuzz: ## Fuzz each target, or those that FUZZ matches, for FUZZTIME
 	scripts/fuzz.sh $(FUZZTIME) '$(or $(FUZZ),.)' -vet=off -tags $(TEST_TAGS)
 
-.PHONY: check-go run demo build manual install uninstall schemas commands clean help test-deps test test-macos lint \
+.PHONY: check-go run demo build manual install uninstall schemas commands clean help test-deps test test-as-user test-macos lint \
 	typecheck-windows typecheck-macos $(FULL) test-race test-all compat compat-quick compat-window release-check fuzz
 
 include relay/client/js/js.mk internal/e2e/e2e.mk packaging/packaging.mk bench/bench.mk
