@@ -30,12 +30,16 @@ const (
 	// released012 has no new member. It charts the groups of openClimate, and sorts them by their
 	// content, before which 0.13 has put the numbers.
 	released012 = "testdata/0.12"
+
+	// released013 has the members, units and column keys that are new in 0.13. Each of its streams had
+	// the events of openClimate.
+	released013 = "testdata/0.13"
 )
 
-// openReleased shows the events of openClimate with the view that release 0.9 saved for a stream.
-func openReleased(t *testing.T, stream string) fixture {
+// openReleased shows the events of openClimate with the view that a release saved for a stream.
+func openReleased(t *testing.T, folder, stream string) fixture {
 	t.Helper()
-	views := shell.LoadState(released09).Views.Streams
+	views := shell.LoadState(folder).Views.Streams
 	i := slices.IndexFunc(views, func(v shell.StreamView) bool { return v.Name == stream })
 	if i < 0 {
 		t.Fatalf("got %+v, want a view of %s", views, stream)
@@ -50,7 +54,7 @@ func openReleased(t *testing.T, stream string) fixture {
 
 	// The controls drop a period or an order that they do not know.
 	view.StreamID = shell.StreamID{}
-	view.Lines = s.state.Lines // the release kept none
+	view.Lines = s.state.Lines // release 0.9 kept none
 	if diff := cmp.Diff(view, s.state.StreamView); diff != "" {
 		t.Errorf("the view of %s (-saved +shown):\n%s", stream, diff)
 	}
@@ -78,7 +82,7 @@ func wantReleasedJSON(t *testing.T, file, saved string) {
 
 func TestReleasedViewsLoseNoMember(t *testing.T) {
 	s, dir := openClimate(t)
-	for _, folder := range []string{released09, released010, released011, released012} {
+	for _, folder := range []string{released09, released010, released011, released012, released013} {
 		s.Env.State.Views = shell.LoadState(folder).Views
 		s.Env.SaveViews()
 		wantReleasedJSON(t, folder+"/views.json", s.savedViews(dir))
@@ -112,14 +116,14 @@ func TestReleasedWindowStateLosesNoMember(t *testing.T) {
 }
 
 func TestReleasedViewOfGroups(t *testing.T) {
-	s := openReleased(t, "groups")
+	s := openReleased(t, released09, "groups")
 	uitest.WantText(t, s.toolbar, "climate", "this computer (apps)", lastWeek)
 	uitest.WantText(t, s.columns.header, "c ↓")
 	uitest.WantText(t, s.list, "hall", "attic")
 }
 
 func TestReleasedViewOfOneGroup(t *testing.T) {
-	s := openReleased(t, "group")
+	s := openReleased(t, released09, "group")
 	s.wantRows(1)
 	uitest.WantText(t, s.toolbar, "Types: no relay events")
 	for _, hidden := range []string{"Position", "Type", "Content"} {
@@ -134,7 +138,7 @@ func TestReleasedViewOfOneGroup(t *testing.T) {
 
 func TestReleasedPeriodsAndOrders(t *testing.T) {
 	for _, stream := range []string{"positions", "times", "value", "matches", "time", "content"} {
-		t.Run(stream, func(t *testing.T) { openReleased(t, stream) })
+		t.Run(stream, func(t *testing.T) { openReleased(t, released09, stream) })
 	}
 }
 
@@ -201,4 +205,10 @@ func TestReleasedChartedGroupsGainNumbers(t *testing.T) {
 	}
 	s.wantLines(map[string]int{"attic": 1, "hall": 1})
 	s.wantCells("attic 1 12 12 12.00", "hall 1 20 20 20.00")
+}
+
+func TestReleasedNumbersAndChanges(t *testing.T) {
+	for _, stream := range []string{"hour", "day", "month", "one-day", "changes", "count", "min", "max", "mean", "no-numbers"} {
+		t.Run(stream, func(t *testing.T) { openReleased(t, released013, stream) })
+	}
 }
