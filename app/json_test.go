@@ -249,7 +249,7 @@ func TestFindShape(t *testing.T) {
 	}
 }
 
-// The files have every field of version 0.11, including those that few relays print.
+// The files have every field of version 0.11, and the later fields that few relays print.
 func TestJSONKeepsRareFields(t *testing.T) {
 	apptest.WantAllFields[statuscmd.StatusJSON](t, "testdata/json/status.json")
 	apptest.WantAllFields[statuscmd.StreamJSON](t, "testdata/json/stream.json")
