@@ -161,3 +161,41 @@ func TestReleasedBackupList(t *testing.T) {
 		restored.await(t, fmt.Sprintf(`"head": %d,`, i+1), 1, "streams", "list", "--json")
 	}
 }
+
+// A relay that the release has restored from another data folder stays on hold until its takeover.
+func TestReleasedHold(t *testing.T) {
+	t.Parallel()
+	released, current := programsAfterTwelfthRelease(t)
+	device, _ := forgetfulDevice(t)
+
+	// The status shows a hold only if a rule can call a device.
+	stop := released.serve(t)
+	released.run(t, "allowlist", "add", device.Listener.Addr().String())
+	released.applyRule(t, fmt.Sprintf(`name: pump
+streams: [house]
+when: {filter: {kind: on, types: [tick]}}
+then: {action: webhook, params: {url: %q}}`, device.URL))
+	stop()
+	released.on(current.data).run(t, "restore", backUp(t, released))
+
+	current.serve(t)
+	current.await(t, `"code": "on_hold"`, 2, "status", "--json") // as a warning and as a problem
+	current.run(t, "takeover")
+	current.await(t, `"code": "on_hold"`, 0, "status", "--json")
+}
+
+// Backups on the data's disk stay accepted.
+func TestReleasedAcceptedDisk(t *testing.T) {
+	t.Parallel()
+	released, current := programsAfterTwelfthRelease(t)
+	current.data = released.data
+
+	stop := released.serve(t)
+	released.run(t, "append", "list", "milk")
+	released.run(t, "backup", t.TempDir(), "--every", "24h", "--accept-same-disk")
+	released.await(t, `"accepted": true`, 1, "status", "--json")
+	stop()
+
+	current.serve(t)
+	current.await(t, `"accepted": true`, 1, "status", "--json")
+}

@@ -20,6 +20,9 @@ import (
 // A keyAdder returns the access key with which an app uses a running relay, or "" for none.
 type keyAdder func(t *testing.T, relay *program) string
 
+// otherAccessKey is an access key that no relay knows.
+const otherAccessKey = "key-of-another-account"
+
 // withAndWithoutKey runs test twice: for an app without an access key, and for an app in its own space.
 func withAndWithoutKey(t *testing.T, test func(*testing.T, keyAdder)) {
 	t.Run("no access key", func(t *testing.T) {
@@ -63,6 +66,14 @@ func testReleasedClientState(t *testing.T, addKey keyAdder) {
 
 	offline := options
 	offline.Relay.URL = unavailableRelay(t).URL
+	if released.isAfterTwelfthRelease() {
+		// The file has the hash of the chat's access key, which is empty.
+		offline.Relay.AccessKey = otherAccessKey
+		if got := countQueued(t, offline); got != 0 {
+			t.Errorf("another access key sees %d queued items, want 0", got)
+		}
+		offline.Relay.AccessKey = ""
+	}
 	if got := countQueued(t, offline); got != 1 {
 		t.Errorf("got %d queued items without a relay, want 1", got)
 	}

@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -26,7 +27,17 @@ type jsDevice struct {
 	store     string
 	key       string // in hex; empty for the passphrase
 	accessKey string // empty for none
-	epoch     string // empty for none, which the current client refuses
+	epoch     string // empty for none, which clients after release 0.12 refuse
+}
+
+// firstJSDevice returns a device of p with an empty store, whose app has never raised its epoch.
+// The app names no epoch if the client allows that.
+func (p *program) firstJSDevice(t *testing.T) jsDevice {
+	device := jsDevice{build: p.build, store: t.TempDir()}
+	if p.isAfterTwelfthRelease() {
+		device.epoch = "0"
+	}
+	return device
 }
 
 // jsState is the output of testdata/device.mjs.
@@ -40,12 +51,7 @@ type jsState struct {
 // run pushes items in the mode "online" or "offline".
 func (d jsDevice) run(t *testing.T, mode, url string, items ...string) jsState {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute) // the client retries forever
-	defer cancel()
-
-	args := []string{"testdata/device.mjs", filepath.Join(d.build, jsClient), url, d.store, mode}
-	cmd := exec.CommandContext(ctx, "node", append(args, items...)...)
-	cmd.Env = append(os.Environ(), "KEY="+d.key, "ACCESS_KEY="+d.accessKey, "EPOCH="+d.epoch, "PASSPHRASE="+passphrase)
+	cmd := d.command(t, mode, url, items...)
 	cmd.Stderr = t.Output()
 	out, err := cmd.Output()
 	check(t, err)
@@ -53,6 +59,16 @@ func (d jsDevice) run(t *testing.T, mode, url string, items ...string) jsState {
 	var state jsState
 	check(t, json.Unmarshal(out, &state))
 	return state
+}
+
+func (d jsDevice) command(t *testing.T, mode, url string, items ...string) *exec.Cmd {
+	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute) // the client retries forever
+	t.Cleanup(cancel)
+
+	args := []string{"testdata/device.mjs", filepath.Join(d.build, jsClient), url, d.store, mode}
+	cmd := exec.CommandContext(ctx, "node", append(args, items...)...)
+	cmd.Env = append(os.Environ(), "KEY="+d.key, "ACCESS_KEY="+d.accessKey, "EPOCH="+d.epoch, "PASSPHRASE="+passphrase)
+	return cmd
 }
 
 // needJavaScript checks that p has the JavaScript client, and returns a relay that is always unavailable.
@@ -74,7 +90,7 @@ func itemsForSnapshot() []string {
 
 // The current JavaScript client continues with the release's stored key, snapshot, later entries
 // and queue. A new device starts at the snapshot that the release uploaded.
-// The release's app has no epoch, so its items have epoch 0.
+// The release's items have epoch 0.
 func TestReleasedJavaScriptStore(t *testing.T) {
 	t.Parallel()
 	withAndWithoutKey(t, testReleasedJavaScriptStore)
@@ -88,7 +104,8 @@ func testReleasedJavaScriptStore(t *testing.T, addKey keyAdder) {
 
 	stop := released.serve(t)
 	accessKey := addKey(t, released)
-	device := jsDevice{build: released.build, store: t.TempDir(), accessKey: accessKey}
+	device := released.firstJSDevice(t)
+	device.accessKey = accessKey
 	device.key = device.run(t, "online", released.url, saved...).Key
 	device.run(t, "online", released.url, "after the snapshot")
 	stop()
@@ -112,6 +129,9 @@ func testReleasedJavaScriptStore(t *testing.T, addKey keyAdder) {
 
 	device.build = current.build
 	device.epoch = "0"
+	if released.isAfterTwelfthRelease() {
+		device.wantClosedForOtherKey(t, away.URL)
+	}
 	wantState("offline", device.run(t, "offline", away.URL))
 
 	current.serve(t)
@@ -126,7 +146,6 @@ func testReleasedJavaScriptStore(t *testing.T, addKey keyAdder) {
 
 	if released.isNewestRelease() {
 		device.build = released.build
-		device.epoch = ""
 		wantState("release again", device.run(t, "online", current.url))
 	}
 
@@ -134,18 +153,29 @@ func testReleasedJavaScriptStore(t *testing.T, addKey keyAdder) {
 	current.await(t, fmt.Sprintf(`"head": %d,`, 1+len(want.Items)), 1, "streams", "--json")
 }
 
-// An app with an epoch converts the release's queue and draft. The newest release reads the result
-// without an epoch.
+// wantClosedForOtherKey checks that the store of d has the hash of an access key. Another key
+// then cannot open the store while the relay at url is away.
+func (d jsDevice) wantClosedForOtherKey(t *testing.T, url string) {
+	t.Helper()
+	d.accessKey = otherAccessKey
+	out, err := d.command(t, "offline", url).CombinedOutput()
+	if err == nil || !strings.Contains(string(out), "the access key has changed") {
+		t.Errorf("another access key got %v and %.500q, want a closed store", err, out)
+	}
+}
+
+// An app with an epoch converts the release's queue and draft. The newest release reads the result.
 func TestJavaScriptEpochsWithRelease(t *testing.T) {
 	t.Parallel()
 	released, current := programsAfterFourthRelease(t)
 	away := needJavaScript(t, current)
 	current.serve(t)
 
-	joined := jsDevice{build: released.build, store: t.TempDir()}
+	joined := released.firstJSDevice(t)
 	joined.key = joined.run(t, "online", current.url).Key
 	joined.run(t, "offline", away.URL, "queued")
-	draft := jsDevice{build: released.build, store: t.TempDir(), key: joined.key}
+	draft := released.firstJSDevice(t)
+	draft.key = joined.key
 	draft.run(t, "offline", away.URL, "draft")
 
 	updated := jsDevice{build: current.build, store: t.TempDir(), key: joined.key, epoch: "1"}
@@ -161,7 +191,6 @@ func TestJavaScriptEpochsWithRelease(t *testing.T) {
 	reader := jsDevice{build: current.build, store: t.TempDir(), key: joined.key, epoch: "1"}
 	if released.isNewestRelease() {
 		reader.build = released.build
-		reader.epoch = ""
 	}
 	want := jsState{Key: joined.key, Items: append(saved, "queued from 0", "draft from 0"), FromSnapshot: len(saved)}
 	if diff := cmp.Diff(want, reader.run(t, "online", current.url)); diff != "" {
@@ -177,6 +206,9 @@ func TestReleasedJavaScriptQueueInStreamEpoch(t *testing.T) {
 		t.Run("epoch "+epoch, func(t *testing.T) {
 			t.Parallel()
 			released, current := programsAfterThirdRelease(t)
+			if released.isAfterTwelfthRelease() {
+				t.Skip("the release's apps always have an epoch")
+			}
 			away := needJavaScript(t, current)
 			current.serve(t)
 

@@ -32,8 +32,7 @@ func TestCommandsAndFlags(t *testing.T) {
 		args := append(strings.Fields(command), "--help")
 		got := options.FindAllString(current.run(t, args...), -1)
 		for _, option := range options.FindAllString(released.run(t, args...), -1) {
-			intended := command == "sync" && strings.TrimSpace(option) == "--format"
-			if !intended && !slices.Contains(got, option) {
+			if !slices.Contains(got, option) {
 				t.Errorf("hearth %s lost %s", command, strings.TrimSpace(option))
 			}
 		}
@@ -86,13 +85,8 @@ func TestJSONOutput(t *testing.T) {
 	imported.run(t, "import", filepath.Join(dir, "notes.hearth"))
 	compareJSON(t, "streams notes", released.run(t, "streams", "notes", "--json"), imported.run(t, "streams", "notes", "--json"))
 
-	// Since 0.13, a copy is on hold while its original runs, so its advice has changed.
-	status := strings.ReplaceAll(released.run(t, "status", "--json"), ", and a running relay repeats the original's automations", " and automations")
-	status = strings.ReplaceAll(status, "restart this copy.", "restart this copy. Keep that folder, because the copy lacks its later changes.")
-
-	// Since 0.13, a hint also names the data folder.
-	const hint = "then use hearth rules acknowledge --all."
-	status = strings.ReplaceAll(status, hint, hint+" On this computer, add --data "+current.data+" to each command.")
+	// A hint names the data folder.
+	status := strings.ReplaceAll(released.run(t, "status", "--json"), released.data, current.data)
 	compareJSON(t, "status", status, current.run(t, "status", "--json"))
 
 	compareCommands(t, released, current,

@@ -12,7 +12,10 @@ import (
 	"testing"
 	"time"
 
+	"filippo.io/age"
 	"github.com/google/go-cmp/cmp"
+
+	"hearth/internal/bucket/buckettest"
 )
 
 // mixedFolder is a backup folder to which both programs write, for one relay with events and a synced folder.
@@ -36,14 +39,7 @@ func (f *mixedFolder) backUp(t *testing.T, p *program, megabytes int, flags ...s
 	stop := p.serve(t)
 	defer stop()
 
-	var events strings.Builder
-	for i := range 1 + 100*megabytes {
-		fmt.Fprintf(&events, `{"type":"noted","backup":%d,"text":"%010000d"}`, len(f.made), i)
-	}
-	publish := p.command(t, "publish", "house", "-")
-	publish.Stdin = strings.NewReader(events.String())
-	check(t, publish.Run())
-
+	p.publishMegabytes(t, megabytes, len(f.made))
 	b := madeBackup{events: p.eventsHash(t), photo: photo()}
 	writeFile(t, f.synced, "photo.jpg", b.photo)
 	if len(f.made) == 0 {
@@ -60,6 +56,18 @@ func (f *mixedFolder) backUp(t *testing.T, p *program, megabytes int, flags ...s
 	b.version = readFile(t, f.dir, b.name)[len("HEARTH-ARCHIVE")]
 	f.made = append(f.made, b)
 	return b
+}
+
+// publishMegabytes publishes at least one event to the stream "house". Each event has the number of its backup.
+func (p *program) publishMegabytes(t *testing.T, megabytes, backup int) {
+	t.Helper()
+	var events strings.Builder
+	for i := range 1 + 100*megabytes {
+		fmt.Fprintf(&events, `{"type":"noted","backup":%d,"text":"%010000d"}`, backup, i)
+	}
+	publish := p.command(t, "publish", "house", "-")
+	publish.Stdin = strings.NewReader(events.String())
+	check(t, publish.Run())
 }
 
 func (p *program) eventsHash(t *testing.T) [sha256.Size]byte {
@@ -181,6 +189,79 @@ func TestPacksBesideReleasedBackups(t *testing.T) {
 
 	check(t, os.RemoveAll(filepath.Join(f.dir, "backup-blobs", eventsDir)))
 	f.wantRestore(t, released, selfContained)
+}
+
+// The current program restores the release's backups with packs, continues with those packs, and prunes the backups.
+func TestReleasedPacks(t *testing.T) {
+	t.Parallel()
+	released, current := programsAfterTwelfthRelease(t)
+	current.data = released.data
+	f := &mixedFolder{dir: t.TempDir(), synced: t.TempDir()}
+	writeFile(t, released.data, "settings.json", settings)
+	awaitRoomInMonth()
+
+	f.backUp(t, released, 11, "--incremental", "--keep", "2")
+	first := f.backUp(t, released, 0)
+	f.wantKept(t, current, 4, 5)
+
+	second := f.backUp(t, current, 4)
+	f.wantKept(t, current, 5, 5)
+
+	eventsDir := current.eventsDir(t)
+	shared := f.listed(t, first, eventsDir)
+	copies := f.listed(t, second, eventsDir)
+	if len(shared) != 2*2 || len(copies) != 2*3 || !slices.Equal(copies[:len(shared)], shared) {
+		t.Fatalf("got copies %q and then %q, want those of two packs and then of one more", shared, copies)
+	}
+
+	// Each copy of the release's packs can replace the other copy.
+	for _, name := range shared {
+		path := filepath.Join(f.dir, "backup-blobs", name)
+		aside := filepath.Join(t.TempDir(), "copy")
+		check(t, os.Rename(path, aside))
+		f.wantRestore(t, current, first)
+		check(t, os.Rename(aside, path))
+	}
+
+	f.backUp(t, current, 0)
+	f.wantKept(t, current, 5, 5)
+}
+
+// The current program restores an encrypted backup with packs from the release's bucket.
+func TestReleasedPacksInBucket(t *testing.T) {
+	t.Parallel()
+	released, current := programsAfterTwelfthRelease(t)
+	released.env = bucketKey
+	current.env = bucketKey
+	s := buckettest.Start(t)
+	bucket := s.Config("backups").URL
+	key, err := age.GenerateX25519Identity()
+	check(t, err)
+	writeFile(t, released.data, "settings.json", settings)
+	awaitRoomInMonth()
+
+	stop := released.serve(t)
+	released.publishMegabytes(t, 5, 0)
+	released.run(t, "backup", bucket, "--endpoint", s.URL, "--every", "24h", "--incremental", "--recipient", key.Recipient().String())
+	released.publishMegabytes(t, 0, 1)
+	var result struct {
+		Made struct {
+			PackBytes int `json:"pack_bytes"`
+		}
+	}
+	output := released.run(t, "backup", bucket, "--json")
+	check(t, json.Unmarshal([]byte(output), &result))
+	if result.Made.PackBytes == 0 {
+		t.Fatalf("got %s, want a backup with packs", output)
+	}
+	want := released.eventsHash(t)
+	stop()
+
+	current.run(t, "restore", bucket, "--endpoint", s.URL, "--identity", secretFile(t, key.String()))
+	current.serve(t)
+	if current.eventsHash(t) != want {
+		t.Error("the backup restores other events")
+	}
 }
 
 // awaitRoomInMonth waits for the next month if it is near, because its first backup has no packs.

@@ -165,3 +165,45 @@ func TestReleasedPhones(t *testing.T) {
 	compareJSON(t, "/.hearth/password", pageLogin, s.newPassword(t, annaBrowser), "url", "local_url", "password")
 	compareJSON(t, "phones password", commandLogin, current.run(t, password...), "url", "password")
 }
+
+// An app's save keeps an edit that came after its download from the release. A save over the
+// downloaded version makes no conflict copy.
+func TestReleasedSeenVersions(t *testing.T) {
+	t.Parallel()
+	released, current := programsAfterTwelfthRelease(t)
+	current.data = released.data
+	dir := filepath.Join(t.TempDir(), "Notes")
+	files := map[string]string{"edited.md": "first", "unchanged.md": "first"}
+
+	writeFile(t, released.data, "settings.json", `{"phone_listen": "127.0.0.1:0"}`)
+	stopRelay := released.serve(t)
+	writeTree(t, dir, files)
+	released.join(t, dir)
+	code := released.run(t, "phones", "add", "tablet", dir)
+
+	address, stopSync := released.servePhones(t)
+	s := phoneServer{address: address, client: pinnedClient(t, readFile(t, released.data, "phones-tls.pem"))}
+	_, app := s.pair(t, code)
+	for name := range files {
+		_, err := io.ReadAll(s.send(t, app, http.MethodGet, "/notes/"+name, "").Body)
+		check(t, err)
+	}
+	stopSync()
+	stopRelay()
+	check(t, os.Remove(filepath.Join(released.data, "phones-status.json"))) // it has the release's port
+
+	writeFile(t, dir, "edited.md", "from the computer")
+	current.serve(t)
+	s.address, _ = current.servePhones(t)
+	for name := range files {
+		files[name] = "from the app"
+		s.send(t, app, http.MethodPut, "/notes/"+name, files[name])
+	}
+
+	copies, err := filepath.Glob(filepath.Join(dir, "edited (conflict*"))
+	if err != nil || len(copies) != 1 {
+		t.Fatalf("got conflict copies %q (%v), want one", copies, err)
+	}
+	files[filepath.Base(copies[0])] = "from the computer"
+	wantTree(t, dir, files)
+}

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"hearth/relay/client"
+	"hearth/relay/protocol"
 )
 
 // "hearth read" prints the release's entries as the release does. With the newest release, the
@@ -83,6 +84,38 @@ func TestReductionOutput(t *testing.T) {
 	for _, p := range []*program{current, current.on(released.data), released.on(current.data)} {
 		if got := p.run(t, read...); got != want {
 			t.Errorf("%q printed %q, want %q", read, got, want)
+		}
+	}
+}
+
+// Both versions print the same numbers and changes of a field.
+func TestNumbersOutput(t *testing.T) {
+	t.Parallel()
+	released, current := programsOfNewestRelease(t)
+	stop := released.serve(t)
+	released.run(t, "publish", "house", `{"type":"climate","room":"attic","celsius":12,"fan":"on"}`)
+	released.run(t, "publish", "house", `{"type":"climate","room":"attic","celsius":13.5,"fan":"on"}`)
+	released.run(t, "publish", "house", `{"type":"climate","room":"attic","celsius":9,"fan":"off"}`)
+	released.run(t, "publish", "house", `{"type":"climate","room":"hall","celsius":20,"fan":"off"}`)
+	stop()
+
+	check(t, os.CopyFS(current.data, os.DirFS(released.data)))
+	released.serve(t)
+	current.serve(t)
+
+	for _, flags := range []string{
+		"--stats celsius --json",
+		"--stats celsius --group-by room --per day --json",
+		"--stats celsius --group-by room --per month --csv",
+		"--changes fan --group-by room --json",
+		"--changes fan --csv",
+	} {
+		read := strings.Fields("read house " + flags)
+		want := released.run(t, read...)
+		for _, p := range []*program{current, current.on(released.data), released.on(current.data)} {
+			if got := p.run(t, read...); got != want || got == "" {
+				t.Errorf("%q printed %q, want %q", read, got, want)
+			}
 		}
 	}
 }
@@ -163,6 +196,36 @@ func TestReleasedDeviceStates(t *testing.T) {
 
 	current.run(t, "keys", "dismiss", "writer")
 	current.await(t, `"refusal":`, 0, list...)
+}
+
+// A device that the release has found stuck before a newer epoch stays stuck, until it reads on.
+func TestReleasedStuckDevice(t *testing.T) {
+	t.Parallel()
+	released, current := programsAfterTwelfthRelease(t)
+	current.data = released.data
+	const entries = "/v1/streams/list/entries?after="
+	cursor := func(p *program) string { return field(t, p.run(t, "streams", "list", "--json"), "cursor") }
+
+	stop := released.serve(t)
+	key := field(t, released.run(t, "keys", "add", "tablet", "--json"), "key")
+	released.run(t, "append", "list", "milk", "--epoch", "1")
+	stuckAt := cursor(released)
+	released.run(t, "append", "list", "bread", "--epoch", "2", "--raise-epoch")
+	for range protocol.StuckReads {
+		released.send(t, key, http.MethodGet, entries+stuckAt, "")
+	}
+	status := released.await(t, `"refused_devices"`, 1, "status", "--json")
+	stop()
+	keys := released.await(t, `"refusal":`, 1, "keys", "list", "--json")
+
+	current.serve(t)
+	compareJSON(t, "keys list", keys, current.run(t, "keys", "list", "--json"))
+	if released.isNewestRelease() {
+		wantMembers(t, "status", status, current.run(t, "status", "--json"))
+	}
+
+	current.send(t, key, http.MethodGet, entries+cursor(current), "")
+	current.await(t, `"refused_devices"`, 0, "status", "--json")
 }
 
 // A job continues at the cursor that the other version has saved.

@@ -47,7 +47,9 @@ const (
 	// does not record that backups are encrypted, or that a recovery key was replaced.
 	eleventhRelease = "9c6f88b7"
 
-	// twelfthRelease is the last one without packs.
+	// twelfthRelease has no packs, closed modes, seen versions of phones, hashes of access keys, holds,
+	// stuck devices or safe_to_repeat. It is the last one that creates folders in format 1, and whose
+	// JavaScript client works without an epoch.
 	twelfthRelease = "586a1b78"
 )
 
@@ -176,6 +178,16 @@ func programsAfterEleventhRelease(t *testing.T) (released, current *program) {
 	return released, current
 }
 
+// programsAfterTwelfthRelease is like programs, but skips the test for the first twelve releases.
+func programsAfterTwelfthRelease(t *testing.T) (released, current *program) {
+	t.Helper()
+	released, current = programs(t)
+	if !released.isAfterTwelfthRelease() {
+		t.Skip("the first twelve releases lack this feature")
+	}
+	return released, current
+}
+
 // programsOfSecondRelease is like programs, but skips the test for every other release.
 func programsOfSecondRelease(t *testing.T) (released, current *program) {
 	t.Helper()
@@ -191,7 +203,7 @@ func programsOfTwelfthRelease(t *testing.T) (released, current *program) {
 	t.Helper()
 	released, current = programs(t)
 	if filepath.Base(released.build) != twelfthRelease {
-		t.Skip("only the last release without packs is checked")
+		t.Skip("only the twelfth release is checked")
 	}
 	return released, current
 }
@@ -217,6 +229,10 @@ func (p *program) isFirstRelease() bool { return filepath.Base(p.build) == first
 func (p *program) isSecondRelease() bool { return filepath.Base(p.build) == secondRelease }
 
 func (p *program) hasBlobs() bool { return !p.isFirstRelease() && !p.isSecondRelease() }
+
+func (p *program) isAfterTwelfthRelease() bool {
+	return p.isAfterEleventhRelease() && filepath.Base(p.build) != twelfthRelease
+}
 
 func (p *program) isAfterEleventhRelease() bool {
 	return p.isAfterTenthRelease() && filepath.Base(p.build) != eleventhRelease

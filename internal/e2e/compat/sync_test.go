@@ -229,7 +229,11 @@ func TestReleasedMove(t *testing.T) {
 
 	stop := released.serve(t)
 	writeFile(t, dir, "photo.jpg", want["photo.jpg"])
-	released.join(t, dir, "--format", "1")
+	if released.isAfterTwelfthRelease() {
+		released.join(t, dir)
+	} else {
+		released.join(t, dir, "--format", "1")
+	}
 	laptop.join(t, laptopDir, "--relay", released.url)
 	released.run(t, "sync", dir, "--once", "--move-to", "moved", "--passphrase-file", next)
 	stop()
@@ -240,6 +244,28 @@ func TestReleasedMove(t *testing.T) {
 	current.run(t, "sync", dir, "--once")
 	wantTree(t, dir, want)
 	wantTree(t, laptopDir, want)
+}
+
+// The current program moves a folder in format 1, which it cannot create.
+func TestMoveOfReleasedFormat1(t *testing.T) {
+	t.Parallel()
+	released, current := programsOfTwelfthRelease(t)
+	current.data = released.data
+	dir := t.TempDir()
+	want := map[string]string{"photo.jpg": photo()}
+
+	stop := released.serve(t)
+	writeTree(t, dir, want)
+	released.join(t, dir, "--format", "1")
+	stop()
+
+	current.serve(t)
+	next := secretFile(t, "a new passphrase of several words")
+	current.run(t, "sync", dir, "--once", "--move-to", "moved", "--passphrase-file", next)
+
+	otherDir := t.TempDir()
+	current.on(t.TempDir()).join(t, otherDir, "--relay", current.url, "--stream", "moved", "--passphrase-file", next)
+	wantTree(t, otherDir, want)
 }
 
 // A folder keeps the time at which the release found its relay wiped, until the next wipe.
@@ -310,8 +336,6 @@ func TestMoveAcrossVersions(t *testing.T) {
 
 		a.serve(t)
 		writeFile(t, dirA, "photo.jpg", image)
-		released, _ := programs(t) // only a release creates format 1
-		released.join(t, t.TempDir(), "--relay", a.url, "--format", "1")
 		a.join(t, dirA)
 		b.join(t, dirB, "--relay", a.url)
 
