@@ -56,14 +56,14 @@ func (p phone) stat(name string) error {
 	return err
 }
 
-func (p phone) read(name string) (string, error) {
+func (p phone) read(name string) error {
 	file, _, err := p.Open(name)
 	if err != nil {
-		return "", err
+		return err
 	}
 	defer file.Close()
-	data, err := io.ReadAll(file)
-	return string(data), err
+	_, err = io.ReadAll(file)
+	return err
 }
 
 // wantList checks the names in a directory, and the error.
@@ -134,7 +134,7 @@ func TestServedHidesWhatDoesNotSync(t *testing.T) {
 		"d/secret", "secrets/x", "secrets/new", "secret.txt~", "r/.git/config", ".Trash/x", "link", "link/x", "file link",
 	}
 	for _, name := range hidden {
-		_, err := p.read(name)
+		err := p.read(name)
 		wantError(t, err, ErrNotFound)
 		wantError(t, p.remove(name), ErrNotFound)
 		wantError(t, p.move(name, "shown"), ErrNotFound)

@@ -84,7 +84,7 @@ func TestDisplacedFileStaysForADay(t *testing.T) {
 	wantFiles(files{"d": emptyDir, "other": "2"}, a)
 
 	b.phone().wantList(".", nil, "d", "other")
-	if _, err := b.phone().read(b.displaced()["d/f"].disk()); err == nil {
+	if err := b.phone().read(b.displaced()["d/f"].disk()); err == nil {
 		t.Error("a phone can read a displaced file")
 	}
 

@@ -169,13 +169,12 @@ func (t *tree) install(s *stagedFile) (fileState, error) {
 		return fileState{}, err
 	}
 
-	state := fileState{base: s.version, executable: isExecutable(written), modified: clampedNanos(written.ModTime())}
-	state.rights = t.rightsAt(s.target, written)
+	state := fileState{base: s.version, rights: t.rightsAt(s.target, written), executable: isExecutable(written), modified: clampedNanos(written.ModTime())}
 
 	// The rename changes the stamp, and the user may already have changed the file.
-	info, err := t.root.Lstat(s.target.disk)
+	info, _ := t.root.Lstat(s.target.disk)
 	switch {
-	case err != nil:
+	case info == nil:
 	case info.Size() != written.Size() || !info.ModTime().Equal(written.ModTime()):
 		state.modified = clampedNanos(info.ModTime()) // some FAT drivers date a renamed file; that is no change to send
 	case info.Mode() == written.Mode():
