@@ -7,7 +7,7 @@ type chmods struct {
 	closedTo, openedTo privacy
 	author             string // of closedTo
 
-	unseen   privacy // this computer's restriction, if the author of a rename had not seen it
+	unseen   privacy // the level of this computer's chmod, if the author of a rename had not seen it
 	oldLevel privacy // the last level at the copy's own path
 }
 
@@ -47,9 +47,17 @@ func readChmods(x *index, l local, f fileState, head record) (c chmods, err erro
 	if isStricterName || level == private && f.base.Privacy != private {
 		c.close(level, head.Computer)
 	}
-	c.close(maskLevel(l.withheld&l.info.Mode()), "") // an earlier attempt has failed
+	if owed := maskLevel(f.withheld); owed.exceeds(f.access) { // an earlier attempt has failed
+		c.close(owed, "")
+	}
 	if dropsOwn && c.openedTo == privacyUnknown {
-		c.unseen = own
+		var earlier chmods
+		if err := earlier.addMarks(x, record{}, f.base); err != nil {
+			return c, err
+		}
+		if !own.exceeds(earlier.closedTo) {
+			c.unseen = own
+		}
 	}
 
 	// A later version without a mark may have changed the level again. In doubt, the copy keeps its mode.

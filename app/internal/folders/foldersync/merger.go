@@ -236,7 +236,7 @@ func (m *merger) resolveConflict(ctx context.Context, l local, f fileState) erro
 	}
 
 	free := l.removed()
-	if f.base.Kind == kindFile { // the head replaces an existing copy, and keeps its mode
+	if f.base.Kind == kindFile && f.head.Kind == kindFile { // the head replaces an existing copy, and keeps its mode
 		free.rights = l.rights
 		free.modeChange = l.modeChange
 	}

@@ -53,7 +53,7 @@ func (m *merger) withRights(l local, f fileState) local {
 	l.rights = prior.observe(l.access, inode, level)
 	l.Privacy = l.levelAfter(level)
 	if hasVersion { // a rename keeps its level
-		l.Privacy = l.Privacy.orStricter(maskLevel(l.taken))
+		l.Privacy = l.Privacy.orStricter(maskLevel(l.taken & l.access.mask()))
 	}
 	return l
 }

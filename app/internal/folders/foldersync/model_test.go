@@ -83,7 +83,7 @@ func TestModel(t *testing.T) {
 				}
 				m.watchModes(seed)
 				for i := range operations {
-					if i >= operations/2 { // until then, no mode may change
+					if i >= operations/2 { // until then, no copy may close
 						m.changeMode()
 					}
 					m.fault()
@@ -350,7 +350,9 @@ func (m *model) step(content string) {
 	case n < 62:
 		m.rename(c, m.existingPath(c), "renamed "+content)
 	case n < 64:
-		os.Chmod(c.path(m.existingPath(c)), 0o755)
+		name := m.existingPath(c)
+		delete(m.modes.chosen, listModes(c)[name].inode)
+		os.Chmod(c.path(name), 0o755)
 	case n < 76:
 		m.sync(c)
 	case n < 86:

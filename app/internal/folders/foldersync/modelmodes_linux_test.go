@@ -79,6 +79,7 @@ type modesModel struct {
 	sleeper   *machine // only receives, and many changes at a time
 	umasks    map[*machine]fs.FileMode
 	items     []*modesItem
+	killed    map[*machine]bool // during the last action
 	actions   []string
 }
 
@@ -130,6 +131,7 @@ func (m *modesModel) step(name string) {
 	}
 	mode := it.full &^ 0o022 &^ level
 	isDir := it.full == 0o777
+	oldName := it.name
 	m.actions = append(m.actions, fmt.Sprintf("%d %s %s %o->%o", n, c.o.Computer(), it.name, before[c], mode))
 
 	var closes fs.FileMode
@@ -161,7 +163,7 @@ func (m *modesModel) step(name string) {
 
 	before[c] = c.mode(it.name)
 	m.spread(c, it)
-	m.checkCopies(c, it, before, closes, opens)
+	m.checkCopies(c, it, oldName, before, closes, opens)
 }
 
 func (m *modesModel) create(c *machine, name string, level fs.FileMode) {
@@ -216,7 +218,7 @@ func (it *modesItem) noteMode(c *machine, from, to fs.FileMode, isChmod bool) (c
 		return 0, opens
 	}
 
-	if isChmod || forbidden(to) == 0o077 && it.level != 0o077 {
+	if isChmod || forbidden(to) == 0o077 {
 		closes = forbidden(to)
 	}
 	if isChmod {
@@ -238,9 +240,11 @@ func (m *modesModel) spread(from *machine, it *modesItem) {
 	}
 	syncAll(from)
 
+	m.killed = make(map[*machine]bool)
 	for _, c := range m.computers {
 		if c != from && m.random.IntN(40) == 0 && c.killAt(1+m.random.IntN(4)) {
 			m.actions = append(m.actions, "kill "+c.o.Computer())
+			m.killed[c] = true
 			it.isUncertain = true
 			it.restrictors[c] = true // it cannot tell whether the new path's mode is its user's choice
 		}
@@ -251,20 +255,20 @@ func (m *modesModel) spread(from *machine, it *modesItem) {
 	dismiss(m.computers...)
 }
 
-func (m *modesModel) checkCopies(actor *machine, it *modesItem, before map[*machine]fs.FileMode, closes fs.FileMode, opens bool) {
+func (m *modesModel) checkCopies(actor *machine, it *modesItem, oldName string, before map[*machine]fs.FileMode, closes fs.FileMode, opens bool) {
 	for _, c := range m.computers {
 		mode := c.mode(it.name)
 		gained := mode &^ before[c]
 		switch {
 		case c == actor:
 			m.want(mode == before[c], c, it, "the user's own copy keeps its mode")
+		case m.killed[c] && it.name != oldName && mode != before[c]&^closes && !opens:
+			m.want(gained == 0 && mode&closes == 0, c, it, "a rename that a kill interrupts arrives like a new path")
 		case opens:
 			m.want(mode&before[c] == before[c], c, it, "opening takes nothing away")
 			m.want(gained&m.umasks[c] == 0, c, it, "a copy opens within its umask")
 			m.want(gained&it.chosen[c] == 0, c, it, "a copy that its own user has restricted never opens")
 			m.want(it.isUncertain || mode == before[c]|it.open[c]&^m.umasks[c]&^it.level, c, it, "a copy follows the computer that has restricted it")
-		case it.isUncertain && forbidden(actor.mode(it.name)) == 0o077: // whether the version has become private
-			m.want(mode == before[c]&^closes || mode == before[c]&^0o077, c, it, "only a private version closes a copy without a chmod")
 		default:
 			m.want(mode == before[c]&^closes, c, it, "an existing copy closes after a chmod, and only then")
 		}
@@ -282,7 +286,8 @@ func (m *modesModel) wakeSleeper() {
 		m.want(mode&m.umasks[c] == 0, c, it, "a copy stays within its umask")
 		m.want(mode&it.closedTo == 0, c, it, "a chmod closes every copy")
 		m.want(it.asleep != 0 || mode&it.level == 0, c, it, "a new path arrives as closed as its original")
-		m.want(it.isRestricted || mode&it.asleep == it.asleep, c, it, "nothing has restricted it")
+		mayBeNew := it.renames > 0 && (it.level != 0 || it.isUncertain) // a renamed and edited file
+		m.want(it.isRestricted || mayBeNew || mode&it.asleep == it.asleep, c, it, "nothing has restricted it")
 
 		it.isBehind = it.isBehind || it.renames > 1
 		m.want(it.isUncertain || it.isBehind || it.level != 0 || mode == it.open[c], c, it, "the path is open again")

@@ -98,8 +98,8 @@ func (m *model) checkModes(c *machine) func() {
 			const readWrite = 0o666 // the executable bit syncs
 			changed := (old.mode ^ now.mode) & readWrite
 			gained := changed & now.mode
-			isNewCopy := conflictOriginal(name) != name && gained == 0 // it is as closed as its original
-			if changed != 0 && !w.isInUse && !isNewCopy || gained&(0o002|w.chosen[now.inode]) != 0 {
+			mayClose := w.isInUse || conflictOriginal(name) != name // a conflict copy is as closed as its original
+			if changed != gained && !mayClose || gained&(0o002|w.chosen[now.inode]) != 0 {
 				m.t.Fatalf("a sync has changed the mode of %s on %s from %o to %o", name, c.o.Computer(), old.mode, now.mode)
 			}
 		}

@@ -52,7 +52,7 @@ func (r rights) observe(access privacy, inode inodeID, level privacy) rights {
 	case now > before:
 		r.taken |= now &^ (before & logged)
 		r.change = access
-		if isChmod {
+		if isChmod || access == private && logged == now { // only a mark shows that it is private again
 			r.change = closingMarks[access]
 		}
 		r.isSent = false

@@ -97,6 +97,23 @@ func TestReplacedFileClosesNoCopy(t *testing.T) {
 	syncAll(a, b)
 	wantModes(modes{"private": 0o600}, b)
 	wantModes(modes{"f": 0o640, "reused": 0o640, "private": 0o600}, w.joined("c"))
+
+	// The path is still private in the log, and becomes private here again.
+	b.chmod(modes{"private": 0o644})
+	syncAll(b, a)
+	a.saveWithMode("private", "3", 0o600)
+	syncAll(a, b)
+	wantModes(modes{"private": 0o600}, b)
+}
+
+func TestDirectoryThatWinsOverFileArrivesClosed(t *testing.T) {
+	t.Parallel()
+	_, a, b := pair(t, files{"f": "0"})
+	a.apply(files{"f": gone, "f/secret": "1"})
+	a.chmod(modes{"f": 0o700})
+	b.apply(files{"f": "b"})
+	syncAll(a, b)
+	wantModes(modes{"f": 0o700}, b)
 }
 
 func TestVersionWithoutMarkChangesNoCopy(t *testing.T) {
