@@ -41,7 +41,7 @@ func (e *eviction) run(ctx context.Context, dirs []string) error {
 	}
 
 	// The user wants the space, so no file of dirs stays as a displaced file.
-	e.rules.tree.displacedRoom = 0
+	e.rules.tree.displacesNone = true
 	e.rules.tree.sweep("", func(d displacedFile) bool { return withinOne(d.path, dirs) }, e.fail)
 
 	files, subdirs, err := e.find(ctx, dirs)

@@ -65,7 +65,7 @@ func (m *merger) applyRights(l local, f fileState) (local, error) {
 	case !m.disk.modes || l.Kind == kindNone:
 		return l, nil
 	case isNewCopy:
-		return m.closeConflictCopy(l)
+		return m.closeConflictCopy(l, f)
 	}
 
 	// A path that was renamed here still follows the head of its old name.
@@ -96,13 +96,19 @@ func (m *merger) applyRights(l local, f fileState) (local, error) {
 	return l, nil
 }
 
-// closeConflictCopy closes a new conflict copy of a closed file, whose copy here may have been open.
-func (m *merger) closeConflictCopy(l local) (local, error) {
+// closeConflictCopy makes a new conflict copy as closed as its original, whose copy here may have been open.
+func (m *merger) closeConflictCopy(l local, f fileState) (local, error) {
 	p, err := privacyOf(m.log.index, record{Path: l.Path})
-	if err != nil || p != closed || l.access != public {
+	if err != nil || !p.exceeds(l.access) {
 		return l, err
 	}
-	return m.tree.chmod(l, closed.restrict(l.info.Mode()))
+
+	l, err = m.tree.chmod(l, p.restrict(l.info.Mode()))
+	if err == nil && p.exceeds(l.access) { // it is another account's file, but its copies can be closed
+		l = m.withRights(l, f)
+		l.Privacy = p
+	}
+	return l, err
 }
 
 // planModeChange completes l, an existing copy with the row f, with the change that head makes to its

@@ -125,3 +125,50 @@ func TestDisplacedFilesMakeRoom(t *testing.T) {
 	syncAll(a, b, a)
 	wantFiles(files{"video": video, "log(b)": "22"}, a, b)
 }
+
+func TestDisplacedFilesStayIfDownloadCannotFit(t *testing.T) {
+	dir := t.TempDir()
+	mounttest.Tmpfs(t, dir, "8m")
+	_, a, b := pair(t, files{"log": "1"})
+	b.o.Dir = dir
+	b.reopen()
+	syncAll(b)
+	b.displace("log")
+
+	a.write(files{"video": seededText(2, 9<<20)})
+	syncAll(a)
+	b.wantProblems(map[string]string{".": "this disk lacks"})
+	b.wantDisplaced("log")
+}
+
+func TestRecentFileIsDisplacedBeyondRoom(t *testing.T) {
+	needtest.Root(t)
+	_, _, b := pair(t, files{"old": "1", "recent": "2"})
+	b.age("old")
+	b.giveAway("old", "recent")
+
+	b.withDisk(func(disk *tree) {
+		disk.displacedRoom = 0
+		for _, name := range []string{"old", "recent"} {
+			l, err := disk.read(name)
+			check(t, err)
+			check(t, disk.remove(l))
+		}
+	})
+	b.wantDisplaced("recent")
+}
+
+func TestOtherAccountsConflictCopyArrivesAsClosedAsOriginal(t *testing.T) {
+	needtest.Root(t)
+	_, a, b := pair(t, files{"log": "1"})
+	b.giveAway("log")
+	a.apply(files{"log": "a"})
+	syncAll(a, b)
+	a.chmod(modes{"log": 0o600})
+	syncAll(a, b)
+
+	b.writeDisplaced("log", "secret")
+	syncAll(b, a)
+	wantModes(modes{"log": 0o600, "log (conflict*": 0o600}, a)
+	wantSettled(a, b)
+}

@@ -18,12 +18,7 @@ func (p *pass) sweep(t *tree) (madeRoom bool) {
 		return false
 	}
 
-	var waitsForRoom bool
-	for _, waiting := range f.queue.waiting {
-		waitsForRoom = waitsForRoom || errors.Is(waiting.blocked, errNoSpace)
-	}
-	isFull := waitsForRoom || roomAt(f.options.Dir) < 0
-
+	isFull := roomAt(f.options.Dir) < 0 || p.needsDisplacedRoom(t)
 	isRecent := f.queue.running && time.Since(f.temps.swept) < sweepInterval
 	if isRecent && !isFull && t.displacedRoom == maxDisplaced {
 		return false
@@ -42,5 +37,25 @@ func (p *pass) sweep(t *tree) (madeRoom bool) {
 	for _, name := range t.kept {
 		f.queue.rescan(name)
 	}
-	return freed && waitsForRoom
+	return freed && isFull
+}
+
+// needsDisplacedRoom reports whether a download that lacks room would fit without the displaced files.
+func (p *pass) needsDisplacedRoom(t *tree) bool {
+	var needs []int64
+	for _, waiting := range p.folder.queue.waiting {
+		if errors.Is(waiting.blocked, errNoSpace) {
+			needs = append(needs, waiting.need)
+		}
+	}
+	if len(needs) == 0 {
+		return false
+	}
+
+	room := roomAt(p.folder.options.Dir)
+	files, _ := t.listDisplaced()
+	for _, d := range files {
+		room += d.size
+	}
+	return slices.Min(needs) <= room
 }

@@ -31,6 +31,7 @@ type tree struct {
 	trusted        map[string]bool     // the results of isTrusted, by the directory on disk
 	hashed         int64               // bytes that split has read
 	displacedRoom  int64               // bytes that the tree may still displace
+	displacesNone  bool
 	splitter       splitter
 	flusher        *flusher         // nil except on macOS
 	writers        procinfo.Writers //nolint:unused // only macOS needs a snapshot of the open files

@@ -1,6 +1,7 @@
 package foldersync
 
 import (
+	"cmp"
 	"fmt"
 	"io/fs"
 	"path"
@@ -61,9 +62,11 @@ func parseDisplaced(disk string) (d displacedFile, ok bool) {
 func displacedCost(size int64) int64 { return max(size, minDisplacedCost) }
 
 // prepareDisplacing reports whether the file l is to be displaced, and then creates displacedDir.
-// The writes to a file with other hard links reach those links.
+// The writes to a file with other hard links reach those links. A file with a recent write needs no
+// room, because the sweep after the round gives up older files first.
 func (t *tree) prepareDisplacing(l local) bool {
-	if displacedCost(l.info.Size()) > t.displacedRoom || hasOtherLinks(l.info) || !t.hidesWriters(l.location) {
+	isWanted := displacedCost(l.info.Size()) <= t.displacedRoom || time.Since(l.info.ModTime()) < displacedTime
+	if t.displacesNone || !isWanted || hasOtherLinks(l.info) || !t.hidesWriters(l.location) {
 		return false
 	}
 
@@ -75,7 +78,7 @@ func (t *tree) prepareDisplacing(l local) bool {
 	if err == nil {
 		_ = t.root.Remove(displacedDir) // it is empty
 	}
-	t.displacedRoom = 0
+	t.displacesNone = true
 	return false
 }
 
@@ -211,31 +214,39 @@ func (t *tree) noteDate(d displacedFile) {
 func (t *tree) keepDisplaced(d displacedFile, computer string) error {
 	defer t.lock()()
 
-	if err := t.makePrivateDirs(path.Dir(d.path)); err != nil {
+	version := record{Computer: cmp.Or(computer, Options{}.computer()), Modified: time.Now().UnixNano()}
+	dir, err := t.directoryFor(path.Dir(d.path), version)
+	if err != nil {
 		return fmt.Errorf("a program has written to an earlier version, whose directory cannot be created (%s); move %s to keep it",
 			cause.Text(err), escape.Quote(d.disk()))
 	}
-	return t.keepSpare(local{Path: d.path, Computer: computer}, d.disk())
+	return t.keepSpare(local{Path: path.Join(dir, path.Base(d.path)), Computer: computer}, d.disk())
 }
 
-// makePrivateDirs creates a directory and its parents as far as they are missing, and adds them to
-// t.kept. They are private, as the deleted directories may have been.
-func (t *tree) makePrivateDirs(name string) error {
+// directoryFor returns the directory name if it exists, and otherwise creates a substitute and adds
+// that to t.kept. The substitute is private, as the missing directory may have been. Its topmost part is
+// named like a conflict copy of version, or it would close a directory that returns under the old name.
+func (t *tree) directoryFor(name string, version record) (string, error) {
 	if dir, err := t.directory(name); dir != nil || err != nil {
-		return err
-	}
-	if err := t.makePrivateDirs(path.Dir(name)); err != nil {
-		return err
+		return name, err
 	}
 
-	at, err := t.lookup(name)
+	parent, err := t.directoryFor(path.Dir(name), version)
 	if err != nil {
-		return err
-	}
-	if err := t.mkdir(local{Path: name, Privacy: private, location: at}); err != nil {
-		return err
+		return "", err
 	}
 
-	t.kept = append(t.kept, name)
-	return nil
+	substitute := path.Join(parent, path.Base(name))
+	if substitute == name {
+		version.Path = name
+		substitute = conflictName(version, 1)
+	}
+
+	at, err := t.lookup(substitute)
+	if err != nil || isPrivate(at.info) && at.info.IsDir() { // from an earlier file
+		return substitute, err
+	}
+
+	t.kept = append(t.kept, substitute)
+	return substitute, t.mkdir(local{Path: substitute, Privacy: private, location: at})
 }

@@ -8,6 +8,7 @@ import (
 	"maps"
 	"os"
 	"path"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -144,35 +145,32 @@ func TestRunningSyncSweepsAtEachRetry(t *testing.T) {
 	wantFiles(files{"f(b)": "22"}, a, b)
 }
 
-func TestDisplacedFileReturnsToPrivateDirectory(t *testing.T) {
+func TestDisplacedFileOfMissingDirectory(t *testing.T) {
 	t.Parallel()
-	_, a, b := pair(t, files{"d/e/f": "1"})
-	b.displace("d/e/f")
-	b.apply(files{"d": gone})
+	_, a, b := pair(t, files{"d/e/f": "1", "d/g": "2", "replaced/f": "3"})
+	b.displace("d/e/f", "d/g", "replaced/f")
+	b.apply(files{"d": gone, "replaced": "file"})
 	syncAll(b, a)
 
-	b.writeDisplaced("d/e/f", "22")
-	syncAll(b, a)
-	wantFiles(files{"d/e/f(b)": "22"}, a, b)
+	a.apply(files{"d/new": "4"})
+	b.writeDisplaced("d/e/f", "11")
+	b.writeDisplaced("d/g", "22")
+	b.writeDisplaced("replaced/f", "33")
+	b.ageDisplaced(2 * displacedTime)
+	syncAll(b, a, b)
+	wantFiles(files{"d/new": "4", "d(b)/e/f(b)": "11", "d(b)/g(b)": "22", "replaced": "file", "replaced(b)/f(b)": "33"}, a, b)
+
 	for _, c := range []*machine{a, b} {
-		if info, err := os.Stat(c.path("d")); err != nil || info.Mode().Perm() != 0o700 {
-			t.Errorf("the directory on %s is not private: %v, %v", c.o.Computer(), info, err)
+		names, err := filepath.Glob(c.path("d*"))
+		check(t, err)
+		for _, name := range names {
+			info, err := os.Stat(name)
+			check(t, err)
+			if isPrivate(info) != strings.Contains(name, conflictTag) {
+				t.Errorf("%s has mode %v", name, info.Mode())
+			}
 		}
 	}
-}
-
-func TestDisplacedFileWaitsForItsDirectory(t *testing.T) {
-	t.Parallel()
-	_, a, b := pair(t, files{"d/f": "1"})
-	b.displace("d/f")
-	b.apply(files{"d": "file"})
-	b.writeDisplaced("d/f", "22")
-	b.ageDisplaced(2 * displacedTime)
-	b.wantProblems(map[string]string{"d/f": displacedDir})
-
-	b.apply(files{"d": gone})
-	syncAll(b, a)
-	wantFiles(files{"d/f(b)": "22"}, a, b)
 }
 
 func TestDisplacedDirectoryIsClosedAgain(t *testing.T) {
