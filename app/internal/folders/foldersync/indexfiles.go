@@ -11,9 +11,15 @@ import (
 )
 
 func (x *index) file(name string) (f fileState, err error) {
-	const sql = "SELECT head, base, stamp, executable, modified, private, inode, taken, withheld, change, change_sent FROM files WHERE path = ?"
+	const sql = "SELECT head, base, stamp, executable, modified, private, inode, taken, withheld, change, change_sent, head IS base FROM files WHERE path = ?"
 	err = x.query(sql, func(s *sqlite.Stmt) error {
-		err := errors.Join(readColumn(s, 0, &f.head), readColumn(s, 1, &f.base))
+		err := readColumn(s, 0, &f.head)
+		if s.ColumnBool(11) { // decoding takes half of the time, and most bases are their heads
+			f.base = f.head
+		} else {
+			err = errors.Join(err, readColumn(s, 1, &f.base))
+		}
+
 		f.stamp = stamp(s.ColumnInt64(2))
 		f.executable = s.ColumnBool(3)
 		f.access = parseAccess(s.ColumnText(5))

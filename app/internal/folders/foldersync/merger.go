@@ -101,7 +101,7 @@ func (m *merger) merge(ctx context.Context, name string) error {
 	switch head, base := f.head, f.base; {
 	case f.isUnsent() && l.matches(base) && !l.touched(f):
 		// The relay lacks the base. Reusing its vector avoids conflicts on the other computers.
-		return m.upload(ctx, l, base)
+		return m.upload(ctx, l, f, base)
 	case f.isUnsent():
 		// The relay lacks the base, and the file has changed again.
 		return m.uploadChange(ctx, l, f)
@@ -214,7 +214,7 @@ func (m *merger) mergeConcurrent(ctx context.Context, l local, f fileState) erro
 	version := m.newVersion(l.record, f)
 	version.Lost = new(f.head.contentID())
 	m.batch.dates.changed[path.Dir(l.Path)] = true
-	return m.upload(ctx, l, version)
+	return m.upload(ctx, l, f, version)
 }
 
 // resolveConflict keeps l as a conflict copy and applies the head.

@@ -42,7 +42,7 @@ func (m *merger) bringBack(ctx context.Context, l local, f fileState, last recor
 	}
 
 	m.deletions.returned[l.Path] = true
-	return m.upload(ctx, l, version)
+	return m.upload(ctx, l, f, version)
 }
 
 // isCurrent caches [index.isCurrent], which is slow for content that many files share.

@@ -63,7 +63,7 @@ func (m *merger) readForUpload(ctx context.Context, l local, f fileState) (local
 // uploadChange uploads l as a new version.
 func (m *merger) uploadChange(ctx context.Context, l local, f fileState) error {
 	m.batch.dates.changed[path.Dir(l.Path)] = true
-	return m.upload(ctx, l, m.newVersion(l.record, f))
+	return m.upload(ctx, l, f, m.newVersion(l.record, f))
 }
 
 // newVersion returns a version by this computer that replaces both the base and the head.
@@ -98,7 +98,7 @@ func (m *merger) markOutgrown(l local, f fileState) {
 }
 
 // upload adds a version with the content of l to the batch, and makes it the base.
-func (m *merger) upload(ctx context.Context, l local, version record) error {
+func (m *merger) upload(ctx context.Context, l local, f fileState, version record) error {
 	purged, err := m.isPurged(l)
 	if err != nil {
 		return err
@@ -110,7 +110,7 @@ func (m *merger) upload(ctx context.Context, l local, version record) error {
 	if err := m.sendChunks(ctx, l); err != nil {
 		return err
 	}
-	if err := m.deleteThumbnails(ctx, version); err != nil {
+	if err := m.deleteThumbnails(ctx, f.head, version); err != nil {
 		return err
 	}
 
@@ -122,9 +122,9 @@ func (m *merger) upload(ctx context.Context, l local, version record) error {
 }
 
 // deleteThumbnails adds the deletions of a directory's synced thumbnails to the batch, if version
-// replaces that directory. A computer that still syncs them would otherwise bring it back.
-func (m *merger) deleteThumbnails(ctx context.Context, version record) error {
-	if version.Kind == kindDir || !version.hasAncestors() {
+// replaces that directory, which is head. A computer that still syncs them would otherwise bring it back.
+func (m *merger) deleteThumbnails(ctx context.Context, head, version record) error {
+	if head.Kind != kindDir || version.Kind == kindDir || !version.hasAncestors() {
 		return nil
 	}
 
@@ -149,11 +149,6 @@ func (m *merger) deleteThumbnails(ctx context.Context, version record) error {
 
 // syncedThumbnails returns the excluded thumbnails that the log has for dir, with parents first.
 func (m *merger) syncedThumbnails(dir string) (names []string, err error) {
-	f, err := m.log.index.file(dir)
-	if err != nil || f.head.Kind != kindDir {
-		return nil, err
-	}
-
 	for _, child := range thumbnailDirs {
 		err := m.log.index.headsWithin(path.Join(dir, child), func(head record) {
 			reason := m.ignore.checkWithinNAS(head.Path, head.Kind == kindDir)

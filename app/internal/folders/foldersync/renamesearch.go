@@ -224,7 +224,7 @@ func (s *renameSearch) sendDirectory(ctx context.Context, dir string) error {
 // upload adds a new version of a left-off path to the batch.
 func (s *renameSearch) upload(ctx context.Context, l local, f fileState) error {
 	l.stamp = stampHidden // so that freeing its space deletes nothing elsewhere
-	return s.merger.upload(ctx, l, s.merger.newVersion(l.record, f))
+	return s.merger.upload(ctx, l, f, s.merger.newVersion(l.record, f))
 }
 
 // searchSkipped searches the skipped directories for the files about which previous is silent or outdated.
