@@ -56,7 +56,7 @@ func mount(id int, source, target string) error {
 	if err != nil {
 		return fmt.Errorf("clone the mount of %s: %w", source, err)
 	}
-	defer unix.Close(tree)
+	defer func() { _ = unix.Close(tree) }() // the mount outlives the descriptor
 
 	attributes := &unix.MountAttr{Attr_set: unix.MOUNT_ATTR_IDMAP, Userns_fd: uint64(namespace.Fd())}
 	if err := unix.MountSetattr(tree, "", unix.AT_EMPTY_PATH, attributes); err != nil {

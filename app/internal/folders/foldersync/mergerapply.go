@@ -80,7 +80,7 @@ func (m *merger) createDirectory(l local, head record) error {
 	if err != nil {
 		return err
 	}
-	if len(m.renames.sources) > 0 { // it may inherit another mode, which is no chmod even after a crash
+	if len(m.renames.sources) > 0 { // it may inherit another mode, which must not look like a chmod after a crash
 		state.inode = inodeUnseen
 	}
 
