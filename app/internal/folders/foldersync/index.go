@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"strings"
+	"time"
 
 	"zombiezen.com/go/sqlite"
 	"zombiezen.com/go/sqlite/sqlitex"
@@ -73,10 +74,7 @@ func openSharedIndex(name string, inUse func() bool) (*index, error) {
 	}
 
 	x := &index{conn: conn}
-	scripts, err := x.migrations()
-	if len(scripts) > 0 && inUse() {
-		err = fmt.Errorf("%w with an earlier release; restart that process with this release", ErrInUse)
-	}
+	err = x.awaitMigration(inUse)
 	if err == nil {
 		err = x.prepare()
 	}
@@ -84,6 +82,26 @@ func openSharedIndex(name string, inUse func() bool) (*index, error) {
 		return nil, errors.Join(err, x.Close())
 	}
 	return x, nil
+}
+
+// awaitMigration fails if the index stays outdated while it is in use. A sync of this release
+// takes the folder's lock a moment before it migrates the index.
+func (x *index) awaitMigration(inUse func() bool) error {
+	const patience = 2 * time.Second
+
+	scripts, err := x.migrations()
+	for start := time.Now(); err == nil && len(scripts) > 0 && inUse(); {
+		if time.Since(start) > patience {
+			return fmt.Errorf("%w with an earlier release; restart that process with this release", ErrInUse)
+		}
+		time.Sleep(patience / 100)
+
+		err = x.transaction(func() (err error) { // it waits for a migration that has begun
+			scripts, err = x.migrations()
+			return err
+		})
+	}
+	return err
 }
 
 func (x *index) prepare() error {

@@ -121,3 +121,25 @@ func TestIndexOfEarlierSyncIsNotConverted(t *testing.T) {
 	a.close()
 	check(t, DismissMassChanges(a.o.Data, a.o.Dir))
 }
+
+// After an upgrade, a phone or a command can open the index while the new sync has only just taken the lock.
+func TestIndexThatSyncMigratesOpens(t *testing.T) {
+	t.Parallel()
+	_, a, _ := pair(t, files{"f": "0"})
+	a.dropRights()
+
+	checks := 0
+	x, err := openSharedIndex(filepath.Join(a.stateDir, indexFile), func() bool {
+		checks++
+		if checks == 1 {
+			check(t, a.db.prepare())
+		}
+		return true
+	})
+	check(t, err)
+	defer x.Close()
+
+	if f, err := x.file("f"); err != nil || f.base.Kind != kindFile {
+		t.Errorf("got %+v, %v", f, err)
+	}
+}
