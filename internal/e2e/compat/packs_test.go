@@ -58,6 +58,16 @@ func (f *mixedFolder) backUp(t *testing.T, p *program, megabytes int, flags ...s
 	return b
 }
 
+// goBack makes the release join the synced folder again, because it cannot read a newer index.
+func (f *mixedFolder) goBack(t *testing.T, released *program) {
+	t.Helper()
+	stop := released.serve(t)
+	defer stop()
+
+	released.run(t, "sync", f.synced, "--forget", "--yes")
+	released.join(t, f.synced)
+}
+
 // publishMegabytes publishes at least one event to the stream "house". Each event has the number of its backup.
 func (p *program) publishMegabytes(t *testing.T, megabytes, backup int) {
 	t.Helper()
@@ -177,6 +187,7 @@ func TestPacksBesideReleasedBackups(t *testing.T) {
 	}
 
 	// The release prunes its own last backup, and then the first with packs.
+	f.goBack(t, released)
 	f.backUp(t, released, 0)
 	f.backUp(t, released, 0)
 	f.wantKept(t, current, 5, 4, 4)
