@@ -158,16 +158,21 @@ func TestFurtherRemovalsExamineNoWaitingDeletion(t *testing.T) {
 	t.Parallel()
 	want := distinctFiles("d", 2*massRemovals)
 	a, b := delayingPair(t, want)
+
+	// A scan reads a new file again, and one with the size and time of a removed file may be its new name.
+	for i := range 2 * massRemovals {
+		check(t, os.Chtimes(a.path(fmt.Sprint("d/", i)), time.Time{}, time.Unix(int64(1e9+i), 0)))
+	}
+	syncAll(a, b)
+
 	for i := range 2 * massRemovals {
 		a.apply(files{fmt.Sprint("d/", i): gone})
 		if i+1 < massRemovals {
 			continue
 		}
 
-		// The remaining files are so new that each scan reads them.
-		remaining := 2*massRemovals - (i + 1)
-		if got := a.mostMerged("."); i >= massRemovals && got > remaining+1 {
-			t.Errorf("after one more removal, a round has merged %d paths, want at most %d", got, remaining+1)
+		if got := a.mostMerged("."); i >= massRemovals && got > 1 {
+			t.Errorf("after one more removal, a round has merged %d paths, want at most 1", got)
 		}
 		if got := a.status.WaitingDeletions; got != i+1 {
 			t.Errorf("got %d waiting deletions, want %d", got, i+1)
