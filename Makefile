@@ -47,7 +47,7 @@ EDITION := $(if $(filter-out 0,$(HEADLESS_ONLY)),headless,desktop)
 # An old Go reports only a syntax error in go.mod.
 check-go:
 	@scripts/check-go.sh
-build manual test lint typecheck-windows typecheck-macos compat compat-quick soak fuzz schemas: check-go
+build build-tested manual test lint typecheck-windows typecheck-macos compat compat-quick soak fuzz schemas: check-go
 
 ##@ Getting started
 
@@ -65,13 +65,21 @@ demo: build manual ## Open the window on a week of a generated house, a folder, 
 	@go build -o .cache/bin/ ./scripts/internal/demo
 	@.cache/bin/demo bin/hearth
 
+# The program under test differs from bin/hearth in one switch, which lets a folder in memory act as a second disk.
+TESTED := .cache/tested/hearth
+export TEST_LDFLAGS := -X hearth/internal/base/testhook.DiskMarker=.hearth-test-disk
+build: PROGRAM := bin/hearth
+build-tested: PROGRAM := $(TESTED)
+build-tested: LDFLAGS += $(TEST_LDFLAGS)
+
 build: ## Build bin/hearth; DEBUG=1 keeps the debug info
-	@[[ -e bin/hearth ]] || echo "The first build takes a few minutes."
+build build-tested:
+	@[[ -e bin/hearth || -e $(TESTED) ]] || echo "The first build takes a few minutes."
 ifeq ($(EDITION),headless)
-	$(BUILD_HEADLESS) -o bin/hearth ./app
+	$(BUILD_HEADLESS) -o $(PROGRAM) ./app
 else
 	@scripts/build-deps.sh
-	GOGC=$${GOGC:-400} go build -ldflags '$(LDFLAGS)' -tags $(WINDOW_TAGS) -o bin/hearth ./app
+	GOGC=$${GOGC:-400} go build -ldflags '$(LDFLAGS)' -tags $(WINDOW_TAGS) -o $(PROGRAM) ./app
 endif
 
 manual: ## Render the manual into bin/manual
@@ -155,9 +163,9 @@ test test-race lint compat compat-quick: export GOGC ?= 400
 
 # These targets provide the programs that tests need, and ask for the tests that need root; see needtest.
 FULL := test-long test-race-all test-readme test-desktop
-$(FULL): build test-deps
+$(FULL): build-tested test-deps
 $(FULL) test/% compat compat-quick: export HEARTH_TEST_ALL := 1
-$(FULL) test/%: export HEARTH_BIN := $(CURDIR)/bin/hearth
+$(FULL) test/%: export HEARTH_BIN := $(CURDIR)/$(TESTED)
 $(FULL) test/%: export HEARTH_PYTHON := $(CURDIR)/.cache/python/bin/python
 $(FULL) test/%: export PATH := $(CURDIR)/.cache/servers:$(PATH)
 
@@ -220,7 +228,7 @@ test-all: ## Run test-long, test-race, test-js and test-desktop
 	$(MAKE) --no-print-directory -j 1 test-long test-race test-js-if-node test-desktop
 	@[[ $$CI == true ]] || echo "Any test that lacks a program or a right was skipped. CI=true makes it fail instead."
 
-test/%: build test-deps # the long tests of one package, as in make test/app, or make test/app WITH_RACE=1
+test/%: build-tested test-deps # the long tests of one package, as in make test/app, or make test/app WITH_RACE=1
 	$(if $(filter discovery %/windowtest,$*),scripts/rerun.sh) $(GO_TEST) $(if $(WITH_RACE),$(RACE)) $(ISOLATE) -count 1 ./$*
 
 # The releases are built without the window, so fixtures stand in for the window's files.
@@ -243,7 +251,7 @@ FUZZTIME ?= 20s
 fuzz: ## Fuzz each target, or those that FUZZ matches, for FUZZTIME
 	scripts/fuzz.sh $(FUZZTIME) '$(or $(FUZZ),.)' -vet=off -tags $(TEST_TAGS)
 
-.PHONY: check-go run demo build manual install uninstall schemas commands clean help test-deps test test-as-user test-macos lint \
+.PHONY: check-go run demo build build-tested manual install uninstall schemas commands clean help test-deps test test-as-user test-macos lint \
 	typecheck-windows typecheck-macos $(FULL) test-race test-all compat compat-quick compat-window release-check fuzz
 
 include relay/client/js/js.mk internal/e2e/e2e.mk packaging/packaging.mk bench/bench.mk

@@ -76,6 +76,7 @@ func TestMain(m *testing.M) {
 var buildBinary = sync.OnceValues(func() ([]byte, error) {
 	return exec.Command("go", "build", "-trimpath", "-tags", "headless", "-buildvcs=false",
 		"-ldflags", "-s -X hearth/internal/base/testhook.NoVerify=true -X hearth/internal/base/version.Current=v1.2.3 -X main.commit=0123abc -X main.date=2026-01-02T03:04:05Z"+
+			" -X hearth/internal/base/testhook.DiskMarker="+testhook.DiskMarker+
 			" -X hearth/internal/base/testhook.LateBackups=true -X hearth/app/internal/config.serviceFolder=system-service",
 		"-o", filepath.Join(binDir, binName), ".").CombinedOutput()
 })

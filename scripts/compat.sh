@@ -3,6 +3,7 @@
 # Runs the tests in internal/e2e/compat against each released COMMIT. The last COMMIT is the newest
 # release, and only it gets the checks of the Go API, of commands and output, and of mixed versions.
 # CGO_ENABLED applies to the current program: 0 is as it ships, and the default needs no second compilation.
+# TEST_LDFLAGS, which the Makefile sets, lets a folder in memory act as a second disk.
 # Without Node it skips the JavaScript client, or fails if CI is true.
 set -euo pipefail
 
@@ -26,7 +27,7 @@ build() {
 	fi
 
 	mkdir -p "$1"
-	CGO_ENABLED=$2 go build -tags headless -ldflags '-s -w' -o "$1/" "${programs[@]}"
+	CGO_ENABLED=$2 go build -tags headless -ldflags "-s -w $TEST_LDFLAGS" -o "$1/" "${programs[@]}"
 }
 
 # build_release COMMIT builds a release into the cache, unless it is already there.

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Usage: screenshots.sh HEARTH FOLDER
-# Runs the binary HEARTH on a virtual display, fills it with sample data and saves
-# light and dark screenshots of each screen in FOLDER.
+# Runs HEARTH, the program of make build-tested, on a virtual display, fills it with sample data
+# and saves light and dark screenshots of each screen in FOLDER.
 set -euo pipefail
 
 # The Folders screen shows paths, so the sample folders live in a private /srv. The relay is

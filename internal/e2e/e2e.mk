@@ -13,10 +13,10 @@ CONFINED := -exec "'$(CURDIR)/scripts/confine.sh'"
 
 interop interop-phones: export CI := true
 interop interop-phones screenshots: export HEARTH_TEST_ALL := 1
-interop screenshots: export HEARTH_BIN := $(CURDIR)/bin/hearth
+interop screenshots: export HEARTH_BIN := $(CURDIR)/$(TESTED)
 
 # INTEROP is an optional folder of further Rust clients; see scripts/interop.sh.
-interop: build build-js test-deps ## Test with the Rust and JavaScript clients, efema-server, ntfy, Mosquitto, MicroPython, SeaweedFS, rclone and Joplin; needs root
+interop: build build-tested build-js test-deps ## Test with the Rust and JavaScript clients, efema-server, ntfy, Mosquitto, MicroPython, SeaweedFS, rclone and Joplin; needs root
 	@scripts/client-interop.sh bin/hearth $(PEER_VERSION) -timeout 30m
 	$(if $(INTEROP),scripts/interop.sh bin/hearth $(INTEROP))
 	ntfy=$$(scripts/conda-tool.sh ntfy 2.21.0 ntfy HEARTH_NTFY) && \
@@ -40,6 +40,7 @@ SOAK_KILLS ?= 1000
 SOAK_SEEDS ?= 20
 SOAK_STEPS ?= 300
 
+soak: LDFLAGS += $(TEST_LDFLAGS)
 soak: ## Check for data loss after SOAK_KILLS kills, SOAK_SEEDS series of SOAK_STEPS mishaps, and each kind of damage
 	HEARTH_KILLS=$(SOAK_KILLS) $(GO_TEST) -race -count 1 -timeout 3h -v -run '^TestKill$$' ./relay/relaytest/faulttest
 	$(BUILD_HEADLESS) -o .cache/soak/hearth ./app
@@ -49,9 +50,9 @@ soak: ## Check for data loss after SOAK_KILLS kills, SOAK_SEEDS series of SOAK_S
 		$(GO_TEST) -count 1 -timeout 3h -v -run '^TestMishaps$$' $(MISHAPS)
 	HEARTH_BIN=$(CURDIR)/.cache/soak/hearth HEARTH_DAMAGE_ALL=1 $(GO_TEST) -count 1 -timeout 3h -v -run '^TestDamage$$' $(MISHAPS)
 
-screenshots: build test-deps ## Renew the pictures in docs, and save each screen in bin/screenshots; needs root
+screenshots: build-tested test-deps ## Renew the pictures in docs, and save each screen in bin/screenshots; needs root
 	scripts/apt-install.sh xfce4-panel
-	scripts/confine.sh scripts/screenshots.sh bin/hearth bin/screenshots
+	scripts/confine.sh scripts/screenshots.sh $(TESTED) bin/screenshots
 	cp bin/screenshots/overview.png docs/images/window.png
 	cp bin/screenshots/{events,tray}.png docs/images
 	$(GO_TEST) $(CONFINED) -count 1 -run 'Guide$$' $(WINDOW) -pictures '$(CURDIR)/docs/images'

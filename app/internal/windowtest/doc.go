@@ -5,5 +5,6 @@
 //
 // To save a screenshot of each step in an existing folder:
 //
-//	HEARTH_TEST_ALL=1 HEARTH_BIN=$PWD/bin/hearth go test ./app/internal/windowtest -run Pair -shots /tmp/steps -theme dark -small
+//	make build-tested
+//	HEARTH_TEST_ALL=1 HEARTH_BIN=$PWD/.cache/tested/hearth go test ./app/internal/windowtest -run Pair -shots /tmp/steps -theme dark -small
 package windowtest

@@ -20,9 +20,9 @@ var LateBackups string
 // unless it is 0. Such a test must not run in parallel with others.
 var HangTimeout atomic.Int64
 
-// DiskMarker is a file that makes its folder and those below count as a disk, although they are in memory.
-// It is a file because tests of the released program need a second disk too, and may not mount one.
-const DiskMarker = ".hearth-test-disk"
+// DiskMarker names a file that makes its folder and those below count as a disk, although they are in
+// memory. Tests need a second disk, and may not mount one. It is empty unless a test or the linker sets it.
+var DiskMarker string
 
 // MacOS makes errors get the advice for macOS. Such a test must not run in parallel with others.
 var MacOS atomic.Bool

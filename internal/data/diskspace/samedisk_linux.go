@@ -29,6 +29,9 @@ func isMemory(path string) bool {
 
 // isTestDisk reports whether dir or a folder above it has a [testhook.DiskMarker].
 func isTestDisk(dir string) bool {
+	if testhook.DiskMarker == "" {
+		return false
+	}
 	if _, err := os.Lstat(filepath.Join(dir, testhook.DiskMarker)); err == nil {
 		return true
 	}

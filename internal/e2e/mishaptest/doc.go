@@ -20,6 +20,7 @@
 // Among the damaged files, a backup must report and mend either copy of a pack, and damage to
 // backup-packs must be harmless.
 //
-// The package contains only tests. HEARTH_BIN names the program. HEARTH_MISHAP_SEEDS,
-// HEARTH_MISHAP_STEPS and HEARTH_DAMAGE_ALL lengthen the tests, as "make soak" does.
+// The package contains only tests. HEARTH_BIN names the program of "make build-tested".
+// HEARTH_MISHAP_SEEDS, HEARTH_MISHAP_STEPS and HEARTH_DAMAGE_ALL lengthen the tests,
+// as "make soak" does.
 package mishaptest

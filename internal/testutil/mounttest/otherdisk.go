@@ -10,6 +10,9 @@ import (
 	"hearth/internal/testutil/needtest"
 )
 
+// The Makefile gives the linker the same name for a program under test.
+func init() { testhook.DiskMarker = ".hearth-test-disk" }
+
 // OtherDisk returns a temporary folder on another disk than the test's other files. It needs no
 // root, and skips the test except on Linux.
 func OtherDisk(t testing.TB) string {
