@@ -18,7 +18,7 @@ import (
 )
 
 // ReadOnlyRelay gives access to the data of a relay that is not running. It implements
-// [admin.Relay] and the Export method of [admin.Archives].
+// [admin.Keeper], and opens the database only for reading.
 type ReadOnlyRelay struct {
 	adminservice.StoreView
 	reader  *sqlite.Reader
@@ -99,7 +99,7 @@ func (r *ReadOnlyRelay) Close() error {
 	return errors.Join(r.reader.Close(), r.lock.Close())
 }
 
-var _ admin.Reader = (*ReadOnlyRelay)(nil)
+var _ admin.Keeper = (*ReadOnlyRelay)(nil)
 
 // AssumeBackups loads the plan that is already in effect. The caller supplies it because
 // the relay does not interpret the settings file.

@@ -5,26 +5,27 @@ import (
 	"time"
 )
 
-// Buckets is the operations on the buckets and backup folders of a running or stopped relay.
+// Buckets is the operations that write to the buckets and backup folders of a running or stopped relay.
 type Buckets interface {
-	// Offsite returns the plan and status of the off-site backups. It never has the key.
-	Offsite(ctx context.Context) (Offsite, error)
+	// BackUp writes a backup to folder, which becomes a backup folder, then reads it back
+	// and verifies it. An empty folder means the configured one. It is throttled so that
+	// writers are barely affected, and takes several times as long as reading all data.
+	// It calls progress, if not nil, with byte counts. It returns ErrBackingUp if another
+	// backup is running.
+	BackUp(ctx context.Context, folder string, progress func(done, total uint64)) (Backup, error)
 
 	// BackUpOffsite backs up to a bucket, or to the plan's if b has no URL. Only the plan's
 	// bucket is pruned. Offsite reports the progress.
 	BackUpOffsite(ctx context.Context, b Bucket) (Backup, error)
 
-	// TestBucket checks that a bucket can take backups, and leaves it unchanged. It returns a
-	// sentence for each finding that does not prevent that.
+	// TestBucket checks that a bucket can take backups: it writes a small object and deletes it. It
+	// returns a sentence for each finding that does not prevent that.
 	TestBucket(ctx context.Context, b Bucket) (notes []string, err error)
 
 	// TakeOver makes this data folder the owner of buckets and folders, and returns their URLs
 	// and paths. The previous owner stops writing and deleting. It also ends the hold of a restore.
 	// If t names no place, the hold ends even if a place fails.
 	TakeOver(ctx context.Context, t Takeover) (urls []string, err error)
-
-	// ListOtherBackups reads the backups that [Backups.Others] describes from a place, newest first.
-	ListOtherBackups(ctx context.Context, p BackupPlace) ([]Backup, error)
 
 	// DeleteOtherBackups deletes the named ones, and the blobs that only they need. It deletes
 	// nothing if a name is of no such backup, or if another data folder owns the place.

@@ -1,7 +1,7 @@
 // Package admin defines what the owner can do with a relay. The window and the commands use one
 // interface, [Owner], whether the relay runs in their process, in another one or not at all.
-// [Reader] and [Editor] are the operations that also work on a stopped relay, and [Service] is
-// those that need neither the program's settings nor its listeners.
+// [Reader], [Keeper] and [Editor] are the operations that also work on a stopped relay, and [Service]
+// is those that need neither the program's settings nor its listeners.
 //
 // CONTRIBUTING.md lists the steps that add an operation. Package computer defines what the window
 // does on its own computer. The other packages below this one compute what the owner sees from the
@@ -35,7 +35,7 @@ type Owner interface {
 // Service is the operations that the relay library implements. Those listed here need a
 // running relay.
 type Service interface {
-	Reader
+	Keeper
 	Editor
 	Inbox
 	CAReplacer
@@ -111,11 +111,18 @@ type Editor interface {
 	ReleaseStream(ctx context.Context, stream StreamRef) error
 }
 
-// Reader is the operations that read the database of a running or stopped relay.
-type Reader interface {
-	Relay
+// Keeper adds the operations that keep the data of a running or stopped relay safe. They change
+// backups, buckets, state files or what the relay serves, but not the database of a stopped relay.
+type Keeper interface {
+	Reader
 	Buckets
 	Protector
+	Verifier
+}
+
+// Reader is the operations that only read a running or stopped relay and its backups.
+type Reader interface {
+	Relay
 	Reducer
 	Scanner
 
@@ -132,6 +139,15 @@ type Reader interface {
 
 	// ErasedStreams lists the blocked names, ordered by space and name.
 	ErasedStreams(ctx context.Context) ([]ErasedStream, error)
+
+	// Protection reports whether a backup can bring the data back.
+	Protection(ctx context.Context, q ProtectionQuery) (Protection, error)
+
+	// Offsite returns the plan and status of the off-site backups. It never has the key.
+	Offsite(ctx context.Context) (Offsite, error)
+
+	// ListOtherBackups reads the backups that [Backups.Others] describes from a place, newest first.
+	ListOtherBackups(ctx context.Context, p BackupPlace) ([]Backup, error)
 }
 
 // StoppedEditor is the Editor of a stopped relay. See relay.Edit.

@@ -10,11 +10,8 @@ import (
 	"hearth/relay/protocol"
 )
 
-// Protector is the operations on the protection of a running or stopped relay's data.
+// Protector is the operations that change the protection of a running or stopped relay's data.
 type Protector interface {
-	// Protection reports whether a backup can bring the data back.
-	Protection(ctx context.Context, q ProtectionQuery) (Protection, error)
-
 	// DeclineRecovery removes folders from [Protection.Uncovered] for good. It changes nothing if
 	// one of them does not exist.
 	DeclineRecovery(ctx context.Context, folders []UncoveredFolder) error

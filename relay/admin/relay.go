@@ -35,17 +35,8 @@ type Relay interface {
 	// malformed.
 	Check(ctx context.Context, ref StreamRef, cursor string) (Verdict, error)
 
-	Verifier
-
 	// Backups returns the backup status.
 	Backups(ctx context.Context) (Backups, error)
-
-	// BackUp writes a backup to folder, which becomes a backup folder, then reads it back
-	// and verifies it. An empty folder means the configured one. It is throttled so that
-	// writers are barely affected, and takes several times as long as reading all data.
-	// It calls progress, if not nil, with byte counts. It returns ErrBackingUp if another
-	// backup is running.
-	BackUp(ctx context.Context, folder string, progress func(done, total uint64)) (Backup, error)
 
 	// Activity returns recent client activity.
 	Activity(ctx context.Context) (Activity, error)

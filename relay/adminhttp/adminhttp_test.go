@@ -95,7 +95,7 @@ func TestClientMatchesLocal(t *testing.T) {
 	}
 
 	local, remote, ctx := r.Owner(), client(t, r, url), t.Context()
-	checkSame(t, "Overview", func(c admin.Relay) (any, error) {
+	checkSame(t, "Overview", func(c admin.Keeper) (any, error) {
 		o, err := c.Overview(ctx)
 		o.Started = o.Started.Round(0).UTC()         // JSON keeps neither the monotonic clock nor a zone's name
 		o.DiskFree, o.DiskSize, o.DiskUsed = 0, 0, 0 // other processes use the disk
@@ -104,7 +104,7 @@ func TestClientMatchesLocal(t *testing.T) {
 	}, local, remote)
 	for _, after := range []admin.StreamRef{{}, {Space: "default", Name: "s0"}, {Space: "default", Name: "s2"}, {Space: "x"}} {
 		for _, limit := range []int{1, 2, 1000} {
-			checkSame(t, fmt.Sprint("Streams", after, limit), func(c admin.Relay) (any, error) {
+			checkSame(t, fmt.Sprint("Streams", after, limit), func(c admin.Keeper) (any, error) {
 				streams, err := c.Streams(ctx, after, limit)
 				for i := range streams {
 					streams[i].CreatedAt, streams[i].WrittenAt = streams[i].CreatedAt.UTC(), streams[i].WrittenAt.UTC()
@@ -115,7 +115,7 @@ func TestClientMatchesLocal(t *testing.T) {
 	}
 	ref := admin.StreamRef{Space: "default", Name: "s1"}
 	for _, before := range []uint64{0, 1, 3, 5, 1 << 63} {
-		checkSame(t, fmt.Sprint("Entries", before), func(c admin.Relay) (any, error) {
+		checkSame(t, fmt.Sprint("Entries", before), func(c admin.Keeper) (any, error) {
 			entries, err := c.Entries(ctx, ref, before, 3)
 			for i := range entries {
 				entries[i].WrittenAt = entries[i].WrittenAt.UTC()
@@ -124,12 +124,12 @@ func TestClientMatchesLocal(t *testing.T) {
 		}, local, remote)
 	}
 	for position := range uint64(6) {
-		checkSame(t, fmt.Sprint("EntryData", position), func(c admin.Relay) (any, error) {
+		checkSame(t, fmt.Sprint("EntryData", position), func(c admin.Keeper) (any, error) {
 			data, err := c.EntryData(ctx, ref, position)
 			return string(data), err
 		}, local, remote)
 	}
-	checkSame(t, "Refusals", func(c admin.Relay) (any, error) {
+	checkSame(t, "Refusals", func(c admin.Keeper) (any, error) {
 		refusals, err := c.Refusals(ctx)
 		for i := range refusals {
 			refusals[i].First, refusals[i].Last = refusals[i].First.Round(0).UTC(), refusals[i].Last.Round(0).UTC()
@@ -137,10 +137,10 @@ func TestClientMatchesLocal(t *testing.T) {
 		return refusals, err
 	}, local, remote)
 	for _, limit := range []int{1, 100} {
-		checkSame(t, "Epochs", func(c admin.Relay) (any, error) { return c.Epochs(ctx, ref, limit) }, local, remote)
+		checkSame(t, "Epochs", func(c admin.Keeper) (any, error) { return c.Epochs(ctx, ref, limit) }, local, remote)
 	}
 	for _, only := range []admin.StreamRef{{}, ref, {Space: "default", Name: "none"}} {
-		checkSame(t, fmt.Sprint("Verify", only), func(c admin.Relay) (any, error) {
+		checkSame(t, fmt.Sprint("Verify", only), func(c admin.Keeper) (any, error) {
 			v, err := c.Verify(ctx, only, nil)
 			v.Took = 0
 			return v, err
@@ -154,9 +154,9 @@ func TestClientMatchesLocal(t *testing.T) {
 		fmt.Sprintf("4.%s.%s", stream.Identity, stream.Link), fmt.Sprintf("9.%s.%s", stream.Identity, stream.Link),
 		fmt.Sprintf("3.%s.%s", stream.Identity, stream.Link), fmt.Sprintf("4.%032d.%s", 0, stream.Link), "none", "",
 	} {
-		checkSame(t, "Check "+cursor, func(c admin.Relay) (any, error) { return c.Check(ctx, ref, cursor) }, local, remote)
+		checkSame(t, "Check "+cursor, func(c admin.Keeper) (any, error) { return c.Check(ctx, ref, cursor) }, local, remote)
 	}
-	checkSame(t, "Activity", func(c admin.Relay) (any, error) {
+	checkSame(t, "Activity", func(c admin.Keeper) (any, error) {
 		a, err := c.Activity(ctx)
 		for i := range a.Minutes {
 			a.Minutes[i].Start = a.Minutes[i].Start.UTC()
@@ -166,12 +166,12 @@ func TestClientMatchesLocal(t *testing.T) {
 		}
 		return a, err
 	}, local, remote)
-	checkSame(t, "no such stream", func(c admin.Relay) (any, error) {
+	checkSame(t, "no such stream", func(c admin.Keeper) (any, error) {
 		return c.Stream(ctx, admin.StreamRef{Space: "default", Name: "none"})
 	}, local, remote)
 }
 
-func checkSame(t *testing.T, what string, call func(admin.Relay) (any, error), local, remote admin.Relay) {
+func checkSame(t *testing.T, what string, call func(admin.Keeper) (any, error), local, remote admin.Keeper) {
 	t.Helper()
 	want, wantErr := call(local)
 	got, gotErr := call(remote)

@@ -54,14 +54,14 @@ func TestEventsMatchLocal(t *testing.T) {
 			{Limit: 10, Actor: "user:nobody"},
 			{},
 		} {
-			checkSame(t, fmt.Sprint("Events ", name, i), func(c admin.Relay) (any, error) {
+			checkSame(t, fmt.Sprint("Events ", name, i), func(c admin.Keeper) (any, error) {
 				list, err := c.Events(ctx, ref, q)
 				slices.Sort(list.Types)
 				return list, sentinel(err)
 			}, local, remote)
 		}
 		for position := range uint64(6) {
-			checkSame(t, fmt.Sprint("Chain ", name, position), func(c admin.Relay) (any, error) {
+			checkSame(t, fmt.Sprint("Chain ", name, position), func(c admin.Keeper) (any, error) {
 				chain, err := c.Chain(ctx, ref, position, 2)
 				return chain, sentinel(err)
 			}, local, remote)

@@ -145,7 +145,7 @@ func checkBackupFolder(folder string) error {
 	return nil
 }
 
-// BackUp implements [admin.Relay].
+// BackUp implements [admin.Keeper].
 func (sv StoreView) BackUp(ctx context.Context, folder string, progress func(done, total uint64)) (admin.Backup, error) {
 	if err := checkBackupFolder(folder); err != nil {
 		return admin.Backup{}, err
@@ -157,7 +157,7 @@ func (sv StoreView) BackUp(ctx context.Context, folder string, progress func(don
 	return toBackup(k), err
 }
 
-// BackUp implements [admin.Relay]. Shutdown cancels the backup.
+// BackUp implements [admin.Keeper]. Shutdown cancels the backup.
 func (svc *Service) BackUp(ctx context.Context, folder string, progress func(done, total uint64)) (admin.Backup, error) {
 	ctx, cancel := svc.untilShutdown(ctx)
 	defer cancel()

@@ -58,7 +58,7 @@ func (sv StoreView) resolve(b admin.Bucket) (bucket.Config, error) {
 	return c.Clean()
 }
 
-// BackUpOffsite implements [admin.Reader].
+// BackUpOffsite implements [admin.Keeper].
 func (sv StoreView) BackUpOffsite(ctx context.Context, b admin.Bucket) (admin.Backup, error) {
 	c, err := sv.resolve(b)
 	if err != nil {
@@ -69,7 +69,7 @@ func (sv StoreView) BackUpOffsite(ctx context.Context, b admin.Bucket) (admin.Ba
 	return toBackup(k), err
 }
 
-// BackUpOffsite implements [admin.Reader]. Shutdown cancels the backup.
+// BackUpOffsite implements [admin.Keeper]. Shutdown cancels the backup.
 func (svc *Service) BackUpOffsite(ctx context.Context, b admin.Bucket) (admin.Backup, error) {
 	ctx, cancel := svc.untilShutdown(ctx)
 	defer cancel()
@@ -81,7 +81,7 @@ func (svc *Service) BackUpOffsite(ctx context.Context, b admin.Bucket) (admin.Ba
 	return created, err
 }
 
-// TestBucket implements [admin.Reader].
+// TestBucket implements [admin.Keeper].
 func (sv StoreView) TestBucket(ctx context.Context, b admin.Bucket) ([]string, error) {
 	c, err := sv.resolve(b)
 	if err != nil {
@@ -90,7 +90,7 @@ func (sv StoreView) TestBucket(ctx context.Context, b admin.Bucket) ([]string, e
 	return sv.offsite.TestBucket(ctx, c)
 }
 
-// TakeOver implements [admin.Reader]. A takeover of everything ends the hold first, because the
+// TakeOver implements [admin.Keeper]. A takeover of everything ends the hold first, because the
 // house must not wait for an unreachable backup. A named place may be a mistake, so it must succeed.
 func (sv StoreView) TakeOver(ctx context.Context, t admin.Takeover) ([]string, error) {
 	if t.Folder != "" || t.Bucket.URL != "" {
@@ -184,7 +184,7 @@ func (sv StoreView) foreignFolder() bool {
 	return errors.Is(sv.backups.State().Failed, bucket.ErrOtherCopy)
 }
 
-// TakeOver implements [admin.Reader]. Shutdown cancels its uploads.
+// TakeOver implements [admin.Keeper]. Shutdown cancels its uploads.
 func (svc *Service) TakeOver(ctx context.Context, t admin.Takeover) ([]string, error) {
 	ctx, cancel := svc.untilShutdown(ctx)
 	defer cancel()

@@ -37,7 +37,7 @@ func (sv StoreView) hasKeyFile() bool {
 	return err == nil && id != "" && id == sv.id
 }
 
-// AcceptIdentity implements [admin.Reader].
+// AcceptIdentity implements [admin.Keeper].
 func (sv StoreView) AcceptIdentity(context.Context) error {
 	if !sv.hasKeyFile() {
 		return errors.New("the relay has not loaded its new identity key: start or restart the relay, then accept the key")
@@ -45,7 +45,7 @@ func (sv StoreView) AcceptIdentity(context.Context) error {
 	return access.AcceptID(sv.dir, sv.id)
 }
 
-// AcceptIdentity implements [admin.Reader]. It notifies other windows.
+// AcceptIdentity implements [admin.Keeper]. It notifies other windows.
 func (svc *Service) AcceptIdentity(ctx context.Context) error {
 	defer svc.relay.Hub.Nudge()
 	return svc.StoreView.AcceptIdentity(ctx)

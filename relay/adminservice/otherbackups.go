@@ -33,7 +33,7 @@ func (sv StoreView) ListOtherBackups(ctx context.Context, p admin.BackupPlace) (
 	return toBackupList(others), err
 }
 
-// DeleteOtherBackups implements [admin.Reader]. That also accepts the loss of a database.
+// DeleteOtherBackups implements [admin.Keeper]. That also accepts the loss of a database.
 func (sv StoreView) DeleteOtherBackups(ctx context.Context, d admin.BackupDeletion) error {
 	mgr, place, err := sv.locate(d.Place)
 	if err != nil {
@@ -46,7 +46,7 @@ func (sv StoreView) DeleteOtherBackups(ctx context.Context, d admin.BackupDeleti
 	return datafolder.ForgetLoss(sv.dir)
 }
 
-// DeleteOtherBackups implements [admin.Reader]. Shutdown cancels it.
+// DeleteOtherBackups implements [admin.Keeper]. Shutdown cancels it.
 func (svc *Service) DeleteOtherBackups(ctx context.Context, d admin.BackupDeletion) error {
 	ctx, cancel := svc.untilShutdown(ctx)
 	defer cancel()

@@ -303,7 +303,7 @@ func describeProgress(s backup.State) string {
 // sentence reports an error as a sentence. It keeps the case of its first word, which may be a name.
 func sentence(err error) string { return "Cause: " + wording.WithPeriod(cause.Text(err)) }
 
-// RereadCopies implements [admin.Reader].
+// RereadCopies implements [admin.Keeper].
 func (sv StoreView) RereadCopies(_ context.Context, r admin.Reread) error {
 	if r.Offsite {
 		sv.offsite.Reread()
@@ -313,7 +313,7 @@ func (sv StoreView) RereadCopies(_ context.Context, r admin.Reread) error {
 	return nil
 }
 
-// ReportDamage implements [admin.Reader].
+// ReportDamage implements [admin.Keeper].
 func (sv StoreView) ReportDamage(_ context.Context, d admin.BackupDamage) (bool, error) {
 	if d.Offsite {
 		return sv.offsite.ReportDamage(d.Place, d.Backup, d.Blobs), nil

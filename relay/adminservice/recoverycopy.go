@@ -35,7 +35,7 @@ func judgeCopies(p admin.Protection, recipient string, copies []admin.RecoveryCo
 	return p
 }
 
-// RecordRecoveryCopy implements [admin.Reader].
+// RecordRecoveryCopy implements [admin.Keeper].
 func (sv StoreView) RecordRecoveryCopy(_ context.Context, file admin.RecoveryCopy) (err error) {
 	file.PublicKey, err = recovery.CleanPublicKey(file.PublicKey)
 	if err != nil {
@@ -58,7 +58,7 @@ func (sv StoreView) RecordRecoveryCopy(_ context.Context, file admin.RecoveryCop
 	return datafolder.WriteRecoveryCopies(sv.dir, append(copies, file))
 }
 
-// RecordRecoveryCopy implements [admin.Reader]. It notifies other windows.
+// RecordRecoveryCopy implements [admin.Keeper]. It notifies other windows.
 func (svc *Service) RecordRecoveryCopy(ctx context.Context, file admin.RecoveryCopy) error {
 	defer svc.relay.Hub.Nudge()
 	return svc.StoreView.RecordRecoveryCopy(ctx, file)

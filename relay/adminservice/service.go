@@ -173,7 +173,7 @@ func diskProblem(o admin.Overview) string {
 	return ""
 }
 
-// Verify implements [admin.Relay].
+// Verify implements [admin.Keeper].
 func (svc *Service) Verify(ctx context.Context, only admin.StreamRef, progress func(done, total uint64)) (admin.Verification, error) {
 	return svc.verify(ctx, only, progress, &svc.relay)
 }

@@ -226,7 +226,7 @@ func mapNotFound(err error) error {
 	return err
 }
 
-// Verify implements [admin.Relay].
+// Verify implements [admin.Keeper].
 func (sv StoreView) Verify(ctx context.Context, only admin.StreamRef, progress func(done, total uint64)) (admin.Verification, error) {
 	return sv.verify(ctx, only, progress, nil)
 }

@@ -70,7 +70,7 @@ func backedUpHead(s backup.State, stream store.Stream) (head uint64, known bool)
 	return head, head > 0 || stream.CreatedAt.Unix() > last.Made.Unix()
 }
 
-// BackUpInterim implements [admin.Reader].
+// BackUpInterim implements [admin.Keeper].
 func (sv StoreView) BackUpInterim(ctx context.Context, to admin.InterimBackup) (admin.Backup, error) {
 	manager := sv.backups
 	if to.Offsite {
@@ -81,14 +81,14 @@ func (sv StoreView) BackUpInterim(ctx context.Context, to admin.InterimBackup) (
 	return toBackup(k), err
 }
 
-// BackUpInterim implements [admin.Reader]. Shutdown cancels the backup.
+// BackUpInterim implements [admin.Keeper]. Shutdown cancels the backup.
 func (svc *Service) BackUpInterim(ctx context.Context, to admin.InterimBackup) (admin.Backup, error) {
 	ctx, cancel := svc.untilShutdown(ctx)
 	defer cancel()
 	return svc.StoreView.BackUpInterim(ctx, to)
 }
 
-// RequestBackup implements [admin.Reader].
+// RequestBackup implements [admin.Keeper].
 func (sv StoreView) RequestBackup(context.Context) error {
 	sv.backups.Request()
 	sv.offsite.Request()

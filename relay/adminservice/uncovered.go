@@ -206,7 +206,7 @@ func (sv StoreView) recoveryEntries(ctx context.Context, space string) (entries 
 	return entries, nil
 }
 
-// DeclineRecovery implements [admin.Reader].
+// DeclineRecovery implements [admin.Keeper].
 func (sv StoreView) DeclineRecovery(ctx context.Context, folders []admin.UncoveredFolder) error {
 	spaces, err := sv.folderSpaces(ctx)
 	if err != nil {
@@ -238,7 +238,7 @@ func (sv StoreView) DeclineRecovery(ctx context.Context, folders []admin.Uncover
 	return datafolder.WriteDeclined(sv.dir, after)
 }
 
-// DeclineRecovery implements [admin.Reader]. It notifies other windows.
+// DeclineRecovery implements [admin.Keeper]. It notifies other windows.
 func (svc *Service) DeclineRecovery(ctx context.Context, folders []admin.UncoveredFolder) error {
 	defer svc.relay.Hub.Nudge()
 	return svc.StoreView.DeclineRecovery(ctx, folders)

@@ -15,7 +15,7 @@ func Erase(ctx context.Context, folder string, stream admin.StreamRef) error {
 }
 
 // PreviewErasure implements [admin.Owner].
-func (r *stoppedReader) PreviewErasure(ctx context.Context, stream admin.StreamRef) (admin.Erasure, error) {
+func (r *stoppedKeeper) PreviewErasure(ctx context.Context, stream admin.StreamRef) (admin.Erasure, error) {
 	if _, err := r.Backups(ctx); err != nil { // finds the backups
 		return admin.Erasure{}, err
 	}

@@ -65,7 +65,7 @@ func (srv *Server) ChangeOffsite(_ context.Context, change admin.OffsiteChange) 
 }
 
 // ChangeOffsite implements [admin.Owner].
-func (r *stoppedReader) ChangeOffsite(_ context.Context, change admin.OffsiteChange) error {
+func (r *stoppedKeeper) ChangeOffsite(_ context.Context, change admin.OffsiteChange) error {
 	if err := r.loadBackupPlan(); err != nil {
 		return err
 	}
@@ -84,7 +84,7 @@ func (r *stoppedReader) ChangeOffsite(_ context.Context, change admin.OffsiteCha
 }
 
 // Offsite implements [admin.Owner].
-func (r *stoppedReader) Offsite(ctx context.Context) (admin.Offsite, error) {
+func (r *stoppedKeeper) Offsite(ctx context.Context) (admin.Offsite, error) {
 	if err := r.loadBackupPlan(); err != nil {
 		return admin.Offsite{}, err
 	}
@@ -92,7 +92,7 @@ func (r *stoppedReader) Offsite(ctx context.Context) (admin.Offsite, error) {
 }
 
 // BackUpOffsite implements [admin.Owner].
-func (r *stoppedReader) BackUpOffsite(ctx context.Context, b admin.Bucket) (admin.Backup, error) {
+func (r *stoppedKeeper) BackUpOffsite(ctx context.Context, b admin.Bucket) (admin.Backup, error) {
 	if err := r.loadBackupPlan(); err != nil {
 		return admin.Backup{}, err
 	}
@@ -100,7 +100,7 @@ func (r *stoppedReader) BackUpOffsite(ctx context.Context, b admin.Bucket) (admi
 }
 
 // TakeOver implements [admin.Owner].
-func (r *stoppedReader) TakeOver(ctx context.Context, t admin.Takeover) ([]string, error) {
+func (r *stoppedKeeper) TakeOver(ctx context.Context, t admin.Takeover) ([]string, error) {
 	if err := r.loadBackupPlan(); err != nil {
 		return nil, err
 	}
@@ -108,7 +108,7 @@ func (r *stoppedReader) TakeOver(ctx context.Context, t admin.Takeover) ([]strin
 }
 
 // ListOtherBackups implements [admin.Owner].
-func (r *stoppedReader) ListOtherBackups(ctx context.Context, p admin.BackupPlace) ([]admin.Backup, error) {
+func (r *stoppedKeeper) ListOtherBackups(ctx context.Context, p admin.BackupPlace) ([]admin.Backup, error) {
 	if err := r.loadBackupPlan(); err != nil {
 		return nil, err
 	}
@@ -116,7 +116,7 @@ func (r *stoppedReader) ListOtherBackups(ctx context.Context, p admin.BackupPlac
 }
 
 // DeleteOtherBackups implements [admin.Owner].
-func (r *stoppedReader) DeleteOtherBackups(ctx context.Context, d admin.BackupDeletion) error {
+func (r *stoppedKeeper) DeleteOtherBackups(ctx context.Context, d admin.BackupDeletion) error {
 	if err := r.loadBackupPlan(); err != nil {
 		return err
 	}

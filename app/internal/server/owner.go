@@ -19,13 +19,13 @@ import (
 	"hearth/relay/datafolder"
 )
 
-// ReadMode says why a command calls [WithReader] or [WithOwner]. Neither modifies the database of
-// a stopped relay.
+// ReadMode says why a command calls [WithReader], [WithKeeper] or [WithOwner]. None of them
+// modifies the database of a stopped relay.
 type ReadMode int
 
 // Modes of reading. Configure refuses the leftover data of a linked computer.
 const (
-	Read      ReadMode = iota // shows data, or tests a channel
+	Read      ReadMode = iota // shows or verifies data, or tests a channel
 	Rescue                    // takes backups over, or makes a single backup
 	Configure                 // changes settings, runs a backup plan or prepares an edit
 )
@@ -58,9 +58,14 @@ func WithReader(ctx context.Context, f config.FolderFlag, mode ReadMode, do func
 	return WithOwner(ctx, f, mode, func(o admin.Owner) error { return do(o) })
 }
 
+// WithKeeper is like [WithReader], for a command that also changes something outside the database.
+func WithKeeper(ctx context.Context, f config.FolderFlag, mode ReadMode, do func(admin.Keeper) error) error {
+	return WithOwner(ctx, f, mode, func(o admin.Owner) error { return do(o) })
+}
+
 // WithOwner is like [WithReader], for a command that needs a running relay or tolerates failures.
 // A stopped relay adds only Resources, TestChannel and the changes of backup settings to
-// [admin.Reader]. Its other operations fail with an error that says how to start it.
+// [admin.Keeper]. Its other operations fail with an error that says how to start it.
 func WithOwner(ctx context.Context, f config.FolderFlag, mode ReadMode, do func(admin.Owner) error) error {
 	p := policy{allowsLeftover: mode != Configure, notesLink: mode != Read, notesStopped: mode != Read}
 	return p.connect(ctx, f, do, func(folder string) error { return readStopped(ctx, f, folder, do) })
@@ -184,19 +189,19 @@ func readStopped(ctx context.Context, f config.FolderFlag, folder string, do fun
 	failing := adminhttp.NewClient(func() (url, token string, err error) {
 		return "", "", attach.NotRunning(folder, f.NoRelayHint(attach.StartHint))
 	})
-	r := &stoppedReader{Reader: data, notRunning: notRunning{failing}, savedSettings: savedSettings{folder}, data: data}
+	r := &stoppedKeeper{Keeper: data, notRunning: notRunning{failing}, savedSettings: savedSettings{folder}, data: data}
 	r.loadBackupPlan = sync.OnceValue(r.assumeBackups)
 	err = do(r)
 	return errors.Join(err, data.Close())
 }
 
-// notRunning fails every operation. It embeds Owner one level deeper than the Reader
-// of a stopped relay, so it supplies only the methods that the Reader lacks.
+// notRunning fails every operation. It embeds Owner one level deeper than the Keeper
+// of a stopped relay, so it supplies only the methods that the Keeper lacks.
 type notRunning struct{ admin.Owner }
 
-// stoppedReader is the stopped relay of [WithReader] and [WithOwner].
-type stoppedReader struct {
-	admin.Reader
+// stoppedKeeper is the stopped relay of [WithReader], [WithKeeper] and [WithOwner].
+type stoppedKeeper struct {
+	admin.Keeper
 	notRunning
 	savedSettings
 	data *relay.ReadOnlyRelay
@@ -206,7 +211,7 @@ type stoppedReader struct {
 	loadBackupPlan func() error
 }
 
-func (r *stoppedReader) assumeBackups() error {
+func (r *stoppedKeeper) assumeBackups() error {
 	s, err := config.Load(config.ForFolder(r.folder))
 	if err != nil {
 		return err
@@ -218,13 +223,13 @@ func (r *stoppedReader) assumeBackups() error {
 }
 
 // Overview implements [admin.Owner].
-func (r *stoppedReader) Overview(ctx context.Context) (admin.Overview, error) {
+func (r *stoppedKeeper) Overview(ctx context.Context) (admin.Overview, error) {
 	_ = r.loadBackupPlan() // Protection reports invalid settings
 	return r.data.Overview(ctx)
 }
 
 // Backups implements [admin.Owner].
-func (r *stoppedReader) Backups(ctx context.Context) (admin.Backups, error) {
+func (r *stoppedKeeper) Backups(ctx context.Context) (admin.Backups, error) {
 	if err := r.loadBackupPlan(); err != nil {
 		return admin.Backups{}, err
 	}
@@ -232,7 +237,7 @@ func (r *stoppedReader) Backups(ctx context.Context) (admin.Backups, error) {
 }
 
 // Protection implements [admin.Owner].
-func (r *stoppedReader) Protection(ctx context.Context, q admin.ProtectionQuery) (admin.Protection, error) {
+func (r *stoppedKeeper) Protection(ctx context.Context, q admin.ProtectionQuery) (admin.Protection, error) {
 	if err := r.loadBackupPlan(); err != nil {
 		return admin.Protection{}, err
 	}
@@ -240,7 +245,7 @@ func (r *stoppedReader) Protection(ctx context.Context, q admin.ProtectionQuery)
 }
 
 // BackUp implements [admin.Owner].
-func (r *stoppedReader) BackUp(ctx context.Context, folder string, progress func(done, total uint64)) (admin.Backup, error) {
+func (r *stoppedKeeper) BackUp(ctx context.Context, folder string, progress func(done, total uint64)) (admin.Backup, error) {
 	if err := r.loadBackupPlan(); err != nil {
 		return admin.Backup{}, err
 	}
@@ -248,7 +253,7 @@ func (r *stoppedReader) BackUp(ctx context.Context, folder string, progress func
 }
 
 // Change saves backup settings. Other settings need a running relay.
-func (r *stoppedReader) Change(ctx context.Context, change admin.Change) (string, error) {
+func (r *stoppedKeeper) Change(ctx context.Context, change admin.Change) (string, error) {
 	if change != (admin.Change{BackupChange: change.BackupChange}) {
 		return r.notRunning.Change(ctx, change)
 	}

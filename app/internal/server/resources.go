@@ -59,7 +59,7 @@ func (e *stoppedEditor) ChangeResources(_ context.Context, change admin.Resource
 }
 
 // TestChannel implements [admin.ActionTester]. This process sends the message.
-func (r *stoppedReader) TestChannel(ctx context.Context, request admin.ChannelRequest) error {
+func (r *stoppedKeeper) TestChannel(ctx context.Context, request admin.ChannelRequest) error {
 	s, err := config.Load(config.ForFolder(r.folder))
 	if err != nil {
 		return err

@@ -202,7 +202,7 @@ func (c Backup) backUp(ctx context.Context, o admin.Owner, out io.Writer) error 
 }
 
 // requestReread applies --reread to the backup that follows.
-func (c Backup) requestReread(ctx context.Context, o admin.Reader) error {
+func (c Backup) requestReread(ctx context.Context, o admin.Keeper) error {
 	if !c.Reread {
 		return nil
 	}

@@ -24,7 +24,7 @@ func (c Backup) checkDeleteOthers() error {
 }
 
 // deleteOthers shows the backups of other lineages, and deletes exactly those after confirmation.
-func (c Backup) deleteOthers(ctx context.Context, o admin.Reader, out io.Writer) error {
+func (c Backup) deleteOthers(ctx context.Context, o admin.Keeper, out io.Writer) error {
 	place := admin.BackupPlace{Folder: c.Folder}
 	if bucket.IsURL(c.Folder) {
 		saved, err := o.Offsite(ctx)

@@ -133,7 +133,7 @@ func (c Backup) backUpOffsite(ctx context.Context, o admin.Owner, out io.Writer)
 	return checkComplete(created)
 }
 
-func backUpWithProgress(ctx context.Context, o admin.Reader, b admin.Bucket) (created admin.Backup, err error) {
+func backUpWithProgress(ctx context.Context, o admin.Keeper, b admin.Bucket) (created admin.Backup, err error) {
 	done := make(chan struct{})
 	go func() {
 		defer close(done)

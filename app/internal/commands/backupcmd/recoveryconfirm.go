@@ -30,7 +30,7 @@ Examples:
 
 // Run records a copy of the file that the relay warns of.
 func (c recoveryConfirmCommand) Run(ctx context.Context, out io.Writer) error {
-	return server.WithReader(ctx, c.FolderFlag, server.Configure, func(o admin.Reader) error {
+	return server.WithKeeper(ctx, c.FolderFlag, server.Configure, func(o admin.Keeper) error {
 		p, err := o.Protection(ctx, admin.ProtectionQuery{})
 		if err != nil {
 			return err
@@ -79,5 +79,5 @@ func recordCopy(ctx context.Context, f config.FolderFlag, path, publicKey string
 		return err
 	}
 
-	return server.WithReader(ctx, f, server.Configure, func(o admin.Reader) error { return o.RecordRecoveryCopy(ctx, file) })
+	return server.WithKeeper(ctx, f, server.Configure, func(o admin.Keeper) error { return o.RecordRecoveryCopy(ctx, file) })
 }

@@ -32,7 +32,7 @@ Examples:
 
 // Run declines the folders, or none if a name is unknown.
 func (c recoveryDeclineCommand) Run(ctx context.Context, out io.Writer) error {
-	return server.WithReader(ctx, c.FolderFlag, server.Configure, func(o admin.Reader) error {
+	return server.WithKeeper(ctx, c.FolderFlag, server.Configure, func(o admin.Keeper) error {
 		p, err := o.Protection(ctx, admin.ProtectionQuery{})
 		if err != nil {
 			return err

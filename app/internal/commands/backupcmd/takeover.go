@@ -59,7 +59,7 @@ func (c Takeover) Run(ctx context.Context, out io.Writer) error {
 		}
 	}
 
-	return server.WithReader(ctx, c.FolderFlag, server.Rescue, func(o admin.Reader) error {
+	return server.WithKeeper(ctx, c.FolderFlag, server.Rescue, func(o admin.Keeper) error {
 		saved, err := o.Offsite(ctx)
 		if err != nil {
 			return err

@@ -93,7 +93,7 @@ func (c Verify) Run(ctx context.Context, out io.Writer) error {
 		return c.runRepair(ctx, out)
 	}
 
-	return server.WithReader(ctx, c.FolderFlag, server.Read, func(o admin.Reader) error {
+	return server.WithKeeper(ctx, c.FolderFlag, server.Read, func(o admin.Keeper) error {
 		v, err := c.verify(ctx, o)
 		if err != nil {
 			return err

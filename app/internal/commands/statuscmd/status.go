@@ -101,7 +101,7 @@ func (c Status) Run(ctx context.Context, out io.Writer) error {
 	}
 
 	if c.AcceptIdentity {
-		err := server.WithReader(ctx, c.FolderFlag, server.Configure, func(o admin.Reader) error { return o.AcceptIdentity(ctx) })
+		err := server.WithKeeper(ctx, c.FolderFlag, server.Configure, func(o admin.Keeper) error { return o.AcceptIdentity(ctx) })
 		if err != nil {
 			return err
 		}
