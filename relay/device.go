@@ -57,7 +57,7 @@ func (r *Relay) serveDevice(w http.ResponseWriter, req *http.Request) error {
 		w.WriteHeader(http.StatusNoContent)
 	default:
 		w.Header().Set("Allow", "DELETE, GET")
-		return &guard.RefusedError{Code: string(protocol.MethodNotAllowed), Message: "this route requires GET or DELETE"}
+		return &guard.RefusedError{Code: protocol.MethodNotAllowed, Message: "this route requires GET or DELETE"}
 	}
 	return nil
 }

@@ -33,7 +33,7 @@ func (r *Relay) serveProblems(w http.ResponseWriter, req *http.Request) error {
 		err = r.dismissStoppedSyncs(req)
 	default:
 		w.Header().Set("Allow", "POST, DELETE")
-		err = &guard.RefusedError{Code: string(protocol.MethodNotAllowed), Message: "this route requires POST or DELETE"}
+		err = &guard.RefusedError{Code: protocol.MethodNotAllowed, Message: "this route requires POST or DELETE"}
 	}
 	if err == nil {
 		w.WriteHeader(http.StatusNoContent)
@@ -47,7 +47,7 @@ func (r *Relay) noteProblems(req *http.Request) error {
 		err = r.service.NoteProblems(report)
 	}
 	if err != nil {
-		return &guard.RefusedError{Code: string(protocol.BadRequest), Message: cause.Text(err)}
+		return &guard.RefusedError{Code: protocol.BadRequest, Message: cause.Text(err)}
 	}
 	return nil
 }

@@ -18,7 +18,7 @@ import (
 func (r *Relay) serveRecovery(w http.ResponseWriter, req *http.Request) error {
 	if req.Method != http.MethodGet {
 		w.Header().Set("Allow", "GET")
-		return &guard.RefusedError{Code: string(protocol.MethodNotAllowed), Message: "this route requires GET"}
+		return &guard.RefusedError{Code: protocol.MethodNotAllowed, Message: "this route requires GET"}
 	}
 
 	c, _ := access.FromContext(req.Context())
@@ -27,7 +27,7 @@ func (r *Relay) serveRecovery(w http.ResponseWriter, req *http.Request) error {
 	if text := req.URL.Query().Get("stream"); text != "" {
 		name, err := protocol.ParseName(text)
 		if err != nil {
-			return &guard.RefusedError{Code: string(protocol.BadRequest), Message: cause.Text(err)}
+			return &guard.RefusedError{Code: protocol.BadRequest, Message: cause.Text(err)}
 		}
 
 		ref := admin.StreamRef{Space: c.Space, Name: string(name)}

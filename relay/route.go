@@ -157,7 +157,7 @@ var errNotOwner = &access.UnauthorizedError{
 }
 
 func adminRefusal(p protocol.Problem) *adminhttp.Refusal {
-	return &adminhttp.Refusal{Status: p.Code.Status(), Code: string(p.Code), Message: p.Message}
+	return &adminhttp.Refusal{Status: p.Code.Status(), Code: p.Code, Message: p.Message}
 }
 
 // noteClient records the address of a request's key, and reports a keyless client from the internet.

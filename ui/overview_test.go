@@ -13,6 +13,7 @@ import (
 	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
 	"hearth/relay/admin/refusal"
+	"hearth/relay/protocol"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
@@ -173,7 +174,7 @@ func TestLinkedComputerAgreesWithTheRelay(t *testing.T) {
 	s.Reload()
 	uitest.WantText(t, s.window.statusBar.content, "Running normally")
 
-	refused := func(stream, code string) admin.Fetch {
+	refused := func(stream string, code protocol.Code) admin.Fetch {
 		r := admin.Refusal{Code: code, Space: "default", Stream: stream, Position: 12}
 		return admin.Fetch{Space: "default", Name: stream, KeyID: "self", Device: "Laptop", Refusal: &r}
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/dustin/go-humanize/english"
 
 	"hearth/internal/data/foldername"
+	"hearth/relay/protocol"
 )
 
 // KeylessReaders explains the [Fetch] that has no key.
@@ -44,7 +45,7 @@ func (f Fetch) State() string {
 	if f.Stuck() {
 		return fmt.Sprintf("stuck at position %s, before epoch %d", formatCount(f.Refusal.Position), f.Refusal.Epoch)
 	}
-	if f.Refusal.Code == "epoch_behind" {
+	if f.Refusal.Code == protocol.EpochBehind {
 		return fmt.Sprintf("refused for an epoch below %d (%s)", f.Refusal.Epoch, f.Refusal.Code)
 	}
 	position := f.Refusal.Position

@@ -4,6 +4,8 @@ import (
 	"context"
 	"reflect"
 	"slices"
+
+	"hearth/relay/protocol"
 )
 
 // Route describes how an operation travels over HTTP. Requests and responses are JSON.
@@ -22,7 +24,7 @@ type Route struct {
 	MaxBody int64
 
 	// Code is the refusal code of a failed POST. The default is "declined".
-	Code string
+	Code protocol.Code
 
 	// NotFound is the message for ErrNotFound. The default is "not found".
 	NotFound string

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"hearth/internal/base/cause"
+	"hearth/relay/protocol"
 )
 
 // Action is the kind of request that a client made.
@@ -27,17 +28,17 @@ const SyncUserAgent = "hearth-sync"
 // Refusal aggregates identical refusals of one client. Fields that do not apply to its
 // code are zero. The relay stores lasting refusals in fetches.json with these keys.
 type Refusal struct {
-	Code    string     `json:"code"`
-	Status  int        `json:"status"`          // HTTP status; 0 if the client failed before its request
-	Message string     `json:"message"`         // message sent to the client
-	Cause   cause.Code `json:"cause,omitempty"` // tells apart the refusals with one code
-	Action  Action     `json:"action"`
-	Space   string     `json:"space,omitempty"`  // empty if the client was not authenticated
-	Stream  string     `json:"stream,omitempty"` // stream name, if any
-	Client  string     `json:"client"`           // address without the port
-	Key     string     `json:"key,omitempty"`    // key ID, if any
-	Hook    string     `json:"hook,omitempty"`   // name of the incoming webhook, if any
-	Folder  bool       `json:"folder,omitempty"` // the client is Hearth's sync, so Stream holds a folder
+	Code    protocol.Code `json:"code"`
+	Status  int           `json:"status"`          // HTTP status; 0 if the client failed before its request
+	Message string        `json:"message"`         // message sent to the client
+	Cause   cause.Code    `json:"cause,omitempty"` // tells apart the refusals with one code
+	Action  Action        `json:"action"`
+	Space   string        `json:"space,omitempty"`  // empty if the client was not authenticated
+	Stream  string        `json:"stream,omitempty"` // stream name, if any
+	Client  string        `json:"client"`           // address without the port
+	Key     string        `json:"key,omitempty"`    // key ID, if any
+	Hook    string        `json:"hook,omitempty"`   // name of the incoming webhook, if any
+	Folder  bool          `json:"folder,omitempty"` // the client is Hearth's sync, so Stream holds a folder
 
 	// The request, if the client sent one. Path is
 	// percent-encoded, and has at most 200 bytes. It lacks the query, and anything that may be a token.
@@ -62,4 +63,4 @@ type Refusal struct {
 // Stuck reports whether r describes an outdated app that has stopped at Position, because it does not
 // support Epoch. The relay has served its reads, so r has no status and no message, and occurs only
 // in a [Fetch].
-func (r Refusal) Stuck() bool { return r.Code == "epoch_behind" && r.Action == ActionRead }
+func (r Refusal) Stuck() bool { return r.Code == protocol.EpochBehind && r.Action == ActionRead }

@@ -21,6 +21,7 @@ import (
 	"hearth/relay"
 	"hearth/relay/admin"
 	"hearth/relay/adminhttp"
+	"hearth/relay/protocol"
 )
 
 func init() { testhook.NoVerify = "true" }
@@ -198,7 +199,7 @@ func TestRefusals(t *testing.T) {
 		path   string
 		auth   string
 		status int
-		code   string
+		code   protocol.Code
 		header map[string]string
 	}{
 		{

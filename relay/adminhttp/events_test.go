@@ -11,6 +11,7 @@ import (
 
 	"hearth/relay/admin"
 	"hearth/relay/adminhttp"
+	"hearth/relay/protocol"
 )
 
 // publish publishes events over REST as one correlation chain.
@@ -122,7 +123,7 @@ func TestEventsRefused(t *testing.T) {
 	publish(t, url, "house", `{"type":"a"}`)
 	for path, want := range map[string]struct {
 		status int
-		code   string
+		code   protocol.Code
 	}{
 		"events?space=default&name=house&scan=0":              {400, "bad_request"},
 		"events?space=default&name=house&scan=50001":          {400, "bad_request"},

@@ -14,6 +14,7 @@ import (
 
 	"hearth/relay/admin"
 	"hearth/relay/httpkit"
+	"hearth/relay/protocol"
 )
 
 // Prefix is the path prefix of all routes.
@@ -93,9 +94,9 @@ func (h *handler) dispatch(w http.ResponseWriter, r *http.Request) (any, error) 
 	}
 	switch {
 	case httpkit.SetAllow(w, err):
-		return nil, &Refusal{Status: http.StatusMethodNotAllowed, Code: "method_not_allowed", Message: err.Error()}
+		return nil, &Refusal{Status: http.StatusMethodNotAllowed, Code: protocol.MethodNotAllowed, Message: err.Error()}
 	case err != nil:
-		return nil, &Refusal{Status: http.StatusNotFound, Code: "not_found", Message: err.Error()}
+		return nil, &Refusal{Status: http.StatusNotFound, Code: protocol.NotFound, Message: err.Error()}
 	}
 	req, err := parseRequest(r, route)
 	if err != nil {

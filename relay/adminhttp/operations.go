@@ -13,6 +13,7 @@ import (
 
 	"hearth/relay/admin"
 	"hearth/relay/httpkit"
+	"hearth/relay/protocol"
 )
 
 // operationRoutes returns the routes of the operations that package admin declares.
@@ -65,7 +66,7 @@ func serveOperation(r *request, o admin.Owner, e admin.Endpoint) (any, error) {
 	case httpkit.Disconnected(r.Request, err):
 		return nil, err
 	case errors.Is(err, admin.ErrNotFound):
-		return nil, &Refusal{Status: http.StatusNotFound, Code: "not_found", Message: cmp.Or(e.NotFound, "not found")}
+		return nil, &Refusal{Status: http.StatusNotFound, Code: protocol.NotFound, Message: cmp.Or(e.NotFound, "not found")}
 	case !isPost:
 		return nil, readError(err)
 	case e.Code != "":
@@ -77,16 +78,15 @@ func serveOperation(r *request, o admin.Owner, e admin.Endpoint) (any, error) {
 
 // Refusal codes of the declared operations.
 const (
-	codeInvalidSource = "mistaken"   // the source text is invalid
-	codeDeclined      = "declined"   // the operation is not possible in the current state
-	codeWrongKind     = "wrong_kind" // the stream holds no events
+	codeInvalidSource = "mistaken" // the source text is invalid
+	codeDeclined      = "declined" // the operation is not possible in the current state
 )
 
 // readError converts the error of a GET to a *Refusal if the request has caused it.
 func readError(err error) error {
 	switch {
 	case errors.Is(err, admin.ErrNoEvents):
-		return &Refusal{Status: http.StatusConflict, Code: codeWrongKind, Message: admin.ErrNoEvents.Error()}
+		return &Refusal{Status: http.StatusConflict, Code: protocol.WrongKind, Message: admin.ErrNoEvents.Error()}
 	case errors.Is(err, admin.ErrCursor):
 		return badRequest("%v", err)
 	default:
@@ -108,7 +108,7 @@ func restoreError(err error) error {
 	switch {
 	case ok && refusal.Code == codeInvalidSource:
 		return &admin.TextError{Mistakes: refusal.Mistakes}
-	case ok && refusal.Code == codeWrongKind:
+	case ok && refusal.Code == protocol.WrongKind:
 		return admin.ErrNoEvents
 	default:
 		return err

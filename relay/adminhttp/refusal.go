@@ -11,14 +11,15 @@ import (
 	"hearth/relay/access"
 	"hearth/relay/admin"
 	"hearth/relay/httpkit"
+	"hearth/relay/protocol"
 )
 
 // Refusal is the body of an error response.
 type Refusal struct {
-	Status  int    `json:"-"` // the HTTP status
-	Code    string `json:"code"`
-	Message string `json:"message"`
-	Advice  string `json:"todo,omitempty"` // how the user can fix the error
+	Status  int           `json:"-"` // the HTTP status
+	Code    protocol.Code `json:"code"`
+	Message string        `json:"message"`
+	Advice  string        `json:"todo,omitempty"` // how the user can fix the error
 
 	Cause    cause.Code      `json:"cause,omitempty"`
 	Mistakes []admin.Mistake `json:"mistakes,omitempty"` // errors in submitted source text
@@ -53,7 +54,7 @@ func fail(w http.ResponseWriter, r *http.Request, err error) {
 func checkGrant(r *http.Request) *Refusal {
 	client, _ := access.FromContext(r.Context())
 	if err := client.Grant.Err(); err != nil {
-		return newRefusal(http.StatusForbidden, "forbidden", err)
+		return newRefusal(http.StatusForbidden, protocol.Forbidden, err)
 	}
 	return nil
 }
@@ -62,11 +63,11 @@ func refusalOf(err error) *Refusal {
 	if refusal, ok := errors.AsType[*Refusal](err); ok {
 		return refusal
 	}
-	return newRefusal(http.StatusInternalServerError, "internal", err)
+	return newRefusal(http.StatusInternalServerError, protocol.Internal, err)
 }
 
 // newRefusal returns a refusal with the message, the remedy and the cause of err.
-func newRefusal(status int, code string, err error) *Refusal {
+func newRefusal(status int, code protocol.Code, err error) *Refusal {
 	return &Refusal{Status: status, Code: code, Message: err.Error(), Advice: cause.Hint(err), Cause: cause.Of(err)}
 }
 
@@ -85,11 +86,11 @@ func Refuse(w http.ResponseWriter, refusal *Refusal) {
 }
 
 func badRequest(format string, args ...any) *Refusal {
-	return &Refusal{Status: http.StatusBadRequest, Code: "bad_request", Message: fmt.Sprintf(format, args...)}
+	return &Refusal{Status: http.StatusBadRequest, Code: protocol.BadRequest, Message: fmt.Sprintf(format, args...)}
 }
 
 func busy(message string) *Refusal {
-	return &Refusal{Status: http.StatusServiceUnavailable, Code: "busy", Message: message}
+	return &Refusal{Status: http.StatusServiceUnavailable, Code: protocol.Busy, Message: message}
 }
 
-var errStreamNotFound = &Refusal{Status: http.StatusNotFound, Code: "not_found", Message: "stream or entry not found"}
+var errStreamNotFound = &Refusal{Status: http.StatusNotFound, Code: protocol.NotFound, Message: "stream or entry not found"}

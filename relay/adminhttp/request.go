@@ -16,6 +16,7 @@ import (
 	"hearth/internal/base/input"
 	"hearth/relay/admin"
 	"hearth/relay/httpkit"
+	"hearth/relay/protocol"
 )
 
 const (
@@ -72,7 +73,7 @@ func decodeBody(r *request, limit int64, value any) error {
 	}
 	if int64(len(body)) > limit {
 		return &Refusal{
-			Status: http.StatusRequestEntityTooLarge, Code: "too_large", Message: fmt.Sprintf("request exceeds %d bytes", limit),
+			Status: http.StatusRequestEntityTooLarge, Code: protocol.TooLarge, Message: fmt.Sprintf("request exceeds %d bytes", limit),
 		}
 	}
 	if body, err = input.Text(body); err == nil {

@@ -13,6 +13,7 @@ import (
 
 	"hearth/internal/connect/netkit"
 	"hearth/relay/admin"
+	"hearth/relay/protocol"
 )
 
 // maxResponse limits a response body, in bytes. The largest response is an entry of up to
@@ -168,7 +169,7 @@ func decodeRefusal(status int, body []byte) error {
 	if json.Unmarshal(body, refusal) != nil || refusal.Code == "" {
 		refusal.Code, refusal.Message = "unknown", "the server is not a Hearth relay: "+http.StatusText(status)
 	}
-	if refusal.Code == "not_found" {
+	if refusal.Code == protocol.NotFound {
 		return fmt.Errorf("%w: %w", admin.ErrNotFound, refusal)
 	}
 	return refusal

@@ -143,9 +143,9 @@ func TestConsoleChecksCursors(t *testing.T) {
 	for cursor, want := range map[string]admin.Verdict{
 		"1." + s.Identity + "." + first:  {Answer: admin.AnswerEntries, Position: 1, Identity: s.Identity, Head: 2, Behind: 1},
 		"2." + s.Identity + "." + s.Link: {Answer: admin.AnswerEntries, Position: 2, Identity: s.Identity, Head: 2},
-		"3." + s.Identity + "." + s.Link: {Answer: admin.AnswerAhead, Position: 3, Identity: s.Identity, Head: 2},
-		"1." + s.Identity + "." + s.Link: {Answer: admin.AnswerDiverged, Position: 1, Identity: s.Identity, Head: 2},
-		"1." + other + "." + first:       {Answer: admin.AnswerReplaced, Position: 1, Identity: other, Head: 2},
+		"3." + s.Identity + "." + s.Link: {Answer: protocol.CursorAhead, Position: 3, Identity: s.Identity, Head: 2},
+		"1." + s.Identity + "." + s.Link: {Answer: protocol.CursorDiverged, Position: 1, Identity: s.Identity, Head: 2},
+		"1." + other + "." + first:       {Answer: protocol.StreamReplaced, Position: 1, Identity: other, Head: 2},
 	} {
 		got, err := srv.Owner().Check(t.Context(), ref, cursor)
 		if err != nil {

@@ -157,11 +157,11 @@ func (sv StoreView) Check(ctx context.Context, ref admin.StreamRef, cursor strin
 	}
 	switch {
 	case cause.Has[*store.ReplacedError](err):
-		v.Answer = admin.AnswerReplaced
+		v.Answer = protocol.StreamReplaced
 	case cause.Has[*store.AheadError](err):
-		v.Answer = admin.AnswerAhead
+		v.Answer = protocol.CursorAhead
 	case cause.Has[*store.DivergedError](err):
-		v.Answer = admin.AnswerDiverged
+		v.Answer = protocol.CursorDiverged
 	default:
 		return admin.Verdict{}, mapNotFound(err)
 	}

@@ -45,9 +45,9 @@ type Query struct {
 
 // Reasons for restarting at the beginning of a stream (Page.Reset, Welcome.Reason).
 const (
-	StreamReplaced = "stream_replaced" // the stream has a different identity
-	CursorAhead    = "cursor_ahead"    // the stream ends before the cursor
-	CursorDiverged = "cursor_diverged" // the stream has a different link at the cursor
+	StreamReplaced = string(protocol.StreamReplaced) // the stream has a different identity
+	CursorAhead    = string(protocol.CursorAhead)    // the stream ends before the cursor
+	CursorDiverged = string(protocol.CursorDiverged) // the stream has a different link at the cursor
 )
 
 // check returns a *Rejection if q is invalid.

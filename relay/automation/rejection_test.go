@@ -38,7 +38,7 @@ func TestReject(t *testing.T) {
 		{guard.ErrBusy, 503, `{"type":"busy","retry":5}`, "again"},
 		{&guard.TooLargeError{Limit: 16}, 413, `{"type":"too_large","limit":16}`, "16"},
 		{&guard.BodyError{Err: fs.ErrClosed}, 422, `{"type":"validation_failed","errors":[{"loc":[],"type":"value_error"}]}`, "incomplete"},
-		{&guard.RefusedError{Code: guard.HostRefused, Message: "elsewhere"}, 403, `{"type":"forbidden"}`, "elsewhere"},
+		{&guard.RefusedError{Code: protocol.HostRefused, Message: "elsewhere"}, 403, `{"type":"forbidden"}`, "elsewhere"},
 		{&access.UnauthorizedError{Reason: "no key"}, 401, `{"type":"unauthorized"}`, "no key"},
 		{&access.ForbiddenError{Reason: "not here"}, 403, `{"type":"forbidden"}`, "not here"},
 		{&protocol.NameError{Text: "No"}, 422, `{"type":"validation_failed","errors":[{"loc":[],"type":"value_error"}]}`, "No"},

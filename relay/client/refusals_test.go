@@ -23,7 +23,7 @@ func (f *fixture) wantRow(code protocol.Code, text string) {
 
 	r := list[0]
 	e := refusal.Explain(r)
-	if r.Code != string(code) || r.Times != 1 || e.Routine || !strings.Contains(fmt.Sprint(e), text) {
+	if r.Code != code || r.Times != 1 || e.Routine || !strings.Contains(fmt.Sprint(e), text) {
 		f.t.Errorf("got %+v for %+v, want %s with %q", e, r, code, text)
 	}
 }

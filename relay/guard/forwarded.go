@@ -6,6 +6,8 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
+
+	"hearth/relay/protocol"
 )
 
 // resolveClient applies the forwarding headers of a trusted proxy. It returns the request
@@ -20,11 +22,11 @@ func (g *Guard) resolveClient(r *http.Request) (resolved *http.Request, secure b
 		return r, secure, nil
 	}
 	if !g.trustsPeer(addrOf(r.RemoteAddr)) {
-		return nil, false, refused(Forbidden, "request came through an untrusted proxy (%.40s): to allow it, add its address to trusted_proxies in the relay's settings.json", name)
+		return nil, false, refused(protocol.Forbidden, "request came through an untrusted proxy (%.40s): to allow it, add its address to trusted_proxies in the relay's settings.json", name)
 	}
 	client, ok := g.client(r.Header.Values("X-Forwarded-For"))
 	if !ok {
-		return nil, false, refused(Forbidden, "the proxy must send the client's address in X-Forwarded-For")
+		return nil, false, refused(protocol.Forbidden, "the proxy must send the client's address in X-Forwarded-For")
 	}
 	// TLS between the proxy and the relay says nothing about the client's connection.
 	secure = forwardedHTTPS(r.Header)

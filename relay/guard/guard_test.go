@@ -11,13 +11,15 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"go.uber.org/goleak"
+
+	"hearth/relay/protocol"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 // serve sends a request from peer through g. It returns the refusal code, or the request
 // that reached the next handler.
-func serve(t *testing.T, g *Guard, peer string, change func(*http.Request)) (code string, arrived *http.Request, resp *http.Response) {
+func serve(t *testing.T, g *Guard, peer string, change func(*http.Request)) (code protocol.Code, arrived *http.Request, resp *http.Response) {
 	t.Helper()
 	r := httptest.NewRequest(http.MethodGet, "/v1/wait", http.NoBody)
 	r.RemoteAddr = peer
@@ -59,7 +61,7 @@ func TestHosts(t *testing.T) {
 	})
 	for _, tt := range []struct {
 		host string
-		want string
+		want protocol.Code
 	}{
 		{"localhost", ""},
 		{"LocalHost.:2451", ""},
@@ -78,18 +80,18 @@ func TestHosts(t *testing.T) {
 		{"hearth-12ab.local:2451", ""},
 		{"198.51.100.4:2451", ""}, // the connection's local address
 
-		{"", HostRefused},
-		{".", HostRefused},
-		{":2451", HostRefused},
-		{"evil.example:2451", HostRefused},
-		{"localhost.evil.example", HostRefused},
-		{"notlocalhost", HostRefused},
-		{"127.0.0.1.evil.example", HostRefused},
-		{"198.51.100.5:2451", HostRefused},
-		{"[2001:db8::1]:2451", HostRefused},
-		{"0.0.0.0:2451", HostRefused},
-		{"[::1", HostRefused},
-		{"2130706433", HostRefused}, // 127.0.0.1 as a number: no browser sends it
+		{"", protocol.HostRefused},
+		{".", protocol.HostRefused},
+		{":2451", protocol.HostRefused},
+		{"evil.example:2451", protocol.HostRefused},
+		{"localhost.evil.example", protocol.HostRefused},
+		{"notlocalhost", protocol.HostRefused},
+		{"127.0.0.1.evil.example", protocol.HostRefused},
+		{"198.51.100.5:2451", protocol.HostRefused},
+		{"[2001:db8::1]:2451", protocol.HostRefused},
+		{"0.0.0.0:2451", protocol.HostRefused},
+		{"[::1", protocol.HostRefused},
+		{"2130706433", protocol.HostRefused}, // 127.0.0.1 as a number: no browser sends it
 	} {
 		t.Run(tt.host, func(t *testing.T) {
 			code, _, resp := serve(t, g, "198.51.100.9:5000", func(r *http.Request) {
@@ -130,7 +132,7 @@ func TestOrigins(t *testing.T) {
 	g := newGuard(t, Rules{Origins: []string{"https://Notes.example", "http://app.example:8080"}})
 	for name, tt := range map[string]struct {
 		header http.Header
-		want   string
+		want   protocol.Code
 		cors   string
 	}{
 		"no browser":                {http.Header{}, "", ""},
@@ -139,19 +141,19 @@ func TestOrigins(t *testing.T) {
 		"allowed":                   {http.Header{"Origin": {"https://notes.example"}, "Sec-Fetch-Site": {"cross-site"}}, "", "https://notes.example"},
 		"allowed with default port": {http.Header{"Origin": {"https://notes.example:443"}}, "", "https://notes.example:443"},
 		"allowed with port":         {http.Header{"Origin": {"http://app.example:8080"}}, "", "http://app.example:8080"},
-		"other scheme":              {http.Header{"Origin": {"http://notes.example"}}, OriginRefused, ""},
-		"other port":                {http.Header{"Origin": {"http://localhost:3000"}}, OriginRefused, ""},
-		"own name over https":       {http.Header{"Origin": {"https://localhost:2451"}}, OriginRefused, ""},
-		"other site":                {http.Header{"Origin": {"https://evil.example"}}, OriginRefused, ""},
-		"null":                      {http.Header{"Origin": {"null"}}, OriginRefused, ""},
-		"empty":                     {http.Header{"Origin": {""}}, OriginRefused, ""},
-		"file":                      {http.Header{"Origin": {"file://"}}, OriginRefused, ""},
-		"with a path":               {http.Header{"Origin": {"https://notes.example/x"}}, OriginRefused, ""},
-		"two":                       {http.Header{"Origin": {"https://notes.example", "https://evil.example"}}, OriginRefused, ""},
-		"cross site":                {http.Header{"Sec-Fetch-Site": {"cross-site"}}, OriginRefused, ""},
-		"same site":                 {http.Header{"Sec-Fetch-Site": {"same-site"}}, OriginRefused, ""},
-		"own origin, cross site":    {http.Header{"Origin": {"http://localhost:2451"}, "Sec-Fetch-Site": {"cross-site"}}, OriginRefused, ""},
-		"fetch site twice":          {http.Header{"Sec-Fetch-Site": {"none", "cross-site"}}, OriginRefused, ""},
+		"other scheme":              {http.Header{"Origin": {"http://notes.example"}}, protocol.OriginRefused, ""},
+		"other port":                {http.Header{"Origin": {"http://localhost:3000"}}, protocol.OriginRefused, ""},
+		"own name over https":       {http.Header{"Origin": {"https://localhost:2451"}}, protocol.OriginRefused, ""},
+		"other site":                {http.Header{"Origin": {"https://evil.example"}}, protocol.OriginRefused, ""},
+		"null":                      {http.Header{"Origin": {"null"}}, protocol.OriginRefused, ""},
+		"empty":                     {http.Header{"Origin": {""}}, protocol.OriginRefused, ""},
+		"file":                      {http.Header{"Origin": {"file://"}}, protocol.OriginRefused, ""},
+		"with a path":               {http.Header{"Origin": {"https://notes.example/x"}}, protocol.OriginRefused, ""},
+		"two":                       {http.Header{"Origin": {"https://notes.example", "https://evil.example"}}, protocol.OriginRefused, ""},
+		"cross site":                {http.Header{"Sec-Fetch-Site": {"cross-site"}}, protocol.OriginRefused, ""},
+		"same site":                 {http.Header{"Sec-Fetch-Site": {"same-site"}}, protocol.OriginRefused, ""},
+		"own origin, cross site":    {http.Header{"Origin": {"http://localhost:2451"}, "Sec-Fetch-Site": {"cross-site"}}, protocol.OriginRefused, ""},
+		"fetch site twice":          {http.Header{"Sec-Fetch-Site": {"none", "cross-site"}}, protocol.OriginRefused, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			code, _, resp := serve(t, g, "127.0.0.1:5000", func(r *http.Request) { r.Header = tt.header })
@@ -180,7 +182,7 @@ func TestPreflight(t *testing.T) {
 		resp.Header.Get("Access-Control-Allow-Methods") != "GET, HEAD, POST, PUT, DELETE" {
 		t.Errorf("allowed origin: code %q, status %d, headers %v", code, resp.StatusCode, resp.Header)
 	}
-	if code, _, _ := serve(t, g, "127.0.0.1:5000", preflight("https://evil.example")); code != OriginRefused {
+	if code, _, _ := serve(t, g, "127.0.0.1:5000", preflight("https://evil.example")); code != protocol.OriginRefused {
 		t.Errorf("foreign origin: code = %q, want origin_refused", code)
 	}
 	if _, arrived, _ := serve(t, g, "127.0.0.1:5000", func(r *http.Request) { r.Method = http.MethodOptions }); arrived == nil {
@@ -198,18 +200,18 @@ func TestForwarding(t *testing.T) {
 	for name, tt := range map[string]struct {
 		peer   string
 		header http.Header
-		want   string // refusal code
-		client string // RemoteAddr
+		want   protocol.Code // refusal code
+		client string        // RemoteAddr
 	}{
 		"no proxy":             {"198.51.100.9:5000", http.Header{}, "", "198.51.100.9:5000"},
-		"untrusted":            {"198.51.100.9:5000", http.Header{"X-Forwarded-For": {"127.0.0.1"}}, Forbidden, ""},
-		"untrusted, Forwarded": {"198.51.100.9:5000", http.Header{"Forwarded": {"for=127.0.0.1"}}, Forbidden, ""},
-		"untrusted, real IP":   {"198.51.100.9:5000", http.Header{"X-Real-Ip": {"127.0.0.1"}}, Forbidden, ""},
-		"untrusted, Via":       {"198.51.100.9:5000", http.Header{"Via": {"1.1 proxy"}}, Forbidden, ""},
-		"untrusted, proto":     {"198.51.100.9:5000", http.Header{"X-Forwarded-Proto": {"https"}}, Forbidden, ""},
+		"untrusted":            {"198.51.100.9:5000", http.Header{"X-Forwarded-For": {"127.0.0.1"}}, protocol.Forbidden, ""},
+		"untrusted, Forwarded": {"198.51.100.9:5000", http.Header{"Forwarded": {"for=127.0.0.1"}}, protocol.Forbidden, ""},
+		"untrusted, real IP":   {"198.51.100.9:5000", http.Header{"X-Real-Ip": {"127.0.0.1"}}, protocol.Forbidden, ""},
+		"untrusted, Via":       {"198.51.100.9:5000", http.Header{"Via": {"1.1 proxy"}}, protocol.Forbidden, ""},
+		"untrusted, proto":     {"198.51.100.9:5000", http.Header{"X-Forwarded-Proto": {"https"}}, protocol.Forbidden, ""},
 		"trusted":              {"127.0.0.1:5000", http.Header{"X-Forwarded-For": {"198.51.100.7"}}, "", "198.51.100.7:0"},
 		"localhost as IPv6":    {"[::1]:5000", http.Header{"X-Forwarded-For": {"198.51.100.7"}}, "", "198.51.100.7:0"},
-		"other loopback":       {"127.0.0.2:5000", http.Header{"X-Forwarded-For": {"198.51.100.7"}}, Forbidden, ""},
+		"other loopback":       {"127.0.0.2:5000", http.Header{"X-Forwarded-For": {"198.51.100.7"}}, protocol.Forbidden, ""},
 		"forged first hop":     {"127.0.0.1:5000", http.Header{"X-Forwarded-For": {"127.0.0.1, 198.51.100.7"}}, "", "198.51.100.7:0"},
 		"two headers":          {"127.0.0.1:5000", http.Header{"X-Forwarded-For": {"10.9.9.9", "198.51.100.7"}}, "", "198.51.100.7:0"},
 		"two proxies":          {"127.0.0.1:5000", http.Header{"X-Forwarded-For": {"198.51.100.7, 192.0.2.1"}}, "", "198.51.100.7:0"},
@@ -217,9 +219,9 @@ func TestForwarding(t *testing.T) {
 		"IPv6":                 {"127.0.0.1:5000", http.Header{"X-Forwarded-For": {"2001:db8::7"}}, "", "[2001:db8::7]:0"},
 		"only proxies":         {"127.0.0.1:5000", http.Header{"X-Forwarded-For": {"192.0.2.8"}}, "", "192.0.2.8:0"},
 		"client on proxy host": {"192.0.2.1:5000", http.Header{"X-Forwarded-For": {"::1"}}, "", "192.0.2.1:5000"},
-		"no client":            {"127.0.0.1:5000", http.Header{"X-Forwarded-Proto": {"https"}}, Forbidden, ""},
-		"garbage":              {"127.0.0.1:5000", http.Header{"X-Forwarded-For": {"unknown"}}, Forbidden, ""},
-		"garbage last":         {"127.0.0.1:5000", http.Header{"X-Forwarded-For": {"198.51.100.7, "}}, Forbidden, ""},
+		"no client":            {"127.0.0.1:5000", http.Header{"X-Forwarded-Proto": {"https"}}, protocol.Forbidden, ""},
+		"garbage":              {"127.0.0.1:5000", http.Header{"X-Forwarded-For": {"unknown"}}, protocol.Forbidden, ""},
+		"garbage last":         {"127.0.0.1:5000", http.Header{"X-Forwarded-For": {"198.51.100.7, "}}, protocol.Forbidden, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			code, arrived, _ := serve(t, g, tt.peer, func(r *http.Request) { r.Header = tt.header })
@@ -227,7 +229,7 @@ func TestForwarding(t *testing.T) {
 			if arrived != nil {
 				client = arrived.RemoteAddr
 			}
-			if diff := cmp.Diff([]string{tt.want, tt.client}, []string{code, client}); diff != "" {
+			if diff := cmp.Diff([]string{string(tt.want), tt.client}, []string{string(code), client}); diff != "" {
 				t.Error(diff)
 			}
 		})

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"hearth/internal/connect/certs"
+	"hearth/relay/protocol"
 )
 
 // checkHost refuses requests addressed to another host (RFC 9110, section 7.2). This
@@ -15,12 +16,12 @@ import (
 func (g *Guard) checkHost(r *http.Request) *RefusedError {
 	name, ok := requestHost(r)
 	if !ok {
-		return refused(HostRefused, "missing or invalid Host header")
+		return refused(protocol.HostRefused, "missing or invalid Host header")
 	}
 	if g.allowsHost(r, name) {
 		return nil
 	}
-	return refused(HostRefused, "%.80q is not a name or address of this relay: use one that is, or allow it with --host, HEARTH_HOSTS or hosts in the relay's settings.json", name)
+	return refused(protocol.HostRefused, "%.80q is not a name or address of this relay: use one that is, or allow it with --host, HEARTH_HOSTS or hosts in the relay's settings.json", name)
 }
 
 func (g *Guard) allowsAnyHost(r *http.Request) bool {

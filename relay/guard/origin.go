@@ -4,6 +4,8 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
+
+	"hearth/relay/protocol"
 )
 
 // origin is a web origin (RFC 6454).
@@ -53,7 +55,7 @@ func (g *Guard) checkOrigin(r *http.Request, secure bool) (originKind, *RefusedE
 	if sent := r.Header.Values("Origin"); len(sent) > 0 {
 		o, ok := parseOrigin(sent[0])
 		if !ok || len(sent) > 1 {
-			return 0, refused(OriginRefused, "null or invalid Origin header")
+			return 0, refused(protocol.OriginRefused, "null or invalid Origin header")
 		}
 		if _, ok := g.origins[o]; ok {
 			return listedOrigin, nil
@@ -67,12 +69,12 @@ func (g *Guard) checkOrigin(r *http.Request, secure bool) (originKind, *RefusedE
 			if g.admitForeign && servesForeign(r) {
 				return foreignOrigin, nil
 			}
-			return 0, refused(OriginRefused, "origin %.120q may not use this route: to allow it, add it to allowed_origins in the relay's settings.json", sent[0])
+			return 0, refused(protocol.OriginRefused, "origin %.120q may not use this route: to allow it, add it to allowed_origins in the relay's settings.json", sent[0])
 		}
 	}
 	for _, site := range r.Header.Values("Sec-Fetch-Site") {
 		if site != "same-origin" && site != "none" {
-			return 0, refused(OriginRefused, "cross-site requests are not allowed")
+			return 0, refused(protocol.OriginRefused, "cross-site requests are not allowed")
 		}
 	}
 	return ownOrigin, nil

@@ -28,7 +28,7 @@ var (
 )
 
 func newRefusal(code protocol.Code, message string) error {
-	return &guard.RefusedError{Code: string(code), Message: message}
+	return &guard.RefusedError{Code: code, Message: message}
 }
 
 // Handler serves the pairing endpoints and the welcome page, which need no key. It passes

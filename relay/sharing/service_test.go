@@ -64,7 +64,7 @@ func (f *fixture) serve(r *http.Request) (*httptest.ResponseRecorder, string) {
 	f.Handler(next, func(_ http.ResponseWriter, _ *http.Request, err error) {
 		outcome = err.Error()
 		if refused, ok := errors.AsType[*guard.RefusedError](err); ok {
-			outcome = refused.Code
+			outcome = string(refused.Code)
 		}
 	}).ServeHTTP(w, r)
 	return w, outcome

@@ -69,7 +69,7 @@ var errorMappings = []func(error) (protocol.Problem, bool){
 	mapType(func(e *guard.TooLargeError) protocol.Problem {
 		return protocol.Problem{Code: protocol.TooLarge, Limit: new(uint64(e.Limit))}
 	}),
-	mapType(func(e *guard.RefusedError) protocol.Problem { return protocol.Problem{Code: protocol.Code(e.Code)} }),
+	mapType(func(e *guard.RefusedError) protocol.Problem { return protocol.Problem{Code: e.Code} }),
 	mapCode[*access.UnauthorizedError](protocol.Unauthorized),
 	mapCode[*access.ForbiddenError](protocol.Forbidden),
 	mapCode[*access.HTTPSRequiredError](protocol.HTTPSRequired),

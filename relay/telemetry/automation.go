@@ -14,6 +14,7 @@ import (
 	"hearth/relay/automation/eventhttp"
 	"hearth/relay/automation/eventmcp"
 	"hearth/relay/guard"
+	"hearth/relay/protocol"
 	"hearth/relay/store"
 )
 
@@ -120,7 +121,7 @@ var eventActions = map[eventhttp.Action]admin.Action{
 // Refused implements [eventhttp.Observer].
 func (o automationObserver) Refused(ctx context.Context, r eventhttp.Refusal) {
 	out := admin.Refusal{
-		Code: string(r.Rejection.Type), Status: r.Rejection.Type.Status(), Message: r.Rejection.Message, Cause: r.Rejection.Cause,
+		Code: protocol.Code(r.Rejection.Type), Status: r.Rejection.Type.Status(), Message: r.Rejection.Message, Cause: r.Rejection.Cause,
 		Action: eventActions[r.Action], Stream: r.Stream, Hook: r.Hook, Limit: uint64(r.Rejection.Limit),
 		Method: r.Method, Path: r.Path,
 	}

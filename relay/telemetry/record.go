@@ -38,20 +38,20 @@ func (o *Observer) RefusedEarly(from netip.Addr, r admin.Refusal, err error) {
 // recordRefusal records a refusal. err is logged and may hold details that the client
 // did not receive.
 func (o *Observer) recordRefusal(ctx context.Context, v access.Client, r admin.Refusal, err error) {
-	o.metrics.refusals.WithLabelValues(r.Code).Inc()
+	o.metrics.refusals.WithLabelValues(string(r.Code)).Inc()
 
 	level := slog.LevelInfo
 	switch {
 	case isKeylessPage(v, r):
 		level = slog.LevelDebug
 		v.Space = "" // raises no event and lists no device
-		r.Code = string(protocol.OriginRefused)
+		r.Code = protocol.OriginRefused
 		r.Folder = false
 	case r.Code == cause.TLSFailed:
 		level = slog.LevelDebug // any scanner causes these
-	case r.Code == string(protocol.Internal):
+	case r.Code == protocol.Internal:
 		level = slog.LevelError
-	case r.Code == string(protocol.QuotaExceeded):
+	case r.Code == protocol.QuotaExceeded:
 		_, r.Used, _ = o.store.Quota(v.Space)
 	}
 
@@ -73,10 +73,10 @@ func (o *Observer) recordRefusal(ctx context.Context, v access.Client, r admin.R
 
 	o.logger.LogAttrs(ctx, level, "refusal", slog.String("client", r.Client), slog.String("action", string(r.Action)),
 		slog.String("method", r.Method), slog.String("path", r.Path), slog.String("stream", r.Stream),
-		slog.String("code", r.Code), slog.String("error", detail))
+		slog.String("code", string(r.Code)), slog.String("error", detail))
 	o.refusals.add(r)
 	o.activity.recordRefusal(now, r)
-	o.systemEvents.ReportRefusal(v, r.Code, string(r.Action), r.Stream)
+	o.systemEvents.ReportRefusal(v, string(r.Code), string(r.Action), r.Stream)
 	o.changed()
 }
 

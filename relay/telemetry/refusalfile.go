@@ -12,6 +12,7 @@ import (
 	"hearth/internal/base/wake"
 	"hearth/internal/data/appstate"
 	"hearth/relay/admin"
+	"hearth/relay/protocol"
 )
 
 const (
@@ -24,29 +25,29 @@ const (
 
 // savedRefusal is a [admin.Refusal] with the keys of the file, which differ from those of the routes.
 type savedRefusal struct {
-	Code       string       `json:"Code"`
-	Status     int          `json:"Status"`
-	Message    string       `json:"Message"`
-	Cause      cause.Code   `json:"Cause,omitempty"`
-	Action     admin.Action `json:"Action"`
-	Space      string       `json:"Space"`
-	Stream     string       `json:"Stream"`
-	Client     string       `json:"Client"`
-	Key        string       `json:"Key"`
-	Hook       string       `json:"Hook,omitempty"`
-	Folder     bool         `json:"Folder,omitempty"`
-	Method     string       `json:"Method,omitempty"`
-	Path       string       `json:"Path,omitempty"`
-	HasCursor  bool         `json:"HasCursor,omitempty"`
-	Position   uint64       `json:"Position"`
-	Head       uint64       `json:"Head"`
-	Epoch      uint32       `json:"Epoch"`
-	Limit      uint64       `json:"Limit"`
-	Used       uint64       `json:"Used,omitempty"`
-	BatchEpoch uint32       `json:"BatchEpoch,omitempty"`
-	First      time.Time    `json:"First"`
-	Last       time.Time    `json:"Last"`
-	Times      int          `json:"Times"`
+	Code       protocol.Code `json:"Code"`
+	Status     int           `json:"Status"`
+	Message    string        `json:"Message"`
+	Cause      cause.Code    `json:"Cause,omitempty"`
+	Action     admin.Action  `json:"Action"`
+	Space      string        `json:"Space"`
+	Stream     string        `json:"Stream"`
+	Client     string        `json:"Client"`
+	Key        string        `json:"Key"`
+	Hook       string        `json:"Hook,omitempty"`
+	Folder     bool          `json:"Folder,omitempty"`
+	Method     string        `json:"Method,omitempty"`
+	Path       string        `json:"Path,omitempty"`
+	HasCursor  bool          `json:"HasCursor,omitempty"`
+	Position   uint64        `json:"Position"`
+	Head       uint64        `json:"Head"`
+	Epoch      uint32        `json:"Epoch"`
+	Limit      uint64        `json:"Limit"`
+	Used       uint64        `json:"Used,omitempty"`
+	BatchEpoch uint32        `json:"BatchEpoch,omitempty"`
+	First      time.Time     `json:"First"`
+	Last       time.Time     `json:"Last"`
+	Times      int           `json:"Times"`
 }
 
 // SavedRefusals returns the list that the relay of the data folder dir has saved. An unreadable file

@@ -76,7 +76,7 @@ func newRow(r admin.Refusal) *row {
 // idOf identifies a refusal by its client, its request and its explanation.
 func idOf(r admin.Refusal, explanation refusal.Explanation) rowID {
 	// Any website can cause these two codes, with any request.
-	switch protocol.Code(r.Code) {
+	switch r.Code {
 	case protocol.OriginRefused:
 		return rowID{request: admin.Refusal{Code: r.Code, Hook: r.Hook}}
 	case protocol.HostRefused:
@@ -93,10 +93,10 @@ func idOf(r admin.Refusal, explanation refusal.Explanation) rowID {
 type kind struct{ code, space string }
 
 func kindOf(r admin.Refusal) kind {
-	if r.Code == string(protocol.QuotaExceeded) {
-		return kind{r.Code, r.Space}
+	if r.Code == protocol.QuotaExceeded {
+		return kind{string(r.Code), r.Space}
 	}
-	return kind{code: r.Code}
+	return kind{code: string(r.Code)}
 }
 
 // refusalLog holds recent refusals. Repeats share a row, so that one retrying client
@@ -165,7 +165,7 @@ func (l *refusalLog) trim(limit int, inGroup func(*row) bool) {
 // isKeylessPage reports whether a web page was refused that showed neither a known key nor a
 // hook's token.
 func isKeylessPage(v access.Client, r admin.Refusal) bool {
-	page := v.Foreign || r.Code == string(protocol.OriginRefused)
+	page := v.Foreign || r.Code == protocol.OriginRefused
 	return page && v.Key == "" && r.Hook == ""
 }
 

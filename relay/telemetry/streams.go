@@ -148,7 +148,7 @@ func (o *Observer) Waited(ctx context.Context, v access.Client, watched, differ 
 // Refused implements [streamhttp.Observer].
 func (o *Observer) Refused(req *http.Request, r streamhttp.Refusal) {
 	out := admin.Refusal{
-		Code: string(r.Problem.Code), Status: r.Status, Message: r.Problem.Message,
+		Code: r.Problem.Code, Status: r.Status, Message: r.Problem.Message,
 		Action: admin.Action(r.Action), Stream: r.Stream, Position: r.Position, HasCursor: r.HasCursor,
 		Method: req.Method, Path: req.URL.EscapedPath(),
 		Folder: isFolderSync(req) && r.Stream != "",

@@ -24,7 +24,7 @@ const retrySeconds = 2
 func refuseGuarded(w http.ResponseWriter, r *http.Request, err error) {
 	code := protocol.Forbidden
 	if refused, ok := errors.AsType[*guard.RefusedError](err); ok {
-		code = protocol.Code(refused.Code)
+		code = refused.Code
 	}
 	// The guard's own messages advise changing the relay's settings, which would not help.
 	message := "a link does not accept requests through a proxy"
@@ -54,7 +54,7 @@ func refuse(w http.ResponseWriter, r *http.Request, code protocol.Code, message 
 	}
 	switch path := r.URL.Path; {
 	case strings.HasPrefix(path, adminhttp.Prefix), path == admin.DevicePath:
-		adminhttp.Refuse(w, &adminhttp.Refusal{Status: code.Status(), Code: string(code), Message: message})
+		adminhttp.Refuse(w, &adminhttp.Refusal{Status: code.Status(), Code: code, Message: message})
 	case strings.HasPrefix(path, eventhttp.Prefix), strings.HasPrefix(path, admin.HookPrefix), strings.TrimSuffix(path, "/") == eventmcp.Path:
 		sendJSON(w, code.Status(), eventhttp.Detail{Detail: rejection})
 	default:

@@ -14,6 +14,7 @@ import (
 	"hearth/internal/base/wording"
 	"hearth/internal/data/foldername"
 	"hearth/relay/admin"
+	"hearth/relay/protocol"
 )
 
 // Explanation describes a refusal or cursor check for the user, in complete sentences.
@@ -31,7 +32,7 @@ type Explanation struct {
 // The relay merges the refusals that have the same explanation, apart from their numbers. So a cause
 // needs {reason} if the messages of its code differ.
 type template struct {
-	code               string                   // empty matches all codes
+	code               protocol.Code            // empty matches all codes
 	when               func(admin.Refusal) bool // nil matches all refusals with the code
 	title, cause, hint string
 	routine            bool
@@ -70,7 +71,7 @@ func Explain(r admin.Refusal) Explanation {
 // isDropout reports whether a request's body was cut off or has stalled. Neither protocol has a code
 // for that, so each sends its code for an invalid request.
 func isDropout(r admin.Refusal) bool {
-	invalid := r.Code == "bad_request" || r.Code == "validation_failed"
+	invalid := r.Code == protocol.BadRequest || r.Code == codeValidationFailed
 	return invalid && cause.OfMessage(r.Message) == cause.Dropout
 }
 
@@ -119,7 +120,7 @@ func expand(template string, r admin.Refusal) string {
 	return strings.NewReplacer(
 		"{action}", Doing(r),
 		"{batch}", batch,
-		"{code}", cmp.Or(r.Code, "(none)"),
+		"{code}", cmp.Or(string(r.Code), "(none)"),
 		"{epoch}", strconv.FormatUint(uint64(r.Epoch), 10),
 		"{head}", formatNumber(r.Head),
 		"{latest}", latest,

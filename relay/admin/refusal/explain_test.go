@@ -25,9 +25,9 @@ func TestEveryCodeIsExplained(t *testing.T) {
 	for _, code := range codes {
 		t.Run(code, func(t *testing.T) {
 			for _, r := range []admin.Refusal{
-				{Code: code},
+				{Code: protocol.Code(code)},
 				{
-					Code: code, Stream: "notes", Action: admin.ActionRead, Message: "some reason",
+					Code: protocol.Code(code), Stream: "notes", Action: admin.ActionRead, Message: "some reason",
 					Position: 18_502, Head: 18_430, Epoch: 2, Limit: 16 << 20,
 				},
 			} {
@@ -98,10 +98,10 @@ func TestExplanationsIncludeDetails(t *testing.T) {
 
 func TestLostHistoryBeginsWithOnlyCopy(t *testing.T) {
 	list := []refusal.Explanation{refusal.Explain(admin.Refusal{Code: "forbidden", Cause: cause.Erased})}
-	for _, code := range []string{"cursor_ahead", "cursor_diverged", "stream_replaced", "stream_not_found"} {
+	for _, code := range []protocol.Code{"cursor_ahead", "cursor_diverged", "stream_replaced", "stream_not_found"} {
 		list = append(list, refusal.Explain(admin.Refusal{Code: code, Position: 4}))
 	}
-	for _, answer := range []admin.Answer{admin.AnswerAhead, admin.AnswerDiverged, admin.AnswerReplaced} {
+	for _, answer := range []protocol.Code{protocol.CursorAhead, protocol.CursorDiverged, protocol.StreamReplaced} {
 		list = append(list, refusal.ExplainVerdict(admin.Verdict{Answer: answer}, admin.Stream{}))
 	}
 

@@ -6,6 +6,7 @@ import (
 
 	"hearth/internal/base/cause"
 	"hearth/relay/admin"
+	"hearth/relay/protocol"
 )
 
 // pathTemplates explains the mistakes that a request's path reveals. They have no code, because the
@@ -34,20 +35,21 @@ var pathTemplates = []template{
 }
 
 func isUnknownPath(r admin.Refusal) bool {
-	return r.Code == "not_found" && r.Cause == cause.UnknownPath
+	return r.Code == protocol.NotFound && r.Cause == cause.UnknownPath
 }
 
 // missesHook reports whether r was refused because a hook's token is in the wrong part of its path.
 func missesHook(r admin.Refusal) bool {
 	const maskedToken = "hook_…"
 	misplaced := strings.Contains(r.Path, maskedToken) && !strings.HasPrefix(r.Path, admin.HookPrefix+maskedToken)
-	return misplaced && r.Stream == "" && slices.Contains([]string{"host_refused", "https_required", "unauthorized", "not_found"}, r.Code)
+	codes := []protocol.Code{protocol.HostRefused, protocol.HTTPSRequired, protocol.Unauthorized, protocol.NotFound}
+	return misplaced && r.Stream == "" && slices.Contains(codes, r.Code)
 }
 
 func usesSSETransport(r admin.Refusal) bool {
 	switch strings.TrimSuffix(r.Path, "/") {
 	case "/mcp":
-		return r.Method == "GET" && r.Code == "bad_request" //nolint:usestdlibvars // this package must not import net/http
+		return r.Method == "GET" && r.Code == protocol.BadRequest //nolint:usestdlibvars // this package must not import net/http
 	case "/sse", "/mcp/sse":
 		return isUnknownPath(r)
 	default:

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"hearth/relay/admin"
+	"hearth/relay/protocol"
 )
 
 // ExplainVerdict explains the result of checking a cursor against s.
@@ -29,19 +30,19 @@ func ExplainVerdict(v admin.Verdict, s admin.Stream) Explanation {
 			}
 		}
 		return e
-	case admin.AnswerReplaced:
+	case protocol.StreamReplaced:
 		return Explanation{
 			Title:  "The cursor belongs to a different stream.",
 			What:   fmt.Sprintf("Its stream identity, %s, does not match %s. The stream was recreated, or the cursor comes from elsewhere.", v.Identity, name),
 			Advice: hintReplaced,
 		}
-	case admin.AnswerAhead:
+	case protocol.CursorAhead:
 		return Explanation{
 			Title:  "The cursor is ahead of the stream.",
 			What:   fmt.Sprintf("It points to position %s, but %s ends at %s. This happens after the relay is restored from an older backup.", formatNumber(v.Position), name, formatNumber(v.Head)),
 			Advice: hintAhead,
 		}
-	case admin.AnswerDiverged:
+	case protocol.CursorDiverged:
 		return Explanation{
 			Title:  "The cursor has diverged from the stream.",
 			What:   fmt.Sprintf("%s has a different entry at position %s. This happens when new entries are written after a restore.", name, formatNumber(v.Position)),

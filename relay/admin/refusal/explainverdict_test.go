@@ -6,6 +6,7 @@ import (
 
 	"hearth/relay/admin"
 	"hearth/relay/admin/refusal"
+	"hearth/relay/protocol"
 )
 
 func TestEveryVerdictIsExplained(t *testing.T) {
@@ -19,9 +20,9 @@ func TestEveryVerdictIsExplained(t *testing.T) {
 		{admin.Verdict{Answer: admin.AnswerEntries, Position: 1_200, Head: 1_204, Behind: 4}, []string{"is valid", "history matches", "1,200", "1,204", "to read: 4"}},
 		{admin.Verdict{Answer: admin.AnswerEntries, Head: 1_204, Behind: 1_204}, []string{"the beginning of “notes”", "to read: 1,204"}},
 		{admin.Verdict{Answer: admin.AnswerEntries}, []string{"no entries"}},
-		{admin.Verdict{Answer: admin.AnswerReplaced, Identity: "a1b2c3"}, []string{"different stream", "a1b2c3"}},
-		{admin.Verdict{Answer: admin.AnswerAhead, Position: 18_502, Head: 18_430}, []string{"ahead", "18,502", "18,430"}},
-		{admin.Verdict{Answer: admin.AnswerDiverged, Position: 1_204}, []string{"diverged", "1,204"}},
+		{admin.Verdict{Answer: protocol.StreamReplaced, Identity: "a1b2c3"}, []string{"different stream", "a1b2c3"}},
+		{admin.Verdict{Answer: protocol.CursorAhead, Position: 18_502, Head: 18_430}, []string{"ahead", "18,502", "18,430"}},
+		{admin.Verdict{Answer: protocol.CursorDiverged, Position: 1_204}, []string{"diverged", "1,204"}},
 		{admin.Verdict{Answer: "from_tomorrow"}, []string{"from_tomorrow"}},
 	} {
 		e := refusal.ExplainVerdict(test.verdict, s)

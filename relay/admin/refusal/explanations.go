@@ -5,6 +5,15 @@ import (
 
 	"hearth/internal/base/cause"
 	"hearth/relay/admin"
+	"hearth/relay/protocol"
+)
+
+// Codes that only the event protocol has. Package automation, which is above this one, sends them.
+const (
+	codeValidationFailed    protocol.Code = "validation_failed"
+	codeInvalidState        protocol.Code = "invalid_state"
+	codeDepthExceeded       protocol.Code = "depth_exceeded"
+	codeUnsupportedProtocol protocol.Code = "unsupported_protocol"
 )
 
 // Hints shared by several explanations.
@@ -31,27 +40,27 @@ const (
 )
 
 // hookHints replaces the explanations that would mention keys or apps, by refusal code.
-var hookHints = map[string]string{
-	"busy":               "Unless the sender has tried again, its event is missing.",
-	"https_required":     "Give the sender an https:// URL, or replace the hook with one that allows plain HTTP.",
-	"method_not_allowed": "Set the sender to POST, PUT or GET.",
-	"not_found":          "Check the URL in the sender's settings.",
-	"rate_limited":       "Slow the sender down, or replace the hook with one that has a higher limit.",
-	"too_large":          "Turn off attachments in the sender's settings.",
-	"validation_failed":  "Check the body and content type in the sender's settings.",
+var hookHints = map[protocol.Code]string{
+	protocol.Busy:             "Unless the sender has tried again, its event is missing.",
+	protocol.HTTPSRequired:    "Give the sender an https:// URL, or replace the hook with one that allows plain HTTP.",
+	protocol.MethodNotAllowed: "Set the sender to POST, PUT or GET.",
+	protocol.NotFound:         "Check the URL in the sender's settings.",
+	protocol.RateLimited:      "Slow the sender down, or replace the hook with one that has a higher limit.",
+	protocol.TooLarge:         "Turn off attachments in the sender's settings.",
+	codeValidationFailed:      "Check the body and content type in the sender's settings.",
 }
 
 const causeRestored = "The relay was restored or replaced, so the computer sends it the files that it lacks."
 
 // folderCauses explains the refusals that Hearth's sync resolves by itself, by refusal code.
-var folderCauses = map[string]string{
-	"blob_not_found":   "It asked for content that a clean-up has deleted or moved. Lost content has its own warning.",
-	"cursor_ahead":     causeRestored,
-	"cursor_diverged":  causeRestored,
-	"epoch_behind":     "Another writer raised the epoch, so the computer sends its change again.",
-	"out_of_place":     "Two computers wrote at the same time, so this one sends its change again.",
-	"stream_not_found": "The relay did not have the folder, as when it is added or after a restore.",
-	"stream_replaced":  causeRestored,
+var folderCauses = map[protocol.Code]string{
+	protocol.BlobNotFound:   "It asked for content that a clean-up has deleted or moved. Lost content has its own warning.",
+	protocol.CursorAhead:    causeRestored,
+	protocol.CursorDiverged: causeRestored,
+	protocol.EpochBehind:    "Another writer raised the epoch, so the computer sends its change again.",
+	protocol.OutOfPlace:     "Two computers wrote at the same time, so this one sends its change again.",
+	protocol.StreamNotFound: "The relay did not have the folder, as when it is added or after a restore.",
+	protocol.StreamReplaced: causeRestored,
 }
 
 // causedBy matches the refusals with the given cause.
@@ -69,7 +78,7 @@ var requestTemplates = []template{
 		routine: true,
 	},
 	{
-		code:  "bad_request",
+		code:  protocol.BadRequest,
 		title: "An app sent a malformed request.",
 		cause: "The request did not follow the protocol. Nothing was stored.{reason}",
 		hint:  "Update the app. If it is up to date, report this to its developer.",
@@ -81,28 +90,28 @@ var requestTemplates = []template{
 		hint:  "The device may have the only copy. To let it send the data again, release the name in Streams or with “{release}”. Otherwise remove the folder or stream from that app.",
 	},
 	{
-		code:  "stream_not_found",
+		code:  protocol.StreamNotFound,
 		when:  knowsStream,
 		title: "An app knows {stream}, but the relay does not have it.",
 		cause: "The app has used this stream before, here or on another relay. Creating it again would hide that its data is missing.",
 		hint:  hintReplaced,
 	},
 	{
-		code:    "stream_not_found",
+		code:    protocol.StreamNotFound,
 		title:   "An app asked for {stream}, which does not exist.",
 		cause:   "A stream is created by its first write, and nothing has been written to this one.",
 		hint:    "No action needed if a device is about to create it. Otherwise check the stream name in the app, and that its key is for the right space.",
 		routine: true,
 	},
 	{
-		code:    "blob_not_found",
+		code:    protocol.BlobNotFound,
 		title:   "An app asked for stored content that {stream} does not have.",
 		cause:   "A clean-up has deleted or moved it, or it is missing from the relay's disk.",
 		hint:    "No action needed after a clean-up. Otherwise choose Verify all in Streams, or run “hearth verify”.",
 		routine: true,
 	},
 	{
-		code:  "bad_range",
+		code:  protocol.BadRange,
 		title: "An app asked for an invalid part of the stored content of {stream}.",
 		cause: "The app's request is wrong, or the content was cut short on the relay's disk.{reason}",
 		hint:  "Choose Verify all in Streams, or run “hearth verify”, and repair what it finds. If the data is intact, report this to the app's developer.",
@@ -114,14 +123,14 @@ var requestTemplates = []template{
 		hint:  "No action needed if you have cancelled the run. Otherwise make the worker send heartbeats or claim a longer lease, and publish its events before it finishes.",
 	},
 	{
-		code:  "not_found",
+		code:  protocol.NotFound,
 		when:  causedBy(cause.UnknownHook),
 		title: "A sender used a wrong hook URL.",
 		cause: "The URL is mistyped, or its hook was deleted. Nothing was published.",
 		hint:  "Correct the URL in the sender's settings, or create a new hook in Automations or with “hearth hooks add”.",
 	},
 	{
-		code:  "not_found",
+		code:  protocol.NotFound,
 		when:  func(r admin.Refusal) bool { return isUnknownPath(r) && strings.HasPrefix(r.Path, "/v1/") },
 		title: "A client requested an unknown URL.",
 		cause: "Hearth does not serve that path, because /v1 has only the routes for entries, such as /v1/streams/NAME/entries. Nothing was stored.",
@@ -130,83 +139,83 @@ var requestTemplates = []template{
 	{
 		// Hearth's own clients never probe a path that a relay of this version lacks: the
 		// headers of /v1/limits announce the optional routes. So no unknown path is routine.
-		code:  "not_found",
+		code:  protocol.NotFound,
 		when:  isUnknownPath,
 		title: "A client requested an unknown URL.",
 		cause: "Hearth does not serve that path. Nothing was stored.",
 		hint:  "Correct the URL in the app or script. The paths of entries start with /v1/, of events with /reflex/v1/, and of hooks with " + admin.HookPrefix + ".",
 	},
 	{
-		code:  "not_found",
+		code:  protocol.NotFound,
 		when:  func(r admin.Refusal) bool { return r.Stream != "" },
 		title: "An app asked for something that is not in {stream}.",
 		cause: "The requested item does not exist.{reason}",
 		hint:  hintMissing,
 	},
 	{
-		code:  "not_found",
+		code:  protocol.NotFound,
 		title: "An app asked for something that the relay does not have.",
 		cause: "The requested item does not exist.{reason}",
 		hint:  hintMissing,
 	},
 	{
-		code:  "validation_failed",
+		code:  codeValidationFailed,
 		title: "An app sent invalid data.",
 		cause: "Nothing was stored.{reason}",
 		hint:  "Update the app. If you wrote it, correct the request; the error response has the details.",
 	},
 	{
-		code:  "invalid_state",
+		code:  codeInvalidState,
 		when:  causedBy(cause.WrongKind),
 		title: titleWrongKind,
 		cause: causeWrongKind,
 		hint:  hintWrongKind,
 	},
 	{
-		code:  "invalid_state",
+		code:  codeInvalidState,
 		title: "A request conflicts with the relay's current state.",
 		cause: "The request is valid, but cannot be applied now. Nothing was changed.{reason}",
 		hint:  "No action needed unless you still want that change. Then check the state with “hearth rules list” or “hearth runs list”, and take the step that the reason names.",
 	},
 	{
-		code:  "depth_exceeded",
+		code:  codeDepthExceeded,
 		title: "Automations triggered each other in a loop.",
 		cause: "Each published an event that triggered the next, so the relay stopped the chain.",
 		hint:  "Find the rules that match their own or each other's events, and narrow their filters.",
 	},
 	{
-		code:  "unsupported_protocol",
+		code:  codeUnsupportedProtocol,
 		when:  func(r admin.Refusal) bool { return r.Action == admin.ActionFollow },
 		title: "A WebSocket client sent no valid hello.",
 		cause: "The relay closed the connection, and sent no events.{reason}",
 		hint:  `Make the client send {"type":"hello","protocol":"reflexr.v1"} each time it connects. If it cannot, send it the events with a rule's webhook.`,
 	},
 	{
-		code:  "unsupported_protocol",
+		code:  codeUnsupportedProtocol,
 		title: "An app uses an unsupported protocol.",
 		cause: "This relay does not support the requested protocol or version.{reason}",
 		hint:  "Update the app or Hearth.",
 	},
 	{
-		code:  "method_not_allowed",
+		code:  protocol.MethodNotAllowed,
 		title: "An app used the wrong HTTP method.",
 		cause: "The URL exists, but does not support that method.{reason}",
 		hint:  "Update the app. If you wrote it, send an allowed method.",
 	},
 	{
-		code:  "stream_replaced",
+		code:  protocol.StreamReplaced,
 		title: "An app asked for {stream}, which was replaced.",
 		cause: "The stream was recreated under the same name since the app last synced. The refusal keeps the app from mixing the two.{reason}",
 		hint:  hintReplaced,
 	},
 	{
-		code:  "cursor_ahead",
+		code:  protocol.CursorAhead,
 		title: "An app is ahead of {stream}.",
 		cause: "The app has read up to position {position}, but the stream ends at {head}. This happens after the relay is restored from an older backup. Nothing was silently skipped.",
 		hint:  hintAhead,
 	},
 	{
-		code:  "cursor_diverged",
+		code:  protocol.CursorDiverged,
 		title: "An app's copy of {stream} has diverged.",
 		cause: "The app and the relay have different entries at position {position}. This happens when new entries are written after a restore.",
 		hint:  hintDiverged,
@@ -218,83 +227,83 @@ var requestTemplates = []template{
 		hint:  "Update the app on that device.",
 	},
 	{
-		code:  "epoch_behind",
+		code:  protocol.EpochBehind,
 		title: "An app is out of date.",
 		cause: "Newer apps have moved {stream} to epoch {epoch}, a newer version of their data format. They could misread what this app writes{batch}. Nothing was stored.",
 		hint:  "Update the app on that device.",
 	},
 	{
-		code:  "too_large",
+		code:  protocol.TooLarge,
 		title: "A request was too large.",
 		cause: "It exceeded the size limit{limit}. Nothing was stored.{reason}",
 		hint:  "No action needed if the app then sends smaller requests. Otherwise keep the data on the device, and send it in parts, or put a large file into a synced folder.",
 	},
 	{
-		code:  "unsupported_media_type",
+		code:  protocol.UnsupportedMediaType,
 		title: "A client sent an unsupported format.",
 		cause: "The relay does not accept the request's content type.{reason}",
 		hint:  "Update the app. If you wrote it, correct its Content-Type header.",
 	},
 	{
-		code:  "internal",
+		code:  protocol.Internal,
 		title: "The relay had an internal error.",
 		cause: "The app is not at fault. Previously acknowledged data is safe.{reason}",
 		hint:  "Check the relay's log. The usual cause is a full or failing disk.",
 	},
 	{
-		code:  "wrong_kind",
+		code:  protocol.WrongKind,
 		title: titleWrongKind,
 		cause: causeWrongKind,
 		hint:  hintWrongKind,
 	},
 	{
-		code:  "out_of_place",
+		code:  protocol.OutOfPlace,
 		when:  func(r admin.Refusal) bool { return r.Head > 0 },
 		title: "A write to {stream} arrived out of order.",
 		cause: "The stream ends at position {head}, and the batch does not start right after it.",
 		hint:  hintPlace,
 	},
 	{
-		code:  "out_of_place",
+		code:  protocol.OutOfPlace,
 		title: "A write to {stream} arrived out of order.",
 		cause: "The batch does not start at the end of the stream.",
 		hint:  hintPlace,
 	},
 	{
-		code:  "rate_limited",
+		code:  protocol.RateLimited,
 		title: "A device is sending too many requests.",
 		cause: "It was asked to retry later. Other devices are not affected.",
 		hint:  "No action needed after a short burst. If it continues, slow its apps down, or give it a new key for the same space with a higher rate.",
 	},
 	{
-		code:  "busy",
+		code:  protocol.Busy,
 		when:  causedBy(cause.BlobsOffline),
 		title: "The relay cannot reach its stored files.",
 		cause: "The disk or bucket that holds the content of folders is unavailable.",
 		hint:  "Connect or mount that disk, or check the bucket. Overview and “hearth status” name it. Folders then continue by themselves.",
 	},
 	{
-		code:    "busy",
+		code:    protocol.Busy,
 		title:   "The relay was busy.",
 		cause:   "It refused this request for now. Nothing was stored.{reason}",
 		hint:    hintRetry + " If this happens often, sync fewer devices at a time.",
 		routine: true,
 	},
 	{
-		code:  "storage_full",
+		code:  protocol.StorageFull,
 		when:  causedBy(cause.BucketFull),
 		title: "The bucket is full.",
 		cause: "The bucket that holds the content of folders refused a write. Existing data can still be read.",
 		hint:  "Raise the bucket's quota, or delete earlier versions in Folders or with “hearth cleanup DIR”. Delete nothing in the bucket yourself.",
 	},
 	{
-		code:  "storage_full",
+		code:  protocol.StorageFull,
 		title: "The disk is full.",
 		cause: "A write was refused, and none of it was stored. Existing data can still be read.",
 		hint:  "Free up space on the disk that holds the data folder. Writing resumes automatically.",
 	},
 	{
-		code:  "quota_exceeded",
+		code:  protocol.QuotaExceeded,
 		title: "A storage quota is used up.",
 		cause: "A write was refused because it would exceed the quota{quota} of the space “{space}”. Existing data can still be read.",
 		hint:  "Raise or remove the space's quota under “quotas” in settings.json, then restart Hearth.",

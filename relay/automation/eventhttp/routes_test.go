@@ -149,7 +149,7 @@ func TestRefusalsAreRecorded(t *testing.T) {
 	}
 	var got []string
 	for _, r := range list {
-		got = append(got, strings.Join([]string{r.Code, string(r.Action), r.Stream, r.Space, r.Client, path.Base(r.Path)}, " "))
+		got = append(got, strings.Join([]string{string(r.Code), string(r.Action), r.Stream, r.Space, r.Client, path.Base(r.Path)}, " "))
 		if r.Code == "forbidden" && r.Times != 2 {
 			t.Errorf("got %+v, want a count of 2", r)
 		}

@@ -112,7 +112,7 @@ func (x *request) recordMalformed() {
 	}
 
 	if usesSSETransport(x.r) {
-		record(x.r, &guard.RefusedError{Code: string(protocol.BadRequest), Message: "the SSE transport is not supported: use Streamable HTTP"})
+		record(x.r, &guard.RefusedError{Code: protocol.BadRequest, Message: "the SSE transport is not supported: use Streamable HTTP"})
 	}
 	if x.r.Method != http.MethodPost {
 		return
@@ -120,9 +120,9 @@ func (x *request) recordMalformed() {
 
 	switch x.response.status {
 	case http.StatusBadRequest:
-		record(x.r, &guard.RefusedError{Code: string(protocol.BadRequest), Message: x.response.errorText})
+		record(x.r, &guard.RefusedError{Code: protocol.BadRequest, Message: x.response.errorText})
 	case http.StatusUnsupportedMediaType:
-		record(x.r, &guard.RefusedError{Code: string(protocol.UnsupportedMediaType), Message: x.response.errorText})
+		record(x.r, &guard.RefusedError{Code: protocol.UnsupportedMediaType, Message: x.response.errorText})
 	}
 }
 

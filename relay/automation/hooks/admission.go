@@ -8,6 +8,7 @@ import (
 	"hearth/relay/access"
 	"hearth/relay/automation"
 	"hearth/relay/guard"
+	"hearth/relay/protocol"
 )
 
 // checkTransport applies the network rules of access keys, with the exception that
@@ -43,7 +44,7 @@ func checkBrowser(h http.Header) error {
 	prefetch := h.Get("Sec-Purpose") != ""
 	if prefetch || browser && !checked {
 		return &guard.RefusedError{
-			Code:    guard.OriginRefused,
+			Code:    protocol.OriginRefused,
 			Message: "this browser request may come from another web page or a prefetch: use a program such as curl",
 		}
 	}

@@ -107,7 +107,7 @@ func (t *Table) stop(row *Row, position uint64, epoch uint32, reads int) {
 
 	now := clock.Now()
 	t.addRefusal(admin.Refusal{
-		Code: string(protocol.EpochBehind), Action: admin.ActionRead, Space: row.Space, Stream: row.Name, Key: row.Key,
+		Code: protocol.EpochBehind, Action: admin.ActionRead, Space: row.Space, Stream: row.Name, Key: row.Key,
 		HasCursor: true, Position: position, Epoch: epoch, First: now, Last: now, Times: reads,
 	})
 }

@@ -87,7 +87,7 @@ func SavedRows(dir string) []Row {
 func (t *Table) restore(r record, stream store.State) {
 	if r.Refusal != nil {
 		// Any other code shows that the stream existed, so it was erased and its name released.
-		if stream.Exists() || r.Refusal.Code == string(protocol.StreamNotFound) {
+		if stream.Exists() || r.Refusal.Code == protocol.StreamNotFound {
 			t.putRefusal(Refused{Space: r.Space, Name: r.Name, Key: r.Key, Refusal: *r.Refusal})
 		}
 		return

@@ -41,7 +41,7 @@ type refusalID struct {
 // lasts reports whether r will repeat until a person acts. The events protocol has no such
 // refusal: it restarts a reader whose cursor does not fit. A blob's refusal follows one of its stream.
 func lasts(r admin.Refusal) bool {
-	switch protocol.Code(r.Code) {
+	switch r.Code {
 	case protocol.CursorAhead, protocol.CursorDiverged, protocol.StreamReplaced, protocol.StreamNotFound, protocol.EpochBehind:
 		return !strings.HasPrefix(r.Path, "/blobs/") && !refusal.Explain(r).Routine
 	default:
@@ -125,7 +125,7 @@ func (t *Table) Dismiss(key string, ref store.Ref) {
 }
 
 // isOutdated reports whether r is about an app that needs an update.
-func isOutdated(r Refused) bool { return r.Refusal.Code == string(protocol.EpochBehind) }
+func isOutdated(r Refused) bool { return r.Refusal.Code == protocol.EpochBehind }
 
 // endsByRead reports whether a read ends r. An outdated app can still read, whereas an app
 // that had appended to a lost stream has started again.

@@ -73,7 +73,7 @@ func TestOnlyNewPositionsAreSavedSoon(t *testing.T) {
 }
 
 func ahead(key string) admin.Refusal {
-	return admin.Refusal{Code: string(protocol.CursorAhead), Action: admin.ActionRead, Space: "default", Key: key, Times: 1}
+	return admin.Refusal{Code: protocol.CursorAhead, Action: admin.ActionRead, Space: "default", Key: key, Times: 1}
 }
 
 func TestRefusalsAreLimited(t *testing.T) {

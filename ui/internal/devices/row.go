@@ -13,6 +13,7 @@ import (
 
 	"hearth/internal/base/wording"
 	"hearth/relay/admin"
+	"hearth/relay/protocol"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -138,7 +139,7 @@ func (r *deviceRow) setDetails(fetches []admin.Fetch, now time.Time) {
 // A device without a recorded fetch may only write, so its state is not known.
 func State(k admin.Key, fetches []admin.Fetch) (string, fyne.ThemeColorName) {
 	switch refused := admin.RefusedDevices(fetches); {
-	case len(refused) > 0 && refused[0].Refusal.Code == "epoch_behind":
+	case len(refused) > 0 && refused[0].Refusal.Code == protocol.EpochBehind:
 		return "Needs update", theme.ColorNameWarning
 	case len(refused) > 0:
 		return "Cannot sync", theme.ColorNameWarning

@@ -7,6 +7,7 @@ import (
 	"fyne.io/fyne/v2/theme"
 
 	"hearth/relay/admin"
+	"hearth/relay/protocol"
 	"hearth/ui/internal/style"
 )
 
@@ -25,7 +26,9 @@ func TestAddressAndVersion(t *testing.T) {
 
 func TestState(t *testing.T) {
 	current := admin.Fetch{KeyID: "1", Position: 4, Head: 4}
-	refused := func(code string) admin.Fetch { return admin.Fetch{KeyID: "1", Refusal: &admin.Refusal{Code: code}} }
+	refused := func(code protocol.Code) admin.Fetch {
+		return admin.Fetch{KeyID: "1", Refusal: &admin.Refusal{Code: code}}
+	}
 	for _, test := range []struct {
 		alert   string
 		fetches []admin.Fetch

@@ -11,6 +11,7 @@ import (
 	"hearth/relay/admin"
 	"hearth/relay/admin/refusal"
 	"hearth/relay/admin/render"
+	"hearth/relay/protocol"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -66,7 +67,7 @@ func (v *Screen) showRefusals() {
 		headline := render.Line(refusal.Explain(r).Title, 2*format.MaxLineLen)
 
 		lines = append(lines, line{
-			cells:  []string{headline, r.Code, render.Line(stream, format.MaxLineLen), v.refusedName(r), format.Ago(r.Last, v.env.Now())},
+			cells:  []string{headline, string(r.Code), render.Line(stream, format.MaxLineLen), v.refusedName(r), format.Ago(r.Last, v.env.Now())},
 			colors: colors,
 			link:   link,
 		})
@@ -90,7 +91,7 @@ func (v *Screen) refusedName(r admin.Refusal) string {
 func distinct(list []admin.Refusal) []admin.Refusal {
 	seen := make(map[[4]string]bool)
 	return slices.DeleteFunc(list, func(r admin.Refusal) bool {
-		id := [...]string{r.Code, r.Space, r.Stream, cmp.Or(r.Key, r.Client)}
+		id := [...]string{string(r.Code), r.Space, r.Stream, cmp.Or(r.Key, r.Client)}
 		repeated := seen[id]
 		seen[id] = true
 		return repeated
@@ -100,7 +101,7 @@ func distinct(list []admin.Refusal) []admin.Refusal {
 // precededCreation reports whether r is a read of a stream that has been created since. Every new
 // folder and app causes such a refusal.
 func (v *Screen) precededCreation(r admin.Refusal) bool {
-	if r.Code != "stream_not_found" {
+	if r.Code != protocol.StreamNotFound {
 		return false
 	}
 	_, exists := slices.BinarySearchFunc(v.streams.All, refusedStream(r), func(s admin.Stream, ref admin.StreamRef) int {

@@ -111,7 +111,7 @@ func TestUnseenRefusalsComeFirstAndNoneRepeats(t *testing.T) {
 	for _, l := range s.View.refusals.lines {
 		codes = append(codes, l.cells[1])
 	}
-	if want := []string{unseen.Code, routine.Code}; !slices.Equal(codes, want) {
+	if want := []string{string(unseen.Code), string(routine.Code)}; !slices.Equal(codes, want) {
 		t.Errorf("codes = %q, want %q", codes, want)
 	}
 	uitest.WantNoText(t, s.View.refusals.content, "more")

@@ -6,6 +6,7 @@ import (
 
 	"hearth/internal/base/wording"
 	"hearth/relay/admin"
+	"hearth/relay/protocol"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 )
@@ -15,16 +16,16 @@ const maxNamed = 4
 
 // refusalCauses groups the codes of the lasting refusals. One restore leads to several codes.
 var refusalCauses = []struct {
-	codes         []string
+	codes         []protocol.Code
 	title, advice string
 }{
 	{
-		codes:  []string{"cursor_ahead", "cursor_diverged", "stream_not_found", "stream_replaced"},
+		codes:  []protocol.Code{protocol.CursorAhead, protocol.CursorDiverged, protocol.StreamNotFound, protocol.StreamReplaced},
 		title:  "Some data on %s is missing from the relay.",
 		advice: "This usually follows a restore. The app may have the only copy, so do not reset it before it has sent that data again.",
 	},
 	{
-		codes:  []string{"epoch_behind"},
+		codes:  []protocol.Code{protocol.EpochBehind},
 		title:  "An app on %s needs an update.",
 		advice: "Update the app, because a newer version has changed the data.",
 	},

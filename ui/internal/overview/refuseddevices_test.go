@@ -6,10 +6,11 @@ import (
 	"testing"
 
 	"hearth/relay/admin"
+	"hearth/relay/protocol"
 )
 
 func TestOneIssueForEachCause(t *testing.T) {
-	refused := func(device, stream, code string) admin.Fetch {
+	refused := func(device, stream string, code protocol.Code) admin.Fetch {
 		return admin.Fetch{Space: "default", Name: stream, KeyID: device, Device: device, Refusal: &admin.Refusal{Code: code, Position: 12}}
 	}
 	stuck := refused("Kiosk", "menu", "epoch_behind")

@@ -73,7 +73,7 @@ func showDialog(env *shell.Env, w fyne.Window, list []admin.Fetch) {
 	dialog = widgets.ShowDialog(w, title, size, rows, dismiss, widgets.CloseButton())
 }
 
-func isOutdated(f admin.Fetch) bool { return f.Refusal.Code == string(protocol.EpochBehind) }
+func isOutdated(f admin.Fetch) bool { return f.Refusal.Code == protocol.EpochBehind }
 
 // action names the device of a lasting refusal, and what it needs.
 func action(f admin.Fetch) string {

@@ -33,7 +33,7 @@ func newRefusalFilter(onChange func()) *refusalFilter {
 	}
 	f.text.OnChanged = widgets.GuardArg(func(string) { update() })
 	f.selects = []*fieldSelect{
-		newFieldSelect("All codes", func(r admin.Refusal) string { return r.Code }, update),
+		newFieldSelect("All codes", func(r admin.Refusal) string { return string(r.Code) }, update),
 		newFieldSelect("All streams", streamName, update),
 		newFieldSelect("All addresses", func(r admin.Refusal) string { return r.Client }, update),
 	}
@@ -86,7 +86,7 @@ func streamName(r admin.Refusal) string { return foldername.Readable(r.Stream) }
 // searchText returns the text that the query is matched against.
 func searchText(r admin.Refusal, device string) string {
 	e := refusal.ExplainToOwner(r)
-	return strings.Join([]string{r.Code, r.Client, r.Method + " " + r.Path, r.Stream, streamName(r), r.Key, device, e.Title, e.What, e.Advice}, "\n")
+	return strings.Join([]string{string(r.Code), r.Client, r.Method + " " + r.Path, r.Stream, streamName(r), r.Key, device, e.Title, e.What, e.Advice}, "\n")
 }
 
 // fieldSelect is a drop-down list that filters by one field.

@@ -13,6 +13,7 @@ import (
 	"hearth/internal/base/escape"
 	"hearth/relay/admin"
 	"hearth/relay/admin/refusal"
+	"hearth/relay/protocol"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -73,7 +74,7 @@ func (r *refusalRow) set(shown admin.Refusal, isNew bool, env *shell.Env) {
 		codeColor, chipColor, textColor = style.ColorMuted, theme.ColorNameBackground, style.ColorMuted
 	}
 
-	r.code.SetColored(shown.Code, codeColor)
+	r.code.SetColored(string(shown.Code), codeColor)
 	r.chip.SetFill(chipColor)
 	r.status.Set(fmt.Sprintf("status %d", shown.Status))
 	r.status.Hidden = shown.Status == 0
@@ -100,7 +101,7 @@ func (r *refusalRow) refreshTimes(env *shell.Env) { r.meta.Set(requestSummary(r.
 // plainText returns the whole refusal for the clipboard. It escapes the control characters that a
 // client has sent, because the text may be pasted into a terminal.
 func plainText(r admin.Refusal, env *shell.Env) string {
-	heading := r.Last.Local().Format(time.DateTime) + "  " + r.Code
+	heading := r.Last.Local().Format(time.DateTime) + "  " + string(r.Code)
 	if r.Status != 0 {
 		heading += fmt.Sprintf(" (status %d)", r.Status)
 	}
@@ -128,19 +129,19 @@ func requestSummary(r admin.Refusal, env *shell.Env) string {
 // remedy returns a label and link if the window has a place to resolve the refusal.
 func remedy(r admin.Refusal) (button string, to shell.Link, ok bool) {
 	switch r.Code {
-	case "stream_replaced", "cursor_ahead", "cursor_diverged", "epoch_behind", "wrong_kind", "out_of_place":
+	case protocol.StreamReplaced, protocol.CursorAhead, protocol.CursorDiverged, protocol.EpochBehind, protocol.WrongKind, protocol.OutOfPlace:
 		if r.Space != "" && r.Stream != "" {
 			to = shell.Link{To: shell.ToStream, Stream: admin.StreamRef{Space: r.Space, Name: r.Stream}}
-			if r.Code != "stream_replaced" { // that position belongs to another stream
+			if r.Code != protocol.StreamReplaced { // that position belongs to another stream
 				to.Position = r.Position
 			}
 			return "Open stream", to, true
 		}
-	case "unauthorized", cause.PairingUnfinished:
+	case protocol.Unauthorized, cause.PairingUnfinished:
 		return "View devices", shell.Link{To: shell.ToDevices}, true
-	case "internal":
+	case protocol.Internal:
 		return "View log", shell.Link{To: shell.ToLog}, true
-	case "storage_full", "quota_exceeded":
+	case protocol.StorageFull, protocol.QuotaExceeded:
 		if r.Cause == cause.BucketFull {
 			break
 		}

@@ -9,6 +9,7 @@ import (
 	"fyne.io/fyne/v2/widget"
 
 	"hearth/relay/admin"
+	"hearth/relay/protocol"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
 )
@@ -80,7 +81,7 @@ type Link struct {
 	To       Destination
 	Stream   admin.StreamRef  // for ToStream and ToFolderHistory; optional for ToLastingRefusals
 	Key      string           // ID, for ToLastingRefusals; empty for all
-	Codes    []string         // of refusals, for ToLastingRefusals; nil for all, including those of clients without a key
+	Codes    []protocol.Code  // of refusals, for ToLastingRefusals; nil for all, including those of clients without a key
 	Position uint64           // for ToStream; 0 for the head
 	Rule     admin.RuleRef    // for ToRule
 	Alerts   []admin.AlertRef // for DismissAlerts

@@ -9,6 +9,7 @@ import (
 
 	"hearth/relay/admin"
 	"hearth/relay/admin/refusal"
+	"hearth/relay/protocol"
 	"hearth/ui/internal/format"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -97,7 +98,7 @@ func (c *cursorChecker) showVerdict(v admin.Verdict) {
 		color = theme.ColorNameSuccess
 	}
 	text := e.What + " " + e.Advice
-	if name := c.nameByIdentity(v.Identity); v.Answer == admin.AnswerReplaced && name != "" {
+	if name := c.nameByIdentity(v.Identity); v.Answer == protocol.StreamReplaced && name != "" {
 		text = e.What + " This cursor belongs to the stream “" + name + "”. Check it there."
 	}
 	c.showResult(e.Title, color, text, string(v.Answer))

@@ -132,7 +132,7 @@ type restoredOwner struct{ admin.Owner }
 func (c restoredOwner) Check(ctx context.Context, ref admin.StreamRef, cursor string) (admin.Verdict, error) {
 	verdict, err := c.Owner.Check(ctx, ref, cursor)
 	if verdict.Position == 2 { // the cursor of any other position fits one of the two histories
-		verdict.Answer = admin.AnswerDiverged
+		verdict.Answer = protocol.CursorDiverged
 	}
 	return verdict, err
 }
@@ -222,7 +222,7 @@ func TestOpenAtPositionAfterRestart(t *testing.T) {
 type divergedOwner struct{ admin.Owner }
 
 func (divergedOwner) Check(context.Context, admin.StreamRef, string) (admin.Verdict, error) {
-	return admin.Verdict{Answer: admin.AnswerDiverged}, nil
+	return admin.Verdict{Answer: protocol.CursorDiverged}, nil
 }
 
 func TestOpenStream(t *testing.T) {

@@ -74,7 +74,7 @@ type RefusalJSON struct {
 func NewRefusalJSON(r admin.Refusal, keys []admin.Key, relay string) RefusalJSON {
 	e := refusal.Explain(r)
 	return RefusalJSON{
-		Code: r.Code, Status: r.Status, Message: r.Message,
+		Code: string(r.Code), Status: r.Status, Message: r.Message,
 		Routine: e.Routine, Title: e.Title, Cause: e.What, Advice: e.Advice,
 		Address: r.Client, Device: refusal.Name(r.Key, keys), Key: r.Key, Hook: r.Hook,
 		Method: r.Method, Path: r.Path, Space: r.Space, Stream: r.Stream,
