@@ -57,12 +57,12 @@ func TestCopyOfRelay(t *testing.T) {
 	// The link waits for its relay to restart.
 	stopGracefully(t, relay)
 	linkPrints("a copy of the relay may be running at 10.78.0.3:2451")
-	awaitStatus(t, attic, problem.DuplicateID, false)
+	awaitStatus(t, attic, string(problem.DuplicateID), false)
 	laptop.Run(0, `"unreachable"`, "status", "--json")
 	relay, _ = startShared(home)
 	awaitStatus(t, laptop, `"connected"`, true)
 	laptop.Run(0, "10.78.0.1:2451", "status")
-	awaitStatus(t, attic, problem.DuplicateID, true)
+	awaitStatus(t, attic, string(problem.DuplicateID), true)
 
 	// The link follows a move that the owner completes as advised.
 	stopGracefully(t, relay)
@@ -85,7 +85,7 @@ func TestRelayIsNoCopyOfItself(t *testing.T) {
 			found := findRelays(t, laptop.Namespace, 1)
 			return len(found) == 1 && slices.Contains(found[0].URLs, "https://"+addr+":2451")
 		})
-		if out := home.Run(0, "", "status", "--json"); strings.Contains(string(out), problem.DuplicateID) {
+		if out := home.Run(0, "", "status", "--json"); strings.Contains(string(out), string(problem.DuplicateID)) {
 			t.Fatalf("false alarm: %s", out)
 		}
 	}

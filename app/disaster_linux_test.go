@@ -115,10 +115,10 @@ func testDisasterRecovery(t *testing.T, s site, blobStore string) {
 
 	restored.Run(1, "hearth takeover", "backup", backupsURL)
 	if blobStore != "" {
-		awaitStatus(t, restored, `"`+problem.Takeover+`"`, true)
+		awaitStatus(t, restored, `"`+string(problem.Takeover)+`"`, true)
 	}
 	restored.Run(0, backupsURL+" now belongs", "takeover")
-	awaitStatus(t, restored, `"`+problem.Takeover+`"`, false)
+	awaitStatus(t, restored, `"`+string(problem.Takeover)+`"`, false)
 
 	// The laptop continues where it was. New directories get everything from the relay.
 	putFile(t, notes, "new.txt", []byte("after the restore"))

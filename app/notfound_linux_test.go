@@ -12,6 +12,7 @@ import (
 	"hearth/app/internal/commands/statuscmd"
 	"hearth/internal/connect/netkit"
 	"hearth/internal/testutil/waittest"
+	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
 )
 
@@ -227,9 +228,9 @@ func addVPN(t *testing.T, c apptest.Computer) {
 }
 
 // awaitProblem waits until "hearth status" has or lacks a problem, and returns that status.
-func awaitProblem(t *testing.T, c apptest.Computer, code string, want bool) (status statuscmd.StatusJSON) {
+func awaitProblem(t *testing.T, c apptest.Computer, code admin.ProblemCode, want bool) (status statuscmd.StatusJSON) {
 	t.Helper()
-	waittest.Eventually(t, 500*time.Millisecond, "a change of the problem "+code, func() bool {
+	waittest.Eventually(t, 500*time.Millisecond, "a change of the problem "+string(code), func() bool {
 		status = statuscmd.StatusJSON{}
 		if err := json.Unmarshal(c.Run(0, "", "status", "--json"), &status); err != nil {
 			t.Fatal(err)

@@ -195,7 +195,7 @@ func TestSeaweedFSRestartDuringSync(t *testing.T) {
 		laptop.Run(0, "bell", "follow", "door", "--once")
 		album.want(http.MethodGet, photo, nil, http.StatusServiceUnavailable, string(protocol.Busy))
 		album.want(http.MethodPut, photo, photo, http.StatusServiceUnavailable, string(protocol.Busy))
-		awaitStatus(t, home, problem.BlobsOffline, true)
+		awaitStatus(t, home, string(problem.BlobsOffline), true)
 	}
 
 	videos := newVideos(t, videoSize)
@@ -210,7 +210,7 @@ func TestSeaweedFSRestartDuringSync(t *testing.T) {
 	sync(laptop, joined, "1 received")
 	wantTree(t, joined, treeSums(t, videos))
 
-	awaitStatus(t, home, problem.BlobsOffline, false)
+	awaitStatus(t, home, string(problem.BlobsOffline), false)
 	home.Run(0, "", "verify")
 }
 

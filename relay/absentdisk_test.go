@@ -19,7 +19,7 @@ func (c *clockTest) unplugDisk() (plugIn func()) {
 }
 
 // wantDiskStatus checks the problems that "hearth status" finds.
-func (c *clockTest) wantDiskStatus(want string) {
+func (c *clockTest) wantDiskStatus(want admin.ProblemCode) {
 	c.t.Helper()
 	_, err := c.service.Protection(c.t.Context(), admin.ProtectionQuery{Recheck: true})
 	c.must(err)
@@ -27,10 +27,10 @@ func (c *clockTest) wantDiskStatus(want string) {
 	var codes []string
 	for _, p := range c.problems() {
 		if p.Code != problem.DiskLow && p.Code != problem.EveryAccount { // these depend on the test's computer
-			codes = append(codes, p.Code)
+			codes = append(codes, string(p.Code))
 		}
 	}
-	if got := strings.Join(codes, " "); got != want {
+	if got := strings.Join(codes, " "); got != string(want) {
 		c.t.Errorf("got %v, want %q", c.problems(), want)
 	}
 }

@@ -93,7 +93,7 @@ func (r blobRelay) wantError(err error, text string) {
 }
 
 // waitWarning waits until the overview and the alerts have only a warning with this code and text.
-func (r blobRelay) waitWarning(code, text string) {
+func (r blobRelay) waitWarning(code admin.ProblemCode, text string) {
 	r.t.Helper()
 	relaytest.Eventually(r.t, "a warning with "+text, func() bool {
 		o, err := r.owner.Overview(r.t.Context())

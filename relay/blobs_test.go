@@ -101,11 +101,11 @@ func (r blobRelay) wantListed(blobs ...string) {
 	}
 }
 
-func (r blobRelay) wantWarnings(codes ...string) {
+func (r blobRelay) wantWarnings(codes ...admin.ProblemCode) {
 	r.t.Helper()
 	o, err := r.owner.Overview(r.t.Context())
 	r.check(err)
-	if !slices.EqualFunc(o.JSON().Warnings, codes, func(w admin.WarningJSON, code string) bool { return w.Code == code }) {
+	if !slices.EqualFunc(o.JSON().Warnings, codes, func(w admin.WarningJSON, code admin.ProblemCode) bool { return w.Code == code }) {
 		r.t.Errorf("got warnings %v, want %q", o.JSON().Warnings, codes)
 	}
 }

@@ -318,7 +318,7 @@ func TestDeviceLearnsTheWindowsHealth(t *testing.T) {
 	f := newFetchTest(t)
 	f.get(f.header(), "/v1/streams/notes/entries?after=9."+strings.Repeat("1", 32)+"."+strings.Repeat("0", 64))
 
-	status := admin.DeviceStatus{Codes: []string{problem.NoBackup}}
+	status := admin.DeviceStatus{Codes: []admin.ProblemCode{problem.NoBackup}}
 	f.AdminService().AddWindowHealth(t.Context(), &status)
 	if !status.OnTrial || !status.RefusesDevice || status.Refused != nil {
 		t.Errorf("another device got %+v", status)

@@ -95,11 +95,11 @@ func (h holdTest) takeOver() {
 }
 
 // wantProblem checks which problem about held runs the relay has, if any.
-func (h holdTest) wantProblem(want ...string) {
+func (h holdTest) wantProblem(want ...admin.ProblemCode) {
 	h.t.Helper()
-	var got []string
+	var got []admin.ProblemCode
 	for _, p := range adminservice.Problems(h.t.Context(), h.relay.Owner()) {
-		if slices.Contains([]string{problem.OnHold, problem.CopyOnHold, problem.HeldRuns}, p.Code) {
+		if slices.Contains([]admin.ProblemCode{problem.OnHold, problem.CopyOnHold, problem.HeldRuns}, p.Code) {
 			got = append(got, p.Code)
 		}
 	}

@@ -92,7 +92,7 @@ func (c *clockTest) acknowledgeAll() {
 	}
 }
 
-func (c *clockTest) wantCode(code string, want bool) {
+func (c *clockTest) wantCode(code admin.ProblemCode, want bool) {
 	c.t.Helper()
 	if list := c.problems(); list.Has(code) != want {
 		c.t.Errorf("got %v, want %s: %t", list, code, want)
@@ -101,12 +101,12 @@ func (c *clockTest) wantCode(code string, want bool) {
 
 func (c *clockTest) reportMassChange(number int) {
 	c.must(c.service.NoteProblems(problem.ComputerReport{
-		Source: problem.HashID("a"), Codes: []string{problem.MassChange}, MassChanges: []string{problem.HashID(number)},
+		Source: problem.HashID("a"), Codes: []admin.ProblemCode{problem.MassChange}, MassChanges: []string{problem.HashID(number)},
 	}))
 }
 
 func (c *clockTest) reportHealthySync() {
-	c.must(c.service.NoteProblems(problem.ComputerReport{Source: problem.HashID("a"), IfSilent: []string{problem.FolderStopped}}))
+	c.must(c.service.NoteProblems(problem.ComputerReport{Source: problem.HashID("a"), IfSilent: []admin.ProblemCode{problem.FolderStopped}}))
 }
 
 func TestEachRuleIsAnIncident(t *testing.T) {

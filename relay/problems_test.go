@@ -18,7 +18,7 @@ func init() { testhook.RareChecks = true }
 
 func TestRefusalsAreProblemsUntilCured(t *testing.T) {
 	withClock(t, func(c *clockTest) {
-		want := func(code string, want bool) {
+		want := func(code admin.ProblemCode, want bool) {
 			c.t.Helper()
 			if list := c.problems(); list.Has(code) != want {
 				c.t.Errorf("got %v, want %s: %t", list, code, want)

@@ -69,7 +69,7 @@ func TestQuotaIsProblem(t *testing.T) {
 				c.t.Fatalf("got %d %s", w.Code, w.Body)
 			}
 		}
-		want := func(code string) {
+		want := func(code admin.ProblemCode) {
 			c.t.Helper()
 			list := c.problems()
 			if list.Has(problem.QuotaLow) != (code == problem.QuotaLow) || list.Has(problem.QuotaFull) != (code == problem.QuotaFull) {

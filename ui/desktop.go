@@ -310,7 +310,7 @@ func (di *desktopIntegration) showFailureDialog() {
 func (di *desktopIntegration) notify(title, text string) { di.notifyOfIssue("", title, text) }
 
 // notifyOfIssue sends a notification that opens the issue with a problem's code, or else Overview.
-func (di *desktopIntegration) notifyOfIssue(code, title, text string) {
+func (di *desktopIntegration) notifyOfIssue(code admin.ProblemCode, title, text string) {
 	hasCode := func(issue shell.Issue) bool { return code != "" && issue.Code == code }
 	onClick := widgets.Guard(func() { di.showIssue(slices.IndexFunc(di.issues, hasCode)) })
 

@@ -161,7 +161,7 @@ func warningMarks(s *fixture) (n int) {
 func TestLinkedComputerAgreesWithTheRelay(t *testing.T) {
 	h := screentest.New(t)
 	l := h.Link(false)
-	l.Report = admin.DeviceStatus{Time: h.Now, KeyID: "self", Problems: []string{"Any words."}, Codes: []string{problem.NoBackup}, OnTrial: true}
+	l.Report = admin.DeviceStatus{Time: h.Now, KeyID: "self", Problems: []string{"Any words."}, Codes: []admin.ProblemCode{problem.NoBackup}, OnTrial: true}
 	s := openWindow(t, h, Options{})
 	s.Reload()
 	uitest.WantText(t, s.window.statusBar.content, "Running normally")

@@ -1,11 +1,14 @@
 package ui
 
-import "hearth/relay/admin/problem"
+import (
+	"hearth/relay/admin"
+	"hearth/relay/admin/problem"
+)
 
 // problemNotification is the desktop notification of a problem.
 type problemNotification struct {
-	code   string // of the issue that a click opens
-	stream string // empty unless the problem concerns one stream
+	code   admin.ProblemCode // of the issue that a click opens
+	stream string            // empty unless the problem concerns one stream
 	title  string
 	text   string
 }
@@ -28,7 +31,7 @@ type notificationFilter struct{ sent map[string]bool }
 func (f *notificationFilter) unsent(current []problemNotification) (unsent []problemNotification) {
 	sent := make(map[string]bool, len(current))
 	for _, n := range current {
-		key := n.code + n.stream
+		key := string(n.code) + n.stream
 		if !f.sent[key] && !sent[key] {
 			unsent = append(unsent, n)
 		}

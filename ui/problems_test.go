@@ -41,7 +41,7 @@ func (r *troubled) Overview(ctx context.Context) (admin.Overview, error) {
 }
 
 // detail stands for a title with names.
-func detail(k problem.Kind) string { return "Detail of " + k.Code + "." }
+func detail(k problem.Kind) string { return "Detail of " + string(k.Code) + "." }
 
 // transcript collects text from any goroutine.
 type transcript struct {

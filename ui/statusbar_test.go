@@ -254,7 +254,7 @@ func TestHeaderBadgeAndTrayCountAlike(t *testing.T) {
 	s.Reload()
 	s.window.inbox.Alerts = []admin.Alert{{Rule: "doorbell", Title: "Ding dong"}}
 	for _, test := range []struct {
-		code   string // of a further problem
+		code   admin.ProblemCode // of a further problem
 		header string
 		count  int
 	}{

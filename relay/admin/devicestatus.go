@@ -41,7 +41,7 @@ type DeviceStatus struct {
 	BackedUp  time.Time `json:"backed_up,omitzero"` // zero for never
 
 	// Codes has the code of each of the Problems.
-	Codes []string `json:"problem_codes,omitempty"`
+	Codes []ProblemCode `json:"problem_codes,omitempty"`
 
 	Version  string `json:"version,omitempty"`  // the relay's; empty if it does not tell
 	Revision int    `json:"revision,omitempty"` // of the owner's routes

@@ -9,11 +9,11 @@ import (
 // Problem is a condition that the owner should know of. Package problem declares the codes and
 // creates the values. The texts are untrusted.
 type Problem struct {
-	Code     string   `json:"code"`
-	Severity Severity `json:"severity"`
-	Title    string   `json:"title"`          // one sentence
-	Advice   string   `json:"advice"`         // the cause and the cure
-	Hint     string   `json:"hint,omitempty"` // names the commands for which the window has a button
+	Code     ProblemCode `json:"code"`
+	Severity Severity    `json:"severity"`
+	Title    string      `json:"title"`          // one sentence
+	Advice   string      `json:"advice"`         // the cause and the cure
+	Hint     string      `json:"hint,omitempty"` // names the commands for which the window has a button
 
 	Cause  cause.Code `json:"cause,omitempty"` // of the failure that Advice describes, if it has a code
 	Stream StreamRef  `json:"stream,omitzero"` // set if it concerns one stream
@@ -27,6 +27,12 @@ type Problem struct {
 
 // String returns all texts of p.
 func (p Problem) String() string { return strings.TrimSpace(p.Title + " " + p.Advice + " " + p.Hint) }
+
+// ProblemCode identifies a kind of [Problem]. Scripts read it, so its value never changes.
+type ProblemCode string
+
+// CodeCopiedFolder is the only notice that scripts expect among the warnings of [OverviewJSON].
+const CodeCopiedFolder ProblemCode = "copied_folder"
 
 // Severity says how soon the owner must act.
 type Severity string
@@ -47,9 +53,9 @@ type OverviewJSON struct {
 
 // WarningJSON is the part of a [Problem] that [OverviewJSON] lists.
 type WarningJSON struct {
-	Code   string `json:"code"`
-	Title  string `json:"title"`
-	Advice string `json:"advice"`
+	Code   ProblemCode `json:"code"`
+	Title  string      `json:"title"`
+	Advice string      `json:"advice"`
 }
 
 // JSON returns o as scripts read it.
@@ -57,7 +63,7 @@ func (o Overview) JSON() OverviewJSON {
 	j := OverviewJSON{Overview: o}
 	for _, p := range o.Problems {
 		w := WarningJSON{Code: p.Code, Title: p.Title, Advice: p.Advice}
-		if p.Severity == SeverityNotice && p.Code != "copied_folder" { // scripts expect that notice among the warnings
+		if p.Severity == SeverityNotice && p.Code != CodeCopiedFolder {
 			j.Notices = append(j.Notices, w)
 		} else {
 			j.Warnings = append(j.Warnings, w)

@@ -29,7 +29,7 @@ func (svc *Service) Messages(ctx context.Context, list problem.List) (messages [
 			messages[len(messages)-1].Text += "\n" + p.String()
 		default:
 			title := prefix + problem.KindOf(p.Code).Title
-			messages = append(messages, systemevents.Message{Kind: p.Code, Title: title, Text: p.String(), Incidents: svc.incidents(ctx, p.Code)})
+			messages = append(messages, systemevents.Message{Kind: string(p.Code), Title: title, Text: p.String(), Incidents: svc.incidents(ctx, p.Code)})
 		}
 	}
 	if list.Has(problem.DeviceSilent) {
@@ -40,7 +40,7 @@ func (svc *Service) Messages(ctx context.Context, list problem.List) (messages [
 
 // incidents returns all rules, streams, spaces or mass changes that have a problem, whose text names only a
 // few. It leaves out what it cannot read, because a failing database is a problem of its own.
-func (svc *Service) incidents(ctx context.Context, code string) (list []systemevents.Incident) {
+func (svc *Service) incidents(ctx context.Context, code admin.ProblemCode) (list []systemevents.Incident) {
 	add := func(id, name string) {
 		list = append(list, systemevents.Incident{ID: id, Name: name})
 	}

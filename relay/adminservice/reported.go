@@ -98,7 +98,7 @@ func (r *reportedProblems) dismissStopped() {
 }
 
 // current returns the codes and the mass changes of all sources.
-func (r *reportedProblems) current() (codes, massChanges []string) {
+func (r *reportedProblems) current() (codes []admin.ProblemCode, massChanges []string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 

@@ -6,11 +6,12 @@ import (
 	"testing/synctest"
 	"time"
 
+	"hearth/relay/admin"
 	"hearth/relay/admin/problem"
 )
 
 func healthyReport(source int) problem.ComputerReport {
-	return problem.ComputerReport{Source: problem.HashID(source), IfSilent: []string{problem.FolderStopped}}
+	return problem.ComputerReport{Source: problem.HashID(source), IfSilent: []admin.ProblemCode{problem.FolderStopped}}
 }
 
 func mustNote(t *testing.T, r *reportedProblems, report problem.ComputerReport) {
@@ -20,7 +21,7 @@ func mustNote(t *testing.T, r *reportedProblems, report problem.ComputerReport) 
 	}
 }
 
-func wantReported(t *testing.T, r *reportedProblems, want ...string) {
+func wantReported(t *testing.T, r *reportedProblems, want ...admin.ProblemCode) {
 	t.Helper()
 	got, _ := r.current()
 	if !slices.Equal(got, want) {
@@ -53,7 +54,7 @@ func TestOnlyLastingProblemsOutliveReports(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := loadReports(t.TempDir())
 		mustNote(t, r, problem.ComputerReport{
-			Source: problem.HashID(1), Codes: []string{problem.FilesFailed, problem.MassChange, problem.Conflicts}, IfSilent: []string{problem.Conflicts},
+			Source: problem.HashID(1), Codes: []admin.ProblemCode{problem.FilesFailed, problem.MassChange, problem.Conflicts}, IfSilent: []admin.ProblemCode{problem.Conflicts},
 		})
 		wantReported(t, r, problem.FilesFailed, problem.MassChange, problem.Conflicts)
 

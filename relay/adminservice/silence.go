@@ -135,7 +135,7 @@ func (svc *Service) silenceMessages(ctx context.Context, titlePrefix string) (li
 		key := keyring.Describe(stored)
 		p := silenceProblem(key)
 		list = append(list, systemevents.Message{
-			Kind:  p.Code + "/" + key.ID,
+			Kind:  string(p.Code) + "/" + key.ID,
 			Title: titlePrefix + key.Name + " " + problem.KindOf(p.Code).Title, Text: p.String(),
 			Sent: func(ctx context.Context) error { return svc.MarkReported(ctx, key.ID) },
 		})

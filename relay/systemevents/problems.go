@@ -63,7 +63,7 @@ type ProblemReporter struct {
 	retry   atomic.Bool // ends the pauses after failed deliveries
 	limits  map[problemKey]*messageLimit
 	unsent  *unsentQueue
-	began   map[string]time.Time // by code of the current problems
+	began   map[admin.ProblemCode]time.Time // by code of the current problems
 }
 
 type problemKey struct {
@@ -124,7 +124,7 @@ func (r *ProblemReporter) expire() {
 
 // track logs the kinds of problems that have begun or ended since the last check.
 func (r *ProblemReporter) track(ctx context.Context, list problem.List) {
-	began := make(map[string]time.Time)
+	began := make(map[admin.ProblemCode]time.Time)
 	for _, p := range list {
 		since, known := r.began[p.Code]
 		if !known {
@@ -133,14 +133,14 @@ func (r *ProblemReporter) track(ctx context.Context, list problem.List) {
 			if p.Code == problem.BackupDiskAway {
 				level = slog.LevelInfo
 			}
-			r.options.Logger.Log(ctx, level, "problem", "code", p.Code, "severity", p.Severity, "text", p.String())
+			r.options.Logger.Log(ctx, level, "problem", "code", string(p.Code), "severity", p.Severity, "text", p.String())
 			r.options.Changed()
 		}
 		began[p.Code] = since
 	}
 	for code := range r.began {
 		if !list.Has(code) {
-			r.options.Logger.Info("problem ended", "code", code)
+			r.options.Logger.Info("problem ended", "code", string(code))
 			r.options.Changed()
 		}
 	}

@@ -51,7 +51,7 @@ func TestProblemsDoNotFlood(t *testing.T) {
 
 func messages(_ context.Context, list problem.List) (all []Message) {
 	for _, p := range list {
-		all = append(all, Message{Kind: p.Code, Title: p.Title})
+		all = append(all, Message{Kind: string(p.Code), Title: p.Title})
 	}
 	return all
 }

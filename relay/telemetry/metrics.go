@@ -155,7 +155,7 @@ func (current problemGauges) Collect(out chan<- prometheus.Metric) {
 			value = 1
 		}
 		if k.Surfaces != problem.StatusOnly {
-			out <- prometheus.MustNewConstMetric(problemDesc, prometheus.GaugeValue, value, k.Code, string(k.Severity))
+			out <- prometheus.MustNewConstMetric(problemDesc, prometheus.GaugeValue, value, string(k.Code), string(k.Severity))
 		}
 	}
 }

@@ -39,7 +39,7 @@ func waitWarnings(t *testing.T, srv *Server, parts ...string) {
 	apptest.Eventually(t, fmt.Sprintf("the warnings %q", parts), func() bool {
 		o, err := srv.Overview(t.Context())
 		return err == nil && slices.EqualFunc(o.JSON().Warnings, parts, func(w admin.WarningJSON, part string) bool {
-			return strings.Contains(w.Code+": "+w.Title+" "+w.Advice, part)
+			return strings.Contains(string(w.Code)+": "+w.Title+" "+w.Advice, part)
 		})
 	})
 }

@@ -39,7 +39,7 @@ func (srv *Server) pollAnnouncement() {
 	}
 
 	for _, n := range srv.notices() { // the relay's own check for problems can be 30 seconds away
-		srv.log.Warn("devices cannot find the relay", "code", n.Code, "advice", n.Advice)
+		srv.log.Warn("devices cannot find the relay", "code", string(n.Code), "advice", n.Advice)
 	}
 	srv.changes.send()
 }

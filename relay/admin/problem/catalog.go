@@ -24,7 +24,7 @@ const (
 
 // Kind declares a kind of problem.
 type Kind struct {
-	Code     string
+	Code     admin.ProblemCode
 	Severity admin.Severity
 	Surfaces Surfaces
 	Title    string // of a message or notification
@@ -41,7 +41,7 @@ const raiseQuota = `Raise or remove the quota under "quotas" in settings.json, a
 var Catalog []Kind
 
 // declare adds a kind to the catalog, and returns its code.
-func declare(code string, severity admin.Severity, surfaces Surfaces, title, summary, advice string) string {
+func declare(code admin.ProblemCode, severity admin.Severity, surfaces Surfaces, title, summary, advice string) admin.ProblemCode {
 	Catalog = append(Catalog, Kind{Code: code, Severity: severity, Surfaces: surfaces, Title: title, Summary: summary, Advice: advice})
 	return code
 }
@@ -117,7 +117,7 @@ var (
 	VersionMismatch = declare("version_mismatch", admin.SeverityWarning, StatusOnly, "other version", "This program cannot check or manage the relay.", "")
 	other           = declare("other", admin.SeverityWarning, Devices, "needs attention", "The relay has a warning.", "")
 
-	CopiedFolder   = declare("copied_folder", admin.SeverityNotice, 0, "copied data folder", "This data folder is a copy.", "It has the same access keys and automations. To use only this copy, stop the original, rename its data folder, and restart this copy. Keep that folder, because the copy lacks its later changes.")
+	CopiedFolder   = declare(admin.CodeCopiedFolder, admin.SeverityNotice, 0, "copied data folder", "This data folder is a copy.", "It has the same access keys and automations. To use only this copy, stop the original, rename its data folder, and restart this copy. Keep that folder, because the copy lacks its later changes.")
 	BackupDiskAway = declare("backup_disk_away", admin.SeverityNotice, 0, "backup disk not connected", "The backup disk is not connected.", "Connect it for the next backup.")
 	NoLANAddress   = declare("no_lan_address", admin.SeverityNotice, 0, "no LAN address", "The relay is shared, but has no LAN address.", "Connect it to your network, and check the address on which it listens.")
 	NotAnnounced   = declare("not_announced", admin.SeverityNotice, 0, "not announced", "The relay is not announced, so devices cannot find it.", "")
@@ -126,9 +126,9 @@ var (
 )
 
 // KindOf returns the kind with a code. A code of a later version gets a general kind.
-func KindOf(code string) Kind { return Catalog[rank(code)] }
+func KindOf(code admin.ProblemCode) Kind { return Catalog[rank(code)] }
 
-func rank(code string) int {
+func rank(code admin.ProblemCode) int {
 	if i := slices.IndexFunc(Catalog, func(k Kind) bool { return k.Code == code }); i >= 0 {
 		return i
 	}

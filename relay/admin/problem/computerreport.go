@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"net/url"
 	"slices"
+
+	"hearth/relay/admin"
 )
 
 const (
@@ -43,15 +45,22 @@ func (l List) MassChanges() (ids []string) {
 // A report uses the folder's access key, and needs write access. If the relay refuses that key,
 // it refuses the report too, and does not learn of the problem.
 type ComputerReport struct {
-	Source      string   `json:"source"`                 // the [HashID] of the data folder
-	Codes       []string `json:"codes,omitempty"`        // the current problems
-	IfSilent    []string `json:"if_silent,omitempty"`    // replaces Codes when the reports end
-	MassChanges []string `json:"mass_changes,omitempty"` // the IDs of the first [MaxMassChanges] mass changes
+	Source      string              `json:"source"`                 // the [HashID] of the data folder
+	Codes       []admin.ProblemCode `json:"codes,omitempty"`        // the current problems
+	IfSilent    []admin.ProblemCode `json:"if_silent,omitempty"`    // replaces Codes when the reports end
+	MassChanges []string            `json:"mass_changes,omitempty"` // the IDs of the first [MaxMassChanges] mass changes
 }
 
 // Query encodes r for a request.
 func (r ComputerReport) Query() url.Values {
-	return url.Values{"source": {r.Source}, "code": r.Codes, "if_silent": r.IfSilent, "mass_change": r.MassChanges}
+	query := url.Values{"source": {r.Source}, "mass_change": r.MassChanges}
+	for _, code := range r.Codes {
+		query.Add("code", string(code))
+	}
+	for _, code := range r.IfSilent {
+		query.Add("if_silent", string(code))
+	}
+	return query
 }
 
 // ParseComputerReport decodes a [ComputerReport.Query]. It drops all codes but those of the surface [Computer],
@@ -72,9 +81,9 @@ func ParseComputerReport(query url.Values) (ComputerReport, error) {
 }
 
 // ComputerCodes returns the distinct codes of the surface [Computer] among codes, in display order.
-func ComputerCodes(codes []string) (known []string) {
+func ComputerCodes[S ~string](codes []S) (known []admin.ProblemCode) {
 	for _, k := range Catalog {
-		if k.On(Computer) && slices.Contains(codes, k.Code) {
+		if k.On(Computer) && slices.Contains(codes, S(k.Code)) {
 			known = append(known, k.Code)
 		}
 	}

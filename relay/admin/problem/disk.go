@@ -50,7 +50,7 @@ func (l *List) addDisk(o admin.Overview, largest admin.Stream, dataFlag string) 
 }
 
 // diskCode returns the code for a disk, or "" if it has no problem. Both values are 0 if they are unknown.
-func diskCode(free, size uint64) string {
+func diskCode(free, size uint64) admin.ProblemCode {
 	switch {
 	case free == 0 && size == 0, free >= diskspace.Low:
 		return ""

@@ -19,13 +19,13 @@ import (
 )
 
 // New returns a problem. The title and the advice default to the summary and the advice of its kind.
-func New(code, title, advice string) admin.Problem {
+func New(code admin.ProblemCode, title, advice string) admin.Problem {
 	k := KindOf(code)
 	return admin.Problem{Code: code, Severity: k.Severity, Title: cmp.Or(title, k.Summary), Advice: cmp.Or(advice, k.Advice)}
 }
 
 // Summary returns a problem of the relay's computer without its details.
-func Summary(code string) admin.Problem {
+func Summary(code admin.ProblemCode) admin.Problem {
 	advice := "For details, open Hearth or run hearth status on the relay's computer, as the user who syncs the folders."
 	if code == FolderStopped {
 		advice += " If that shows no problem, a sync has stopped reporting. Restart it, or run hearth status --dismiss-stopped with the relay's --data."
@@ -40,13 +40,13 @@ func Summary(code string) admin.Problem {
 type List []admin.Problem
 
 // add appends a [New] problem. The result is valid until the next call.
-func (l *List) add(code, title, advice string) *admin.Problem {
+func (l *List) add(code admin.ProblemCode, title, advice string) *admin.Problem {
 	*l = append(*l, New(code, title, advice))
 	return &(*l)[len(*l)-1]
 }
 
 // Has reports whether l has a problem with any of the codes.
-func (l List) Has(codes ...string) bool {
+func (l List) Has(codes ...admin.ProblemCode) bool {
 	return slices.ContainsFunc(l, func(p admin.Problem) bool { return slices.Contains(codes, p.Code) })
 }
 
@@ -113,7 +113,7 @@ func (l List) Check() error {
 	var codes []string
 	for _, p := range l.Summaries() {
 		if p.Severity != admin.SeverityNotice {
-			codes = append(codes, p.Code)
+			codes = append(codes, string(p.Code))
 		}
 	}
 	if len(codes) == 0 {

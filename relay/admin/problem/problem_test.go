@@ -16,7 +16,7 @@ import (
 func codes(l List) string {
 	var all []string
 	for _, p := range l {
-		all = append(all, p.Code)
+		all = append(all, string(p.Code))
 	}
 	return strings.Join(all, " ")
 }
@@ -103,7 +103,7 @@ func TestReportIgnoresWords(t *testing.T) {
 }
 
 func TestFullBlobDisk(t *testing.T) {
-	if got := codes(OfBlobDisk("blobs", 0, 1e9, admin.Overview{})); got != DiskFull {
+	if got := codes(OfBlobDisk("blobs", 0, 1e9, admin.Overview{})); got != string(DiskFull) {
 		t.Errorf("got %q", got)
 	}
 }
@@ -116,8 +116,8 @@ func TestBlobDisk(t *testing.T) {
 		{0, 1e9, ""},
 		{diskspace.Low, 1e9, ""},
 		{1e9, 1e9, ""},
-		{1e9, diskspace.Low, DiskLow},
-		{1e6, 1e9, DiskFull},
+		{1e9, diskspace.Low, string(DiskLow)},
+		{1e6, 1e9, string(DiskFull)},
 	} {
 		if got := codes(OfBlobDisk("blobs", c.blobs, 0, admin.Overview{DiskFree: c.database})); got != c.want {
 			t.Errorf("%+v: got %q", c, got)
@@ -161,7 +161,7 @@ func TestComputerProblems(t *testing.T) {
 	if got := summaries.WithDetails(list); !slices.Equal(got, list) {
 		t.Errorf("the details do not replace the summaries: %v", got)
 	}
-	if got := codes(OfPhones(phones, true)); got != PhoneRefused {
+	if got := codes(OfPhones(phones, true)); got != string(PhoneRefused) {
 		t.Errorf("away from home: got %q", got)
 	}
 }

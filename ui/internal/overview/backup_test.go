@@ -62,7 +62,7 @@ func TestOffsiteRow(t *testing.T) {
 
 func TestBucketWarningsLeadToBackups(t *testing.T) {
 	// A bucket that is out of reach may have backups, so its warning stands alone.
-	for code, hasData := range map[string]bool{problem.OffsiteFailed: true, problem.Takeover: false} {
+	for code, hasData := range map[admin.ProblemCode]bool{problem.OffsiteFailed: true, problem.Takeover: false} {
 		list := Health{Overview: admin.Overview{Problems: problem.List{problem.New(code, "", "")}}, HasData: hasData}.Issues()
 		if len(list) != 1 || list[0].Link.To != shell.ToBackups {
 			t.Errorf("%s: issues = %+v, want one that leads to Backups", code, list)

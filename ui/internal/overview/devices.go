@@ -107,7 +107,7 @@ func (v *Screen) linkLines() []line {
 	relayColor := color
 	switch {
 	case s.Status != computer.LinkConnected, report.Time.IsZero(), v.stale(report):
-	case v.health.OnTrial && slices.Equal(report.Codes, []string{problem.NoBackup}):
+	case v.health.OnTrial && slices.Equal(report.Codes, []admin.ProblemCode{problem.NoBackup}):
 		// The backup is still a next step.
 	case len(report.Problems) > 0, v.health.Facts.Problems().Check() != nil: // an administrator knows more than the report
 		relay, relayColor = "Needs attention", theme.ColorNameWarning

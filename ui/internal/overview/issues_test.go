@@ -139,7 +139,7 @@ func TestBackupFailureIssue(t *testing.T) {
 }
 
 func TestWarningIssues(t *testing.T) {
-	for code, want := range map[string]shell.Issue{
+	for code, want := range map[admin.ProblemCode]shell.Issue{
 		problem.AlertsWaiting:     {Button: "Channels", Link: shell.Link{To: shell.ToSettings, Tab: settings.AlertsTab}},
 		problem.AlertsUndelivered: {Button: "View dead letters", Link: shell.Link{To: shell.ToDeadLetters}},
 		problem.Clock:             {Button: "Details", Link: shell.Link{To: shell.ToStreams}},
@@ -195,7 +195,7 @@ func TestOwnProblemHidesOnlyItsSummary(t *testing.T) {
 }
 
 func TestNetworkNoticesAreNotRed(t *testing.T) {
-	for _, code := range []string{problem.NoLANAddress, problem.NotAnnounced} {
+	for _, code := range []admin.ProblemCode{problem.NoLANAddress, problem.NotAnnounced} {
 		issue := Health{}.issueOf(problem.New(code, "", ""))
 		if issue.Severity != shell.Notice || issue.Link.To != shell.ToNetwork {
 			t.Errorf("%s: got %+v", code, issue)
@@ -227,7 +227,7 @@ func TestCorruptionHasOwnAdvice(t *testing.T) {
 	failed.Overview = admin.Overview{BackupFailed: advice, BackupFailedCause: cause.CorruptStream}
 	unknown.Protection = &admin.Protection{State: admin.ProtectionUnavailable, Advice: advice, Cause: cause.CorruptDatabase}
 
-	for code, h := range map[string]Health{problem.BackupFailed: failed, problem.Unprotected: unknown} {
+	for code, h := range map[admin.ProblemCode]Health{problem.BackupFailed: failed, problem.Unprotected: unknown} {
 		list := h.Problems()
 		i := slices.IndexFunc(list, func(p admin.Problem) bool { return p.Code == code })
 		if got := h.issueOf(list[i]).Advice; strings.Contains(got, advice) || !strings.HasSuffix(got, format.RepairAdvice) {

@@ -131,7 +131,7 @@ func TestDevices(t *testing.T) {
 
 	// On the first day, a missing backup needs no attention here either.
 	l.Report.Problems = []string{"Any words."}
-	l.Report.Codes = []string{problem.NoBackup}
+	l.Report.Codes = []admin.ProblemCode{problem.NoBackup}
 	health := s.View.health
 	for onTrial, want := range map[bool]string{true: "relay Online Phone", false: "relay Needs attention"} {
 		health.OnTrial = onTrial

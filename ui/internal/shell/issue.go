@@ -16,7 +16,7 @@ import (
 
 // Issue is a condition that needs the user's attention.
 type Issue struct {
-	Code     string // of its problem; empty for other issues
+	Code     admin.ProblemCode // of its problem; empty for other issues
 	Severity Severity
 	Title    string // one sentence
 	Advice   string // the cause and what to do

@@ -96,7 +96,7 @@ func TestTrayMenu(t *testing.T) {
 }
 
 func TestSharedNeedsAddressAndAnnouncement(t *testing.T) {
-	for _, code := range []string{problem.NoLANAddress, problem.NotAnnounced} {
+	for _, code := range []admin.ProblemCode{problem.NoLANAddress, problem.NotAnnounced} {
 		if got := statusOf(admin.Overview{Shared: true, Problems: problem.List{{Code: code}}}); got != statusHardToFind {
 			t.Errorf("%s: the tray says %q", code, got)
 		}

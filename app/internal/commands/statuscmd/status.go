@@ -198,7 +198,7 @@ func (c Status) read(ctx context.Context, folder string) (*StatusJSON, error) {
 
 // hasLine reports whether the line "relay", "network" or "protection" states a problem already.
 func hasLine(p admin.Problem) bool {
-	return p.IsProtection || slices.Contains([]string{problem.RelayStopped, problem.Open, problem.NoBackup}, p.Code)
+	return p.IsProtection || slices.Contains([]admin.ProblemCode{problem.RelayStopped, problem.Open, problem.NoBackup}, p.Code)
 }
 
 func printStatus(out io.Writer, state *StatusJSON, list problem.List) error {

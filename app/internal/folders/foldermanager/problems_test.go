@@ -44,7 +44,9 @@ func TestProblemsReachRelayOfAnotherDataFolder(t *testing.T) {
 	f := newFixture(t)
 	f.Close()
 
-	report := func() problem.ComputerReport { return problem.ComputerReport{Codes: []string{problem.PhoneRefused}} }
+	report := func() problem.ComputerReport {
+		return problem.ComputerReport{Codes: []admin.ProblemCode{problem.PhoneRefused}}
+	}
 	reaches := func(srv *server.Server) bool {
 		localrelay.NewReporter(f.data, report).Send(t.Context())
 		o, err := srv.Overview(t.Context())
@@ -114,13 +116,13 @@ func TestPausingOrQuittingWindowIsNoProblem(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t)
 	state := foldersync.StateDir(f.data, f.dir)
-	want := func(codes, ifSilent []string) {
+	want := func(codes, ifSilent []admin.ProblemCode) {
 		t.Helper()
 		if got := newReport(f.data); !slices.Equal(got.Codes, codes) || !slices.Equal(slices.Compact(got.IfSilent), ifSilent) {
 			t.Errorf("got %+v, want %q, and %q if silent", got, codes, ifSilent)
 		}
 	}
-	stopped := []string{problem.FolderStopped}
+	stopped := []admin.ProblemCode{problem.FolderStopped}
 
 	ExpectSync(state) // the worker stands in for "hearth sync --all"
 	want(nil, stopped)
