@@ -47,7 +47,7 @@ func ruleName(rule store.Rule) string {
 func (r *RestoredRules) States() (names []string) {
 	for _, stored := range slices.AppendSeq(slices.Clip(r.replacedRules), maps.Values(r.latest)) {
 		rule, _ := rules.Parse(stored.Spec) // an invalid rule does not run
-		if _, isState := rule.When.Pattern.(rules.Holds); isState && !stored.Archived {
+		if _, isState := rule.When.Pattern.(rules.StatePattern); isState && !stored.Archived {
 			names = append(names, ruleName(stored))
 		}
 	}

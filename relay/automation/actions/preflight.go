@@ -181,7 +181,7 @@ func sampleRun(rule *rules.Rule, in store.Ref, event []byte) (store.RuleRun, Log
 	}
 	id, now := "test_"+rand.Text(), time.Now().UTC()
 	run := store.RuleRun{Ref: in, ID: id, Rule: rule.Name, FiredSeq: 1, Matched: []uint64{1}, Chain: id, CreatedAt: now}
-	if state, ok := rule.When.Pattern.(rules.Holds); ok {
+	if state, ok := rule.When.Pattern.(rules.StatePattern); ok {
 		run.Active = new(state.Fire != rules.FireEnd)
 	}
 	run.Scope, err = automation.PlainJSON(scope)

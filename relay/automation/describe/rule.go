@@ -54,7 +54,7 @@ func trigger(r rules.Rule) string {
 			among = "among events" + selected.with() + " "
 		}
 		return among + strings.Join(steps, " and then ") + grouping + " arrive within " + input.SpellDuration(p.Within.Time())
-	case rules.Holds:
+	case rules.StatePattern:
 		if typesOf(p.Is) != nil { // the tests name the types
 			selected.types = nil
 		}

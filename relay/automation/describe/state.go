@@ -7,7 +7,7 @@ import (
 )
 
 // stateTrigger describes when a state pattern fires. events names its reports.
-func stateTrigger(p rules.Holds, events string) string {
+func stateTrigger(p rules.StatePattern, events string) string {
 	start := stateTest(p.Is) + lasting(p.For)
 	end := "that has ended"
 	if p.Until != nil {
@@ -44,7 +44,7 @@ func lasting(d rules.Duration) string {
 
 // stateScope describes the scope of a state rule, whose trigger has no room for it.
 func stateScope(r rules.Rule) string {
-	if _, ok := r.When.Pattern.(rules.Holds); !ok || len(r.Scope.Fields) == 0 {
+	if _, ok := r.When.Pattern.(rules.StatePattern); !ok || len(r.Scope.Fields) == 0 {
 		return ""
 	}
 	return ", separately for each " + joinList(displayNames(r.Scope.Fields), "and")

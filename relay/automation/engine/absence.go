@@ -80,7 +80,7 @@ func (h historyReader) lastMatch(ctx context.Context, ref store.Ref, v *version,
 		sim := simulation{version: v, maxDepth: rules.NoDepth}
 		err := sc.scan(ctx, after, end, func(e *envelope) error {
 			outcome, err := sim.step(e)
-			if outcome.Stage == rules.Held {
+			if outcome.Stage == rules.Incomplete {
 				last = e.Seq
 			}
 			return err

@@ -159,7 +159,7 @@ func (r *dryRun) visit(e *envelope) error {
 	r.Events++
 	r.UpToSeq = e.Seq
 	err = r.record(outcome, e.Time())
-	if outcome.Stage == rules.Held {
+	if outcome.Stage == rules.Incomplete {
 		delete(r.silent, r.sim.memory.scope)
 	}
 	return err

@@ -98,9 +98,9 @@ func (a *Inspector) deleteKnown(ctx context.Context, stream store.Stream, rule *
 		var s rules.State
 		_ = json.Unmarshal(stored.State, &s) // the evaluator reports corrupt state
 
-		held := s.Active || s.Since != 0
+		begun := s.Active || s.Since != 0
 		armed := s.Deadline != 0 // also the wait of a state; see absenceStates
-		if rule.isState() && held || rule.isAbsence() && armed {
+		if rule.isState() && begun || rule.isAbsence() && armed {
 			delete(scopes, stored.Scope)
 		}
 		return true
@@ -115,12 +115,12 @@ func (r *dryRun) ongoingScopes() map[string]uint64 {
 		return r.silent
 	}
 
-	held := make(map[string]uint64)
+	ongoing := make(map[string]uint64)
 	for scope := range r.sim.memory.scopes {
 		s := r.sim.state(scope)
 		if waits := s.Since != 0; s.Active != waits {
-			held[scope] = s.Members[0].Seq
+			ongoing[scope] = s.Members[0].Seq
 		}
 	}
-	return held
+	return ongoing
 }

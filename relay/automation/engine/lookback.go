@@ -99,7 +99,7 @@ func (l *lookBack) updateExact(at int64) {
 func (l *lookBack) postponement(ctx context.Context, sc *scanner, head uint64) (postponed int64) {
 	scope := l.sim.memory.scope
 	deadline := l.sim.state(scope).Deadline
-	if deadline == 0 || l.outcome.Stage != rules.Held || !l.sim.spec.HasGrace() {
+	if deadline == 0 || l.outcome.Stage != rules.Incomplete || !l.sim.spec.HasGrace() {
 		return 0
 	}
 

@@ -27,7 +27,7 @@ func (r *reset) recover(ctx context.Context) error {
 	}
 
 	if r.rule.isState() {
-		return r.recoverHeld(ctx, stored)
+		return r.recoverStates(ctx, stored)
 	}
 	return r.recoverAbsence(ctx, stored)
 }
@@ -61,8 +61,8 @@ func (r *reset) isLost(s *rules.State) bool {
 	return len(s.Members) > 0 && s.Members[0].Seq > r.previousProgress.SilentThrough
 }
 
-// recoverHeld keeps each active state, so that the next report can end it. A wait ends with its report.
-func (r *reset) recoverHeld(ctx context.Context, stored map[string]*rules.State) error {
+// recoverStates keeps each active state, so that the next report can end it. A wait ends with its report.
+func (r *reset) recoverStates(ctx context.Context, stored map[string]*rules.State) error {
 	now, err := historyReader{store: r.engine.store}.eventTime(ctx, r.stream.Ref, r.stream.Head)
 	if err != nil {
 		return err

@@ -161,7 +161,7 @@ func (v *version) isAbsence() bool {
 }
 
 func (v *version) isState() bool {
-	_, ok := v.spec.When.Pattern.(rules.Holds)
+	_, ok := v.spec.When.Pattern.(rules.StatePattern)
 	return ok
 }
 

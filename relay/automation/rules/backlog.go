@@ -7,7 +7,7 @@ import "slices"
 // alarm of an absence or a state, the "off" of a schedule, or the work of a worker or of another rule.
 func (r *Rule) CatchesUp() bool {
 	_, isAbsence := r.When.Pattern.(Absence)
-	_, isState := r.When.Pattern.(Holds)
+	_, isState := r.When.Pattern.(StatePattern)
 	isAlarm := isAbsence || isState && r.Then.Name == "notify" // a leak sensor may not report again
 	return isAlarm || r.SelectsTicks() || passesWorkOn(r.Then.Name, r.Then.Params)
 }

@@ -14,10 +14,10 @@ type OwedEnd struct {
 	Chain  string `json:"chain,omitempty"` // its correlation ID
 }
 
-// CarriedKey returns the key under which a [Holds] rule continues with a state from before a
+// CarriedKey returns the key under which a state rule continues with a state from before a
 // reset. It returns "" if the state belongs to another pattern or to other scope fields.
 func (r *Rule) CarriedKey(s *State) string {
-	if !s.isHeld() {
+	if !s.fitsStatePattern() {
 		return ""
 	}
 
@@ -59,10 +59,10 @@ func (r *Rule) HasScopeOf(other *Rule) bool {
 	return slices.Equal(slices.Sorted(slices.Values(r.Scope.Fields)), slices.Sorted(slices.Values(other.Scope.Fields)))
 }
 
-// Retest adapts a carried state to the changed condition of a [Holds] rule, given the state's last
+// Retest adapts a carried state to the changed condition of a state rule, given the state's last
 // report. A wait keeps its beginning. Call [State.Carry] afterwards.
 func (r *Rule) Retest(s *State, last *Envelope) {
-	p, _ := r.When.Pattern.(Holds)
+	p, _ := r.When.Pattern.(StatePattern)
 	result := isUnknown
 	matches, _ := r.When.Filter.matches(last) // false after an error
 	switch {
@@ -109,7 +109,7 @@ func (s *State) Carry(through uint64, at int64, forget bool) bool {
 }
 
 // settle fires the end that a scope owes, once the replay is over.
-func (v *evaluation) settle(p *Holds, key string, s *State) {
+func (v *evaluation) settle(p *StatePattern, key string, s *State) {
 	owed := s.Owed
 	if owed == nil || v.envelope.Seq <= owed.After {
 		return

@@ -30,7 +30,7 @@
 //
 // # State rules
 //
-// A state rule has the pattern [Holds], which rule files call "state". A report is an envelope
+// A state rule has a [StatePattern], which rule files call "state". A report is an envelope
 // that passes its filter. A scope is active between a start and an end. A wait is the time for
 // which Is must hold before a start, or Until before an end. So a scope is in one of four phases:
 // idle, starting (inactive, with a wait), active, or ending (active, with a wait).
@@ -41,7 +41,7 @@
 //
 // The table lists the transitions. Is and Until are tested on a report, and a missing Until means
 // that Is is false. Other input keeps the phase: a repeated report does not restart a wait, and a
-// report with an unknown result is ignored. [Holds.Fire] selects which of the firings happen.
+// report with an unknown result is ignored. [StatePattern.Fire] selects which of the firings happen.
 //
 //	Phase     Input                                           Next      Fires
 //

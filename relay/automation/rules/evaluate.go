@@ -61,14 +61,14 @@ type Stage string
 
 // Evaluation stages.
 const (
-	Own       Stage = "own"       // ignored: rule_due, or an event about the rule itself
-	Filtered  Stage = "filtered"  // the filter did not match
-	Failed    Stage = "failed"    // evaluation failed
-	Deduped   Stage = "deduped"   // dropped as a duplicate
-	Held      Stage = "held"      // the pattern is not complete yet
-	Throttled Stage = "throttled" // the throttle suppressed the firing
-	Silent    Stage = "silent"    // a rebuild suppressed the firing
-	Fired     Stage = "fired"
+	Own        Stage = "own"       // ignored: rule_due, or an event about the rule itself
+	Filtered   Stage = "filtered"  // the filter did not match
+	Failed     Stage = "failed"    // evaluation failed
+	Deduped    Stage = "deduped"   // dropped as a duplicate
+	Incomplete Stage = "held"      // the pattern is not complete yet
+	Throttled  Stage = "throttled" // the throttle suppressed the firing
+	Silent     Stage = "silent"    // a rebuild suppressed the firing
+	Fired      Stage = "fired"
 )
 
 // Outcome is the result of evaluating one envelope.
@@ -133,7 +133,7 @@ func (v *evaluation) fireDue() error {
 		if s == nil || s.Deadline == 0 {
 			return fmt.Errorf("scope %.100s of rule %.100q is due but has no deadline", key, v.rule.Name)
 		}
-		if p, ok := v.rule.When.Pattern.(Holds); ok {
+		if p, ok := v.rule.When.Pattern.(StatePattern); ok {
 			err = v.completeWait(&p, key, s)
 		} else {
 			err = v.fireAbsence(key, s)
@@ -174,7 +174,7 @@ func (v *evaluation) match() error {
 	v.rule.diagnoseFields(e, ok)
 	if !ok {
 		v.outcome.Stage = Filtered
-		if p, isState := when.Pattern.(Holds); isState {
+		if p, isState := when.Pattern.(StatePattern); isState {
 			return v.checkDropped(&p)
 		}
 		return nil
@@ -189,7 +189,7 @@ func (v *evaluation) match() error {
 	if err != nil {
 		return err
 	}
-	if p, ok := when.Pattern.(Holds); ok {
+	if p, ok := when.Pattern.(StatePattern); ok {
 		return v.report(&p, key, s)
 	}
 	if s == nil {
@@ -213,7 +213,7 @@ func (v *evaluation) matchInScope(key string, s *State) error {
 			return nil
 		}
 	}
-	v.outcome.Stage = Held
+	v.outcome.Stage = Incomplete
 	members, complete, err := v.advance(s)
 	if err != nil {
 		return fmt.Errorf("sequence step: %w", err)

@@ -9,7 +9,7 @@ import (
 // must evaluate every envelope at or after a deadline, regardless of type.
 func (r *Rule) Waits() bool {
 	switch r.When.Pattern.(type) {
-	case Absence, Holds:
+	case Absence, StatePattern:
 		return true
 	}
 	return false

@@ -52,7 +52,7 @@ func (r *Rule) NewFieldCheck() *FieldCheck {
 	}
 
 	switch p := r.When.Pattern.(type) {
-	case Holds:
+	case StatePattern:
 		place.inState = true
 		c.required = append(c.required, c.collect(p.Is, place)...)
 		c.collect(p.Until, place)

@@ -28,7 +28,7 @@ func (r *Rule) HasGrace() bool {
 	switch p := r.When.Pattern.(type) {
 	case Absence:
 		return p.FromSave || p.Grace
-	case Holds:
+	case StatePattern:
 		return p.For > 0 || p.UntilFor > 0
 	}
 	return false
@@ -85,7 +85,7 @@ func (r *Rule) Postpone(s *State, at int64) bool {
 			limit = GraceMargin
 		}
 		s.Deadline = max(s.Deadline, at+min(int64(p.Within), limit.Microseconds()))
-	case Holds:
+	case StatePattern:
 		end := at + min(p.wait(s.Active), maxWaitGrace.Microseconds())
 		if s.Since == 0 || s.Deadline >= end {
 			return false

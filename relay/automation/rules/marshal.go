@@ -73,7 +73,7 @@ func (p Absence) canonical() record {
 	return r
 }
 
-func (p Holds) canonical() record {
+func (p StatePattern) canonical() record {
 	var until any
 	if p.Until != nil {
 		until = p.Until.canonical()

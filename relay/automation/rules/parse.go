@@ -110,8 +110,8 @@ func (p node) rule() Rule {
 	if a, _ := rule.When.Pattern.(Absence); a.FromSave && len(rule.Scope.Fields) > 0 {
 		member("scope").fail("from_save", "cannot be combined with from_save: a scope is unknown before its first event; for a grace period, use grace")
 	}
-	if _, ok := rule.When.Pattern.(Holds); ok {
-		p.checkHolds(&rule)
+	if _, ok := rule.When.Pattern.(StatePattern); ok {
+		p.checkStatePattern(&rule)
 	}
 	if len(p.v.errors) == 0 {
 		rule.ofJob = jobrule.Is(rule.Name, rule.Streams, rule.When.Filter.types().sorted())
@@ -173,7 +173,7 @@ func (p node) pattern() Pattern {
 			return Absence{Within: get("within").duration(), FromSave: get("from_save").flag(), Grace: get("grace").flag()}
 		}
 	case "state":
-		return p.holds()
+		return p.statePattern()
 	case "each":
 		p.object("kind")
 	}

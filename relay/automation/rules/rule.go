@@ -65,7 +65,7 @@ func (w When) filters() []Filter {
 	switch p := w.Pattern.(type) {
 	case Sequence:
 		filters = append(filters, p.Steps...)
-	case Holds:
+	case StatePattern:
 		filters = append(filters, p.Is)
 		if p.Until != nil {
 			filters = append(filters, p.Until)
@@ -89,7 +89,7 @@ type Dedupe struct {
 }
 
 // Pattern decides when matching envelopes fire the rule. It is one of [Each], [Count],
-// [Sequence], [Absence] and [Holds].
+// [Sequence], [Absence] and [StatePattern].
 type Pattern interface {
 	canonical() record
 }
@@ -153,7 +153,7 @@ type Retry struct {
 
 // FiresEnds reports whether r is a state rule that fires when a state ends.
 func (r *Rule) FiresEnds() bool {
-	p, isState := r.When.Pattern.(Holds)
+	p, isState := r.When.Pattern.(StatePattern)
 	return isState && p.Fire != FireStart
 }
 

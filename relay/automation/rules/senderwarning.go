@@ -37,13 +37,13 @@ func (r *Rule) sharedTypes() string {
 	}
 
 	types := r.outline.types()
-	if h, isState := r.When.Pattern.(Holds); isState {
-		start, end := inputsOf(h.Is).onlyField(), inputsOf(h.Until).onlyField()
+	if pattern, isState := r.When.Pattern.(StatePattern); isState {
+		start, end := inputsOf(pattern.Is).onlyField(), inputsOf(pattern.Until).onlyField()
 		endedByOther := start != "" && end != "" && start != end // another kind of device may end the state
-		if endedByOther || !inputsOf(h.Is).hasData() {
+		if endedByOther || !inputsOf(pattern.Is).hasData() {
 			return ""
 		}
-		types = types.intersect(outline(h.Is).types())
+		types = types.intersect(outline(pattern.Is).types())
 	} else if r.separatesSenders() || types.isOneSender() {
 		return ""
 	}

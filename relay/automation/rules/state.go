@@ -26,7 +26,7 @@ type State struct {
 	// Overdue reports that an absence had already fired for the last match when its rule changed.
 	Overdue bool `json:"overdue,omitempty"`
 
-	// The state of a [Holds] pattern. Members has the last report with a known result.
+	// The state of a [StatePattern]. Members has the last report with a known result.
 	Active  bool     `json:"active,omitempty"`
 	Began   uint64   `json:"began,omitempty"`   // position of the first report that counts towards the start
 	Since   int64    `json:"since,omitempty"`   // when the current wait began; 0 if there is none
@@ -82,8 +82,8 @@ func (v *evaluation) load(scope string) (*State, error) {
 		valid = s.Deadline == 0 && len(s.Members) < len(p.Steps)
 	case Absence:
 		valid = (s.Deadline == 0 || p.FromSave) && len(s.Members) == 0 || s.Deadline != 0 && len(s.Members) == 1
-	case Holds:
-		valid = s.isHeld()
+	case StatePattern:
+		valid = s.fitsStatePattern()
 	default:
 		valid = s.Deadline == 0 && len(s.Members) == 0
 	}

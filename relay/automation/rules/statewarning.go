@@ -23,9 +23,9 @@ func (p node) warnOfReports(r *Rule) {
 	}
 	r.outline = outline(r.When.Filter)
 
-	h, isState := r.When.Pattern.(Holds)
+	pattern, isState := r.When.Pattern.(StatePattern)
 	filter := p.child("when", nil, true).child("filter", nil, true)
-	if isState && slices.ContainsFunc(slices.Concat(conjuncts(r.When.Filter), conjuncts(r.outline)), h.hiddenBy) {
+	if isState && slices.ContainsFunc(slices.Concat(conjuncts(r.When.Filter), conjuncts(r.outline)), pattern.hiddenBy) {
 		filter.warn("state", "must pass the reports that start the %s and the reports that end it", r.Terms.pick("state", "condition"))
 	}
 	if isState && inputsOf(r.When.Filter).time {
@@ -50,7 +50,7 @@ func conjuncts(f Filter) (parts []Filter) {
 }
 
 // hiddenBy reports whether a filter is certain to keep the state from starting or from ending.
-func (p *Holds) hiddenBy(f Filter) bool {
+func (p *StatePattern) hiddenBy(f Filter) bool {
 	if on, ok := f.(On); ok {
 		return !p.canCycle(on)
 	}
@@ -58,7 +58,7 @@ func (p *Holds) hiddenBy(f Filter) bool {
 }
 
 // canCycle reports whether events of the given types can both start and end the state.
-func (p *Holds) canCycle(on On) bool {
+func (p *StatePattern) canCycle(on On) bool {
 	all := on.types()
 	starts := all.intersect(p.Is.types())
 	if p.Until != nil {
@@ -70,8 +70,8 @@ func (p *Holds) canCycle(on On) bool {
 
 // warnOfActive warns if the action at p reads the variable active, whose value cannot vary in r.
 func (p node) warnOfActive(r *Rule) {
-	h, isState := r.When.Pattern.(Holds)
-	if h.Fire == FireBoth || r.Then.Name == "worker" { // a worker's expressions are not evaluated
+	pattern, isState := r.When.Pattern.(StatePattern)
+	if pattern.Fire == FireBoth || r.Then.Name == "worker" { // a worker's expressions are not evaluated
 		return
 	}
 
@@ -80,7 +80,7 @@ func (p node) warnOfActive(r *Rule) {
 	switch {
 	case i < 0:
 	case isState:
-		templates[i].warn("active", "active is always %t, because the rule fires only at the %s of the %s", h.Fire == FireStart, h.Fire,
+		templates[i].warn("active", "active is always %t, because the rule fires only at the %s of the %s", pattern.Fire == FireStart, pattern.Fire,
 			r.Terms.pick("state; add fire: both to the pattern", "condition; under Fire, choose “At the start and at the end”"))
 	default:
 		templates[i].warn("active", "active has a value only %s", r.Terms.pick("in a rule with the pattern state and fire: both", "with “A condition holds”"))
@@ -118,7 +118,7 @@ func (p node) expressionsWith(part string) (trees []ast.Expr) {
 }
 
 // checkOverlap warns if a report that passes Until also passes Is, as with swapped limits.
-func (p *Holds) checkOverlap(e *Envelope) {
+func (p *StatePattern) checkOverlap(e *Envelope) {
 	probe := *e // keeps the diagnostics and the budget of e
 	if result, err := p.Is.test(&probe); result == isTrue && err == nil {
 		e.warn("the report passes both %s, so its repeats start and end the %s in turn",
@@ -127,7 +127,7 @@ func (p *Holds) checkOverlap(e *Envelope) {
 }
 
 // checkDropped warns if the envelope, which the filter has dropped, would end an active scope.
-func (v *evaluation) checkDropped(p *Holds) error {
+func (v *evaluation) checkDropped(p *StatePattern) error {
 	probe := *v.envelope // keeps the diagnostics and the budget of the envelope
 	if result, err := p.test(&probe, true); result != isTrue || err != nil {
 		return nil //nolint:nilerr // the filter has spared the rule this failure

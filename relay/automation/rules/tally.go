@@ -77,7 +77,7 @@ func (r *Rule) NewTally() *Tally {
 	}
 
 	switch p := r.When.Pattern.(type) {
-	case Holds:
+	case StatePattern:
 		var until Filter = Not{Filter: p.Is}
 		if p.Until != nil {
 			until = outline(p.Until)
@@ -182,7 +182,7 @@ func (t *Tally) addPassed(e *Envelope) {
 
 // firingStep returns the step whose event the action receives first.
 func (t *Tally) firingStep() *filterTally {
-	if p, ok := t.rule.When.Pattern.(Holds); ok && p.Fire != FireEnd {
+	if p, ok := t.rule.When.Pattern.(StatePattern); ok && p.Fire != FireEnd {
 		return t.steps[0]
 	}
 	return t.steps[len(t.steps)-1]
@@ -195,7 +195,7 @@ func (t *Tally) Example() (f Firing, ok bool) {
 	f.Matched = []uint64{f.Seq}
 
 	switch p := t.rule.When.Pattern.(type) {
-	case Holds:
+	case StatePattern:
 		f.Active = new(p.Fire != FireEnd)
 	case Count:
 		f.Matched = slices.Repeat(f.Matched, p.AtLeast)
@@ -222,7 +222,7 @@ func (t *Tally) leaves() []*filterTally {
 
 // unmatched returns the first tests that no event has passed.
 func (t *Tally) unmatched() []*filterTally {
-	p, _ := t.rule.When.Pattern.(Holds)
+	p, _ := t.rule.When.Pattern.(StatePattern)
 	tests := slices.DeleteFunc(t.leaves(), func(test *filterTally) bool {
 		repeatsIs := test.part == partUntil && p.Until == nil && t.steps[0].passed == 0
 		return repeatsIs || !test.isUnmatched()
@@ -233,7 +233,7 @@ func (t *Tally) unmatched() []*filterTally {
 // Counts returns the counts so far.
 func (t *Tally) Counts() Counts {
 	c := Counts{Passed: t.filter.passed, Scopes: len(t.scopes), LastPassed: t.lastPassed}
-	if _, isState := t.rule.When.Pattern.(Holds); isState {
+	if _, isState := t.rule.When.Pattern.(StatePattern); isState {
 		c.Starts = new(t.starts)
 		c.Ends = new(t.ends)
 	}

@@ -36,7 +36,7 @@ func (t *Tally) Summary() []string {
 	}
 	lines = append(lines, t.describeAbsentField()...)
 
-	p, isState := t.rule.When.Pattern.(Holds)
+	p, isState := t.rule.When.Pattern.(StatePattern)
 	switch {
 	case !isState:
 	case t.starts == 0:
@@ -56,7 +56,7 @@ func (t *Tally) describeCounts() string {
 		text += "; " + formatCount(t.failed) + " failed"
 	}
 
-	if _, isState := t.rule.When.Pattern.(Holds); isState {
+	if _, isState := t.rule.When.Pattern.(StatePattern); isState {
 		return text + "; " + english.Plural(t.starts, "start", "") + ", " + english.Plural(t.ends, "end", "")
 	}
 	return text + "; " + english.Plural(t.fired, "firing", "")
@@ -64,7 +64,7 @@ func (t *Tally) describeCounts() string {
 
 // describeUnmatched names a test that no event has passed.
 func (t *Tally) describeUnmatched(test *filterTally) string {
-	p, _ := t.rule.When.Pattern.(Holds)
+	p, _ := t.rule.When.Pattern.(StatePattern)
 	_, byType := test.filter.(On)
 
 	switch {

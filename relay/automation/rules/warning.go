@@ -46,7 +46,7 @@ type Diagnostics struct {
 	Test int
 }
 
-// Values of Diagnostics.Test. For the tests of a [Holds] pattern, the filter has matched, and
+// Values of Diagnostics.Test. For the tests of a [StatePattern], the filter has matched, and
 // HasFields reports that the result is known.
 const (
 	TestFilter = iota

@@ -79,7 +79,7 @@ func (p *Pool) isOutdated(ctx context.Context, run *store.RuleRun, rule *rules.R
 	if rule == nil || !run.Held && run.Status != store.DeadLettered {
 		return false, nil
 	}
-	if state, _ := rule.When.Pattern.(rules.Holds); state.Fire != rules.FireBoth {
+	if state, _ := rule.When.Pattern.(rules.StatePattern); state.Fire != rules.FireBoth {
 		return false, nil
 	}
 

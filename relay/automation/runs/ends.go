@@ -33,7 +33,7 @@ func canSwitchOff(rule *rules.Rule) bool {
 	if rule == nil {
 		return false
 	}
-	_, isState := rule.When.Pattern.(rules.Holds)
+	_, isState := rule.When.Pattern.(rules.StatePattern)
 	return isState && rule.Then.Name != "notify"
 }
 

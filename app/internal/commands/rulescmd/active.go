@@ -131,6 +131,6 @@ func (r *client) checkEndsKept(ctx context.Context, plan []*planStep) error {
 }
 
 func isState(rule rules.Rule) bool {
-	_, ok := rule.When.Pattern.(rules.Holds)
+	_, ok := rule.When.Pattern.(rules.StatePattern)
 	return ok
 }

@@ -46,7 +46,7 @@ func TestThreeValuedLogic(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if got, err := rule.When.Pattern.(Holds).Is.test(envelopeAt(t, 1, Second, "x", event)); got != want || err != nil {
+			if got, err := rule.When.Pattern.(StatePattern).Is.test(envelopeAt(t, 1, Second, "x", event)); got != want || err != nil {
 				t.Errorf("%s = %d, %v; want %d", filter, got, err, want)
 			}
 		}

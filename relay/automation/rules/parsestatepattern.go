@@ -1,29 +1,29 @@
 package rules
 
-func (p node) holds() Pattern {
+func (p node) statePattern() Pattern {
 	get, ok := p.object("kind", "is", "for", "until", "until_for", "fire")
 	if !ok {
 		return Each{}
 	}
 
-	h := Holds{Is: get("is").filter(), Fire: FireStart}
+	pattern := StatePattern{Is: get("is").filter(), Fire: FireStart}
 	if m := get("for"); m.value != nil {
-		h.For = m.duration()
+		pattern.For = m.duration()
 	}
 	if m := get("until"); m.value != nil {
-		h.Until = m.filter()
+		pattern.Until = m.filter()
 	}
 	if m := get("until_for"); m.value != nil {
-		h.UntilFor = m.duration()
+		pattern.UntilFor = m.duration()
 	}
 	if m := get("fire"); m.present {
-		h.Fire = m.oneOf(FireStart, FireEnd, FireBoth)
+		pattern.Fire = m.oneOf(FireStart, FireEnd, FireBoth)
 	}
-	return h
+	return pattern
 }
 
-// checkHolds refuses the settings that could drop or reorder a start or an end.
-func (p node) checkHolds(r *Rule) {
+// checkStatePattern refuses the settings that could drop or reorder a start or an end.
+func (p node) checkStatePattern(r *Rule) {
 	const drops = "cannot be combined with a state pattern, because it could drop a start or an end"
 	when := p.child("when", nil, true)
 	if r.When.Dedupe != nil {

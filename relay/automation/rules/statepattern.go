@@ -1,9 +1,9 @@
 package rules
 
-// Holds is the state pattern. A scope is inactive at first. It becomes active once Is has held
-// for For, and inactive once Until has held for UntilFor. A report that fails the awaited test
-// ends the wait, a repeat does not restart it, and a report with an unknown result is ignored.
-type Holds struct {
+// StatePattern is the pattern "state". A scope is inactive at first. It becomes active once Is has been
+// true for For, and inactive once Until has been true for UntilFor. A report that fails the awaited
+// test ends the wait, a repeat does not restart it, and a report with an unknown result is ignored.
+type StatePattern struct {
 	Is       Filter
 	For      Duration // 0 means at once
 	Until    Filter   // nil means that Is is false
@@ -11,7 +11,7 @@ type Holds struct {
 	Fire     string   // FireStart, FireEnd or FireBoth
 }
 
-// Values of Holds.Fire.
+// Values of StatePattern.Fire.
 const (
 	FireStart = "start"
 	FireEnd   = "end"
@@ -19,7 +19,7 @@ const (
 )
 
 // test applies the test that an active or inactive scope awaits.
-func (p *Holds) test(e *Envelope, active bool) (result truth, err error) {
+func (p *StatePattern) test(e *Envelope, active bool) (result truth, err error) {
 	d := &e.diagnostics
 	*d = Diagnostics{Warning: d.Warning, Test: TestIs}
 	switch {
@@ -40,7 +40,7 @@ func (p *Holds) test(e *Envelope, active bool) (result truth, err error) {
 }
 
 // wait returns how long the test that an active or inactive scope awaits must hold.
-func (p *Holds) wait(active bool) int64 {
+func (p *StatePattern) wait(active bool) int64 {
 	if active {
 		return int64(p.UntilFor)
 	}
@@ -48,9 +48,9 @@ func (p *Holds) wait(active bool) int64 {
 }
 
 // report applies the envelope to the state of its scope, which may be nil.
-func (v *evaluation) report(p *Holds, key string, s *State) error {
+func (v *evaluation) report(p *StatePattern, key string, s *State) error {
 	e := v.envelope
-	v.outcome.Stage = Held
+	v.outcome.Stage = Incomplete
 	if s != nil && len(s.Members) > 0 && e.Seq <= s.Members[0].Seq { // a carried state includes it
 		return nil
 	}
@@ -94,11 +94,11 @@ func (v *evaluation) report(p *Holds, key string, s *State) error {
 	default:
 		v.outcome.Stage = v.toggle(p, key, s, e.cause())
 	}
-	return v.saveHeld(key, s)
+	return v.saveState(key, s)
 }
 
 // confirmStart fires a start that a rebuild suppressed, if the envelope is a new report of it.
-func (v *evaluation) confirmStart(p *Holds, key string, s *State) {
+func (v *evaluation) confirmStart(p *StatePattern, key string, s *State) {
 	e := v.envelope
 	if v.silent() {
 		return
@@ -113,16 +113,16 @@ func (v *evaluation) confirmStart(p *Holds, key string, s *State) {
 }
 
 // completeWait handles a scope whose deadline has passed.
-func (v *evaluation) completeWait(p *Holds, key string, s *State) error {
+func (v *evaluation) completeWait(p *StatePattern, key string, s *State) error {
 	v.settle(p, key, s)
 	if s.Since != 0 {
 		v.toggle(p, key, s, s.Deadline)
 	}
-	return v.saveHeld(key, s)
+	return v.saveState(key, s)
 }
 
 // toggle starts or ends the state.
-func (v *evaluation) toggle(p *Holds, key string, s *State, cause int64) Stage {
+func (v *evaluation) toggle(p *StatePattern, key string, s *State, cause int64) Stage {
 	s.endWait()
 	s.Active = !s.Active
 	s.Unfired = s.Active && v.silent() && s.Owed == nil
@@ -145,15 +145,15 @@ func (v *evaluation) toggle(p *Holds, key string, s *State, cause int64) Stage {
 }
 
 // fireEdge fires for a start or an end, if the pattern selects it.
-func (v *evaluation) fireEdge(p *Holds, key string, s *State, t trigger) Stage {
+func (v *evaluation) fireEdge(p *StatePattern, key string, s *State, t trigger) Stage {
 	if p.Fire != FireBoth && (p.Fire == FireStart) != (t.edge == edgeStart) {
-		return Held
+		return Incomplete
 	}
 	return v.fire(key, s, t)
 }
 
-// saveHeld saves a state. An idle scope needs one only if it owes an end.
-func (v *evaluation) saveHeld(key string, s *State) error {
+// saveState saves a state. An idle scope needs one only if it owes an end.
+func (v *evaluation) saveState(key string, s *State) error {
 	switch {
 	case !s.idle():
 	case s.Owed == nil:
@@ -174,8 +174,8 @@ func (s *State) idle() bool { return !s.Active && s.Since == 0 }
 
 func (s *State) endWait() { s.Since, s.Deadline, s.Graces = 0, 0, 0 }
 
-// isHeld reports whether a state pattern can have produced s.
-func (s *State) isHeld() bool {
+// fitsStatePattern reports whether a state pattern can have produced s.
+func (s *State) fitsStatePattern() bool {
 	if s.idle() {
 		return s.Owed != nil && s.Deadline != 0 && len(s.Members) <= 1
 	}
