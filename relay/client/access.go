@@ -20,20 +20,20 @@ var errOtherAccount = errors.New("the state file may belong to another account: 
 	"open it with its passphrase, reset the stream, and push the data again")
 
 // accessHash returns what the state file keeps of the access key. It covers the stream's identity,
-// so that a held batch never reaches a stream for which it was not encrypted.
+// so that an unclaimed batch never reaches a stream for which it was not encrypted.
 func (s *Stream) accessHash(id protocol.Identity) state.Access {
 	return sha256.Sum256(fmt.Appendf(nil, "hearth/state-access/v1 %x %q %q", id[:], s.remote.accessKey, s.remote.space))
 }
 
 // checkAccess returns nil if the stream may use the queue of its state file. With another access key
 // than the file has recorded, the relay must first confirm that the key reaches the file's stream.
-// Until then the file is on hold; see [state.File.Hold].
+// Until then the file is suspended; see [state.File.Suspend].
 //
-// During the hold, Push works only if the relay has accepted the key and lacks the stream, because an
+// During the suspension, Push works only if the relay has accepted the key and lacks the stream, because an
 // app may push before it resets a wiped stream. Any other key may be mistyped or another account's.
 // Its items could neither stay with it, where they might never be sent, nor join the hidden queue.
 //
-// A file of release 0.12 has recorded no key, so it goes on hold only if the stream is replaced or
+// A file of release 0.12 has recorded no key, so it is suspended only if the stream is replaced or
 // missing. A missing stream does not count without an access key, because the app then runs for the
 // relay's owner.
 func (s *Stream) checkAccess(ctx context.Context) error {
@@ -65,12 +65,12 @@ func (s *Stream) checkAccess(ctx context.Context) error {
 	replaced := errors.Is(err, ErrReplaced)
 	refuted := replaced || missing && s.remote.accessKey != ""
 	unknown := s.storedRecord.Access == state.Access{}
-	if unknown && !refuted && !s.state.IsHeld() {
+	if unknown && !refuted && !s.state.IsSuspended() {
 		return nil
 	}
 
-	wasHeld := s.state.IsHeld()
-	s.state.Hold(access)
+	wasSuspended := s.state.IsSuspended()
+	s.state.Suspend(access)
 	if missing || replaced {
 		s.unconfirmed = nil
 		return fmt.Errorf("%w; %w", err, errOtherAccount)
@@ -83,7 +83,7 @@ func (s *Stream) checkAccess(ctx context.Context) error {
 
 	// A request without an answer leaves the relay's earlier answer in force.
 	refused := errors.Is(err, ErrRevoked) || errors.Is(err, ErrForbidden)
-	if refused || !wasHeld {
+	if refused || !wasSuspended {
 		s.unconfirmed = err
 	}
 	return err

@@ -68,9 +68,9 @@ type File struct {
 	path string
 	lock *flock.Flock // nil in memory
 
-	mu     sync.Mutex
-	conn   *sqlite.Conn // nil after Close
-	holder []byte       // the Access of Hold, or nil
+	mu          sync.Mutex
+	conn        *sqlite.Conn // nil after Close
+	suspendedBy []byte       // the Access of Suspend, or nil
 }
 
 // Open opens or creates a state file and locks it. An empty path keeps the state in memory.

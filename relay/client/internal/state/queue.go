@@ -43,8 +43,8 @@ type Receipt struct {
 // Enqueue appends batches to the queue, in front of the batches that are set aside.
 func (f *File) Enqueue(batches iter.Seq[protocol.Batch]) error {
 	return f.transact(func() error {
-		if f.holder != nil {
-			return f.putHeld(batches)
+		if f.suspendedBy != nil {
+			return f.putUnclaimed(batches)
 		}
 
 		next, err := f.nextNumber()
@@ -104,8 +104,8 @@ func (f *File) put(b Batch) error {
 // Next returns the batch that follows after, if there is one. The oldest batch follows the zero Batch.
 func (f *File) Next(after Batch) (b Batch, found bool, err error) {
 	err = f.transact(func() (err error) {
-		if f.holder != nil {
-			b, found, err = f.readBatch("SELECT first, checksum, batch FROM held WHERE access = ? AND first >= ? ORDER BY first LIMIT 1", f.holder, after.end())
+		if f.suspendedBy != nil {
+			b, found, err = f.readBatch("SELECT first, checksum, batch FROM held WHERE access = ? AND first >= ? ORDER BY first LIMIT 1", f.suspendedBy, after.end())
 		} else {
 			b, found, err = f.next(after)
 		}
@@ -227,8 +227,8 @@ func (f *File) Queued() (entries int, bytes int64, err error) {
 	}
 
 	err = f.transact(func() error {
-		if f.holder != nil {
-			return f.query("SELECT sum(entries), sum(length(batch)) FROM held WHERE access = ?", sum, f.holder)
+		if f.suspendedBy != nil {
+			return f.query("SELECT sum(entries), sum(length(batch)) FROM held WHERE access = ?", sum, f.suspendedBy)
 		}
 		return f.query("SELECT sum(entries), sum(length(batch)) FROM queue", sum)
 	})

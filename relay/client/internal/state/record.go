@@ -50,8 +50,8 @@ func (f *File) Save(r Record) error {
 // Reset stores r, deletes all receipts, and sets the queue aside until [File.Requeue]. convert adapts
 // a batch to r. It must keep the number of entries, and must not use f.
 func (f *File) Reset(r Record, convert func(protocol.Batch) (protocol.Batch, error)) error {
-	return f.endHold(func() error {
-		if err := f.release(f.holder); err != nil {
+	return f.endSuspension(func() error {
+		if err := f.release(f.suspendedBy); err != nil {
 			return err
 		}
 		if err := f.convertAll(convert); err != nil {
@@ -66,11 +66,11 @@ func (f *File) Reset(r Record, convert func(protocol.Batch) (protocol.Batch, err
 
 // ResetAndDiscard stores r, and deletes the queue and all receipts.
 func (f *File) ResetAndDiscard(r Record) error {
-	return f.endHold(func() error {
+	return f.endSuspension(func() error {
 		if err := f.exec("DELETE FROM queue"); err != nil {
 			return err
 		}
-		if err := f.deleteHeld(f.holder); err != nil {
+		if err := f.deleteUnclaimed(f.suspendedBy); err != nil {
 			return err
 		}
 		return f.startOver(r)

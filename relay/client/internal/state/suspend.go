@@ -12,25 +12,25 @@ import (
 // Access is the hash of an access key. It is zero in a file of release 0.12 or earlier.
 type Access [32]byte
 
-// Hold hides the queue, because it may belong to another account. Enqueue, Next and Queued then
-// use the held batches of access, which are stored apart from the queue. Claim and both resets end
-// the hold. The hold itself is not stored.
-func (f *File) Hold(access Access) {
+// Suspend hides the queue, because it may belong to another account. Enqueue, Next and Queued then
+// use the unclaimed batches of access, which are in the table "held". Claim and both resets end
+// the suspension. The suspension itself is not stored.
+func (f *File) Suspend(access Access) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.holder = access[:]
+	f.suspendedBy = access[:]
 }
 
-// IsHeld reports whether the queue is hidden.
-func (f *File) IsHeld() bool {
+// IsSuspended reports whether the queue is hidden.
+func (f *File) IsSuspended() bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return f.holder != nil
+	return f.suspendedBy != nil
 }
 
-// Claim records access, and moves its held batches to the end of the queue.
+// Claim records access, and moves its unclaimed batches to the end of the queue.
 func (f *File) Claim(access Access) error {
-	return f.endHold(func() error {
+	return f.endSuspension(func() error {
 		if err := f.release(access[:]); err != nil {
 			return err
 		}
@@ -38,15 +38,15 @@ func (f *File) Claim(access Access) error {
 	})
 }
 
-// endHold runs a transaction, and ends the hold if the transaction commits.
-func (f *File) endHold(work func() error) error {
+// endSuspension runs a transaction, and ends the suspension if the transaction commits.
+func (f *File) endSuspension(work func() error) error {
 	if err := f.transact(work); err != nil {
 		return err
 	}
 
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.holder = nil
+	f.suspendedBy = nil
 	return nil
 }
 
@@ -54,20 +54,20 @@ func (f *File) saveAccess(access Access) error {
 	return f.exec("REPLACE INTO access VALUES (1, ?)", access[:])
 }
 
-// putHeld appends batches to the held batches of the holder.
-func (f *File) putHeld(batches iter.Seq[protocol.Batch]) error {
+// putUnclaimed appends batches to the unclaimed batches of f.suspendedBy.
+func (f *File) putUnclaimed(batches iter.Seq[protocol.Batch]) error {
 	var first int64
 	err := f.query("SELECT max(first + entries) FROM held WHERE access = ?", func(row *sqlite.Stmt) error {
 		first = row.ColumnInt64(0)
 		return nil
-	}, f.holder)
+	}, f.suspendedBy)
 	if err != nil {
 		return err
 	}
 
 	for b := range batches {
 		body := b.Append(nil)
-		if err := f.exec("INSERT INTO held VALUES (?, ?, ?, ?, ?)", f.holder, first, b.Entries.Len(), crc32.ChecksumIEEE(body), body); err != nil {
+		if err := f.exec("INSERT INTO held VALUES (?, ?, ?, ?, ?)", f.suspendedBy, first, b.Entries.Len(), crc32.ChecksumIEEE(body), body); err != nil {
 			return err
 		}
 		first += int64(b.Entries.Len())
@@ -75,7 +75,7 @@ func (f *File) putHeld(batches iter.Seq[protocol.Batch]) error {
 	return nil
 }
 
-// release moves the held batches of access to the end of the queue.
+// release moves the unclaimed batches of access to the end of the queue.
 func (f *File) release(access []byte) error {
 	next, err := f.nextNumber()
 	if err != nil {
@@ -85,9 +85,9 @@ func (f *File) release(access []byte) error {
 	if err := f.exec("INSERT INTO queue SELECT first + ?, entries, checksum, batch FROM held WHERE access = ?", next, access); err != nil {
 		return err
 	}
-	return f.deleteHeld(access)
+	return f.deleteUnclaimed(access)
 }
 
-func (f *File) deleteHeld(access []byte) error {
+func (f *File) deleteUnclaimed(access []byte) error {
 	return f.exec("DELETE FROM held WHERE access = ?", access)
 }
