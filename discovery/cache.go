@@ -202,7 +202,7 @@ func (s *service) addAddresses(rrs []dns.RR, renew renewFunc, now time.Time) {
 // expire removes expired addresses and services.
 func (c *cache) expire(now time.Time) {
 	if !c.active {
-		c.holdLegacy(now)
+		c.keepLegacy(now)
 	}
 	maps.DeleteFunc(c.services, func(_ string, s *service) bool {
 		fresh := s.anyAddress(recordTTL.alive, now)
@@ -211,9 +211,9 @@ func (c *cache) expire(now time.Time) {
 	})
 }
 
-// holdLegacy postpones the expiry of legacy records, for up to staleRetention, until the browser
+// keepLegacy postpones the expiry of legacy records, for up to staleRetention, until the browser
 // is active and can confirm them. Their loss would wake the reader, and with it the browser.
-func (c *cache) holdLegacy(now time.Time) {
+func (c *cache) keepLegacy(now time.Time) {
 	for rec := range c.records() {
 		valid := rec.alive(now) && !rec.withdrawn
 		if rec.legacy && valid && now.Sub(rec.received) < staleRetention {

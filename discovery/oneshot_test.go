@@ -91,7 +91,7 @@ func TestLegacyResponsesKeepServiceListed(t *testing.T) {
 
 // An idle browser neither refreshes nor drops a legacy record, until it becomes active, its
 // network changes, or staleRetention has passed.
-func TestIdleBrowserHoldsLegacyRecords(t *testing.T) {
+func TestIdleBrowserKeepsLegacyRecords(t *testing.T) {
 	for name, test := range map[string]struct {
 		event func(*cache, time.Time)
 		gone  time.Time

@@ -36,7 +36,7 @@ func newBackupManagers(dir string, source *sqlite.Reader, readKeys maintenance.K
 	m := backup.Maker{
 		Source: source, Relay: id, Version: o.Version, Free: func(folder string) uint64 { return availableBytes(dir, folder) },
 		Dir: dir, FolderID: func() (string, error) { return datafolder.FolderID(dir) },
-		Blobs: blobs.Store, HoldBlobs: blobs.Hold,
+		Blobs: blobs.Store, PinBlobs: blobs.Pin,
 		AcceptedID: func() string { return access.AcceptedID(dir) },
 		Files: func(encrypted bool) ([]archive.File, error) {
 			files, err := ownFiles(encrypted)

@@ -176,7 +176,7 @@ func (svc *Service) untilShutdown(ctx context.Context) (context.Context, context
 
 // Export implements [admin.Archives]. Deletions of blobs wait for it.
 func (svc *Service) Export(ctx context.Context, to io.Writer, streams []admin.StreamRef) error {
-	defer svc.relay.Blobs.Hold()()
+	defer svc.relay.Blobs.Pin()()
 	return svc.StoreView.Export(ctx, to, streams)
 }
 

@@ -75,7 +75,7 @@ func Repair(ctx context.Context, dir string, blobs *blobstore.Service, r admin.R
 		paths = append(paths, ownBackups)
 	}
 
-	defer blobs.Hold()()
+	defer blobs.Pin()()
 	repair, err := blobs.NewRepair(ctx, store.Ref(r.Stream))
 	if err != nil || repair.Done() {
 		return admin.Repair{}, err

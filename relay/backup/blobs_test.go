@@ -34,7 +34,7 @@ type library struct {
 	root   string // of the blobs
 	folder string
 	free   uint64 // bytes on the backup disk; 0 if unknown
-	held   bool
+	pinned bool
 	mgr    *backup.Manager
 }
 
@@ -49,15 +49,15 @@ func newLibrary(t *testing.T, p backup.Plan) *library {
 
 	p.Folder = l.folder
 	l.mgr = backup.NewManager(backup.Maker{
-		Source: l.db, Relay: relayID, Blobs: l.blobs.Store, HoldBlobs: l.hold, Free: func(string) uint64 { return l.free },
+		Source: l.db, Relay: relayID, Blobs: l.blobs.Store, PinBlobs: l.pin, Free: func(string) uint64 { return l.free },
 	}, p, discard(), nil)
 	prepareFolder(t, l.mgr)
 	return l
 }
 
-func (l *library) hold() (release func()) {
-	l.held = true
-	return func() { l.held = false }
+func (l *library) pin() (release func()) {
+	l.pinned = true
+	return func() { l.pinned = false }
 }
 
 func (l *library) must(err error) {
@@ -187,16 +187,16 @@ func TestPutDuringBackup(t *testing.T) {
 	}
 }
 
-func TestBackupHoldsBlobs(t *testing.T) {
+func TestBackupPinsBlobs(t *testing.T) {
 	l := newLibrary(t, backup.Plan{Keep: 1})
 	l.put(10)
 	_, err := l.mgr.BackUp(t.Context(), "", func(_, _ uint64) {
-		if !l.held {
+		if !l.pinned {
 			t.Error("blobs can be deleted during the backup")
 		}
 	})
-	if err != nil || l.held {
-		t.Errorf("after the backup: error %v, held %v", err, l.held)
+	if err != nil || l.pinned {
+		t.Errorf("after the backup: error %v, pinned %v", err, l.pinned)
 	}
 }
 

@@ -56,8 +56,8 @@ type Maker struct {
 	// Blobs holds the content of the source's blobs, if it has any.
 	Blobs blobstore.Store
 
-	// HoldBlobs, if not nil, postpones the deletion of blobs until release is called.
-	HoldBlobs func() (release func())
+	// PinBlobs, if not nil, postpones the deletion of blobs until release is called.
+	PinBlobs func() (release func())
 
 	// Files, if not nil, returns the data folder files to include. Unless encrypted is
 	// true, anyone with the backup can read them.
@@ -245,7 +245,7 @@ func (j *job) attempt(ctx context.Context, copies *blobstore.Listing) (k Kept, e
 		}
 	}
 
-	release := j.holdBlobs(ctx)
+	release := j.pinBlobs(ctx)
 	defer release()
 
 	part := &partFile{file: file, budget: j.budget, hash: sha256.New(), incremental: copies != nil}
@@ -320,13 +320,13 @@ func (j *job) attempt(ctx context.Context, copies *blobstore.Listing) (k Kept, e
 	return k, j.dest.commit(ctx, file.Name(), e, append(j.blobs.list, listChecksum(j.blobs.list)...), j.blobs.runs)
 }
 
-// holdBlobs postpones the deletion of blobs until release is called, or ctx is done.
-func (m Maker) holdBlobs(ctx context.Context) (release func()) {
-	if m.HoldBlobs == nil {
+// pinBlobs postpones the deletion of blobs until release is called, or ctx is done.
+func (m Maker) pinBlobs(ctx context.Context) (release func()) {
+	if m.PinBlobs == nil {
 		return func() {}
 	}
 
-	release = sync.OnceFunc(m.HoldBlobs())
+	release = sync.OnceFunc(m.PinBlobs())
 	context.AfterFunc(ctx, release) // the work may hang on a share
 	return release
 }

@@ -323,11 +323,11 @@ func TestOffsiteChangeDuringUpload(t *testing.T) {
 // Uploads do not hold off the deletion of blobs, and survive it.
 func TestOffsiteDeletionDuringUpload(t *testing.T) {
 	s := newSite(t, newProvider(t), 1)
-	var held atomic.Bool
+	var pinned atomic.Bool
 	m := s.maker(relayID, "original")
-	m.HoldBlobs = func() func() {
-		held.Store(true)
-		return func() { held.Store(false) }
+	m.PinBlobs = func() func() {
+		pinned.Store(true)
+		return func() { pinned.Store(false) }
 	}
 	s.mgr = backup.NewManager(m, s.plan, discard(), nil)
 
@@ -336,7 +336,7 @@ func TestOffsiteDeletionDuringUpload(t *testing.T) {
 		ids = append(ids, s.put(10))
 	}
 	s.setFault(func(_ http.ResponseWriter, r *http.Request) bool {
-		if held.Load() && (isBlobUpload(r) || strings.HasSuffix(r.URL.Path, ".age")) {
+		if pinned.Load() && (isBlobUpload(r) || strings.HasSuffix(r.URL.Path, ".age")) {
 			t.Errorf("deletions wait for %s", r.URL.Path)
 		}
 		if isBlobUpload(r) {

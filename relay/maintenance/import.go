@@ -86,7 +86,7 @@ func (im *Importer) Import(ctx context.Context, from io.Reader) (_ []admin.Impor
 		return nil, err
 	}
 
-	defer im.Blobs.Hold()()
+	defer im.Blobs.Pin()()
 	if err := j.apply(ctx, spool); err != nil {
 		return nil, j.partialError(err)
 	}

@@ -12,7 +12,7 @@ import (
 )
 
 // Repair replaces lost blobs by copies that its caller finds. Only the hash decides whether a
-// copy is sound, so it may come from anywhere. Hold the deletions of the service meanwhile.
+// copy is sound, so it may come from anywhere. Call [Service.Pin] first.
 type Repair struct {
 	Blobs []*LostBlob // ordered by stream
 

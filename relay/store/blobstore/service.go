@@ -30,8 +30,8 @@ type Service struct {
 
 	// mu is locked to delete blobs, and read-locked to record one.
 	mu       sync.RWMutex
-	holds    int
-	released chan struct{} // closed when holds drops to 0
+	pins     int
+	released chan struct{} // closed when pins drops to 0
 
 	uploads uploads
 }
@@ -165,27 +165,27 @@ func (svc *Service) List(ctx context.Context, s Stream, after *protocol.BlobID, 
 	}
 }
 
-// Hold makes deletions wait until release is called, once. A backup or export calls it
+// Pin makes deletions wait until release is called, once. A backup or export calls it
 // before it reads the streams.
-func (svc *Service) Hold() (release func()) {
+func (svc *Service) Pin() (release func()) {
 	svc.mu.Lock()
 	defer svc.mu.Unlock()
-	if svc.holds == 0 {
+	if svc.pins == 0 {
 		svc.released = make(chan struct{})
 	}
-	svc.holds++
+	svc.pins++
 
 	return func() {
 		svc.mu.Lock()
 		defer svc.mu.Unlock()
-		svc.holds--
-		if svc.holds == 0 {
+		svc.pins--
+		if svc.pins == 0 {
 			close(svc.released)
 		}
 	}
 }
 
-// Delete waits until nothing holds the blobs, deletes those that are not protected, and
+// Delete waits until nothing pins the blobs, deletes those that are not protected, and
 // returns their size in bytes. It ignores unknown blobs.
 func (svc *Service) Delete(ctx context.Context, s Stream, ids []protocol.BlobID) (freed int64, err error) {
 	if svc.Protected != nil {
@@ -197,7 +197,7 @@ func (svc *Service) Delete(ctx context.Context, s Stream, ids []protocol.BlobID)
 	}
 
 	svc.mu.Lock()
-	for svc.holds > 0 {
+	for svc.pins > 0 {
 		released := svc.released
 		svc.mu.Unlock()
 		select {

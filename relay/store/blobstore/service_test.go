@@ -159,11 +159,11 @@ func TestDeleteWaitsAndProtects(t *testing.T) {
 			return map[protocol.BlobID]bool{ids[0]: true}, nil
 		}
 
-		release := f.Hold()
+		release := f.Pin()
 		short, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
 		if _, err := f.Delete(short, f.stream, ids); !errors.Is(err, context.DeadlineExceeded) {
-			t.Errorf("Delete during a hold: %v", err)
+			t.Errorf("Delete during a pin: %v", err)
 		}
 
 		freed := make(chan int64, 1)
@@ -173,11 +173,11 @@ func TestDeleteWaitsAndProtects(t *testing.T) {
 		}()
 		synctest.Wait()
 		f.put("a waiting deletion blocks neither puts nor holds")
-		releaseSecond := f.Hold()
+		releaseSecond := f.Pin()
 		release()
 		time.Sleep(time.Hour)
 		if len(freed) > 0 {
-			t.Error("Delete ignored the second hold")
+			t.Error("Delete ignored the second pin")
 		}
 
 		releaseSecond()

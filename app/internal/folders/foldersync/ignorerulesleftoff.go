@@ -47,7 +47,7 @@ func replaceFile(t *tree, name string, data []byte) error {
 	}
 
 	temp := tempName(name) // a scan deletes a leftover
-	release := holdTemp(temp)
+	release := pinTemp(temp)
 	defer release()
 
 	if err := t.root.WriteFile(temp, data, 0o600); err != nil {

@@ -97,7 +97,7 @@ func (r *rewind) restore(ctx context.Context, version record) (kept string, err 
 	}
 
 	s := stage(version, l)
-	release := holdTemp(s.temp)
+	release := pinTemp(s.temp)
 	defer release()
 	defer t.discard(s)
 	if err := r.fill(ctx, t, []*stagedFile{s}, func(int64) {}); err != nil {

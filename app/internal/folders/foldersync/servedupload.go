@@ -75,7 +75,7 @@ func (s *Served) start(u *Upload) (*Upload, error) {
 		}
 
 		u.staged = stage(target.record, target)
-		u.releaseTemp = holdTemp(u.staged.temp)
+		u.releaseTemp = pinTemp(u.staged.temp)
 		if u.file, err = u.tree.createTemp(u.staged); err != nil {
 			u.Abort()
 		}

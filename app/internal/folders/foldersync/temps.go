@@ -11,24 +11,24 @@ import (
 // parkedName is the name of a partial download within the directory in which it is parked.
 const parkedName = "part"
 
-// heldTemps has the base names of the temporary files that this process writes outside a pass,
+// pinnedTemps has the base names of the temporary files that this process writes outside a pass,
 // such as the uploads of phones. A scan would otherwise delete them as leftovers.
-var heldTemps sync.Map
+var pinnedTemps sync.Map
 
-// holdTemp protects a temporary file from scans. Call it before creating the file.
-func holdTemp(disk string) (release func()) {
+// pinTemp protects a temporary file from scans. Call it before creating the file.
+func pinTemp(disk string) (release func()) {
 	name := path.Base(disk)
-	heldTemps.Store(name, true)
-	return func() { heldTemps.Delete(name) }
+	pinnedTemps.Store(name, true)
+	return func() { pinnedTemps.Delete(name) }
 }
 
-// isLeftover reports whether a base name is that of a temporary file that this process does not hold.
+// isLeftover reports whether a base name is that of a temporary file that this process has not pinned.
 func isLeftover(name string) bool {
 	if !strings.HasPrefix(name, tempPrefix) || name == displacedDir {
 		return false
 	}
-	_, held := heldTemps.Load(name)
-	return !held
+	_, pinned := pinnedTemps.Load(name)
+	return !pinned
 }
 
 // temps knows the temporary files in a folder.

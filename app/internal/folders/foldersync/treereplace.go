@@ -71,7 +71,7 @@ func (t *tree) replace(from string, target local) error {
 	}
 
 	spare := tempName(target.disk)
-	release := holdTemp(spare)
+	release := pinTemp(spare)
 
 	displaces := t.prepareDisplacing(target)
 	spare, err = t.renameOver(from, target, spare, displaces)
@@ -93,7 +93,7 @@ func (t *tree) replace(from string, target local) error {
 	if err := t.keepSpare(target, spare); err != nil {
 		// Even a full disk has room for the old name. A download or an upload can be repeated, but the save cannot.
 		if !isReserved(path.Base(from)) || t.root.Rename(spare, target.disk) != nil {
-			return err // the spare stays held
+			return err // the spare stays pinned
 		}
 		release()
 		return errChanged
@@ -192,7 +192,7 @@ func (t *tree) unlink(l local) error {
 	displaces := t.prepareDisplacing(l)
 	t.afterCheck(l.Path)
 	spare := tempName(l.disk)
-	release := holdTemp(spare)
+	release := pinTemp(spare)
 
 	if t.rename(l.disk, spare) != nil { // a full disk may have no room for the name
 		release()
@@ -215,7 +215,7 @@ func (t *tree) unlink(l local) error {
 func (t *tree) putBack(l local, spare string, release func()) error {
 	if t.renameToFree(spare, l.disk) != nil {
 		if err := t.keepSpare(l, spare); err != nil {
-			return err // the spare stays held
+			return err // the spare stays pinned
 		}
 	}
 	release()

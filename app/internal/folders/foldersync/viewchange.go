@@ -315,7 +315,7 @@ func (v *view) copyAside(l local) (string, error) {
 	defer from.Close()
 
 	s := stage(l.record, to)
-	release := holdTemp(s.temp)
+	release := pinTemp(s.temp)
 	defer release()
 	defer t.discard(s)
 
