@@ -61,7 +61,7 @@ func TestIdleRelayWritesNothing(t *testing.T) {
 		laptop.create("photos", true)
 
 		for range 2 {
-			laptop.idle(90 * time.Minute) // the last stream_moved is held for an hour
+			laptop.idle(90 * time.Minute) // the last stream_moved is delayed for an hour
 			before := c.fileStamps()
 			laptop.idle(6 * time.Hour)
 			if diff := cmp.Diff(before, c.fileStamps()); diff != "" {

@@ -18,7 +18,7 @@ import (
 )
 
 // sensorRelay is a relay in fake time with a sensor that has reported for five minutes. The last
-// four reports about it are held.
+// four reports about it are delayed.
 type sensorRelay struct {
 	*testing.T
 	*relay.Relay
@@ -115,7 +115,7 @@ func (s *sensorRelay) putRule(members string) {
 }
 
 // Rules and readers of other types leave a sensor at one report an hour.
-func TestUnusedMovesAreHeld(t *testing.T) {
+func TestUnusedMovesAreDelayed(t *testing.T) {
 	withSensor(t, func(s *sensorRelay) {
 		s.wantReports(60, 1)
 		s.putRule(`"when":{"filter":{"kind":"on","types":["backup_failed"]}}`)
@@ -134,7 +134,7 @@ func TestReadersGetEveryMove(t *testing.T) {
 		"REST": func(s *sensorRelay) { s.get("") },
 		"REST by type": func(s *sensorRelay) {
 			if got := s.get("?type=stream_moved"); !strings.Contains(got, `"head":5,"moves":4`) {
-				s.Errorf("got %s, want the held report", got)
+				s.Errorf("got %s, want the delayed report", got)
 			}
 		},
 		"window's entries": func(s *sensorRelay) {

@@ -47,35 +47,35 @@ type coalescingConn struct {
 	net.Conn
 
 	mu       sync.Mutex
-	held     *bytes.Buffer // nil if writes pass through
+	buffer   *bytes.Buffer // nil if writes pass through
 	expected int
 }
 
-// expect holds writes back until they add up to at least size bytes.
+// expect buffers writes until they add up to at least size bytes.
 func (c *coalescingConn) expect(size int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.held = recordBuffers.Get().(*bytes.Buffer)
-	c.held.Reset()
-	c.held.Grow(size + maxRecord)
+	c.buffer = recordBuffers.Get().(*bytes.Buffer)
+	c.buffer.Reset()
+	c.buffer.Grow(size + maxRecord)
 	c.expected = size
 }
 
 func (c *coalescingConn) Write(p []byte) (int, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.held == nil {
+	if c.buffer == nil {
 		return c.Conn.Write(p)
 	}
 
-	c.held.Write(p)
-	if c.held.Len() < c.expected {
+	c.buffer.Write(p)
+	if c.buffer.Len() < c.expected {
 		return len(p), nil
 	}
 
-	_, err := c.held.WriteTo(c.Conn)
-	recordBuffers.Put(c.held)
-	c.held = nil
+	_, err := c.buffer.WriteTo(c.Conn)
+	recordBuffers.Put(c.buffer)
+	c.buffer = nil
 	if err != nil {
 		return 0, err
 	}

@@ -9,19 +9,19 @@ import (
 )
 
 // A stream_moved event is as large as a sensor's reading, and most relays have no use for it. So
-// it is held back unless there is demand: a rule that can match it, or a client that reads it.
+// it is delayed unless there is demand: a rule that can match it, or a client that reads it.
 // It is not slowed for everyone, because released programs rely on its timing.
 const (
-	// holdTime is the additional delay between reports about one stream without demand.
-	holdTime = time.Hour
+	// idleDelay is the additional delay between reports about one stream without demand.
+	idleDelay = time.Hour
 
-	// maxHeld limits the held reports of a space, so that one burst can publish them all.
-	maxHeld = burst - 10
+	// maxDelayed limits the delayed reports of a space, so that one burst can publish them all.
+	maxDelayed = burst - 10
 
 	// demandTTL is how long a read counts as demand. It covers a client that polls daily.
 	demandTTL = 25 * time.Hour
 
-	// maxReleaseWait limits how long a reader waits for the held reports, as on a failing disk.
+	// maxReleaseWait limits how long a reader waits for the delayed reports, as on a failing disk.
 	maxReleaseWait = time.Second
 )
 
@@ -33,7 +33,7 @@ type demand struct {
 
 func (d demand) active(now time.Time) bool { return d.readers > 0 || now.Before(d.until) }
 
-// Watch publishes the held reports, and holds no more until demandTTL after the call to stop.
+// Watch publishes the delayed reports, and delays no more until demandTTL after the call to stop.
 func (p *Publisher) Watch(ctx context.Context) (stop func()) {
 	p.addReader(ctx)
 	return sync.OnceFunc(func() {
@@ -44,7 +44,7 @@ func (p *Publisher) Watch(ctx context.Context) (stop func()) {
 	})
 }
 
-// Release publishes the held reports.
+// Release publishes the delayed reports.
 func (p *Publisher) Release(ctx context.Context) {
 	p.addReader(ctx)
 
@@ -53,16 +53,16 @@ func (p *Publisher) Release(ctx context.Context) {
 	p.demand.readers--
 }
 
-// addReader counts a reader, and waits until Run has published the held reports.
+// addReader counts a reader, and waits until Run has published the delayed reports.
 func (p *Publisher) addReader(ctx context.Context) {
 	p.mu.Lock()
 	p.demand.readers++
-	holding := false
+	delaying := false
 	for _, q := range p.spaces {
-		holding = holding || q.streams.hold > 0 && q.streams.pending()
+		delaying = delaying || q.streams.delay > 0 && q.streams.pending()
 	}
 	p.mu.Unlock()
-	if !holding {
+	if !delaying {
 		return
 	}
 
@@ -81,7 +81,7 @@ func (p *Publisher) addReader(ctx context.Context) {
 // RulesChanged makes Run ask HasRule again. It does not block.
 func (p *Publisher) RulesChanged() { wake.Signal(p.demanded) }
 
-// untilDue returns how long Run may sleep after a flush. It is 0 unless only held reports are pending.
+// untilDue returns how long Run may sleep after a flush. It is 0 unless only delayed reports are pending.
 func (p *Publisher) untilDue() time.Duration {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -89,13 +89,13 @@ func (p *Publisher) untilDue() time.Duration {
 		return 0
 	}
 
-	wait := holdTime
+	wait := idleDelay
 	for _, q := range p.spaces {
 		if !q.pending() {
 			continue
 		}
 		others := q.dropped > 0 || len(q.others) > 0 || q.refusals.pending()
-		if others || q.streams.hold == 0 {
+		if others || q.streams.delay == 0 {
 			return 0
 		}
 		wait = min(wait, time.Until(q.streams.earliest))
@@ -103,12 +103,12 @@ func (p *Publisher) untilDue() time.Duration {
 	return wait
 }
 
-// holdTimeFor returns the additional delay of a space's reports. ruled is the result of HasRule. The
+// idleDelayFor returns the additional delay of a space's reports. ruled is the result of HasRule. The
 // caller holds p.mu.
-func (p *Publisher) holdTimeFor(now time.Time, ruled bool) time.Duration {
-	crowded := len(p.spaces) > maxSpaces/2 // a space with held reports keeps its place
+func (p *Publisher) idleDelayFor(now time.Time, ruled bool) time.Duration {
+	crowded := len(p.spaces) > maxSpaces/2 // a space with delayed reports keeps its place
 	if ruled || crowded || p.demand.active(now) {
 		return 0
 	}
-	return holdTime
+	return idleDelay
 }

@@ -9,8 +9,8 @@ import (
 	"hearth/relay/automation"
 )
 
-// newHoldingFixture returns a fixture without rules.
-func newHoldingFixture(t *testing.T) *fixture {
+// newDelayingFixture returns a fixture without rules.
+func newDelayingFixture(t *testing.T) *fixture {
 	f := newFixture(t, automation.StreamsMoved)
 	synctest.Wait()
 	f.publisher.HasRule = func(string) bool { return false }
@@ -37,7 +37,7 @@ func (f *fixture) wantCount(t *testing.T, want int) {
 func TestFollowerKeepsDemand(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		f := newHoldingFixture(t)
+		f := newDelayingFixture(t)
 		f.move(t, 1)
 		f.move(t, 1)
 		f.wantCount(t, 1)
@@ -54,15 +54,15 @@ func TestFollowerKeepsDemand(t *testing.T) {
 	})
 }
 
-// No more reports are held than a relay that stops can publish.
-func TestHeldReportsSurviveStop(t *testing.T) {
+// No more reports are delayed than a relay that stops can publish.
+func TestDelayedReportsSurviveStop(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		const streams = 2 * burst
-		f := newHoldingFixture(t)
+		f := newDelayingFixture(t)
 		f.move(t, streams)
 		f.move(t, streams)
-		f.wantCount(t, 2*streams-maxHeld)
+		f.wantCount(t, 2*streams-maxDelayed)
 
 		f.stop()
 		f.wantCount(t, 2*streams)

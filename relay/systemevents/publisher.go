@@ -49,7 +49,7 @@ type Store interface {
 // [Publisher.Run].
 type Publisher struct {
 	// HasRule reports whether a rule of a space can match stream_moved. Set it before Run. If it
-	// is nil, no report is held back.
+	// is nil, no report is delayed.
 	HasRule func(space string) bool
 
 	store Store
@@ -326,7 +326,7 @@ func (p *Publisher) take(space string, q *spaceQueue, used bool) (events []autom
 	}
 
 	now := time.Now()
-	q.streams.hold = p.holdTimeFor(now, ruled)
+	q.streams.delay = p.idleDelayFor(now, ruled)
 	return q.take(now)
 }
 

@@ -14,7 +14,7 @@ type throttledQueue[K comparable, V any] struct {
 	queue []K // keys with a pending update
 	swept time.Time
 
-	hold time.Duration // added to the interval of up to maxHeld keys
+	delay time.Duration // added to the interval of up to maxDelayed keys
 
 	earliest time.Time // when the first update that popReady has left is due
 }
@@ -59,13 +59,13 @@ func (q *throttledQueue[K, V]) hasCapacity(now time.Time) bool {
 // interval that emit returns.
 func (q *throttledQueue[K, V]) popReady(now time.Time, limit int, emit func(K, V) time.Duration) {
 	left := q.queue[:0]
-	held := 0
+	delayed := 0
 	for _, key := range q.queue {
 		item := q.items[key]
 		next := item.next
-		if held < maxHeld && next.Add(q.hold).After(now) {
-			next = next.Add(q.hold)
-			held++
+		if delayed < maxDelayed && next.Add(q.delay).After(now) {
+			next = next.Add(q.delay)
+			delayed++
 		}
 		if limit <= 0 || next.After(now) {
 			if len(left) == 0 || next.Before(q.earliest) {

@@ -78,7 +78,7 @@ func (v *View) Reveal(position uint64) {
 
 // goBack undoes openGroup or Reveal.
 func (v *View) goBack() {
-	v.held = false
+	v.userPaused = false
 	v.goTo.clear()
 	v.pane.close()
 	v.state.goBack()

@@ -9,7 +9,7 @@ import (
 	"hearth/ui/internal/uitest/screentest"
 )
 
-func TestOnlyTheUserHoldsBackPasses(t *testing.T) {
+func TestOnlyTheUserDelaysPasses(t *testing.T) {
 	h := screentest.New(t)
 	h.Write("notes", numbered(300)...)
 	s := openLog(h)

@@ -204,7 +204,7 @@ func TestNewEntriesAppearDuringALongPass(t *testing.T) {
 			s := openLog(h)
 			s.choose("Group by", group)
 			s.choose("Chart", "c")
-			s.held = paused
+			s.userPaused = paused
 
 			gate.upTo = 1000 // the pass cannot end
 			s.filter.text.SetText("room")
@@ -215,7 +215,7 @@ func TestNewEntriesAppearDuringALongPass(t *testing.T) {
 			}
 
 			gate.upTo = 0
-			s.held = false
+			s.userPaused = false
 			h.Reload()
 			uitest.WantText(t, s.Content, "4,001 matches")
 			if got := s.charted(); got != readings+1 {

@@ -7,16 +7,16 @@ package streamlog
 // that is shorter than the window.
 func (v *View) paused() bool {
 	scrolledBack := !v.state.showsGroups() && v.list.GetScrollOffset() > 0
-	return v.held || v.pane.position != 0 || scrolledBack
+	return v.userPaused || v.pane.position != 0 || scrolledBack
 }
 
 // togglePause holds the rows in place, or returns to the head.
 func (v *View) togglePause() {
-	v.held = !v.paused()
-	if !v.held {
+	v.userPaused = !v.paused()
+	if !v.userPaused {
 		v.goTo.clear()
 	}
-	if !v.held && !v.state.showsGroups() {
+	if !v.userPaused && !v.state.showsGroups() {
 		v.list.ScrollToTop()
 	}
 	v.closeEntry()

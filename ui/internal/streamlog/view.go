@@ -48,13 +48,13 @@ type View struct {
 	state *state
 	views viewStore
 
-	listing   *listing     // nil unless a stream is open
-	next      *nextListing // nil unless the period is moving; see movePeriod
-	parked    parkedGroups // the groups that state.Back leads to; may be zero
-	held      bool         // the user chose Pause
-	motion    motion
-	offScreen bool
-	submitted string // the search for which Enter waits; see focusMatches
+	listing    *listing     // nil unless a stream is open
+	next       *nextListing // nil unless the period is moving; see movePeriod
+	parked     parkedGroups // the groups that state.Back leads to; may be zero
+	userPaused bool         // the user chose Pause
+	motion     motion
+	offScreen  bool
+	submitted  string // the search for which Enter waits; see focusMatches
 
 	filter     *filter
 	goTo       *goToField
@@ -146,7 +146,7 @@ func (v *View) Close() {
 	v.listing = nil
 	v.dropNext()
 	v.reader = nil
-	v.held = false
+	v.userPaused = false
 	v.submitted = ""
 	v.parked = parkedGroups{}
 	v.kindJob.Cancel()
