@@ -153,18 +153,18 @@ type Folder struct {
 	LastSync  time.Time // since the program started
 	Recovered time.Time // when the relay was last found restored or wiped
 
-	Problems    []FileProblem
-	Revision    int          // grows when the history does
-	MassChanges []MassChange // oldest first
-	Conflicts   []Conflict
-	LeftOff     []string // the directories that are left off this computer; as current as the summary
-	Held        string   // says which large files wait for the home network, or is ""
-	Warning     string   // about a name that Windows forbids, or ""; untrusted text
-	Closed      string   // about paths that a chmod on another computer has closed, or ""; untrusted text
-	Dropped     string   // about files that neither the restored relay nor this computer has, or ""; untrusted text
-	NeedsSpace  bool     // the last failure was a full disk or quota, here or on the relay
-	ProxyLimit  bool     // the last failure was a request that a proxy found too large
-	PausedByAll bool     // ResumeAll would resume the folder
+	Problems     []FileProblem
+	Revision     int          // grows when the history does
+	MassChanges  []MassChange // oldest first
+	Conflicts    []Conflict
+	LeftOff      []string // the directories that are left off this computer; as current as the summary
+	LargeWaiting string   // says which large files wait for the home network, or is ""
+	Warning      string   // about a name that Windows forbids, or ""; untrusted text
+	Closed       string   // about paths that a chmod on another computer has closed, or ""; untrusted text
+	Dropped      string   // about files that neither the restored relay nor this computer has, or ""; untrusted text
+	NeedsSpace   bool     // the last failure was a full disk or quota, here or on the relay
+	ProxyLimit   bool     // the last failure was a request that a proxy found too large
+	PausedByAll  bool     // ResumeAll would resume the folder
 
 	// If the directory was replaced by an incomplete or outdated copy.
 	Copy      string // the notice

@@ -129,7 +129,7 @@ func (c *card) set(f computer.Folder, now time.Time) (resized bool) {
 
 	sameDetails := slices.Equal(f.Conflicts, old.Conflicts) && slices.Equal(f.MassChanges, old.MassChanges) &&
 		slices.Equal(f.LeftOff, old.LeftOff)
-	sameNotes := f.Held == old.Held && f.Warning == old.Warning && f.Dropped == old.Dropped
+	sameNotes := f.LargeWaiting == old.LargeWaiting && f.Warning == old.Warning && f.Dropped == old.Dropped
 	sameNotes = sameNotes && f.Closed == old.Closed && f.CopyFound.Equal(old.CopyFound)
 	sameRows := sameDetails && sameNotes && f.Dir == old.Dir && slices.Equal(f.Problems, old.Problems) && now.Day() == c.day
 	if !sameRows {
@@ -192,7 +192,7 @@ func (c *card) listFiles() {
 		rows = append(rows, widget.NewSeparator(), widgets.NewParagraph(wording.Sentence(printable(c.folder.Dropped)), theme.ColorNameWarning))
 	}
 	rows = append(rows, c.spaceRows()...)
-	for _, note := range []string{c.folder.Held, c.folder.Warning, c.folder.Closed} {
+	for _, note := range []string{c.folder.LargeWaiting, c.folder.Warning, c.folder.Closed} {
 		if note != "" {
 			rows = append(rows, widget.NewSeparator(), widgets.NewParagraph(wording.Sentence(printable(note)), style.ColorMuted))
 		}

@@ -120,7 +120,7 @@ func Summary(source computer.Folders) string {
 	has := func(s computer.FolderState) bool {
 		return slices.ContainsFunc(folders, func(f computer.Folder) bool { return f.State == s })
 	}
-	holds := func(f computer.Folder) bool { return f.State == computer.FolderUpToDate && f.Held != "" }
+	waits := func(f computer.Folder) bool { return f.State == computer.FolderUpToDate && f.LargeWaiting != "" }
 	switch {
 	case len(folders) == 0:
 		return ""
@@ -134,7 +134,7 @@ func Summary(source computer.Folders) string {
 		return "Folders: syncing"
 	case !Active(folders):
 		return "Folders: paused"
-	case slices.ContainsFunc(folders, holds):
+	case slices.ContainsFunc(folders, waits):
 		return "Folders: large files wait for the home network"
 	case has(computer.FolderPaused):
 		return "Folders: some paused"
@@ -169,7 +169,7 @@ func describeState(f computer.Folder) (string, fyne.ThemeColorName) {
 		if len(problem.OfFolder(f)) > 0 {
 			return "Needs attention", theme.ColorNameWarning
 		}
-		if f.Held != "" {
+		if f.LargeWaiting != "" {
 			return "Large files wait", theme.ColorNameWarning
 		}
 		return "Up to date", theme.ColorNameSuccess

@@ -36,11 +36,11 @@ func TestTrafficDialog(t *testing.T) {
 	uitest.WantText(t, s.Dialog(), "The disk is full.")
 }
 
-func TestHeldFilesAreNotUpToDate(t *testing.T) {
+func TestWaitingFilesAreNotUpToDate(t *testing.T) {
 	s, m := openManaged(t, computer.Folder{Dir: "/photos", State: computer.FolderUpToDate})
 	m.Settings.HoldLarge = true
 	m.Away = true
-	m.Folders[0].Held = "2 large files wait"
+	m.Folders[0].LargeWaiting = "2 large files wait"
 	s.Reload()
 
 	uitest.WantText(t, s.View.content, "Large files wait", "2 large files wait.", "Away from home")

@@ -133,7 +133,7 @@ func (p *printer) printResult(s foldersync.Status) {
 			exceptions = append(exceptions, "files that do not fit")
 			warnOnce(problem.Message + ". Free some space, or leave a directory off with --leave-off")
 			continue
-		case problem.Held:
+		case problem.WaitsMetered:
 			exceptions = append(exceptions, "large files")
 			warnOnce(problem.Message)
 			continue

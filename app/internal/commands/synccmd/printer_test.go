@@ -29,7 +29,7 @@ func TestNoticesAboutTheFolderAreNoSkippedFiles(t *testing.T) {
 	p := &printer{out: &out, errs: &out}
 	p.printStatus(foldersync.Status{Phase: foldersync.Idle, Problems: []foldersync.Problem{
 		{Path: ".", Message: "this disk lacks 1 MB", NoSpace: true},
-		{Path: ".", Message: "2 large files wait", Skipped: true, Held: true},
+		{Path: ".", Message: "2 large files wait", Skipped: true, WaitsMetered: true},
 	}})
 	want := `hearth: this disk lacks 1 MB. Free some space, or leave a directory off with --leave-off
 hearth: 2 large files wait

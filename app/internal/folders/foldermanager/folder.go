@@ -233,13 +233,13 @@ func (f *folder) report(s foldersync.Status) {
 
 	// A pass can end while large files still move. A failed pass lists no problems.
 	if s.Phase == foldersync.Idle || s.Phase == foldersync.Syncing && s.Downloaded {
-		var held string
-		if i := slices.IndexFunc(s.Problems, func(p foldersync.Problem) bool { return p.Held }); i >= 0 {
-			held = s.Problems[i].Message
+		var largeWaiting string
+		if i := slices.IndexFunc(s.Problems, func(p foldersync.Problem) bool { return p.WaitsMetered }); i >= 0 {
+			largeWaiting = s.Problems[i].Message
 		}
 		f.update(func(d *computer.Folder) {
 			d.Problems = convertProblems(s.Problems)
-			d.Held = held
+			d.LargeWaiting = largeWaiting
 			d.Warning = s.Warning
 			d.Closed = s.Closed
 			d.Dropped = s.Dropped
@@ -270,7 +270,7 @@ func (f *folder) reportCopy(notice string) {
 
 func convertProblems(problems []foldersync.Problem) (list []computer.FileProblem) {
 	for _, p := range problems {
-		if p.Held { // see computer.Folder.Held
+		if p.WaitsMetered { // see computer.Folder.LargeWaiting
 			continue
 		}
 		list = append(list, computer.FileProblem{

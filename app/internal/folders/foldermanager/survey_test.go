@@ -222,14 +222,14 @@ func TestPassEndsDuringTransfer(t *testing.T) {
 	want := func(n int) {
 		t.Helper()
 		got := f.List()[0]
-		if len(got.Problems) != n || len(got.Conflicts) != n || len(got.MassChanges) != n || len(got.Held) != n {
+		if len(got.Problems) != n || len(got.Conflicts) != n || len(got.MassChanges) != n || len(got.LargeWaiting) != n {
 			t.Errorf("got %+v, want %d of each notice", got, n)
 		}
 	}
 
 	folder.report(foldersync.Status{
 		Phase: foldersync.Syncing, TotalBytes: 100, Downloaded: true,
-		Problems: []foldersync.Problem{{Path: ".", Message: "1", Held: true}, {Path: "link"}}, Conflicts: []string{"copy"}, MassChanges: []computer.MassChange{{Number: 1}},
+		Problems: []foldersync.Problem{{Path: ".", Message: "1", WaitsMetered: true}, {Path: "link"}}, Conflicts: []string{"copy"}, MassChanges: []computer.MassChange{{Number: 1}},
 	})
 	want(1)
 	folder.report(foldersync.Status{Phase: foldersync.Syncing, DoneBytes: 10, TotalBytes: 100})

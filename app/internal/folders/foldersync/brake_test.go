@@ -38,7 +38,7 @@ func (c *machine) newBrake() {
 	c.reopen()
 }
 
-func (b *brake) hold(ctx context.Context) {
+func (b *brake) delay(ctx context.Context) {
 	b.mu.Lock()
 	off, next := b.off, b.start
 	if b.started[ctx] {

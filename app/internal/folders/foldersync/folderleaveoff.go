@@ -98,7 +98,7 @@ func (f *Folder) syncLeaving(ctx context.Context, dirs []string, e *eviction) er
 		e.reasons[p.Path] = p.Message
 	}
 	for name, t := range f.queue.waiting {
-		if errors.Is(t.blocked, errHeld) {
+		if errors.Is(t.blocked, errWaitMetered) {
 			e.reasons[name] = "it is large, so it waits until this computer is on the home network"
 		}
 	}

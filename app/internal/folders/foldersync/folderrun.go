@@ -245,7 +245,7 @@ func (f *Folder) wait(ctx context.Context, w *folderwatch.Watcher, retry <-chan 
 		case <-progress:
 			progress = f.nextProgress()
 			f.progress.report(Syncing)
-			if f.mustHoldTransfer() {
+			if f.transferMustWait() {
 				return nil, nil //nolint:nilnil // no path is dirty
 			}
 		}

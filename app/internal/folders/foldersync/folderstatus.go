@@ -94,18 +94,18 @@ func (f *Folder) explainRefusal(refusal error) error {
 	return refusal
 }
 
-// blockedNotices returns one problem for all files that do not fit, and one for those that are held back.
+// blockedNotices returns one problem for all files that do not fit, and one for the large files that wait.
 func (f *Folder) blockedNotices() (notices []Problem) {
-	var unfit, held int
-	var needed, heldBytes int64
+	var unfit, waiting int
+	var needed, waitingBytes int64
 	for _, t := range f.queue.waiting {
 		switch {
 		case errors.Is(t.blocked, errNoSpace):
 			unfit++
 			needed += t.need
-		case errors.Is(t.blocked, errHeld):
-			held++
-			heldBytes += t.size
+		case errors.Is(t.blocked, errWaitMetered):
+			waiting++
+			waitingBytes += t.size
 		}
 	}
 
@@ -116,10 +116,10 @@ func (f *Folder) blockedNotices() (notices []Problem) {
 		notices = append(notices, Problem{Path: ".", Message: message, NoSpace: true})
 	}
 
-	if held > 0 {
+	if waiting > 0 {
 		message := fmt.Sprintf("%s (%s) %s until this computer is on the home network",
-			english.Plural(held, "large file", ""), humanize.Bytes(uint64(heldBytes)), english.PluralWord(held, "waits", "wait"))
-		notices = append(notices, Problem{Path: ".", Message: message, Skipped: true, Held: true})
+			english.Plural(waiting, "large file", ""), humanize.Bytes(uint64(waitingBytes)), english.PluralWord(waiting, "waits", "wait"))
+		notices = append(notices, Problem{Path: ".", Message: message, Skipped: true, WaitsMetered: true})
 	}
 	return notices
 }

@@ -16,8 +16,8 @@ func (f *Folder) hasBacklog() bool {
 
 func (f *Folder) isMetered() bool { return f.options.Metered != nil && f.options.Metered() }
 
-// mustHoldTransfer reports whether the connection has become metered during the transfer of a large file.
-func (f *Folder) mustHoldTransfer() bool { return f.transfers.runsAbove(heldSize) && f.isMetered() }
+// transferMustWait reports whether the connection has become metered during the transfer of a large file.
+func (f *Folder) transferMustWait() bool { return f.transfers.runsAbove(waitSize) && f.isMetered() }
 
 // nextProgress returns a channel that receives when a report is due, or nil if no transfer runs.
 func (f *Folder) nextProgress() <-chan time.Time {
@@ -29,7 +29,7 @@ func (f *Folder) nextProgress() <-chan time.Time {
 
 // awaitTransfer reports the progress until a transfer ends, or has to.
 func (f *Folder) awaitTransfer(ctx context.Context) error {
-	for !f.mustHoldTransfer() {
+	for !f.transferMustWait() {
 		select {
 		case <-f.transfers.ended:
 			return ctx.Err()

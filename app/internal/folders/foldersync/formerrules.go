@@ -58,15 +58,15 @@ func (r formerRules) keepUnmarked() error {
 	return replaceFile(r.tree, formerIgnoreName, data)
 }
 
-// drop deletes the copy if the ignore file shares a line with it, or if it has held
-// no unsynced file back in a full scan. A missing or blank ignore file lifts no rule.
+// drop deletes the copy if the ignore file shares a line with it, or if a full scan has found
+// no unsynced file that waits for it. A missing or blank ignore file lifts no rule.
 func (r formerRules) drop(scanned bool) error {
 	former := r.ignore.file(formerIgnoreName)
 	if former.name == "" || r.ignore.lacksShared() && len(exclusions(former.text)) > 0 {
 		return nil
 	}
 
-	needed := !scanned || r.holdsBack()
+	needed := !scanned || r.hasWaitingFile()
 	edited := sharesLine(r.ignore.file(ignoreName).text, former.text)
 	if needed && !edited {
 		return nil
@@ -85,16 +85,16 @@ func sharesLine(text, other string) bool {
 	return slices.ContainsFunc(strings.Split(other, "\n"), func(line string) bool { return line != "" && slices.Contains(lines, line) })
 }
 
-// isHeldByFormerRules reports whether err is the reason why the former rules exclude a path.
-func isHeldByFormerRules(err error) bool {
+// waitsForFormerRules reports whether err is the reason why the former rules exclude a path.
+func waitsForFormerRules(err error) bool {
 	doubt, ok := errors.AsType[*doubtError](err)
 	return ok && doubt.file == formerIgnoreName
 }
 
-// holdsBack reports whether the scans have found an unsynced file that the copy excludes.
-func (r formerRules) holdsBack() bool {
+// hasWaitingFile reports whether the scans have found an unsynced file that the copy excludes.
+func (r formerRules) hasWaitingFile() bool {
 	for name, err := range r.queue.problems {
-		if isHeldByFormerRules(err) && r.hasUnsynced(name) {
+		if waitsForFormerRules(err) && r.hasUnsynced(name) {
 			return true
 		}
 	}

@@ -105,7 +105,7 @@ func fetchText(ctx context.Context, log *replica, v record) (text string, readab
 // computer has lifted them. While the rules hold a local file back, only the user lifts them.
 func (r formerRules) admit(withheld []string, scanned bool) error {
 	former := r.ignore.file(formerIgnoreName)
-	if len(withheld) == 0 || !former.isInherited() || r.holdsBack() {
+	if len(withheld) == 0 || !former.isInherited() || r.hasWaitingFile() {
 		return nil
 	}
 

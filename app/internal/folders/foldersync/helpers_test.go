@@ -300,7 +300,7 @@ func (c *machine) reopen() {
 	check(c.t, err)
 	if c.brake != nil {
 		c.transfers.smallFile = 0
-		c.transfers.hold = c.brake.hold
+		c.transfers.delay = c.brake.delay
 	}
 }
 

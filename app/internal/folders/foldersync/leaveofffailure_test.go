@@ -28,7 +28,7 @@ func TestLeaveOffThatFreesNothingKeepsSyncing(t *testing.T) {
 	needtest.Long(t, "is slow")
 	t.Parallel()
 	_, a, b := pair(t, files{"note": "0", "V/empty": emptyDir})
-	want := files{"note": "0", "V/empty": emptyDir, "V/film": randomText(heldSize + 1)}
+	want := files{"note": "0", "V/empty": emptyDir, "V/film": randomText(waitSize + 1)}
 	b.write(files{"V/film": want["V/film"]})
 
 	b.options.Metered = func() bool { return true }

@@ -29,7 +29,7 @@ type merger struct {
 	pulledBefore uint64         // the position that the index had reached before the round
 	joinPosition uint64         // the last position of the log that is older than the join
 	lastReset    uint64         // when the relay was last found restored or wiped, in Unix milliseconds
-	metered      bool           // large files are held back
+	metered      bool           // large files must wait
 	attempts     map[string]int // jobs of the pass, by path
 	uploadPurged []string       // paths that are uploaded even if their content was purged
 

@@ -3,8 +3,8 @@ package foldersync
 import "errors"
 
 const (
-	// heldSize is the size in bytes above which files wait while the connection is metered.
-	heldSize = 10_000_000
+	// waitSize is the size in bytes above which files wait while the connection is metered.
+	waitSize = 10_000_000
 
 	// maxJobAttempts ends a pass although a large file keeps changing.
 	maxJobAttempts = 3
@@ -12,16 +12,16 @@ const (
 
 // Reasons why a path waits. None is a failure.
 var (
-	errTransfer = errors.New("its transfer has not ended")
-	errHeld     = errors.New("the connection is metered")
-	errNoSpace  = errors.New("it does not fit on the disk")
+	errTransfer    = errors.New("its transfer has not ended")
+	errWaitMetered = errors.New("the connection is metered")
+	errNoSpace     = errors.New("it does not fit on the disk")
 )
 
-// heldError is errHeld with the size of the file, which the task of a rehash lacks.
-type heldError int64
+// waitMeteredError is errWaitMetered with the size of the file, which the task of a rehash lacks.
+type waitMeteredError int64
 
-func (e heldError) Error() string { return errHeld.Error() }
-func (e heldError) Unwrap() error { return errHeld }
+func (e waitMeteredError) Error() string { return errWaitMetered.Error() }
+func (e waitMeteredError) Unwrap() error { return errWaitMetered }
 
 // spaceError is errNoSpace with the bytes that a download needs.
 type spaceError int64
@@ -44,14 +44,14 @@ func (m *merger) takesJob(name string, size int64) bool {
 	return true
 }
 
-// uploadLater fails if the content of l is left to a transfer, or is held back.
+// uploadLater fails if the content of l is left to a transfer, or must wait.
 func (m *merger) uploadLater(l local) error {
 	size := l.info.Size()
 	if m.uploads.paused != nil || size > m.uploads.limit {
 		return nil //nolint:nilerr // the uploader handles a refusal
 	}
-	if m.metered && size > heldSize {
-		return heldError(size)
+	if m.metered && size > waitSize {
+		return waitMeteredError(size)
 	}
 
 	// A running sync would cancel each transfer of a file that keeps changing.
@@ -85,11 +85,11 @@ func (m *merger) fetch(l local, head record) error {
 	return nil
 }
 
-// checkDownload fails if head is held back, or does not fit.
+// checkDownload fails if head must wait, or does not fit.
 func (m *merger) checkDownload(l local, head record) error {
-	isHeld := m.metered && head.size() > heldSize && !isIgnoreLike(l.Path)
-	if isHeld && !l.sameContent(head) {
-		return heldError(head.size())
+	mustWait := m.metered && head.size() > waitSize && !isIgnoreLike(l.Path)
+	if mustWait && !l.sameContent(head) {
+		return waitMeteredError(head.size())
 	}
 	if !m.downloads.fits(head, l) {
 		return spaceError(m.downloads.need(head))

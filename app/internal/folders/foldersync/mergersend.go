@@ -40,8 +40,8 @@ func (m *merger) readForUpload(ctx context.Context, l local, f fileState) (local
 	if direct && m.isLarge(l.Path, l.info.Size()) {
 		direct = !m.renames.sizes[l.info.Size()]
 	}
-	if m.metered && l.Kind == kindFile && l.info.Size() == f.base.size() { // it may have nothing to hold back
-		direct = direct && l.info.Size() <= heldSize
+	if m.metered && l.Kind == kindFile && l.info.Size() == f.base.size() { // it may have no content that must wait
+		direct = direct && l.info.Size() <= waitSize
 	}
 	if direct {
 		if err := m.uploadLater(l); err != nil {

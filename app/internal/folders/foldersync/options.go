@@ -49,7 +49,7 @@ type Options struct {
 	// The default is the host name.
 	Computer func() string
 
-	// Metered, if set, reports whether large files are held back now. It must not block.
+	// Metered, if set, reports whether large files must wait now. It must not block.
 	Metered func() bool
 
 	// UploadPurged lists files and directories that are uploaded even if their content was purged.

@@ -18,7 +18,7 @@ import (
 // streams have ended. It also recreates and ends a missing stream, or a computer that has not
 // followed yet would recreate it and continue there.
 
-var errMoveHeld = errors.New("it has large files, which wait until this computer is on the home network")
+var errMoveWaits = errors.New("it has large files, which wait until this computer is on the home network")
 
 // cannotRepeat explains why the move from a stream stays undone. It does not wrap the cause,
 // because callers would take a refusal for an erased folder.
@@ -140,8 +140,8 @@ func (p *pass) moveAgain(ctx context.Context, name string, from *replica) error 
 	f := p.folder
 	metered := f.isMetered()
 	err := from.index.heads(func(head record) error {
-		if metered && head.size() > heldSize {
-			return errMoveHeld
+		if metered && head.size() > waitSize {
+			return errMoveWaits
 		}
 		return nil
 	})

@@ -158,7 +158,7 @@ func TestRepeatedMoveSaysWhatItNeeds(t *testing.T) {
 func TestRepeatedMoveWaitsForRoomAndForHome(t *testing.T) {
 	needtest.Long(t, "derives a key for each move")
 	t.Parallel()
-	video := files{"Videos/v": randomText(20_000) + strings.Repeat("0", heldSize)}
+	video := files{"Videos/v": randomText(20_000) + strings.Repeat("0", waitSize)}
 	w, a, _ := pair(t, nil)
 	a.apply(video)
 	a.leaveOff(nil, "Videos")
@@ -193,7 +193,7 @@ func TestAnotherComputerRepeatsMoveAsAdvised(t *testing.T) {
 	needtest.Long(t, "derives a key for each move")
 	t.Parallel()
 	w, a, b := pair(t, nil)
-	a.apply(files{"Videos/v": randomText(20_000) + strings.Repeat("0", heldSize)})
+	a.apply(files{"Videos/v": randomText(20_000) + strings.Repeat("0", waitSize)})
 	a.leaveOff(nil, "Videos")
 	backup := w.backUp()
 	a.move(w, "moved")

@@ -29,19 +29,19 @@ type renames struct {
 	lostDirs  lostDirs
 	oldRights *oldRights
 
-	deletes          bool              // the round has deletions that wait
-	sizes            map[int64]bool    // of the files that were deleted here
-	sent             map[hash]int64    // the sync times of the content that the round has sent with such a size
-	deletions        []record          // the bases of the received deletions
-	displaced        []record          // the bases of the files that received directories replace
-	contents         map[hash]bool     // of the files that the round receives
-	edgeChunks       map[int64]bool    // see edgeChunks; of the files to receive
-	dirs             map[string]bool   // the directories to receive, in lowercase
-	created          map[string]bool   // the directories that the round has received, until they inherit metadata
-	similar          map[int64]string  // the deleted files that wait, by their edge chunks
-	sources          map[hash][]string // the deleted files that can be moved, by their content
-	oldNames         map[string]string // the deleted paths that wait, by their lowercase form
-	heldReplacements map[string]error  // files that replace a directory in which a deletion waits
+	deletes      bool              // the round has deletions that wait
+	sizes        map[int64]bool    // of the files that were deleted here
+	sent         map[hash]int64    // the sync times of the content that the round has sent with such a size
+	deletions    []record          // the bases of the received deletions
+	displaced    []record          // the bases of the files that received directories replace
+	contents     map[hash]bool     // of the files that the round receives
+	edgeChunks   map[int64]bool    // see edgeChunks; of the files to receive
+	dirs         map[string]bool   // the directories to receive, in lowercase
+	created      map[string]bool   // the directories that the round has received, until they inherit metadata
+	similar      map[int64]string  // the deleted files that wait, by their edge chunks
+	sources      map[hash][]string // the deleted files that can be moved, by their content
+	oldNames     map[string]string // the deleted paths that wait, by their lowercase form
+	waitingFiles map[string]error  // files that replace a directory in which a deletion waits
 }
 
 func newRenames(x *index, t *tree, q *queue, old *oldRights) *renames {
@@ -49,7 +49,7 @@ func newRenames(x *index, t *tree, q *queue, old *oldRights) *renames {
 		index: x, tree: t, queue: q, oldRights: old, sizes: make(map[int64]bool), sent: make(map[hash]int64),
 		edgeChunks: make(map[int64]bool), dirs: make(map[string]bool), similar: make(map[int64]string),
 		created: make(map[string]bool), sources: make(map[hash][]string), oldNames: make(map[string]string),
-		heldReplacements: make(map[string]error), contents: make(map[hash]bool),
+		waitingFiles: make(map[string]error), contents: make(map[hash]bool),
 	}
 }
 
@@ -307,13 +307,13 @@ func (n *renames) findStuck(unscanned map[string]string) (stuck, error) {
 			s.local[at.info.Size()] = name
 		}
 	}
-	return s, n.holdReplacements(s)
+	return s, n.findWaitingReplacements(s)
 }
 
-// holdReplacements finds the files that replace a directory in which a deletion has to wait. Such a
+// findWaitingReplacements finds the files that replace a directory in which a deletion has to wait. Such a
 // file waits too, because a directory that is not empty would win and make the file a conflict copy.
 // The file is then stuck itself, so further deletions may have to wait for it.
-func (n *renames) holdReplacements(s stuck) error {
+func (n *renames) findWaitingReplacements(s stuck) error {
 	if s.isEmpty() {
 		return nil
 	}
@@ -326,14 +326,14 @@ func (n *renames) holdReplacements(s stuck) error {
 			}
 
 			file, replacement := n.replacementAbove(name)
-			if file == "" || n.heldReplacements[file] != nil {
+			if file == "" || n.waitingFiles[file] != nil {
 				continue
 			}
 
 			err := n.checkRenamed(name, s)
 			wait, ok := errors.AsType[*fileError](err)
 			if ok {
-				n.heldReplacements[file] = fmt.Errorf("%w, and %w", errReplacing, wait.err)
+				n.waitingFiles[file] = fmt.Errorf("%w, and %w", errReplacing, wait.err)
 				s.add(file, replacement)
 				again = true
 			} else if err != nil {
@@ -365,7 +365,7 @@ func (n *renames) replacementAbove(name string) (string, task) {
 }
 
 // checkReplacing fails if a file has to wait for a deletion in the directory that it replaces.
-func (n *renames) checkReplacing(name string) error { return failFile(name, n.heldReplacements[name]) }
+func (n *renames) checkReplacing(name string) error { return failFile(name, n.waitingFiles[name]) }
 
 // checkRenamed fails if a deletion has to wait for a stuck path.
 func (n *renames) checkRenamed(name string, s stuck) error {

@@ -173,7 +173,7 @@ func (s *renameSearch) send(ctx context.Context, name string, info fs.FileInfo) 
 	}
 
 	err = s.upload(ctx, l, f)
-	if _, failed := errors.AsType[*fileError](err); failed || isAny(err, errTransfer, errHeld) {
+	if _, failed := errors.AsType[*fileError](err); failed || isAny(err, errTransfer, errWaitMetered) {
 		s.targets[p.name] = name
 		return nil
 	}

@@ -247,11 +247,11 @@ func (r *round) settle(name string, err error) error {
 	case errors.Is(err, errTransfer):
 		t.size = r.merger.transfers.jobs[name].contentSize
 		r.queue.wait(name, t)
-	case isAny(err, errHeld, errNoSpace):
+	case isAny(err, errWaitMetered, errNoSpace):
 		need, _ := errors.AsType[spaceError](err)
-		held, _ := errors.AsType[heldError](err)
+		size, _ := errors.AsType[waitMeteredError](err)
 		t.blocked = err
-		t.size = max(t.size, int64(held))
+		t.size = max(t.size, int64(size))
 		t.need = int64(need)
 		r.queue.wait(name, t)
 	case err != nil:

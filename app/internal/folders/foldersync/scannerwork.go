@@ -83,7 +83,7 @@ func (s *scanner) addPending(dirty map[string]bool) (wanted map[hash]bool, err e
 		q.include(name)
 		if s.ignore.excludes(f.head, f.base) {
 			s.reportNotReceived(f.head)
-			if f.head.Kind == kindFile && isHeldByFormerRules(s.ignore.check(name, false)) {
+			if f.head.Kind == kindFile && waitsForFormerRules(s.ignore.check(name, false)) {
 				s.withheld = append(s.withheld, name)
 			}
 			if _, isJournal := databaseOf(name); !isJournal && q.problems[name] == nil {

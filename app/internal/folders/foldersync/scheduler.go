@@ -22,7 +22,7 @@ type scheduler struct {
 	temps     *temps
 	tree      *tree
 	ignore    *ignoreRules
-	metered   bool // large files are held back
+	metered   bool // large files must wait
 
 	canceledAnyJob bool
 	next           string // of the backlog; it is merged even if new changes fill every round
@@ -59,7 +59,7 @@ func (s *scheduler) isStale(j *job, dirty map[string]bool) bool {
 	switch {
 	case s.queue.outdated[name], s.queue.outdated["."] && j.isUpload():
 		return true
-	case s.metered && j.contentSize > heldSize && !j.hasEnded():
+	case s.metered && j.contentSize > waitSize && !j.hasEnded():
 		return true
 	case j.isUpload() && j.transfer == nil && j.contentSize > s.uploads.limit:
 		return true
@@ -148,9 +148,9 @@ func (s *scheduler) unblock(blocked []string) {
 	var free []string
 	for _, name := range blocked {
 		t := s.queue.waiting[name]
-		isHeld := errors.Is(t.blocked, errHeld) && s.metered
+		mustWait := errors.Is(t.blocked, errWaitMetered) && s.metered
 		isTooLarge := errors.Is(t.blocked, errNoSpace) && t.need > room
-		if isHeld || isTooLarge {
+		if mustWait || isTooLarge {
 			continue
 		}
 

@@ -77,7 +77,7 @@ func TestDiskFillsDuringDownload(t *testing.T) {
 	a.write(files{"video": randomText(4 << 20)})
 	syncAll(a)
 
-	b.transfers.hold = func(context.Context) { os.WriteFile(filepath.Join(dir, "other"), make([]byte, 6<<20), 0o644) }
+	b.transfers.delay = func(context.Context) { os.WriteFile(filepath.Join(dir, "other"), make([]byte, 6<<20), 0o644) }
 	b.options.OnStatus = func(s Status) {
 		if s.Done+s.Earlier > 0 {
 			t.Errorf("the video counts as done: %+v", s)

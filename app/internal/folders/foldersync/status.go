@@ -58,7 +58,7 @@ type Problem struct {
 	Purged        bool // skipped because its content was purged, or deleted before the join; see [Options.UploadPurged]
 	TooLarge      bool // skipped for its size
 	OnlyHere      bool // skipped although the user may believe that the relay has its content
-	Held          bool // large files are skipped until [Options.Metered] returns false
+	WaitsMetered  bool // large files are skipped until [Options.Metered] returns false
 	NoSpace       bool // files do not fit on the disk
 }
 

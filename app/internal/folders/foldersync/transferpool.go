@@ -39,9 +39,9 @@ type transferPool struct {
 	ended          chan struct{} // signals that a transfer has ended
 	ending         chan struct{} // signals that a transfer can get a follower
 
-	// Tests lower smallFile, and delay transfers in hold, which is called before and after their work.
+	// Tests lower smallFile, and delay transfers in delay, which is called before and after their work.
 	smallFile int64
-	hold      func(context.Context)
+	delay     func(context.Context)
 
 	jobs   map[string]*job // by path
 	queued []*job
@@ -51,7 +51,7 @@ type transferPool struct {
 func newTransferPool(indexPath string) *transferPool {
 	return &transferPool{
 		indexPath: indexPath, ended: make(chan struct{}, 1), ending: make(chan struct{}, 1),
-		smallFile: smallFile, hold: func(context.Context) {}, jobs: make(map[string]*job),
+		smallFile: smallFile, delay: func(context.Context) {}, jobs: make(map[string]*job),
 	}
 }
 
@@ -186,12 +186,12 @@ func (tp *transferPool) launch(ctx context.Context, t *transfer) {
 		wake.Signal(tp.ending)
 	})
 
-	hold := tp.hold
+	delay := tp.delay
 	go func() {
 		t.awaitTurn(ctx)
-		hold(ctx)
+		delay(ctx)
 		t.err = t.run(ctx)
-		hold(ctx)
+		delay(ctx)
 
 		close(t.done)
 		wake.Signal(tp.ended)

@@ -54,7 +54,7 @@ func TestPhotoPassesVideo(t *testing.T) {
 		c.narrow()
 		var started atomic.Bool
 		held := make(chan struct{})
-		c.transfers.hold = func(ctx context.Context) {
+		c.transfers.delay = func(ctx context.Context) {
 			if !started.Swap(true) {
 				close(held)
 				<-ctx.Done()
@@ -231,7 +231,7 @@ func TestTransferOutlastsAnOutage(t *testing.T) {
 			return fails
 		})
 		c.transfers.outagePatience = outagePatience
-		c.transfers.hold = func(context.Context) { holds.Add(1) }
+		c.transfers.delay = func(context.Context) { holds.Add(1) }
 
 		syncAll(c)
 		if failures.Load() < 2 || holds.Load() != 2 {
@@ -337,12 +337,12 @@ func TestCopiesAreUploadedOnce(t *testing.T) {
 	wantTraffic(t, "the download", &b.downloaded, size*101/100)
 }
 
-func TestMeteredConnectionHoldsLargeFiles(t *testing.T) {
+func TestLargeFilesWaitOnMeteredConnection(t *testing.T) {
 	t.Parallel()
 	_, a, b := pair(t, nil)
 	var metered atomic.Bool
 	a.options.Metered = metered.Load
-	down, up := seededText(1, heldSize+1), seededText(2, heldSize+1)
+	down, up := seededText(1, waitSize+1), seededText(2, waitSize+1)
 	b.write(files{"down": down})
 	syncAll(b)
 	a.write(files{"up": up})
@@ -354,7 +354,7 @@ func TestMeteredConnectionHoldsLargeFiles(t *testing.T) {
 		t.Errorf("the status names one direction: %+v", a.status)
 	}
 	metered.Store(true)
-	if !a.mustHoldTransfer() {
+	if !a.transferMustWait() {
 		t.Error("the transfers do not notice the change")
 	}
 
@@ -362,7 +362,7 @@ func TestMeteredConnectionHoldsLargeFiles(t *testing.T) {
 	a.pass("photo")
 	a.wantProblems(map[string]string{".": "2 large files (20 MB) wait until this computer is on the home network"})
 	syncAll(b)
-	if got := b.files(); len(got) != 2 || got["photo"] == "" || !a.status.Problems[0].Held {
+	if got := b.files(); len(got) != 2 || got["photo"] == "" || !a.status.Problems[0].WaitsMetered {
 		t.Fatalf("b has %d files; %+v", len(got), a.status.Problems)
 	}
 

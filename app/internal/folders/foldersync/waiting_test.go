@@ -97,7 +97,7 @@ func TestBusyFileLeavesRoomForBacklog(t *testing.T) {
 func TestBusyFileIsSentAtOnce(t *testing.T) {
 	t.Parallel()
 	_, a, b := pair(t, nil)
-	a.transfers.hold = func(ctx context.Context) { <-ctx.Done() } // slower than the edits
+	a.transfers.delay = func(ctx context.Context) { <-ctx.Done() } // slower than the edits
 
 	for i := range byte(3) {
 		a.apply(files{"log": seededText(i, growingSize)})
@@ -110,7 +110,7 @@ func TestBusyFileIsSentAtOnce(t *testing.T) {
 // The new name and the deletion of a large rename can arrive in different rounds.
 func TestDeletionFreesBlockedRename(t *testing.T) {
 	t.Parallel()
-	video := randomText(heldSize + 1)
+	video := randomText(waitSize + 1)
 	_, a, b := pair(t, nil)
 	a.write(files{"old": video})
 	syncAll(a, b)
@@ -125,17 +125,17 @@ func TestDeletionFreesBlockedRename(t *testing.T) {
 	wantFiles(files{"new": video}, b)
 }
 
-func TestUnchangedFileIsNotHeld(t *testing.T) {
+func TestUnchangedFileDoesNotWait(t *testing.T) {
 	t.Parallel()
 	_, a, _ := pair(t, nil)
-	a.write(files{"video": randomText(heldSize + 1)})
+	a.write(files{"video": randomText(waitSize + 1)})
 	syncAll(a)
 
 	a.options.Metered = func() bool { return true }
 	check(t, os.Chtimes(a.path("video"), time.Time{}, time.Now().Add(-time.Minute)))
 	syncAll(a)
 
-	a.write(files{"video": seededText(1, heldSize+1)})
+	a.write(files{"video": seededText(1, waitSize+1)})
 	a.wantProblems(map[string]string{".": "1 large file"})
 }
 
@@ -176,7 +176,7 @@ func TestCopyLeavesFinishedDownloadAlone(t *testing.T) {
 
 	a.write(files{"copy": video})
 	syncAll(a)
-	b.transfers.hold = func(ctx context.Context) { <-ctx.Done() }
+	b.transfers.delay = func(ctx context.Context) { <-ctx.Done() }
 	b.pass()
 	if b.files()["video"] != video {
 		t.Error("the finished download is not in place")
@@ -185,7 +185,7 @@ func TestCopyLeavesFinishedDownloadAlone(t *testing.T) {
 
 func TestCopyEndsBlockedDownload(t *testing.T) {
 	t.Parallel()
-	want := files{"video": randomText(heldSize + 1)}
+	want := files{"video": randomText(waitSize + 1)}
 	_, a, b := pair(t, nil)
 	a.write(want)
 	syncAll(a)
@@ -199,9 +199,9 @@ func TestCopyEndsBlockedDownload(t *testing.T) {
 	wantFiles(want, b)
 }
 
-func TestScanKeepsHeldRepair(t *testing.T) {
+func TestScanKeepsWaitingRepair(t *testing.T) {
 	t.Parallel()
-	want := files{"video": randomText(heldSize + 1)}
+	want := files{"video": randomText(waitSize + 1)}
 	w, a, b := pair(t, nil)
 	a.write(want)
 	syncAll(a)
