@@ -22,7 +22,7 @@ const (
 	FetchesFile    = "fetches.json"
 	UnsentFile     = "unsent.json"      // the problems that a channel has not accepted
 	SuspectsFile   = "corrupt.json"     // what the next start verifies first
-	HeldTicksFile  = "held-ticks.json"  // see Hold
+	HoldFile       = "held-ticks.json"  // see Hold
 	AcceptedFile   = "accepted-id.json" // see AcceptedID
 
 	// SettingsFile belongs to the program. The relay backs it up, restores it and reads blob_store.
@@ -34,7 +34,7 @@ const (
 
 // Files lists the files that a restore replaces. The database is last, so that everything
 // else is in place before it.
-var Files = []string{IdentityFile, AcceptedFile, CAFile, SettingsFile, BackupSettingsFile, AdoptedFile, HeldTicksFile, DatabaseFile}
+var Files = []string{IdentityFile, AcceptedFile, CAFile, SettingsFile, BackupSettingsFile, AdoptedFile, HoldFile, DatabaseFile}
 
 // CheckLinks fails if dir or one of its [Files] is a dangling symbolic link.
 func CheckLinks(dir string) error {

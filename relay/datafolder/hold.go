@@ -20,7 +20,7 @@ const (
 	holdEnding holdState = "ending" // the states resume as soon as no original runs
 )
 
-// holdFile is the content of [HeldTicksFile].
+// holdFile is the content of [HoldFile].
 type holdFile struct {
 	Restored time.Time `json:"restored"` // zero if no backup was restored
 	Hold     holdState `json:"hold"`
@@ -29,13 +29,13 @@ type holdFile struct {
 // readHoldFile reads the file of the data folder dir. A damaged file counts as a restore, at the
 // time at which the file was written, that awaits its takeover.
 func readHoldFile(dir string) (holdFile, error) {
-	info, err := os.Stat(filepath.Join(dir, HeldTicksFile))
+	info, err := os.Stat(filepath.Join(dir, HoldFile))
 	if err != nil {
 		return holdFile{Hold: holdOff}, nil //nolint:nilerr // most data folders have no such file
 	}
 
 	saved := holdFile{Restored: info.ModTime()}
-	if _, err := appstate.ReadRequired(dir, HeldTicksFile, &saved); err != nil {
+	if _, err := appstate.ReadRequired(dir, HoldFile, &saved); err != nil {
 		return holdFile{Restored: info.ModTime(), Hold: holdOn}, err
 	}
 	return saved, nil
@@ -54,7 +54,7 @@ func RecordRestore(dir string, t time.Time, hold bool) error {
 	if hold {
 		saved.Hold = holdOn
 	}
-	return appstate.WriteJSON(dir, HeldTicksFile, saved)
+	return appstate.WriteJSON(dir, HoldFile, saved)
 }
 
 // Hold keeps a second relay from calling devices by itself. It is active from a restore into
@@ -140,7 +140,7 @@ func (h *Hold) End() error {
 	}
 
 	ended := holdFile{Restored: h.saved.Restored, Hold: holdEnding}
-	if err := appstate.WriteJSON(h.dir, HeldTicksFile, ended); err != nil {
+	if err := appstate.WriteJSON(h.dir, HoldFile, ended); err != nil {
 		return err
 	}
 	h.saved = ended
@@ -163,7 +163,7 @@ func (h *Hold) note(state holdState) {
 	}
 
 	h.saved.Hold = state
-	if err := appstate.WriteJSON(h.dir, HeldTicksFile, h.saved); err != nil {
+	if err := appstate.WriteJSON(h.dir, HoldFile, h.saved); err != nil {
 		h.log.Warn("cannot save the state of the hold", "error", err)
 	}
 }

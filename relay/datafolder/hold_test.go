@@ -19,7 +19,7 @@ func TestHoldFile(t *testing.T) {
 	} {
 		dir := t.TempDir()
 		if c.file != "" {
-			write(t, dir, HeldTicksFile, c.file)
+			write(t, dir, HoldFile, c.file)
 		}
 
 		hold := LoadHold(dir, slog.New(slog.DiscardHandler))
