@@ -73,7 +73,7 @@ func (svc *Service) storageProblems(o admin.Overview, readErr error) (list probl
 	full := known.Has(problem.DiskFull, problem.BlobsOffline)
 	low := full || known.Has(problem.DiskLow)
 	wasLow := svc.diskWasLow.Swap(low)
-	wasFull := svc.diskFull.Swap(full)
+	wasFull := svc.diskWasFull.Swap(full)
 	if wasLow && !low || wasFull && !full {
 		svc.diskFreed.Store(time.Now().UnixNano())
 	}

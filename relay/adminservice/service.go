@@ -91,9 +91,9 @@ type Service struct {
 	uptime    *uptime
 	reported  *reportedProblems
 
-	diskWasLow atomic.Bool  // at the last overview
-	diskFull   atomic.Bool  // likewise
-	diskFreed  atomic.Int64 // when either ended, in Unix nanoseconds
+	diskWasLow  atomic.Bool  // the last overview found the storage full or nearly full
+	diskWasFull atomic.Bool  // the last overview found the disk full, or the blobs offline
+	diskFreed   atomic.Int64 // when an overview last saw either condition end, in Unix nanoseconds
 }
 
 var _ admin.Service = (*Service)(nil)

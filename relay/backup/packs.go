@@ -219,7 +219,8 @@ func (j *job) reusePack(ctx context.Context, s store.Stream, after archive.Posit
 			return err
 		}
 	}
-	j.advanceBlob(0) // or the next pause would be a multiple of the reread
+	// The throttle sleeps in proportion to the time worked. Restart it, so that these reads do not count.
+	j.advanceBlob(0)
 
 	sound := slices.IndexFunc(sealed[:], func(data []byte) bool { return data != nil })
 	if sound < 0 {

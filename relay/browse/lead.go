@@ -3,7 +3,8 @@ package browse
 import "cmp"
 
 const (
-	// maxKeptStart is the offset in bytes up to which a match leaves the start of its value in a row.
+	// maxKeptStart decides how a row of search results shows a long value. If the match ends within
+	// this many bytes, the row shows the value from its start. Otherwise the row omits the start.
 	maxKeptStart = 60
 
 	// minLeadLen is the number of characters that a field keeps if a search has many words.

@@ -55,7 +55,8 @@ func (l Launcher) Run(ctx context.Context, command *kong.Context) error {
 	return err
 }
 
-// follow makes l continue after a crash, unless c is none.
+// follow prepares a start after the window has crashed: the window stays hidden, and the relay keeps
+// the port that it had moved to. The zero crash stands for a normal start, and changes neither.
 func (l *Launcher) follow(c crash) {
 	l.crash = c
 	l.Minimized = l.Minimized || c.Cause != ""

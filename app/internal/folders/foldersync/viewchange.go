@@ -37,8 +37,9 @@ func (v *view) findSource(name string, c Condition) (local, []local, error) {
 	return l, files, err
 }
 
-// contents returns l and all paths within it, children first. It fails if one is hidden or lacking.
-// It leaves out a NAS's thumbnails, which follow their directory.
+// contents returns l and all paths within it, children first. It fails if l has a file that phones
+// do not see, or if another computer has a path there that this computer lacks. It leaves out a NAS's
+// thumbnails, which are moved or deleted with their directory.
 func (v *view) contents(l local) ([]local, error) {
 	if l.Path == "." {
 		return nil, fmt.Errorf("%w: it is the folder itself", ErrForbidden)
