@@ -29,7 +29,7 @@ func noteFolder(folder string) {
 // checkUnlocked precedes every command. It fails if the Hearth in the folder's run file accepts that
 // file's token, but does not hold the folder's lock. The file system may then not share locks, and
 // the command would be a second writer. The folder may also be a copy, so the command must not use
-// that Hearth either.
+// that Hearth either. TestEveryCommandOnCopy runs every command on a copy, so add a new one to its trials.
 func checkUnlocked(ctx context.Context, folder string) error {
 	if datafolder.Original(folder) != "" {
 		return nil

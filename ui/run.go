@@ -2,7 +2,7 @@
 // the interfaces of package admin.
 //
 // This package holds the entry point and the main window. Each screen has its own package
-// under internal.
+// under internal. Only viewport.show may show the main window, because it probes OpenGL first.
 package ui
 
 import (

@@ -1,5 +1,6 @@
 // Package bucket stores objects under a prefix of an S3-compatible bucket. A marker ties the
-// prefix to one data folder and one purpose, and every write checks it first.
+// prefix to one data folder, and to either backups or live blobs. Every upload and deletion checks
+// the marker first, and only a takeover changes the owner.
 package bucket
 
 import (

@@ -1,6 +1,6 @@
 // Package adminhttp exposes the relay's [admin.Owner] over HTTP. [Handler] serves it to the
 // owner as JSON under /admin, and [Client] uses it from another process, such as the
-// command line or a window.
+// command line or a window. Both must have the same [Revision], so no code has a fallback for another version.
 package adminhttp
 
 import (

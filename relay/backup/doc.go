@@ -65,4 +65,6 @@
 //     upload, and the bucket's server verifies the upload's checksums.
 //     The copies that it shares with earlier backups were read back when they were written.
 //   - A backup folder is accessed only under a watchdog (watch), because a network share can hang.
+//   - Code that reads a backup's entries needs a [PackSource]. Lost packs make the reader omit a stream,
+//     so the list of omitted streams is complete only at the end. An erasure must call [ForgetPacks].
 package backup

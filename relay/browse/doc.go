@@ -2,7 +2,8 @@
 //
 // The window and the commands iterate with a [Reader]. The relay answers each of the reader's
 // bounded scans with a [Collector]. An unlocked reader fetches every entry and matches in its
-// own process, so the relay learns neither the key nor the words.
+// own process, so the relay learns neither the key nor the words. A search or a chart checks
+// the hash chain only for the entries that it shows.
 //
 // # Terms
 //

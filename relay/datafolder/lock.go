@@ -1,4 +1,5 @@
 // Package datafolder locks a data folder, and keeps the small files that describe its state.
+// A database has one writer, whichever data folder leads to it. A run file counts only under the lock.
 package datafolder
 
 import (

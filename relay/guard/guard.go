@@ -1,6 +1,6 @@
 // Package guard provides HTTP admission control: Host, Origin and proxy checks,
 // connection limits, memory budgets and transfer deadlines. It runs before
-// authentication.
+// authentication. [Completion] wraps every server, so a handler must write its status or a body.
 package guard
 
 import (

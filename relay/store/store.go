@@ -1,4 +1,5 @@
-// Package store defines the operations, types and errors of a stream store.
+// Package store defines the operations, types and errors of a stream store. Verification, backup,
+// restore, repair and import all check the hash chain with its [ChainVerifier].
 package store
 
 import (

@@ -1,5 +1,6 @@
 // Package link serves another computer's relay on loopback. It adds the device's key to
-// each request and forwards it over TLS, pinned to the relay's identity.
+// each request and forwards it over TLS, pinned to the relay's identity. An administrator key has the
+// owner's rights only over that connection, and the link never uses it for the requests of apps.
 package link
 
 import (

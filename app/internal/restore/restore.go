@@ -1,4 +1,6 @@
-// Package restore finds, reads and restores backups for "hearth restore" and the window.
+// Package restore finds, reads and restores backups for "hearth restore" and the window. Both call [Run],
+// and show the same [computer.RestoreSummary.Consequences]. Reading a backup changes neither the backup
+// nor the relay's data, replaces no file, and only reports any damage to the relay.
 package restore
 
 import (

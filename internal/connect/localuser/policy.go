@@ -4,7 +4,7 @@
 // A lookup asks the operating system who owns the client's end of a TCP connection. Its result is
 // an ID as in package os/user: a decimal user ID on Linux and macOS, and a SID on Windows. On macOS
 // it finds only this process's account, so the superuser and listed accounts are refused there.
-// Other systems have no lookup, and admit every account.
+// Other systems have no lookup, and admit every account. Where a lookup exists, its failure refuses the client.
 package localuser
 
 import (

@@ -1,6 +1,6 @@
 // Package problem decides what the owner is told. [Catalog] declares each kind of problem,
 // [Facts.Problems] finds those of a relay, and [OfFolder] and [OfPhones] those of a computer.
-// The window, the commands, the log, the metrics and the channels only render the result.
+// The window, the commands, the log, the metrics and the channels only render the same [admin.Problem].
 //
 // Problems that only the relay can observe arrive in [admin.Overview.Problems]. The relay gets only
 // summaries of the problems of its computer's folders and phones. The window adds the refused

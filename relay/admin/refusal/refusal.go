@@ -1,5 +1,5 @@
 // Package refusal words the details of a refusal, so that the window and "hearth refusals" say the same.
-// The texts are untrusted.
+// The texts are untrusted. A remedy for a lost history says first that the device may have the only copy.
 package refusal
 
 import (

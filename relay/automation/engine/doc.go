@@ -38,8 +38,8 @@
 // set back, stream time leads it and keeps advancing; see package clock. The evaluator then
 // appends one rule_due, so that the store knows the lead.
 //
-// After a start or a sleep, [Engine.Resume] appends a rule_due that postpones near deadlines, so
-// grace periods are in the log too.
+// After a start or a sleep, [Engine.Resume] appends a rule_due before any other event is written.
+// That event postpones near deadlines, so grace periods are in the log too.
 //
 // At most 128 due scopes of a rule fire per envelope, because an envelope's results
 // commit atomically. The rest fire at the next envelopes, or at further rule_due events.

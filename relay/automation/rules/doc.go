@@ -84,4 +84,6 @@
 //
 // [Parse] reads a rule from JSON, [Drafts] converts YAML to JSON, and [Rule.MarshalJSON] writes
 // a rule with all defaults. A submitted rule also passes [Rule.Complete] and [Rule.CheckSpelling].
+// Parse also reads stored rules, so its defaults never change, and it refuses nothing that a release
+// has accepted. A new default belongs in Complete, and a new refusal in CheckSpelling.
 package rules

@@ -1,7 +1,7 @@
 // Package recovery reads and writes the recovery file, and wraps the keys of folders to it.
 //
 // The file is an age identity file, so the age tool can decrypt backups with it. Its comments
-// say where the backups are.
+// say where the backups are. The relay may encrypt to a new key only after the key's file is on disk.
 package recovery
 
 import (

@@ -1,4 +1,4 @@
-// Package fetches records how far each access key has fetched each stream, and whether it is refused.
+// Package fetches records how far each access key has fetched each stream, by its cursors, and whether it is refused.
 //
 // Reads, long polls and WebSockets are fetches. The reads of the owner and of Hearth's commands, a read
 // without data and a lookup of the stream's key are not, so a device that only writes gets no row.

@@ -50,7 +50,7 @@
 //
 // # The engine
 //
-// Each of these parts refers only to those below it.
+// Each of these parts refers only to those below it, except that the former rules use the index and the queue.
 //
 //   - Passes: [Folder.Sync] and [Folder.Run] (folder*.go) run a pass, which repeats rounds. Run learns
 //     of local changes from package folderwatch.
