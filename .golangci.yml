@@ -156,6 +156,8 @@ linters:
           msg: Use the panic-safe constructor in package widgets.
         - pattern: ^testing\.\w+\.Skip
           msg: Skip through package needtest, so that CI cannot lose the test.
+        - pattern: ^testing\.Short$
+          msg: Shorten through needtest.Short, so that CI also runs the test in full.
         - pattern: ^http\.([A-RT-Za-z]|S[^t]|St[^a])
           msg: Package protocol may use only HTTP status codes.
 
@@ -282,6 +284,9 @@ linters:
       - linters: [forbidigo]
         path: ^internal/(testutil/needtest|e2e/compat)/
         text: Skip through
+      - linters: [forbidigo]
+        path: ^internal/testutil/needtest/
+        text: Shorten through
       # Deferred closes are for read-only use.
       - linters: [errcheck]
         source: ^\s*defer .*\.Close\(\)

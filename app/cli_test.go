@@ -12,6 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"hearth/app/internal/terminal"
+	"hearth/internal/testutil/needtest"
 )
 
 func TestGrammarHasOnlyItsCommand(t *testing.T) {
@@ -43,14 +44,19 @@ func TestShortCommandSkipsWholeGrammar(t *testing.T) {
 func TestOwnGrammarParsesLikeWhole(t *testing.T) {
 	t.Setenv("HEARTH_DATA", t.TempDir())
 
+	endings := [][]string{nil, {"--help"}, {"--minimized"}, {"statsu"}, {"delete", "b", "c", "--json"}}
+	short := needtest.Short(t) // each line builds the whole grammar
+
 	var visit func(path []string, node *kong.Node)
 	visit = func(path []string, node *kong.Node) {
-		for _, child := range node.Children {
+		for i, child := range node.Children {
 			command := slices.Concat(path, []string{child.Name})
-			for _, rest := range [][]string{nil, {"--help"}, {"--minimized"}, {"statsu"}, {"delete", "b", "c", "--json"}} {
-				wantSameParse(t, slices.Concat(command, rest))
+			for j, rest := range endings {
+				if !needtest.Sampled() || j == i%len(endings) {
+					wantSameParse(t, slices.Concat(command, rest))
+				}
 			}
-			if !testing.Short() { // each line builds the whole grammar
+			if !short {
 				visit(command, child)
 			}
 		}

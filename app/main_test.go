@@ -22,6 +22,7 @@ import (
 	"hearth/app/internal/server"
 	"hearth/internal/base/testhook"
 	"hearth/internal/testutil/fasttest"
+	"hearth/internal/testutil/needtest"
 	"hearth/relay/admin"
 )
 
@@ -74,11 +75,16 @@ func TestMain(m *testing.M) {
 // buildBinary builds the headless binary on first use. It passes -trimpath and inherits
 // the cgo setting, so that it shares the build cache with the tests.
 var buildBinary = sync.OnceValues(func() ([]byte, error) {
-	return exec.Command("go", "build", "-trimpath", "-tags", "headless", "-buildvcs=false",
+	var overlay string
+	if needtest.Sampled() {
+		overlay = "app/testdata/cheapkeys/overlay.json"
+	}
+
+	return exec.Command("go", "build", "-C", "..", "-trimpath", "-tags", "headless", "-buildvcs=false", "-overlay", overlay,
 		"-ldflags", "-s -X hearth/internal/base/testhook.NoVerify=true -X hearth/internal/base/version.Current=v1.2.3 -X main.commit=0123abc -X main.date=2026-01-02T03:04:05Z"+
 			" -X hearth/internal/base/testhook.DiskMarker="+testhook.DiskMarker+
 			" -X hearth/internal/base/testhook.LateBackups=true -X hearth/app/internal/config.serviceFolder=system-service",
-		"-o", filepath.Join(binDir, binName), ".").CombinedOutput()
+		"-o", filepath.Join(binDir, binName), "./app").CombinedOutput()
 })
 
 // headlessBinary returns the path of the headless binary, building it if necessary.

@@ -6,11 +6,13 @@ import (
 	"testing"
 
 	"hearth/app/internal/apptest"
+	"hearth/internal/testutil/needtest"
 )
 
 // A newcomer without a display follows the README. Getting started has a command for each step in the window.
 func TestReadmeWithoutDisplay(t *testing.T) {
 	t.Parallel()
+	needtest.Disk(t) // or the stick would be on the system's disk
 	homeNet, guestNet := apptest.NewNamespaces(t)
 	home := apptest.NewComputer(t, headlessBinary(t), homeNet)
 	guest := apptest.NewComputer(t, headlessBinary(t), guestNet)

@@ -71,7 +71,7 @@ func TestScripts(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if testing.Short() { // the full set starts several hundred processes
+	if needtest.Short(t) { // the full set starts several hundred processes
 		smoke := []string{"jsonempty.txtar", "jsonfilled.txtar", "reconnect.txtar", "serve.txtar"}
 		scripts = slices.DeleteFunc(scripts, func(path string) bool { return !slices.Contains(smoke, filepath.Base(path)) })
 	}

@@ -40,13 +40,14 @@ func TestClockJumps(t *testing.T) {
 		{"pairing codes", (*clockTest).pairingCodes},
 		{"certificates", (*clockTest).leafCertificates},
 	}
-	for _, use := range uses {
-		for _, by := range []time.Duration{2 * time.Hour, -2 * time.Hour, year, -year} {
-			for _, c := range []clockTest{{}, {restart: true}, {corrected: true}, {corrected: true, restart: true}} {
+	for i, use := range uses {
+		for j, by := range []time.Duration{2 * time.Hour, -2 * time.Hour, year, -year} {
+			for k, c := range []clockTest{{}, {restart: true}, {corrected: true}, {corrected: true, restart: true}} {
+				if needtest.Sampled() && (i+j)%4 != k { // each use still meets each jump and each ending
+					continue
+				}
+
 				t.Run(fmt.Sprintf("%s/%+.0fh,corrected=%t,restart=%t", use.name, by.Hours(), c.corrected, c.restart), func(t *testing.T) {
-					if by != year || !c.corrected {
-						needtest.Long(t, "each case opens a relay")
-					}
 					withClock(t, func(opened *clockTest) {
 						opened.by = by
 						opened.corrected = c.corrected

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"hearth/internal/testutil/needtest"
 	"hearth/relay/admin"
 	"hearth/relay/admin/jobs"
 )
@@ -62,7 +63,11 @@ func TestJobSendsOneMessageForEachChange(t *testing.T) {
 		{"", `{"status":"` + strings.Repeat("fail ", 100_000) + `"}`},
 	}
 
-	for seed := range uint64(3) {
+	seeds := uint64(3)
+	if needtest.Sampled() {
+		seeds = 1
+	}
+	for seed := range seeds {
 		withPhone(t, func(c *clockTest, p *phone) {
 			hook, err := jobs.Add(c.t.Context(), c.service, jobs.Spec{Name: "borg", Limit: limit, Channel: "phone"})
 			c.must(err)

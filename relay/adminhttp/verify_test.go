@@ -7,6 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"hearth/internal/testutil/needtest"
 	"hearth/relay/admin"
 	"hearth/relay/adminhttp"
 )
@@ -84,7 +85,7 @@ func TestVerifyBackToBack(t *testing.T) {
 		return admin.Verification{}, ctx.Err()
 	}})
 	rounds := 500
-	if testing.Short() {
+	if needtest.Short(t) {
 		rounds = 50
 	}
 	for range rounds {

@@ -28,7 +28,7 @@ func TestMain(m *testing.M) {
 		panic(err)
 	}
 	flag.Parse()
-	if checks := flag.Lookup("rapid.checks").Value; testing.Short() && checks.String() == rapidChecks {
+	if checks := flag.Lookup("rapid.checks").Value; testing.Short() && checks.String() == rapidChecks { //nolint:forbidigo // rapid logs its checks
 		if err := checks.Set("5"); err != nil {
 			panic(err)
 		}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"hearth/internal/testutil/needtest"
 	"hearth/internal/testutil/waittest"
 	"hearth/relay/protocol"
 )
@@ -92,7 +93,7 @@ func (r *relay) startWait(t *testing.T, query string) *conn {
 func TestManyWaiters(t *testing.T) {
 	r := start(t)
 	each := 1000
-	if testing.Short() {
+	if needtest.Short(t) {
 		each = 100
 	}
 	var moved, idle []*conn

@@ -36,7 +36,28 @@ func Long(t testing.TB, reason string) {
 	}
 }
 
-// NoRace skips the test under the race detector, for the given reason. "make test-long" runs it.
+// Short reports whether the test must do less, because of -short. It logs that, so that
+// scripts/internal/testrecord leaves the test in the long run.
+func Short(t testing.TB) bool {
+	t.Helper()
+	if testing.Short() {
+		t.Log("shortened with -short")
+	}
+	return testing.Short()
+}
+
+// Disk is for a test that depends on how a disk differs from memory, such as in its reuse of inodes.
+// CI then runs the test on a disk too. Call it before anything that can skip the test.
+func Disk(t testing.TB) {
+	t.Helper()
+	t.Log("this test is about the disk")
+}
+
+// Sampled reports whether a random or exhaustive test may run only a fixed sample of its cases.
+// CI asks for that, and "make release-check" runs all cases.
+func Sampled() bool { return os.Getenv("HEARTH_TEST_SAMPLE") != "" }
+
+// NoRace skips the test under the race detector, for the given reason. The other runs include it.
 func NoRace(t testing.TB, reason string) {
 	t.Helper()
 	if raceEnabled {

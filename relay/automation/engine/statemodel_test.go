@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"hearth/internal/testutil/needtest"
 	"hearth/relay/automation"
 )
 
@@ -230,7 +231,7 @@ func (s *stateTrial) pause(fromNow bool) {
 // A state rule fires like a plain model through batches, kills, sleep, edits, rebuilds and pauses.
 func TestStateAgreesWithModel(t *testing.T) {
 	seeds := uint64(30)
-	if testing.Short() {
+	if needtest.Short(t) {
 		seeds = 4
 	}
 	for seed := range seeds {

@@ -14,6 +14,7 @@ import (
 	"sync"
 	"testing"
 
+	"hearth/internal/testutil/needtest"
 	"hearth/relay/protocol"
 	"hearth/relay/relaytest"
 )
@@ -88,7 +89,7 @@ func (o *blobOracle) check(t *testing.T, c *http.Client, base string, final bool
 	}
 	if final {
 		t.Logf("%d blobs sent, %d stored", len(o.sent), len(listed))
-		if len(listed) == 0 && !testing.Short() {
+		if len(listed) == 0 && !needtest.Short(t) {
 			t.Error("no blob was stored")
 		}
 	}

@@ -18,6 +18,7 @@ import (
 	"github.com/fxamacker/cbor/v2"
 
 	"hearth/internal/base/wake"
+	"hearth/internal/testutil/needtest"
 	"hearth/relay/protocol"
 	"hearth/relay/relaytest"
 )
@@ -149,7 +150,7 @@ func (o *oracle) check(t *testing.T, c *http.Client, base string) {
 func killCount(t *testing.T) int {
 	text, given := os.LookupEnv(envKills)
 	if !given {
-		if testing.Short() {
+		if needtest.Short(t) {
 			return 3
 		}
 		return defaultKills

@@ -61,6 +61,11 @@ func TestRepairEachPage(t *testing.T) {
 	flips, err := strconv.Atoi(os.Getenv(envPageFlips))
 	all := err == nil
 
+	share := sampleShare
+	if needtest.Sampled() {
+		share *= 3
+	}
+
 	var mu sync.Mutex
 	counts := make(map[string]int)
 	for _, late := range []bool{false, true} {
@@ -68,7 +73,7 @@ func TestRepairEachPage(t *testing.T) {
 			s := newPageSweep(t, newHistory(t, late))
 			random := rand.New(rand.NewPCG(1, 1))
 			for _, d := range s.cases(max(flips, 1)) {
-				if drawn := random.IntN(sampleShare) == 0; !all && !drawn && !d.sampled {
+				if drawn := random.IntN(share) == 0; !all && !drawn && !d.sampled {
 					continue
 				}
 

@@ -134,7 +134,7 @@ func TestLostPackLeavesOutItsStream(t *testing.T) {
 // A pack is the same from the first head that fills it, so later backups can share it.
 func TestPacksDoNotDependOnTheHead(t *testing.T) {
 	sizes := []int{100_000}
-	if !testing.Short() {
+	if !needtest.Short(t) {
 		sizes = append(sizes, 0, archive.PackSize)
 	}
 

@@ -18,7 +18,7 @@ import (
 func TestMain(m *testing.M) {
 	flag.Parse()
 	checks := "40"
-	if testing.Short() {
+	if testing.Short() { //nolint:forbidigo // rapid logs its checks
 		checks = "5"
 	}
 	flag.Visit(func(f *flag.Flag) {

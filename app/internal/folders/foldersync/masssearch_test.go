@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"hearth/internal/testutil/alloctest"
+	"hearth/internal/testutil/needtest"
 )
 
 // growingLog appends entries to an index.
@@ -113,6 +114,7 @@ func describeBursts(bursts []*burst) (lines []string) {
 }
 
 func TestMassSearchMatchesWholeLog(t *testing.T) {
+	needtest.NoRace(t, "heavy work in one goroutine")
 	t.Parallel()
 	l := newGrowingLog(t)
 	continued := 0 // searches that have kept their digest

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"hearth/internal/testutil/needtest"
 )
 
 // In each case both computers start with base and change it offline. Then a syncs first.
@@ -60,7 +62,7 @@ func testMerge(t *testing.T, w *world) {
 				a.apply(in(c.a))
 				b.apply(in(c.b))
 				syncAll(a)
-				killed = !testing.Short() && b.killAt(n)
+				killed = !needtest.Short(t) && b.killAt(n)
 				syncAll(b, a)
 				wantFiles(in(c.want), a, b)
 				dismiss(a, b)

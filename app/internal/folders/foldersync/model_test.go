@@ -24,7 +24,7 @@ import (
 var (
 	seeds         = flag.Uint64("seeds", 1, "number of seeds for TestModel")
 	firstSeed     = flag.Uint64("first-seed", 0, "the first of these seeds")
-	runOperations = flag.Int("operations", 1000, "operations in each run of TestModel, unless the tests are short")
+	runOperations = flag.Int("operations", 1000, "operations in each run of TestModel, unless the tests are short or sampled")
 )
 
 // faults selects what a model does besides edits, kills, races and lost responses.
@@ -42,10 +42,7 @@ type faults struct {
 // computers have different umasks, and modes must obey the laws of rights.go.
 func TestModel(t *testing.T) {
 	t.Parallel()
-	operations := *runOperations
-	if testing.Short() {
-		operations = 200
-	}
+	operations := modelOperations(t)
 	for seed := *firstSeed; seed < *firstSeed+*seeds; seed++ {
 		for _, f := range []faults{
 			{format: 1},
@@ -96,6 +93,19 @@ func TestModel(t *testing.T) {
 			})
 		}
 	}
+}
+
+// modelOperations returns the length of a run. Its cost grows with the square of the length.
+func modelOperations(t *testing.T) int {
+	switch short := needtest.Short(t); {
+	case short && needtest.Sampled(): // with the race detector
+		return 100
+	case short:
+		return 200
+	case needtest.Sampled():
+		return 300
+	}
+	return *runOperations
 }
 
 type model struct {

@@ -29,6 +29,7 @@ func setUmask(t *testing.T, dir string, mask fs.FileMode) {
 }
 
 func (w *world) withUmask(name string, mask fs.FileMode) *machine {
+	needtest.Disk(w.t) // a new file can get the inode of a deleted one
 	c := w.computer(name)
 	setUmask(w.t, c.o.Dir, mask)
 	return c
@@ -45,7 +46,7 @@ func (c *machine) mode(name string) fs.FileMode {
 func TestModelModes(t *testing.T) {
 	t.Parallel()
 	operations := 150
-	if testing.Short() {
+	if needtest.Short(t) {
 		operations = 40
 	}
 

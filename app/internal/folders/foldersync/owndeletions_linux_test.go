@@ -50,7 +50,7 @@ func TestSlowMoveLosesNothing(t *testing.T) {
 	const paths = 8
 
 	for first := range paths + 1 {
-		if first != 3 && first != paths && testing.Short() {
+		if first != 3 && first != paths && needtest.Short(t) {
 			continue
 		}
 

@@ -98,6 +98,7 @@ func TestChmodAndRenameIsNoCopy(t *testing.T) {
 }
 
 func needBirthTime(c *machine) {
+	needtest.Disk(c.t) // a new directory can get the inode of a deleted one
 	if c.fingerprint.born == 0 {
 		needtest.Missing(c.t, "needs a file system with birth times")
 	}

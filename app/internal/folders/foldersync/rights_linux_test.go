@@ -81,6 +81,7 @@ func TestSaveThroughPrivateFile(t *testing.T) {
 
 func TestReplacedFileClosesNoCopy(t *testing.T) {
 	t.Parallel()
+	needtest.Disk(t) // a new file can get the inode of a deleted one
 	w, a, b := pair(t, files{"f": "0", "reused": "0", "conflict": "0", "private": "0"})
 	a.saveWithMode("f", "1", 0o640)
 	a.saveWithMode("conflict", "a", 0o640)
