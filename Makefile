@@ -65,21 +65,22 @@ demo: build manual ## Open the window on a week of a generated house, a folder, 
 	@go build -o .cache/bin/ ./scripts/internal/demo
 	@.cache/bin/demo bin/hearth
 
-# The program under test differs from bin/hearth in one switch, which lets a folder in memory act as a second disk.
+# In the program under test, a folder in memory can act as a second disk. For sampled tests it also derives cheaper keys.
 TESTED := .cache/tested/hearth
 export TEST_LDFLAGS := -X hearth/internal/base/testhook.DiskMarker=.hearth-test-disk
 build: PROGRAM := bin/hearth
 build-tested: PROGRAM := $(TESTED)
 build-tested: LDFLAGS += $(TEST_LDFLAGS)
+build-tested: OVERLAY = $(if $(HEARTH_TEST_SAMPLE),-overlay app/testdata/cheapkeys/overlay.json)
 
 build: ## Build bin/hearth; DEBUG=1 keeps the debug info
 build build-tested:
 	@[[ -e bin/hearth || -e $(TESTED) ]] || echo "The first build takes a few minutes."
 ifeq ($(EDITION),headless)
-	$(BUILD_HEADLESS) -o $(PROGRAM) ./app
+	$(BUILD_HEADLESS) $(OVERLAY) -o $(PROGRAM) ./app
 else
 	@scripts/build-deps.sh
-	GOGC=$${GOGC:-400} go build -ldflags '$(LDFLAGS)' -tags $(WINDOW_TAGS) -o $(PROGRAM) ./app
+	GOGC=$${GOGC:-400} go build -ldflags '$(LDFLAGS)' -tags $(WINDOW_TAGS) $(OVERLAY) -o $(PROGRAM) ./app
 endif
 
 manual: ## Render the manual into bin/manual
@@ -147,10 +148,10 @@ packages-except = $(filter-out $1,$(patsubst hearth/%,./%,$(TESTED_PACKAGES)))
 TESTED_PACKAGES = $(shell go list -e -buildvcs=false -tags $(TEST_TAGS) -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' ./...)
 unexport PKG # or a make that a test starts would list the packages for each command
 
-# A file system in memory, if it has 4 GB free and may run programs. The quick tests create
-# and sync many small files, and make test-long repeats them on the disk.
+# A file system in memory, if it has 4 GB free and may run programs. Tests create and sync
+# many small files, and make test-long repeats them all on the disk.
 MEMORY_TMP = $(shell grep -s ' /dev/shm ' /proc/mounts | grep -qv noexec && df -Pk /dev/shm | awk 'NR == 2 && $$4 > 4e6 { print $$6 }')
-test test-macos test-race: export TMPDIR ?= $(or $(MEMORY_TMP),/tmp)
+test test-rest test-macos test-race: export TMPDIR ?= $(or $(MEMORY_TMP),/tmp)
 
 # Property tests draw the same cases in every run. RAPID_SEED=0 draws new ones.
 export RAPID_SEED ?= 1
@@ -159,10 +160,10 @@ export RAPID_SEED ?= 1
 export GORACE ?= atexit_sleep_ms=0
 
 # Fewer garbage collections save a tenth of the time to compile, link and test.
-test test-race lint compat compat-quick: export GOGC ?= 400
+test test-rest test-race lint compat compat-quick: export GOGC ?= 400
 
 # These targets provide the programs that tests need, and ask for the tests that need root; see needtest.
-FULL := test-long test-race-all test-readme test-desktop
+FULL := test-long test-rest test-discovery test-race-all test-readme test-desktop
 $(FULL): build-tested test-deps
 $(FULL) test/% compat compat-quick: export HEARTH_TEST_ALL := 1
 $(FULL) test/%: export HEARTH_BIN := $(CURDIR)/$(TESTED)
@@ -175,7 +176,7 @@ test-deps:
 	@scripts/test-deps.sh .cache/servers .cache/python
 
 test: ## Run the quick tests, or those of PKG=./ui/...; needs only Go
-	@$(GO_TEST) -short $(PARALLEL) $(HALF_CPUS) $(PKG)
+	@set -o pipefail; $(GO_TEST) -short $(PARALLEL) $(HALF_CPUS) $(PKG) $(if $(RECORD),-json | go run ./scripts/internal/testrecord $(RECORD))
 	@echo
 	@echo "The quick tests passed. make test-all adds the long tests, the race detector, JavaScript,"
 	@echo "browsers, real windows, mDNS between namespaces and failing disks. It needs root and Debian packages."
@@ -201,11 +202,26 @@ typecheck-macos: ## The same for macOS, with its window and all packages of make
 	go run ./scripts/internal/typecheck darwin -tags headless ./app
 	go run ./scripts/internal/typecheck -cgo darwin -tags migrated_fynedo ./app
 
-# The tests of discovery and of windows depend on multicast, a window manager or OCR, which cannot be
-# made exact. So they run while no other package does, and a failed test runs once more.
-test-long: ## Run all Go tests except those of real windows; installs Debian packages, and needs root
+test-long: ## Run all Go tests except those of real windows, in full and on the disk; installs Debian packages, and needs root
 	$(GO_TEST) $(ISOLATE) -count 1 $(PARALLEL) $(call packages-except,$(WINDOW) $(FOLDERSYNC) ./discovery)
 	$(GO_TEST) $(ISOLATE) -count 1 $(FOLDERSYNC)
+	$(MAKE) --no-print-directory test-discovery
+
+# With RECORD=FOLDER, make test records the tests that it has run in full, and test-rest leaves out only those.
+# The record loses the folders in ON_DISK, so that all their tests run again on the disk.
+# The slowest packages start first, so that no CPU is idle at the end.
+ON_DISK := relay/store relay/datafolder relay/relaytest/faulttest internal/base/durable internal/data/diskspace app/internal/folders/folderwatch
+SLOWEST := ./app $(MISHAPS) ./relay/relaytest/faulttest $(FOLDERSYNC) ./relay ./relay/backup
+COMPLETE = $(filter-out $(foreach dir,$(ON_DISK),./$(dir) ./$(dir)/%),$(patsubst $(RECORD)/hearth/%/complete,./%,$(shell find $(RECORD) -type f -name complete)))
+test-rest test-race: export HEARTH_TEST_SAMPLE := 1
+test-rest: # what make test RECORD=FOLDER has skipped or shortened, except the tests of discovery and real windows
+	cd $(or $(RECORD),$(error RECORD must name the record of make test))/hearth && rm -rf $(ON_DISK)
+	$(GO_TEST) -exec "'$(CURDIR)/scripts/test-rest.sh' '$(abspath $(RECORD))'" -count 1 $(PARALLEL) \
+		$(SLOWEST) $(call packages-except,$(SLOWEST) $(COMPLETE) $(WINDOW) ./discovery)
+
+# The tests of discovery and of windows depend on multicast, a window manager or OCR, which cannot be
+# made exact. So they run beside no busy package, and a failed test runs once more.
+test-discovery: ## Run the tests of mDNS between namespaces; needs root
 	scripts/rerun.sh $(GO_TEST) $(ISOLATE) -count 1 ./discovery
 
 test-race: ## Run the quick tests of the concurrent packages with the race detector
@@ -245,7 +261,7 @@ compat-quick: ## The same with only the oldest and the newest release
 # Each step is a target of its own. As in CI, a missing tool or right fails a test instead of skipping it.
 release-check: export CI := true
 release-check: ## Run the checks that .ci/run leaves out; needs root
-	$(MAKE) -j 1 compat test-macos test-race-all test-browser test-desktop interop package-test test-arm test-windows folders-windows
+	$(MAKE) -j 1 compat test-long test-macos test-race-all test-browser test-desktop interop package-test test-arm test-windows folders-windows
 
 FUZZTIME ?= 20s
 fuzz: ## Fuzz each target, or those that FUZZ matches, for FUZZTIME
