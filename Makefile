@@ -69,6 +69,7 @@ demo: build manual ## Open the window on a week of a generated house, a folder, 
 TESTED := .cache/tested/hearth
 export TEST_LDFLAGS := -X hearth/internal/base/testhook.DiskMarker=.hearth-test-disk
 build: PROGRAM := bin/hearth
+build: OVERLAY :=
 build-tested: PROGRAM := $(TESTED)
 build-tested: LDFLAGS += $(TEST_LDFLAGS)
 build-tested: OVERLAY = $(if $(HEARTH_TEST_SAMPLE),-overlay app/testdata/cheapkeys/overlay.json)
@@ -118,7 +119,7 @@ GO_TEST := go test -vet=off -timeout 30m -tags $(TEST_TAGS) '-gcflags=hearth/ui/
 CPUS = $(shell getconf _NPROCESSORS_ONLN)
 PARALLEL = -p $(shell echo $$(($(CPUS) + 2))) -toolexec 'env GOMAXPROCS=1'
 
-# For the same reason, each package's quick tests get half of the CPUs. test-long and test-race use all.
+# For the same reason, each package's quick tests get half of the CPUs. The other targets use all.
 HALF_CPUS = -cpu $(shell echo $$((($(CPUS) + 1) / 2)))
 
 # Gives root's tests their own namespaces; the script says which.
@@ -152,6 +153,10 @@ unexport PKG # or a make that a test starts would list the packages for each com
 # many small files, and make test-long repeats them all on the disk.
 MEMORY_TMP = $(shell grep -s ' /dev/shm ' /proc/mounts | grep -qv noexec && df -Pk /dev/shm | awk 'NR == 2 && $$4 > 4e6 { print $$6 }')
 test test-rest test-macos test-race: export TMPDIR ?= $(or $(MEMORY_TMP),/tmp)
+
+# Some systems keep /tmp in memory too.
+DISK_TMP = $(if $(shell grep -s ' /tmp tmpfs ' /proc/mounts),/var/tmp,/tmp)
+test-long: export TMPDIR ?= $(DISK_TMP)
 
 # Property tests draw the same cases in every run. RAPID_SEED=0 draws new ones.
 export RAPID_SEED ?= 1
@@ -210,13 +215,14 @@ test-long: ## Run all Go tests except those of real windows, in full and on the 
 # With RECORD=FOLDER, make test records the tests that it has run in full, and test-rest leaves out only those.
 # The record loses the folders in ON_DISK, so that all their tests run again on the disk.
 # The slowest packages start first, so that no CPU is idle at the end.
+RECORD :=
 ON_DISK := relay/store relay/datafolder relay/relaytest/faulttest internal/base/durable internal/data/diskspace app/internal/folders/folderwatch
 SLOWEST := ./app $(MISHAPS) ./relay/relaytest/faulttest $(FOLDERSYNC) ./relay ./relay/backup
 COMPLETE = $(filter-out $(foreach dir,$(ON_DISK),./$(dir) ./$(dir)/%),$(patsubst $(RECORD)/hearth/%/complete,./%,$(shell find $(RECORD) -type f -name complete)))
 test-rest test-race: export HEARTH_TEST_SAMPLE := 1
-test-rest: # what make test RECORD=FOLDER has skipped or shortened, except the tests of discovery and real windows
+test-rest: ## With RECORD=FOLDER, run the Go tests that make test RECORD=FOLDER has skipped or shortened; needs root
 	cd $(or $(RECORD),$(error RECORD must name the record of make test))/hearth && rm -rf $(ON_DISK)
-	$(GO_TEST) -exec "'$(CURDIR)/scripts/test-rest.sh' '$(abspath $(RECORD))'" -count 1 $(PARALLEL) \
+	$(GO_TEST) -exec "'$(CURDIR)/scripts/test-rest.sh' '$(abspath $(RECORD))' $(DISK_TMP)" -count 1 $(PARALLEL) \
 		$(SLOWEST) $(call packages-except,$(SLOWEST) $(COMPLETE) $(WINDOW) ./discovery)
 
 # The tests of discovery and of windows depend on multicast, a window manager or OCR, which cannot be
@@ -260,7 +266,7 @@ compat-quick: ## The same with only the oldest and the newest release
 
 # Each step is a target of its own. As in CI, a missing tool or right fails a test instead of skipping it.
 release-check: export CI := true
-release-check: ## Run the checks that .ci/run leaves out; needs root
+release-check: ## Run the checks that .ci/run leaves out or samples; needs root
 	$(MAKE) -j 1 compat test-long test-macos test-race-all test-browser test-desktop interop package-test test-arm test-windows folders-windows
 
 FUZZTIME ?= 20s

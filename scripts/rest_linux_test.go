@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/fstest"
 
 	"hearth/internal/testutil/needtest"
 )
@@ -15,8 +16,13 @@ const restPackage = "scripts/testdata/rest"
 // runQuick runs "make test" on testdata/rest, and returns the folder of its record.
 func runQuick(t *testing.T, flags, demand string) (record, output string, err error) {
 	record = t.TempDir()
+	earlier := filepath.Join(record, "hearth", restPackage) // a record of an earlier run must not count
+	if err := os.CopyFS(earlier, fstest.MapFS{"complete": {}, "disk": {Data: []byte(".")}, "skip": {Data: []byte(".")}}); err != nil {
+		t.Fatal(err)
+	}
+
 	cmd := exec.Command("make", "-C", "..", "test", "PKG=-count=1 "+flags+" ./"+restPackage, "RECORD="+record)
-	cmd.Env = append(os.Environ(), "MAKEFLAGS=", "DEMAND="+demand, "RUNS="+filepath.Join(t.TempDir(), "runs"))
+	cmd.Env = append(os.Environ(), "MAKEFLAGS=", "HEARTH_TEST_MEMORY=", "DEMAND="+demand, "RUNS="+filepath.Join(t.TempDir(), "runs"))
 	out, err := cmd.CombinedOutput()
 	return record, string(out), err
 }
@@ -50,16 +56,17 @@ func TestRest(t *testing.T) {
 			}
 
 			memory := t.TempDir()
+			disk := t.TempDir()
 			runs := filepath.Join(t.TempDir(), "runs")
-			cmd := exec.Command("go", "test", "-vet=off", "-count=1", "-exec", "'"+script+"' '"+record+"'", "../"+restPackage)
-			cmd.Env = append(os.Environ(), "CI=", "TMPDIR="+memory, "RUNS="+runs)
+			cmd := exec.Command("go", "test", "-vet=off", "-count=1", "-exec", "'"+script+"' '"+record+"' '"+disk+"'", "../"+restPackage)
+			cmd.Env = append(os.Environ(), "CI=", "HEARTH_TEST_MEMORY=", "DEMAND="+strings.TrimSuffix(c.demand, "failure"), "TMPDIR="+memory, "RUNS="+runs)
 			if out, err := cmd.CombinedOutput(); err != nil {
 				t.Fatalf("the long run: %v\n%s", err, out)
 			}
 
 			var want string
 			for name := range strings.FieldsSeq(c.onDisk) {
-				want += name + " /tmp\n"
+				want += name + " " + disk + "\n"
 			}
 			for name := range strings.FieldsSeq(c.inMemory) {
 				want += name + " " + memory + "\n"

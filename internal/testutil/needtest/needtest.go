@@ -50,6 +50,9 @@ func Short(t testing.TB) bool {
 // CI then runs the test on a disk too. Call it before anything that can skip the test.
 func Disk(t testing.TB) {
 	t.Helper()
+	if os.Getenv("HEARTH_TEST_MEMORY") != "" {
+		t.Fatal("the quick run has not reached needtest.Disk; call it before anything that can skip the test")
+	}
 	t.Log("this test is about the disk")
 }
 

@@ -47,6 +47,15 @@ func TestOnlyTheFullSuiteInCIFails(t *testing.T) {
 	}
 }
 
+// The run in memory gets only the tests in which the quick run has seen no call of Disk.
+func TestDiskFailsInMemory(t *testing.T) {
+	t.Setenv("HEARTH_TEST_MEMORY", "1")
+
+	if got := outcomeOf(t, Disk); got != "fail" {
+		t.Errorf("got %s, want fail", got)
+	}
+}
+
 // A plain "go test" as root mounts nothing and creates no namespace.
 func TestRootNeedsTheFullSuite(t *testing.T) {
 	t.Setenv("CI", "true")

@@ -71,6 +71,9 @@ func record(dir string) error {
 			fmt.Print(e.Output)
 		case e.Action == "start":
 			runs[e.Package] = &run{tests: make(map[string]*test)}
+			for _, name := range []string{"disk", "skip", "complete"} {
+				_ = os.Remove(filepath.Join(dir, e.Package, name)) // of an earlier run, if there was one
+			}
 		case e.Test != "":
 			r.note(e)
 		case e.Action == "output":

@@ -14,6 +14,7 @@ import (
 	"hearth/app/internal/apptest"
 	"hearth/app/internal/folders/folderwatch"
 	"hearth/internal/base/wake"
+	"hearth/internal/testutil/needtest"
 )
 
 // copyDated copies a file or makes a directory, and keeps the date of a file.
@@ -65,6 +66,7 @@ func (c *machine) restoreInPlace(backup string) {
 }
 
 func TestRestoreInPlaceRevertsNothing(t *testing.T) {
+	needtest.Disk(t)
 	inBothFormats(t, func(t *testing.T, w *world) {
 		a, b := w.pair(files{"sent": "0", "received": "0", "same": "0"})
 		backup := a.backUp()
@@ -88,6 +90,7 @@ func TestRestoreInPlaceRevertsNothing(t *testing.T) {
 }
 
 func TestEachKindOfChangeDatesTheMarker(t *testing.T) {
+	needtest.Disk(t)
 	t.Parallel()
 	_, a, b := pair(t, files{"f": "0"})
 	for _, change := range []struct{ a, b files }{
@@ -110,6 +113,7 @@ func TestEachKindOfChangeDatesTheMarker(t *testing.T) {
 
 // rsync skips a marker whose date differs from the backup's by a fraction of a second.
 func TestMarkerGetsASecondOfItsOwn(t *testing.T) {
+	needtest.Disk(t)
 	t.Parallel()
 	needLinux(t)
 	for name, finish := range map[string]func(*machine){
@@ -144,6 +148,7 @@ func TestMarkerGetsASecondOfItsOwn(t *testing.T) {
 }
 
 func TestEditOnAStickKeepsItsName(t *testing.T) {
+	needtest.Disk(t)
 	t.Parallel()
 	_, a, b := pair(t, files{"edited": "0", "both": "0", "unsynced": "0"})
 	a.apply(files{"unsynced": "draft"})
@@ -163,6 +168,7 @@ func TestEditOnAStickKeepsItsName(t *testing.T) {
 
 // The old content is in no log, and has a later date than the version that has replaced it.
 func TestRestoreInPlaceAfterAWipedRelay(t *testing.T) {
+	needtest.Disk(t)
 	t.Parallel()
 	w, a, b := pair(t, files{"f": "0"})
 	backup := a.backUp()
@@ -178,6 +184,7 @@ func TestRestoreInPlaceAfterAWipedRelay(t *testing.T) {
 }
 
 func TestRestoreInPlaceKeepsANewLocalRule(t *testing.T) {
+	needtest.Disk(t)
 	t.Parallel()
 	_, a, b := pair(t, files{localIgnoreName: "*.log\n"})
 	backup := a.backUp()
@@ -202,6 +209,7 @@ func TestNewerMarkerIsNoRestore(t *testing.T) {
 }
 
 func TestRestoreDuringARoundSendsNothingOld(t *testing.T) {
+	needtest.Disk(t)
 	t.Parallel()
 	for point := 1; ; point++ {
 		_, a, b := pair(t, files{"f": "0"})
@@ -220,6 +228,7 @@ func TestRestoreDuringARoundSendsNothingOld(t *testing.T) {
 }
 
 func TestRestoreFromBeforeAMoveToANewPassphrase(t *testing.T) {
+	needtest.Disk(t)
 	t.Parallel()
 	a := newWorld(t).computer("a")
 	a.apply(files{"f": "0"})
@@ -239,6 +248,7 @@ func TestRestoreFromBeforeAMoveToANewPassphrase(t *testing.T) {
 }
 
 func TestRoundedDatesAreNoRestore(t *testing.T) {
+	needtest.Disk(t)
 	t.Parallel()
 	_, a, b := pair(t, files{"deleted": "0"})
 	a.o.dateUnit = 0
@@ -299,6 +309,7 @@ func TestWaitForASlowRestore(t *testing.T) {
 }
 
 func TestOwnDateCausesNoScan(t *testing.T) {
+	needtest.Disk(t)
 	t.Parallel()
 	needLinux(t)
 	_, a, _ := pair(t, files{"f": "0"})
@@ -318,6 +329,7 @@ func TestOwnDateCausesNoScan(t *testing.T) {
 }
 
 func TestRunningSyncNoticesRestore(t *testing.T) {
+	needtest.Disk(t)
 	t.Parallel()
 	needLinux(t)
 	_, a, b := pair(t, files{"f": "0"})

@@ -8,6 +8,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"hearth/internal/testutil/needtest"
 )
 
 // lift ends the rules of an ignore file as the notice advises, and then deletes the file.
@@ -111,6 +113,7 @@ func TestForgetLeavesKeptRulesInTheFolder(t *testing.T) {
 }
 
 func TestOldCopyLiftsNoRule(t *testing.T) {
+	needtest.Disk(t)
 	t.Parallel()
 	for _, forget := range []bool{false, true} {
 		_, a, b := pair(t, files{localIgnoreName: "*.log\n"})

@@ -261,6 +261,7 @@ func TestSlowMoveBesideRefusingRelay(t *testing.T) {
 }
 
 func TestSlowMoveIsKilled(t *testing.T) {
+	needtest.Disk(t)
 	needtest.Long(t, "starts a relay for each step")
 	t.Parallel()
 	all := files{"d/1": "1", "d/empty": "", "twin": "1"}
