@@ -226,7 +226,7 @@ test-rest: ## With RECORD=FOLDER, run the Go tests that make test RECORD=FOLDER 
 		$(SLOWEST) $(call packages-except,$(SLOWEST) $(COMPLETE) $(WINDOW) ./discovery)
 
 # The tests of discovery and of windows depend on multicast, a window manager or OCR, which cannot be
-# made exact. So they run beside no busy package, and a failed test runs once more.
+# made exact. So they never run beside the other Go packages, and a failed test runs once more.
 test-discovery: ## Run the tests of mDNS between namespaces; needs root
 	scripts/rerun.sh $(GO_TEST) $(ISOLATE) -count 1 ./discovery
 

@@ -82,6 +82,7 @@ func TestScripts(t *testing.T) {
 			env.Setenv("XDG_DATA_HOME", filepath.Join(env.WorkDir, "share"))
 			env.Setenv("NO_PROXY", "*")
 			env.Setenv("HEARTH_KEYRING", "off")
+			env.Setenv("GOGC", "800") // most commands then end before their first collection
 			examples, err := filepath.Abs(filepath.Join("..", "docs", "examples"))
 			if err != nil {
 				return err

@@ -194,7 +194,10 @@ func TestOffsiteRetentionLock(t *testing.T) {
 	needtest.Long(t, "makes a year of backups")
 	t.Parallel()
 	const lockDays = 30
-	const days = 365
+	days := 365
+	if needtest.Sampled() {
+		days = 3 * lockDays
+	}
 
 	s := newSite(t, newProvider(t), 7)
 	s.locked(func() { s.lockDays = lockDays })

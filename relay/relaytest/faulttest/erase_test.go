@@ -140,7 +140,12 @@ func TestKilledAtEachStepOfErase(t *testing.T) {
 				calls = append(calls, "unlinkat")
 			}
 			for _, call := range calls {
-				for n, killed := 1, true; killed; n++ {
+				step := 1
+				if call == "unlinkat" && needtest.Sampled() {
+					step = 3
+				}
+
+				for n, killed := 1, true; killed; n += step {
 					root := t.TempDir()
 					dir := filepath.Join(root, "data")
 					noError(t, os.CopyFS(dir, os.DirFS(template)))
