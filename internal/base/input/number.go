@@ -25,3 +25,13 @@ func PlainNumber(text string) (number string, ok bool) {
 func isDigits(text string) bool {
 	return text != "" && !strings.ContainsFunc(text, func(r rune) bool { return r < '0' || r > '9' })
 }
+
+// phoneDigits is the length of the shortest international phone number.
+const phoneDigits = 7
+
+// IsPhoneNumber reports whether text is a plus sign and a whole number of seven or more digits.
+// Such text is no reading, whereas "+3.5" and "+21" are.
+func IsPhoneNumber(text string) bool {
+	digits, hasPlus := strings.CutPrefix(text, "+")
+	return hasPlus && len(digits) >= phoneDigits && isDigits(digits)
+}

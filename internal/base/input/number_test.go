@@ -12,3 +12,14 @@ func TestPlainNumber(t *testing.T) {
 		}
 	}
 }
+
+func TestIsPhoneNumber(t *testing.T) {
+	for text, want := range map[string]bool{
+		"+4915112345678": true, "+1234567": true,
+		"+123456": false, "+3.5": false, "+1234567.5": false, "1234567": false, "-1234567": false, "+": false, "": false,
+	} {
+		if got := IsPhoneNumber(text); got != want {
+			t.Errorf("IsPhoneNumber(%q) = %v, want %v", text, got, want)
+		}
+	}
+}
