@@ -33,6 +33,8 @@ type Digest struct {
 	types          []typeCount // in the order of their newest events
 	resultBytes    int         // the most that grouping by type adds to a reduction
 	oldest, newest time.Time
+
+	table []byte // compressed; nil if the block has none
 }
 
 // numberRange covers the numbers in all fields whose folded paths have one last name.
@@ -54,7 +56,7 @@ func (d *Digest) Size() int {
 		return 0
 	}
 
-	size := heapSize(sizeOf[Digest]()) + cap(d.ranges)*sizeOf[numberRange]() + cap(d.types)*sizeOf[typeCount]()
+	size := heapSize(sizeOf[Digest]()) + cap(d.table) + cap(d.ranges)*sizeOf[numberRange]() + cap(d.types)*sizeOf[typeCount]()
 	for _, r := range d.ranges {
 		size += heapSize(len(r.name)) + heapSize(len(r.low.digits)) + heapSize(len(r.high.digits))
 	}
