@@ -9,6 +9,9 @@ import (
 	"hearth/internal/base/escape"
 )
 
+// nullWord is the value of a term that finds null, and so also NaN.
+var nullWord = []byte("null")
+
 // condition evaluates a term. It is not safe for concurrent use.
 type condition struct {
 	term
@@ -235,6 +238,8 @@ func (c *condition) accepts(f field) (accepted, sameKind bool) {
 		return false, true
 	case f.empty != "":
 		return f.empty == c.emptyValue, true
+	case f.null && c.values.equals(nullWord):
+		return true, true
 	default:
 		return c.normalizer.test(f.value, c.values.equals), true
 	}

@@ -5,6 +5,8 @@ import (
 	"cmp"
 	"fmt"
 	"strconv"
+
+	"hearth/internal/base/input"
 )
 
 // decimal is an exact number: sign × 0.digits × 10^exponent. A float64 would confuse IDs and
@@ -19,6 +21,10 @@ type decimal struct {
 // aliases text.
 func parseDecimal(text []byte) (d decimal, ok bool) {
 	text, negative := bytes.CutPrefix(bytes.TrimSpace(text), []byte("-"))
+	if !negative && bytes.HasPrefix(text, []byte("+")) && !input.IsPhoneNumber(string(text)) {
+		text = text[1:]
+	}
+
 	point := countDigits(text)
 	end := point
 	if end < len(text) && text[end] == '.' {

@@ -11,7 +11,7 @@ import (
 )
 
 func TestDecimalAgreesWithRat(t *testing.T) {
-	numbers := rapid.StringMatching(`-?[019]{0,3}(\.[019]{0,3})?([eE][+-]?[012])?`)
+	numbers := rapid.StringMatching(`[+-]?[019]{0,3}(\.[019]{0,3})?([eE][+-]?[012])?`)
 	rapid.Check(t, func(t *rapid.T) {
 		texts := rapid.SliceOfN(numbers, 10, 10).Draw(t, "numbers")
 		for _, a := range texts {
@@ -36,6 +36,7 @@ func TestDecimalAgreesWithRat(t *testing.T) {
 func FuzzDecimal(f *testing.F) {
 	f.Add("21.50", " 2.15e1\n")
 	f.Add("-.001E+3", "-01.")
+	f.Add("+3.5", "+4915112345678")
 	f.Add("9007199254740993", "9007199254740992")
 	longExponent := regexp.MustCompile(`[eE][+-]?\d{4}`) // math/big would expand it
 

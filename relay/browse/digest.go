@@ -175,6 +175,9 @@ func (b *DigestBuilder) addEntry(r *store.Record) {
 func (b *DigestBuilder) addField(f field) (more bool) {
 	b.addText(f.path[f.shared:])
 	b.addText(f.value)
+	if f.null {
+		b.addText(nullWord)
+	}
 
 	n, isNumber := parseDecimal(escape.StripColors(f.value))
 	if !isNumber || b.digest.lacksRanges {

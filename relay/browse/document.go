@@ -6,6 +6,7 @@ import (
 	"encoding/json/jsontext"
 	"errors"
 	"io"
+	"strings"
 	"unicode/utf8"
 
 	"hearth/internal/base/cbordiag"
@@ -33,7 +34,7 @@ type document struct {
 // parse recognizes the syntax of content.
 func parse(content []byte) document {
 	if isText(content) {
-		if startsLikeJSON(content) && json.Valid(content) {
+		if startsLikeJSON(content) && (json.Valid(content) || isJSONWithNaN(content)) {
 			return document{syntaxJSON, content}
 		}
 		return document{syntaxText, content}
@@ -45,6 +46,48 @@ func parse(content []byte) document {
 		}
 	}
 	return document{syntaxBinary, content}
+}
+
+// isJSONWithNaN reports whether text would be JSON if it had null for each NaN or infinity.
+func isJSONWithNaN(text []byte) bool {
+	var mended []byte
+	copied := 0
+	for at := 0; at < len(text); {
+		end := at + tokenLen(text[at:])
+		if isNaN(text[at:end]) {
+			mended = append(mended, text[copied:at]...)
+			mended = append(mended, "null"...)
+			copied = end
+		}
+		at = end
+	}
+	return copied > 0 && json.Valid(append(mended, text[copied:]...))
+}
+
+// isNaN reports whether a token is NaN or an infinity, as Python, JavaScript or C prints it for a failed reading.
+func isNaN(token []byte) bool {
+	if last := token[len(token)-1] | caseBit; last != 'n' && last != 'f' && last != 'y' {
+		return false
+	}
+
+	word := string(bytes.TrimPrefix(token, []byte("-")))
+	return strings.EqualFold(word, "nan") || strings.EqualFold(word, "inf") || strings.EqualFold(word, "infinity")
+}
+
+// isInvalidJSON reports whether d is a text that starts like a JSON object, or like a list of objects.
+// Many log lines start with a square bracket.
+func (d document) isInvalidJSON() bool {
+	if d.syntax != syntaxText {
+		return false
+	}
+
+	start := bytes.TrimPrefix(trimSpace(d.source), []byte("["))
+	return bytes.HasPrefix(trimSpace(start), []byte("{"))
+}
+
+// isBlank reports whether d is a text of nothing but white space.
+func (d document) isBlank() bool {
+	return d.syntax == syntaxText && len(bytes.TrimSpace(d.source)) == 0
 }
 
 // parseStart is like parse for the start of some content.

@@ -24,7 +24,8 @@ type candidate struct {
 // It is not safe for concurrent use.
 type matcher struct {
 	prefilter
-	numbers []numberFilter
+	numbers   []numberFilter
+	testsNull bool // a term can find NaN, whose bytes the prefilter would rule out
 
 	text       *wordMatcher
 	words      []*wordMatcher
@@ -51,6 +52,7 @@ func newMatcher(text, search string) (*matcher, error) {
 	for _, t := range s.terms {
 		c := newCondition(t)
 		m.conditions = append(m.conditions, c)
+		m.testsNull = m.testsNull || c.values.equals(nullWord)
 		if f, ok := newNumberFilter(c); ok {
 			m.numbers = append(m.numbers, f)
 		}
@@ -67,7 +69,7 @@ func (m *matcher) mayHaveNumbers(data []byte) bool {
 func (m *matcher) matchEntry(content []byte) bool {
 	// CBOR does not hold its numbers as text, and a color code can split a word.
 	isPlainText := isText(content) && bytes.IndexByte(content, '\x1b') < 0
-	if isPlainText && !m.mayMatch(content) {
+	if isPlainText && !m.testsNull && !m.mayMatch(content) {
 		return false
 	}
 	return m.match(&candidate{content: parse(content), data: content})

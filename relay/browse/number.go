@@ -158,10 +158,10 @@ func (r Record) walkIndexed(visit func(field) bool) {
 	}
 }
 
-// parseNumber parses a decimal number. A leading plus sign marks a phone number instead.
+// parseNumber parses a decimal number. It may have a sign, unless that makes it a phone number.
 func parseNumber(text []byte) (float64, bool) {
 	text = bytes.TrimSpace(text)
-	if len(text) == 0 || text[0] == '+' {
+	if len(text) == 0 || text[0] == '+' && input.IsPhoneNumber(string(text)) {
 		return 0, false
 	}
 	for _, c := range text {

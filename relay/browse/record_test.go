@@ -48,7 +48,7 @@ func TestRowOfHugeEntryIsCheap(t *testing.T) {
 }
 
 func TestNumbers(t *testing.T) {
-	record := entry(`{"c":-1.5,"d":{"load":[2,{"x":"3e1"}]},"big":1e999,"word":"NaN","phone":"+49","day":"2026-12-28"}`)
+	record := entry(`{"c":-1.5,"d":{"load":[2,{"x":"3e1"}]},"big":1e999,"word":"NaN","phone":"+4915112345678","day":"2026-12-28"}`)
 	names := []string{"c", "d.load[0]", "d.load[1].x"}
 	if got := record.NumericFields(); !slices.Equal(got, names) {
 		t.Errorf("got %q, want %q", got, names)
@@ -60,6 +60,21 @@ func TestNumbers(t *testing.T) {
 	}
 	if got, _, _ := chartedValue(entry("21.5\n"), "value"); got != 21.5 {
 		t.Errorf("a bare number is %v", got)
+	}
+}
+
+func TestSignsAndFailedReadings(t *testing.T) {
+	for _, test := range []struct{ content, found, missing string }{
+		{"+3.5", "value>3 value=3.5", "value<0"},
+		{`{"c":"+21","phone":"+1234567"}`, "c>20", "phone>0"},
+		{`{"c": 35, "rh": NaN, "low": -Infinity, "x": [nan, inf]}`, "c>30 rh=null low=null nan", "rh!=null"},
+		{`{"c": 35, "rh": NaN,}`, "35", "c>30"},
+		{`{"c": 35, "rh": "NaN"}`, "c>30", "rh=null"},
+	} {
+		record := entry(test.content)
+		if !searchFinds(t, record, test.found) || searchFinds(t, record, test.missing) {
+			t.Errorf("%q misses, or %q finds %s", test.found, test.missing, test.content)
+		}
 	}
 }
 

@@ -12,9 +12,12 @@ type field struct {
 	shared int    // bytes at the start of path that the previous field had too
 	value  []byte // without quotes and escapes; empty for an empty object or array
 	quoted bool   // the value is a string
-	null   bool
+	null   bool   // also for NaN in JSON
 	inList bool   // some name of its path holds a list
 	empty  string // [] or {}, for an empty list or object
+	opens  byte   // [ or {, for the start of a list or object; see walker.containers
+	depth  int    // the lists and objects around it, plus one
+	index  int    // among the fields of its document, without the starts of lists and objects
 }
 
 func (f field) hasValue() bool { return !f.null && len(f.value) > 0 }
@@ -31,7 +34,8 @@ func (f field) recentPath() []byte {
 // walker visits the fields of documents. It reads JSON and CBOR's diagnostic notation alike,
 // which no JSON decoder does. It validates nothing, does not recurse, and reuses its buffers.
 type walker struct {
-	indexes bool // whether paths include array indexes, as in "load[0]"
+	indexes    bool // whether paths include array indexes, as in "load[0]"
+	containers bool // whether the start of each named list or object is visited too
 
 	path     []byte
 	shared   int
@@ -58,6 +62,7 @@ func (w *walker) walk(d document, visit func(field) bool) {
 
 	w.levels = append(w.levels[:0], level{})
 	w.cutPath()
+	index := 0
 	for rest := d.source; len(rest) > 0; {
 		token := rest[:tokenLen(rest)]
 		w.valueAt.Start = len(d.source) - len(rest)
@@ -74,9 +79,14 @@ func (w *walker) walk(d document, visit func(field) bool) {
 
 		value, ok := w.consume(token, next)
 		if !ok {
+			if w.containers && !w.visitContainer(token[0], visit) {
+				return
+			}
 			continue
 		}
-		f := field{path: w.path, shared: w.shared, value: value, quoted: token[0] == '"', null: string(token) == "null"}
+
+		f := field{path: w.path, shared: w.shared, value: value, quoted: token[0] == '"', depth: len(w.levels), index: index}
+		f.null = string(token) == "null" || d.syntax == syntaxJSON && isNaN(token)
 		f.inList = w.top().inList
 		switch token[0] {
 		case ']':
@@ -86,10 +96,19 @@ func (w *walker) walk(d document, visit func(field) bool) {
 		}
 
 		w.shared = len(w.path)
+		index++
 		if !visit(f) {
 			return
 		}
 	}
+}
+
+// visitContainer visits the list or object that a token has opened, if any, and reports whether to continue.
+func (w *walker) visitContainer(token byte, visit func(field) bool) bool {
+	if token != '[' && token != '{' || len(w.path) == 0 {
+		return true
+	}
+	return visit(field{path: w.path, opens: token, inList: w.levels[len(w.levels)-2].inList})
 }
 
 // consume processes a token that precedes the byte next, and reports whether it completes a field.
