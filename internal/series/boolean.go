@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// booleans are the words that a chart draws as 0 and 1. Their order is part of admin.ReducedLine.
+// booleans are the words that a chart draws as 0 and 1. Their order is part of each StateSet that a relay sends.
 var booleans = [][2]string{{"false", "true"}, {"off", "on"}, {"closed", "open"}}
 
 // StateSet has a bit for each pair of words that a chart draws as 0 and 1.

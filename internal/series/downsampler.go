@@ -108,8 +108,12 @@ func (d *downsampler) widen(axis Axis, shift uint8) {
 
 func (d *downsampler) insert(axis Axis, p Point) {
 	number := axis.X(p) >> d.shift
-	numberAt := func(i int) int64 { return axis.X(d.intervals[i].first) >> d.shift }
+	if last := len(d.intervals) - 1; last >= 0 && axis.X(d.intervals[last].first)>>d.shift == number { // as for most points
+		d.intervals[last].add(axis, p)
+		return
+	}
 
+	numberAt := func(i int) int64 { return axis.X(d.intervals[i].first) >> d.shift }
 	i := sort.Search(len(d.intervals), func(i int) bool { return numberAt(i) >= number })
 	if i < len(d.intervals) && numberAt(i) == number {
 		d.intervals[i].add(axis, p)

@@ -3,7 +3,8 @@
 // A point is the value of one entry. A series divides two axes, time and position, into intervals,
 // and keeps four points of each interval. A part is the series of a range of positions, in the form
 // that travels from a relay to a reader. Merging parts gives the same series as adding their values,
-// wherever the ranges are cut. A stroke is a stretch of a line without an outage.
+// wherever the ranges are cut. A stroke is a stretch of a line without an outage. A gap is a report that
+// ends a value without having one.
 package series
 
 import (

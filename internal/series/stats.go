@@ -19,15 +19,18 @@ type Stats struct {
 }
 
 // Add adds a finite value.
-func (s *Stats) Add(value float64) {
+func (s *Stats) Add(value float64) { s.AddTimes(value, 1) }
+
+// AddTimes adds a finite value n times.
+func (s *Stats) AddTimes(value float64, n uint64) {
 	if value == 0 {
 		value = 0 // some sensors report -0.0
 	}
 
-	one := Stats{Count: 1, Min: value, Max: value, Sum: value}
+	one := Stats{Count: n, Min: value, Max: value, Sum: value * float64(n)}
 	if math.Abs(value) > hugeValue {
 		one.Sum = 0
-		one.Huge = value / hugeScale
+		one.Huge = value / hugeScale * float64(n)
 	}
 	s.Merge(one)
 }
