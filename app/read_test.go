@@ -58,6 +58,7 @@ func TestRead(t *testing.T) {
 		runInFolder(folder, `publish house {"events":[`+strings.Repeat(`{"event":{"type":"a"}},`, 600)+`{"event":{"type":"b"}}]}`)
 	}
 
+	runInFolder(folder, "append log took=150")
 	oldFolder, _ := withoutScan(t, folder)
 
 	const attic = `{"type":"entry","room":"attic","c":-1.5}` + "\n"
@@ -82,8 +83,10 @@ func TestRead(t *testing.T) {
 		{`house --match "room":"att"`, exitOK, "^warning: .*--search.*\n" + attic + "$"},
 		{"house --until 2h", exitOK, "^$"},
 		{"house --stats c --until 2h --json", exitOK, "^warning: nothing matches"},
-		{"house --stats c --group-by room --csv", exitOK, `\n"attic",,1,-1.5,-1.5,-1.5\r\n$`},
-		{"house --changes type --group-by room --json", exitOK, `^{"seq":1,.*null}\n{"seq":2,.*\d}\n{"seq":602,.*\n{"seq":603,.*\n{"seq":1203,.*null}\n$`},
+		{"house --stats c --search c<0 --group-by room --csv", exitOK, `\n"attic",,1,-1.5,-1.5,-1.5,,,0\r\n$`},
+		{"house --stats room", exitOK, `^warning: skipped 1 value .*"attic"\nCOUNT .* MEAN OVER TIME +SKIPPED\n0 +- +- +- +- +1\n$`},
+		{"log --stats took", exitOK, `^warning: "took" is in name=value pairs`},
+		{"house --changes type --group-by room --json", exitOK, `^{"seq":1,.*null,"cut":null}\n{"seq":2,.*\d,"cut":null}\n{"seq":602,.*\n{"seq":603,.*\n{"seq":1203,.*null,"cut":null}\n$`},
 		{unlocked + "--last 2", exitOK, `^{"buy":"Müsli"}\n\x00\x1b\n$`},
 		{unlocked + "--match end", exitOK, `^x+end\n$`},
 		{unlocked + "--after 2 --json", exitOK, `^{"seq":3,.*"json":{"buy":"Müsli"}}\n.*"base64":"ABs="}\n$`},

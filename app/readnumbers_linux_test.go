@@ -19,9 +19,9 @@ import (
 	"hearth/relay/relaytest/housetest"
 )
 
-// reportsView gives each report its local time with the offset, by the C library's rules.
-const reportsView = `CREATE VIEW reports AS SELECT *, strftime('%Y-%m-%dT%H', at, 'unixepoch', 'localtime') AS hour,
-	unixepoch(at, 'unixepoch', 'localtime') - CAST(at AS INTEGER) AS east FROM events;`
+// localHour gives a row its local time with the offset, by the C library's rules.
+const localHour = `strftime('%Y-%m-%dT%H', at, 'unixepoch', 'localtime') AS hour,
+	unixepoch(at, 'unixepoch', 'localtime') - CAST(at AS INTEGER) AS east`
 
 // The clocks of both zones go back in the house's last night, while the relay has the zone of the test.
 func TestNumbersEqualSQLite(t *testing.T) {
@@ -39,7 +39,7 @@ func TestNumbersEqualSQLite(t *testing.T) {
 			defer srv.Close()
 
 			var events strings.Builder
-			events.WriteString("BEGIN; CREATE TABLE events(at, event);" + reportsView)
+			events.WriteString("BEGIN; CREATE TABLE events(at, event);")
 			for e := range house.Events() {
 				if e.Stream == housetest.MQTT {
 					fmt.Fprintf(&events, "INSERT INTO events VALUES(%.3f, '%s');\n", float64(e.Time.UnixMilli())/1000, e.JSON)
@@ -73,13 +73,22 @@ func TestNumbersEqualSQLite(t *testing.T) {
 				}
 			}
 
+			// A value lasts until the next value. Half an hour lies within one local hour of both zones.
+			const lasting = `
+				WITH RECURSIVE spans AS (SELECT event->>'type' AS type, event->>'$.data.temperature' AS v, at,
+						lead(at, 1, %[2]d) OVER (PARTITION BY event->>'type' ORDER BY rowid) AS stop FROM events WHERE v IS NOT NULL),
+					pieces AS (SELECT type, v, max(at, %[3]d) AS at, min(stop, %[2]d) AS stop, at >= %[3]d AS reported FROM spans WHERE stop > %[3]d AND at < %[2]d
+						UNION ALL SELECT type, v, (floor(at / 1800) + 1) * 1800, stop, 0 FROM pieces WHERE (floor(at / 1800) + 1) * 1800 < stop),
+					timed AS (SELECT *, min(stop, (floor(at / 1800) + 1) * 1800) - at AS seconds, iif(reported, v, NULL) AS report, LOCAL_HOUR FROM pieces)
+				SELECT type AS "group", %[1]s, count(report) AS count, min(report) AS min, max(report) AS max, avg(report) AS mean,
+					sum(v * seconds) / sum(seconds) AS time_mean, sum(seconds) AS seconds, -1 AS lasted
+				FROM timed GROUP BY 1, 2, 3 ORDER BY lower("group"), min(at)`
+			since := end.Add(-26 * time.Hour).Unix()
 			for unit, period := range map[string]string{
 				"hour": "hour AS period, east", "day": "substr(hour, 1, 10) AS period, 0 AS east", "month": "substr(hour, 1, 7) AS period, 0 AS east",
 			} {
-				compare("--stats temperature --group-by type --per "+unit, fmt.Sprintf(`
-					SELECT event->>'type' AS "group", %s, count(*) AS count, min(v) AS min, max(v) AS max, avg(v) AS mean, -1 AS lasted
-					FROM (SELECT *, event->>'$.data.temperature' AS v FROM reports) WHERE v IS NOT NULL
-					GROUP BY 1, 2, 3 ORDER BY lower("group"), min(at)`, period))
+				flags := fmt.Sprintf("--stats temperature --group-by type --per %s --since @%d --until @%d", unit, since, end.Unix()-1)
+				compare(flags, strings.Replace(fmt.Sprintf(lasting, period, end.Unix(), since), "LOCAL_HOUR", localHour, 1))
 			}
 			compare("--changes data.state --search lamp", `
 				SELECT seq, coalesce(round(lead(at) OVER (PARTITION BY type ORDER BY seq) - at, 3), -1) AS lasted
@@ -96,6 +105,8 @@ type numbersLine struct {
 	East                   int // the offset of an hour; only SQLite has it
 	Seq, Count             int
 	Min, Max, Mean, Lasted float64
+	TimeMean               float64 `json:"time_mean"`
+	Seconds                float64
 }
 
 // agrees compares l with a row of SQLite, whose period ends after the hour, the day or the month.
@@ -112,6 +123,9 @@ func (l numbersLine) agrees(t *testing.T, row numbersLine) bool {
 
 	if math.Abs(l.Mean-row.Mean) < 1e-9 {
 		l.Mean = row.Mean
+	}
+	if math.Abs(l.TimeMean-row.TimeMean) < 1e-6 && math.Abs(l.Seconds-row.Seconds) < 1e-3 { // SQLite has the times as floats
+		l.TimeMean, l.Seconds = row.TimeMean, row.Seconds
 	}
 	return l == row
 }

@@ -1,7 +1,6 @@
 package admin
 
 import (
-	"cmp"
 	"context"
 
 	"hearth/internal/series"
@@ -39,9 +38,12 @@ type ReduceQuery struct {
 	Samples int                        `json:"samples,omitempty"`  // limits Reduction.Samples; at most 1,000
 	NoLines bool                       `json:"no_lines,omitempty"` // the field gets only its numbers
 
-	Calendar   *series.Calendar `json:"calendar,omitempty"`    // asks for Reduction.Periods
-	Changes    string           `json:"changes,omitempty"`     // a field; asks for Reduction.Changes, and lists only those
-	ShortNames bool             `json:"short_names,omitempty"` // Chart and Changes may be named as in a search
+	Calendar    *series.Calendar `json:"calendar,omitempty"`     // divides each Timeline into periods
+	Changes     string           `json:"changes,omitempty"`      // a field; asks for Reduction.Changes, and lists only those
+	LastReports bool             `json:"last_reports,omitempty"` // Reduction.Changes has each group's last report instead
+
+	// ShortNames lists those of GroupBy, Chart and Changes that are named as in a search, and can be ambiguous.
+	ShortNames []string `json:"short_names,omitempty"`
 }
 
 // Reduction is the outcome of one call of Reduce.
@@ -57,53 +59,88 @@ type Reduction struct {
 	Lines   map[GroupKey]ReducedLine  `json:"lines,omitempty"`
 	Samples []ScanMatch               `json:"samples,omitempty"` // the entries of some points
 
-	Periods []ReducedPeriod `json:"periods,omitempty"`
 	Changes []ReducedChange `json:"changes,omitempty"` // in order
-	Paths   ReducedPaths    `json:"paths,omitzero"`
+
+	Skipped   Omitted    `json:"skipped,omitzero"` // the values that a chart cannot draw
+	Invalid   Omitted    `json:"invalid,omitzero"` // the entries that lack the charted field because they are invalid JSON
+	Ambiguity *Ambiguity `json:"ambiguity,omitempty"`
 }
 
-// ReducedPaths holds the first paths that a short name has fitted; see [ReduceQuery.ShortNames].
-type ReducedPaths struct {
-	Number string    `json:"number,omitempty"` // it held a number
-	State  string    `json:"state,omitempty"`  // it held a word such as on or off
-	Rivals [2]string `json:"rivals,omitzero"`  // both are in one entry, and no path of that entry is exactly the name
+// Omitted counts matches that the numbers leave out.
+type Omitted struct {
+	Count  uint64 `json:"count"`
+	Newest uint64 `json:"newest"` // a position
 }
 
-// Merge keeps the paths of p, and takes the missing paths from other.
-func (p *ReducedPaths) Merge(other ReducedPaths) {
-	p.Number = cmp.Or(p.Number, other.Number)
-	p.State = cmp.Or(p.State, other.State)
-	p.Rivals = cmp.Or(p.Rivals, other.Rivals)
+// Ambiguity holds two fields that one short name fits equally well.
+type Ambiguity struct {
+	Name  string    `json:"name"`
+	Paths [2]string `json:"paths"`
 }
 
-// ReducedPeriod holds consecutive values of a group within one period. Without a charted field, each match counts as 0.
-type ReducedPeriod struct {
-	Group  GroupKey     `json:"group,omitempty"`
-	Start  int64        `json:"start"`  // Unix seconds
-	Newest uint64       `json:"newest"` // a position
-	Stats  series.Stats `json:"stats"`
+// ValueSource says where a value comes from, if that can vary within a group.
+type ValueSource struct {
+	Type GroupKey `json:"type,omitempty"` // not 0 if no field is grouped
+	Path string   `json:"path,omitempty"` // set for a short name
+}
+
+// ValueReport is a value of the charted field, or a gap, which is null or a word for "offline".
+type ValueReport struct {
+	ValueSource
+	Position uint64          `json:"position"`
+	At       int64           `json:"at"` // Unix microseconds
+	Value    float64         `json:"value,omitempty"`
+	States   series.StateSet `json:"states,omitempty"` // 0 for a number
+	Gap      bool            `json:"gap,omitempty"`
+}
+
+// Numbers describes the values of the charted field in one period. Without that field, each match counts as 0.
+type Numbers struct {
+	Reports series.Stats `json:"reports,omitzero"`
+	Lasting series.Stats `json:"lasting,omitzero"` // has each value once for each microsecond that it lasts
+	Skipped uint64       `json:"skipped,omitempty"`
+
+	Newest  uint64  `json:"newest"`            // the last position that counts in any way
+	Charted uint64  `json:"charted,omitempty"` // the last position that counts in Reports
+	Value   float64 `json:"value,omitempty"`   // at that position
+
+	States    series.StateSet `json:"states,omitempty"`
+	HasNumber bool            `json:"has_number,omitempty"` // some value is no state
+	Timeless  bool            `json:"timeless,omitempty"`   // Lasting has no meaning
+
+	ValueSource        // of the first value
+	OtherPath   string `json:"other_path,omitempty"`
+}
+
+// Timeline holds the numbers of a group. Its Lasting covers the time between the first and the last report.
+type Timeline struct {
+	First   ValueReport        `json:"first,omitzero"`
+	Last    ValueReport        `json:"last,omitzero"`
+	Periods map[int64]*Numbers `json:"periods,omitempty"` // by their start in Unix seconds; 0 without a calendar
+	Gaps    series.Part        `json:"gaps,omitzero"`     // for a line: the gaps that may end a value
 }
 
 // ReducedChange is a group's first report in a scan, or a report with another value than the previous report.
 type ReducedChange struct {
 	Position uint64   `json:"position"`
-	At       int64    `json:"at"`    // Unix microseconds
-	Group    GroupKey `json:"group"` // of the type, if no field is grouped
-	Value    uint64   `json:"value"` // a hash
+	At       int64    `json:"at"`             // Unix microseconds
+	Group    GroupKey `json:"group"`          // of the type, if no field is grouped
+	Value    uint64   `json:"value"`          // a hash
+	Path     string   `json:"path,omitempty"` // set for a short name
 }
 
 // ReducedGroup counts the matches that have one value.
 type ReducedGroup struct {
-	Count   uint64       `json:"count"`
-	Charted uint64       `json:"charted,omitempty"` // the newest position with a value for the chart
-	Row     *ScanMatch   `json:"row,omitempty"`     // the newest match, if a field is grouped and the group is not known
-	Stats   series.Stats `json:"stats,omitzero"`    // of the values for the chart
+	Count    uint64     `json:"count"`
+	Charted  uint64     `json:"charted,omitempty"` // the newest position with a value for the chart
+	Row      *ScanMatch `json:"row,omitempty"`     // the newest match, if a field is grouped and the group is not known
+	Timeline Timeline   `json:"timeline,omitzero"`
 }
 
 // ReducedLine holds the values of a group.
 type ReducedLine struct {
 	series.Part
-	States uint8 `json:"states,omitempty"` // the words that occur: 1 for false/true, 2 for off/on, 4 for closed/open
+	States series.StateSet `json:"states,omitempty"` // the words that occur
 }
 
 // The body has room for 10,000 known groups.

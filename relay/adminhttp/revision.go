@@ -15,7 +15,7 @@ import (
 
 // Revision numbers the owner's routes with their requests and responses. A relay serves only the
 // clients of its own revision. Raise it with every change of a route, or of what a route means.
-const Revision = 4
+const Revision = 5
 
 const (
 	// revisionParam holds the client's revision. It is a query parameter, because the releases

@@ -63,7 +63,7 @@ func randomQuery(random *rand.Rand, all []browse.Record) browse.Query {
 	term := func() string {
 		value := pick(random, "21", "21.0", "25", "30", "-3", "40", "9007199254740992", "küche", "2027-01-01", "[]")
 		test := pick(random, "c", "data.c", "room", "c[1]") + pick(random, "=", "!=", "<", "<=", ">", ">=") + value
-		return pick(random, test, test, "küche", "WIFI", "leak", "rule_fired", `"c>25"`, `"c": 21`, `"id": "u"`)
+		return pick(random, test, test, "type=door", `type!="DOOR"`, "type=21", "c=null", "küche", "WIFI", "leak", "rule_fired", `"c>25"`, `"c": 21`, `"id": "u"`)
 	}
 	at := func() time.Time { return pick(random, time.Time{}, time.Time{}, pick(random, all...).Time) }
 	position := func() uint64 { return pick(random, 0, 0, pick(random, all...).Position) }
@@ -71,7 +71,7 @@ func randomQuery(random *rand.Rand, all []browse.Record) browse.Query {
 	return browse.Query{
 		Search: pick(random, "", "", term(), term(), term()+" "+term()), Text: pick(random, "", "", "", "", "door"),
 		Types: pick(random, nil, nil, nil, []string{"leak", "rule_fired"}), Actor: pick(random, "", "", "", "", "user:u"),
-		Since: at(), Until: at(), After: position(), Before: position(),
+		Now: time.Now(), Since: at(), Until: at(), After: position(), Before: position(),
 		Backward: pick(random, false, true), Limit: pick(random, 0, 0, 2), Parallel: true, UserData: pick(random, false, true),
 		LatestBy: pick(random, "", "", "type", "type", "room"),
 	}
@@ -93,17 +93,26 @@ func answers(t *testing.T, r *browse.Reader, q browse.Query, head uint64) []any 
 	q.ShortNames = true
 	changes := q
 	changes.Changes = "c"
-	all = append(all, r.Hint(t.Context(), q), readChanges(t, r, changes))
+	all = append(all, r.Hint(t.Context(), q))
+	for record, err := range r.Records(t.Context(), changes, nil) {
+		all = append(all, record, isRefused(t, err))
+	}
 
 	for _, per := range []series.Unit{"", series.Month} {
 		q.Per = per
 		rows, err := r.Stats(t.Context(), q, "c", func(_, _ uint64) {})
-		if err != nil {
-			t.Fatal(err)
-		}
-		all = append(all, rows)
+		all = append(all, rows, isRefused(t, err))
 	}
 	return all
+}
+
+// isRefused reports whether a name would mix two fields, and fails after any other error.
+func isRefused(t *testing.T, err error) bool {
+	t.Helper()
+	if err != nil && !strings.Contains(err.Error(), "fits both") {
+		t.Fatal(err)
+	}
+	return err != nil
 }
 
 // skipCounter adds up the positions that scans have skipped.

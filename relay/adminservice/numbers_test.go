@@ -21,15 +21,15 @@ import (
 	"hearth/relay/relaytest"
 )
 
-// wantedChanges decodes every match with encoding/json.
-func wantedChanges(matches []browse.Record, groupBy string) map[uint64]browse.Change {
+// wantedChanges decodes every match of a query without a period with encoding/json.
+func wantedChanges(matches []browse.Record, q browse.Query) map[uint64]browse.Change {
 	changes := map[uint64]browse.Change{}
 	previous := map[string]browse.Record{}
 	modes := map[string]string{}
 	for _, r := range matches {
 		var content struct{ Type, Room, Mode string }
 		_ = json.Unmarshal(r.Content, &content)
-		group := map[string]string{"room": content.Room, "": content.Type}[groupBy]
+		group := map[string]string{"room": content.Room, "": content.Type}[q.LatestBy]
 		if content.Mode == "" || r.Type == "rule_fired" || strings.EqualFold(content.Mode, modes[group]) {
 			continue
 		}
@@ -38,6 +38,9 @@ func wantedChanges(matches []browse.Record, groupBy string) map[uint64]browse.Ch
 			changes[before.Position] = browse.Change{Lasted: r.Time.Sub(before.Time), Ended: true}
 		}
 		changes[r.Position] = browse.Change{}
+		if q.Before == 0 {
+			changes[r.Position] = browse.Change{Lasted: q.Now.Sub(r.Time).Truncate(time.Microsecond), SoFar: true}
+		}
 		previous[group] = r
 		modes[group] = content.Mode
 	}
@@ -59,19 +62,17 @@ func readChanges(t rapid.TB, r *browse.Reader, q browse.Query) map[uint64]browse
 
 // summarizeChanges scans in both directions from start in turn, as the window does.
 func summarizeChanges(t rapid.TB, r *browse.Reader, q browse.Query, start, head uint64) map[uint64]browse.Change {
-	changes := map[uint64]browse.Change{}
+	ends := map[uint64]time.Time{}
 	add := func(found browse.Found, err error) {
 		if err != nil && !errors.Is(err, errNoAnswer) {
 			t.Fatal(err)
 		}
 		for _, position := range found.Positions {
-			changes[position] = browse.Change{}
+			ends[position] = time.Time{}
 		}
-		for position, lasted := range found.Lasted {
-			changes[position] = browse.Change{Lasted: lasted, Ended: true}
-		}
+		maps.Copy(ends, found.Ends)
 		for _, position := range found.Repeats {
-			delete(changes, position)
+			delete(ends, position)
 		}
 	}
 
@@ -79,6 +80,13 @@ func summarizeChanges(t rapid.TB, r *browse.Reader, q browse.Query, start, head 
 	for oldest, newest := s.Covered(); oldest > 1 || newest < head; oldest, newest = s.Covered() {
 		add(s.Newer(context.Background(), browse.Round{List: true}, min(head, newest+100)))
 		add(s.Older(context.Background(), browse.Round{List: true}))
+	}
+
+	changes := map[uint64]browse.Change{}
+	for _, record := range readRecords(t, r, browse.Query{}) {
+		if end, ok := ends[record.Position]; ok {
+			changes[record.Position] = *q.Change(record.Time, end, q.Now)
+		}
 	}
 	return changes
 }
@@ -105,20 +113,20 @@ func TestChangesWhereverScansEnd(t *testing.T) {
 
 	source := &cutSource{Source: relay}
 	readers := []*browse.Reader{browse.NewReader(source, stream), browse.NewReader(struct{ browse.Source }{source}, stream)}
-	all := readRecords(t, readers[0], browse.Query{})
 
 	rapid.Check(t, func(t *rapid.T) {
 		r := readers[rapid.IntRange(0, 1).Draw(t, "reader")]
 		q := browse.Query{
 			Search: rapid.SampledFrom([]string{"", "attic", "cool"}).Draw(t, "search"),
-			Since:  all[rapid.IntRange(0, 100).Draw(t, "since")].Time,
+			After:  rapid.Uint64Range(0, 100).Draw(t, "after"),
 			Before: rapid.SampledFrom([]uint64{0, 50, 350}).Draw(t, "before"),
+			Now:    time.Now(),
 		}
 		source.longest = 0
 		matches := readRecords(t, r, q)
 		q.Changes = "mode"
 		q.LatestBy = rapid.SampledFrom([]string{"room", ""}).Draw(t, "group")
-		want := wantedChanges(matches, q.LatestBy)
+		want := wantedChanges(matches, q)
 		if got := readChanges(t, r, q); !maps.Equal(got, want) {
 			t.Fatalf("read %v\nwant %v", got, want)
 		}
@@ -145,8 +153,8 @@ func TestChangesOfQuietDevices(t *testing.T) {
 	srv.Append(t, "notes", 1, []byte(`{"room":"den","mode":"on"}`), []byte(`{"room":"bath","mode":"off"}`))
 
 	r := browse.NewReader(srv.Owner().(browse.Source), srv.Stream(t, "notes"))
-	q := browse.Query{Changes: "mode", LatestBy: "room"}
-	want := wantedChanges(readRecords(t, r, browse.Query{}), "room")
+	q := browse.Query{Changes: "mode", LatestBy: "room", Now: time.Now()}
+	want := wantedChanges(readRecords(t, r, browse.Query{}), q)
 	if got := readChanges(t, r, q); !maps.Equal(got, want) {
 		t.Errorf("got %d changes, starting with %v and %v; want %d, %v and %v", len(got), got[1], got[2], len(want), want[1], want[2])
 	}
@@ -182,14 +190,14 @@ func TestStoredTimesStepBackward(t *testing.T) {
 	rows, err := r.Stats(t.Context(), browse.Query{Per: series.Hour}, "value", func(_, _ uint64) {})
 	var got []string
 	for _, row := range rows {
-		got = append(got, fmt.Sprint(row.Period.Hour(), browse.StatsTexts(row.Stats)))
+		got = append(got, fmt.Sprint(row.Period.Hour(), browse.StatsTexts(row.Numbers)))
 	}
-	if want := []string{"11 [1 20 20 20.00]", "12 [2 1 3 2.00]"}; err != nil || !slices.Equal(got, want) {
+	if want := []string{"11 [1 20 20 20.00 20.00 0]", "12 [2 1 3 2.00 3.28 0]"}; err != nil || !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q: %v", got, want, err)
 	}
 
-	want := map[uint64]browse.Change{1: {Ended: true}, 2: {Lasted: 61 * time.Minute, Ended: true}, 3: {Lasted: 59 * time.Minute, Ended: true}, 4: {}}
-	if got := readChanges(t, r, browse.Query{Changes: "value"}); !maps.Equal(got, want) {
+	want := map[uint64]browse.Change{1: {Ended: true}, 2: {Lasted: 61 * time.Minute, Ended: true}, 3: {Lasted: 59 * time.Minute, Ended: true}, 4: {Lasted: time.Hour, SoFar: true}}
+	if got := readChanges(t, r, browse.Query{Changes: "value", Now: noon.Add(2 * time.Hour)}); !maps.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }

@@ -9,7 +9,10 @@ import (
 type aggregate struct {
 	groups map[admin.GroupKey]*Group
 	lines  map[admin.GroupKey]*chartLine
-	paths  admin.ReducedPaths
+
+	timelines        map[admin.GroupKey]*timeline // of the groups that have the charted field, or of all groups for a calendar alone
+	periods          *periodFinder
+	skipped, invalid admin.Omitted
 }
 
 type chartLine struct {
@@ -17,8 +20,11 @@ type chartLine struct {
 	states series.StateSet
 }
 
-func newAggregate(widths map[admin.GroupKey]series.Widths) aggregate {
-	return aggregate{groups: make(map[admin.GroupKey]*Group), lines: newLines(widths)}
+func newAggregate(widths map[admin.GroupKey]series.Widths, calendar *series.Calendar) aggregate {
+	return aggregate{
+		groups: make(map[admin.GroupKey]*Group), lines: newLines(widths),
+		timelines: make(map[admin.GroupKey]*timeline), periods: newPeriodFinder(calendar),
+	}
 }
 
 func newLines(widths map[admin.GroupKey]series.Widths) map[admin.GroupKey]*chartLine {
@@ -34,13 +40,13 @@ func reduceLines(lines map[admin.GroupKey]*chartLine) map[admin.GroupKey]admin.R
 	reduced := make(map[admin.GroupKey]admin.ReducedLine)
 	for key, l := range lines {
 		if l.series.Len() > 0 {
-			reduced[key] = admin.ReducedLine{Part: l.series.Part(), States: uint8(l.states)}
+			reduced[key] = admin.ReducedLine{Part: l.series.Part(), States: l.states}
 		}
 	}
 	return reduced
 }
 
-// addGroup adds the numbers of a group. After an error, the aggregate is useless.
+// addGroup adds the matches of a group. After an error, the aggregate is useless.
 func (a *aggregate) addGroup(added Group) error {
 	g := a.groups[added.Key]
 	if g == nil {
@@ -50,7 +56,9 @@ func (a *aggregate) addGroup(added Group) error {
 	g.Count += added.Count
 	g.Newest = max(g.Newest, added.Newest)
 	g.Charted = max(g.Charted, added.Charted)
-	g.Stats.Merge(added.Stats)
+	if added.carried.Position != 0 {
+		g.carried = added.carried
+	}
 
 	values := len(a.groups)
 	if a.groups[NoValue] != nil {
@@ -62,6 +70,20 @@ func (a *aggregate) addGroup(added Group) error {
 	return nil
 }
 
+// addTimeline adds the numbers of a range that adjoins the aggregate's range.
+func (a *aggregate) addTimeline(key admin.GroupKey, added admin.Timeline) {
+	if added.First.Position == 0 && len(added.Periods) == 0 {
+		return
+	}
+
+	t := a.timelines[key]
+	if t == nil {
+		t = newTimeline(a.periods)
+		a.timelines[key] = t
+	}
+	t.merge(added)
+}
+
 // addLine adds the values of a range that adjoins the aggregate's range.
 func (a *aggregate) addLine(key admin.GroupKey, added admin.ReducedLine) {
 	l := a.lines[key]
@@ -70,7 +92,7 @@ func (a *aggregate) addLine(key admin.GroupKey, added admin.ReducedLine) {
 		a.lines[key] = l
 	}
 	l.series.Merge(added.Part)
-	l.states |= series.StateSet(added.States)
+	l.states |= added.States
 }
 
 // widths names the lines for the next scan.

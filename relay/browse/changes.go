@@ -1,8 +1,8 @@
 package browse
 
 import (
-	"cmp"
 	"context"
+	"fmt"
 	"iter"
 	"maps"
 	"slices"
@@ -10,27 +10,81 @@ import (
 	"time"
 
 	"hearth/internal/base/input"
-	"hearth/relay/admin"
 )
 
 // maxPendingChanges is about the number of changes that an iteration holds in memory.
 const maxPendingChanges = 1 << 16
 
-// Change says how long a value has lasted.
+// Change says how long a value has lasted within the period.
 type Change struct {
-	Lasted time.Duration // until the next change; 0 if the stored times step backward
-	Ended  bool          // a next change is among the matches
+	Lasted time.Duration // 0 if the stored times step backward
+	Ended  bool          // a next change or the end of the period ends it
+	SoFar  bool          // it still lasts, and Lasted counts until now
+
+	CutStart, CutEnd bool // it reaches beyond that edge of the period
 }
 
-// String returns the duration for people, or "" if the value has not ended.
-func (c *Change) String() string {
+// Change describes the change at a time. next is the time of its group's next change, or zero if that
+// is not among the matches.
+func (q *Query) Change(at, next, now time.Time) *Change {
+	c := &Change{CutStart: at.Before(q.Since)}
+	if c.CutStart {
+		at = q.Since
+	}
+
+	end, periodEnded := q.endOfPeriod(now)
 	switch {
-	case !c.Ended:
-		return ""
-	case c.Lasted < time.Minute:
-		return c.Lasted.Round(time.Millisecond).String()
+	case !next.IsZero():
+		c.Ended = true
+		end = next
+	case periodEnded:
+		c.Ended = true
+		c.CutEnd = true
+	case q.Before == 0:
+		c.SoFar = true
+		end = now
 	default:
-		return input.FormatDuration(c.Lasted.Round(time.Second))
+		return c
+	}
+
+	c.Lasted = max(0, end.Sub(at).Truncate(time.Microsecond))
+	return c
+}
+
+// String returns the duration for people, or "" if it is unknown.
+func (c *Change) String() string {
+	if !c.Ended && !c.SoFar {
+		return ""
+	}
+
+	text := formatLasted(c.Lasted)
+	if c.SoFar {
+		text = formatLasted(c.Lasted.Truncate(time.Second)) + " so far"
+	}
+	if c.CutStart || c.CutEnd {
+		text = "at least " + text
+	}
+	return text
+}
+
+func formatLasted(d time.Duration) string {
+	if d < time.Minute {
+		return d.Round(time.Millisecond).String()
+	}
+	return input.FormatDuration(d.Round(time.Second))
+}
+
+// cut names the edges of the period that cut the duration, or returns "".
+func (c *Change) cut() string {
+	switch {
+	case c.CutStart && c.CutEnd:
+		return "both"
+	case c.CutStart:
+		return "start"
+	case c.CutEnd:
+		return "end"
+	default:
+		return ""
 	}
 }
 
@@ -42,170 +96,127 @@ func (c *Change) appendSeconds(line []byte, none string) []byte {
 	return strconv.AppendFloat(line, float64(c.Lasted.Microseconds())/1e6, 'f', -1, 64)
 }
 
-// appendMember ends the JSON object of a record with its member "lasted". c may be nil.
-func (c *Change) appendMember(object []byte) []byte {
+// appendMembers ends the JSON object of a record with its members "lasted" and "cut". c may be nil.
+func (c *Change) appendMembers(object []byte) []byte {
 	if c == nil {
 		return object
 	}
+
 	object = append(object[:len(object)-1], `,"lasted":`...)
-	return append(c.appendSeconds(object, "null"), '}')
+	object = c.appendSeconds(object, "null")
+	if cut := c.cut(); cut != "" {
+		return fmt.Appendf(object, `,"cut":%q}`, cut)
+	}
+	return append(object, `,"cut":null}`...)
 }
 
-// changeFinder finds the changes within one scan. It is not safe for concurrent use.
-type changeFinder struct {
-	values *valueFinder
-	value  grouper // folds the value, so values are equal if a term cannot tell them apart
-	group  *grouper
-	last   map[string]string // by group; both are folded
-}
-
-func newChangeFinder(q admin.ReduceQuery) *changeFinder {
-	return &changeFinder{values: newValueFinder(q.Changes, q.ShortNames), group: newGrouper(cmp.Or(q.GroupBy, "type")), last: make(map[string]string)}
-}
-
-// find reports whether a match has a value that differs from its group's previous value.
-func (c *changeFinder) find(m *reducible) (change admin.ReducedChange, ok bool) {
-	c.values.visit(m.content, func(f field) bool {
-		ok = !f.null && f.empty == ""
-		c.value.foldValue(f, ok)
-		return ok
-	})
-	if !ok {
-		return change, false
-	}
-
-	group := c.group.fold(m.content)
-	if c.last[string(group)] == string(c.value.folded) {
-		return change, false
-	}
-	c.last[string(group)] = string(c.value.folded)
-	return admin.ReducedChange{Position: m.position, At: m.at().UnixMicro(), Group: groupKey(group), Value: uint64(groupKey(c.value.folded))}, true
-}
-
-// A stretch is a group's consecutive reports of one value.
-type stretch struct {
-	first admin.ReducedChange
-	end   *int64 // the time of the next change; nil for the newest stretch
-}
-
-// note records how long the stretch has lasted, if it has ended.
-func (s *stretch) note(found *Found) {
-	if s.end != nil {
-		found.Lasted[s.first.Position] = max(0, time.UnixMicro(*s.end).Sub(time.UnixMicro(s.first.At)))
-	}
-}
-
-// stretches joins the changes of adjoining scans. Each scan takes the first report of a group for a
-// change, so the groups' outermost stretches decide whether it is a repeat.
-type stretches map[admin.GroupKey]struct{ oldest, newest *stretch }
-
-// join adds the changes of a range that precedes or follows all others. It may reorder them.
-func (s stretches) join(changes []admin.ReducedChange, backward bool, found *Found) error {
-	if backward {
-		slices.Reverse(changes)
-	}
-
-	for _, c := range changes {
-		g, known := s[c.Group]
-		added := &stretch{first: c}
-		switch {
-		case !known:
-			g.oldest = added
-			g.newest = added
-		case backward && c.Value == g.oldest.first.Value:
-			found.Repeats = append(found.Repeats, g.oldest.first.Position)
-			g.oldest.first = c
-			g.oldest.note(found)
-		case backward:
-			added.end = new(g.oldest.first.At)
-			added.note(found)
-			g.oldest = added
-		case c.Value == g.newest.first.Value:
-			continue
-		default:
-			g.newest.end = new(c.At)
-			g.newest.note(found)
-			g.newest = added
-		}
-		s[c.Group] = g
-		found.Positions = append(found.Positions, c.Position)
-	}
-
-	if len(s) > maxGroups+1 { // one has no value
-		return ErrTooManyValues
-	}
-	return nil
+// changeBatch holds consecutive changes, and the times at which their values end.
+type changeBatch struct {
+	positions []uint64
+	ends      map[uint64]time.Time
 }
 
 // changePages implements [Reader.Pages] for a query with Changes. It alternates between finding
 // the positions of some changes and fetching their records.
 func (r *Reader) changePages(ctx context.Context, q Query) iter.Seq2[Page, error] {
 	return func(yield func(Page, error) bool) {
-		head, err := r.head(ctx)
-		s := r.Summarize(q, head)
-		if err == nil {
-			err = s.prepare(ctx, Round{})
+		s, batch, err := r.firstChanges(ctx, q)
+		for r.resolve(ctx, &q, err) {
+			s, batch, err = r.firstChanges(ctx, q)
 		}
 		if err != nil {
 			yield(Page{}, err)
 			return
 		}
 
-		s.newest = s.first - 1
 		progress := func(page Page, err error) bool {
 			page.Done, page.Total = s.newest+1-s.first, s.last+1-s.first
 			return yield(page, err) && err == nil
 		}
-		for more := true; more; more = s.newest < s.last {
-			positions, lasted, err := s.nextChanges(ctx)
-			if !progress(Page{}, err) {
+		for progress(Page{}, err) && s.fetchChanges(ctx, batch, progress) {
+			if s.newest >= s.last {
+				progress(Page{Last: s.last}, nil)
 				return
 			}
-
-			positions = slices.DeleteFunc(positions, func(position uint64) bool { return position <= q.changesAfter })
-			for batch := range slices.Chunk(positions, maxMatches) {
-				for page, err := range r.Pages(ctx, Query{After: batch[0] - 1, Before: batch[len(batch)-1] + 1, Only: batch}) {
-					for i, record := range page.Records {
-						duration, ended := lasted[record.Position]
-						page.Records[i].Change = &Change{Lasted: duration, Ended: ended}
-					}
-					if !progress(page, err) {
-						return
-					}
-				}
-			}
+			batch, err = s.nextChanges(ctx, nil)
 		}
-		progress(Page{Last: s.last}, nil)
 	}
 }
 
-// nextChanges extends the summary by about maxPendingChanges changes. A copy of the summary then
-// reads ahead until their values have ended, so that a quiet device holds no later change in memory.
-func (s *Summary) nextChanges(ctx context.Context) (positions []uint64, lasted map[uint64]time.Duration, err error) {
-	lasted = make(map[uint64]time.Duration)
+// firstChanges returns a summary that runs forward, and its first changes. They start with the
+// reports that last into the period.
+func (r *Reader) firstChanges(ctx context.Context, q Query) (*Summary, changeBatch, error) {
+	head, err := r.head(ctx)
+	if err != nil {
+		return nil, changeBatch{}, err
+	}
+	s := r.Summarize(q, head)
+	if err := s.prepare(ctx, Round{}); err != nil {
+		return nil, changeBatch{}, err
+	}
+
+	carried, err := s.lookBack(ctx, "", q.Changes)
+	if err != nil {
+		return nil, changeBatch{}, err
+	}
+	var found Found
+	if err := s.stretches.join(carried.changes, false, &found); err != nil {
+		return nil, changeBatch{}, err
+	}
+
+	s.newest = s.first - 1
+	batch, err := s.nextChanges(ctx, found.Positions)
+	return s, batch, err
+}
+
+// nextChanges extends the summary and the given positions by about maxPendingChanges changes. A copy of the
+// summary then reads ahead until their values have ended, so that a quiet device holds no later change in memory.
+func (s *Summary) nextChanges(ctx context.Context, positions []uint64) (changeBatch, error) {
+	ends := make(map[uint64]time.Time)
+	var repeats []uint64
 	reading := s
-	for reading.newest < s.last && (reading == s || len(lasted) < len(positions)) {
+	for reading.newest < s.last && (reading == s || len(ends) < len(positions)) {
 		found, err := reading.Newer(ctx, Round{List: true}, s.last)
 		if err != nil {
-			return nil, nil, err
+			return changeBatch{}, err
 		}
 
 		if reading == s {
 			positions = append(positions, found.Positions...)
 		}
-		for position, duration := range found.Lasted {
+		repeats = append(repeats, found.Repeats...)
+		for position, end := range found.Ends {
 			if _, pending := slices.BinarySearch(positions, position); pending {
-				lasted[position] = duration
+				ends[position] = end
 			}
 		}
 
 		if reading == s && len(positions) >= maxPendingChanges {
 			reading = s.reader.Summarize(s.query, s.newest)
 			reading.query.Skipped = nil
-			reading.stretches = maps.Clone(s.stretches)
+			reading.stretches.groups = maps.Clone(s.stretches.groups)
 		}
 	}
-	return positions, lasted, nil
+
+	isOmitted := func(position uint64) bool {
+		return position <= s.query.changesAfter || slices.Contains(repeats, position)
+	}
+	return changeBatch{positions: slices.DeleteFunc(positions, isOmitted), ends: ends}, nil
+}
+
+// fetchChanges passes on the records of some changes, and reports whether the iteration should continue.
+func (s *Summary) fetchChanges(ctx context.Context, b changeBatch, yield func(Page, error) bool) bool {
+	for only := range slices.Chunk(b.positions, maxMatches) {
+		for page, err := range s.reader.Pages(ctx, Query{After: only[0] - 1, Before: only[len(only)-1] + 1, Only: only}) {
+			for i, record := range page.Records {
+				page.Records[i].Change = s.query.Change(record.Time, b.ends[record.Position], s.query.Now)
+			}
+			if !yield(page, err) {
+				return false
+			}
+		}
+	}
+	return true
 }
 
 // resumeAfter drops the matches up to a position. Changes still depend on the dropped matches.

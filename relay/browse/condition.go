@@ -25,6 +25,7 @@ type condition struct {
 
 	normalizer normalizer
 	walker     walker
+	choice     choice // of visitValue
 }
 
 // newCondition prepares a term.
@@ -267,22 +268,19 @@ func (c *condition) allows(order int) bool {
 	}
 }
 
-// visitValue visits the field whose whole path is the name, or else the first field whose path ends
-// with the name. It can visit both, and then the second visit counts. The argument ok is false for a
-// list or an object.
+// visitValue visits each field that fits the name better than the fields before it, so the last visit
+// counts. The argument ok is false for a list or an object.
 func (c *condition) visitValue(d document, visit func(f field, ok bool)) {
+	c.choice.reset()
 	if d.syntax == syntaxBinary || c.name == "" {
 		return
 	}
 
-	found := false
 	w := &c.walker
 	w.walk(d, func(f field) bool {
-		named, whole := c.isNamed(f)
-		if whole || named && !found {
-			found = true
+		if c.choice.prefers(f, c.fit(f)) {
 			visit(f, f.empty == "" && (!f.inList || w.indexes))
 		}
-		return !whole
+		return c.choice.best != fitsExactly
 	})
 }

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"hearth/internal/base/clock"
 	"hearth/relay/admin"
 )
 
@@ -36,12 +37,17 @@ func (r *Reader) saveCSV(ctx context.Context, out io.Writer, c Columns, q Query,
 		return r.saveChosen(ctx, out, t, c.Empty, q, progress)
 	}
 
+	if q.Now.IsZero() { // both passes must agree whether the period has ended
+		q.Now = clock.Now()
+	}
+
 	var buffer rowBuffer
 	defer buffer.close()
 
 	var count, total uint64
 	rest := q
 	rest.Skipped = nil // the first pass reports them
+	rest.Warn = nil
 	for page, err := range r.Pages(ctx, q) {
 		if err != nil {
 			return 0, err
@@ -100,6 +106,8 @@ type table struct {
 	line, text   []byte         // the buffers of encode and appendText
 	overflow     bool           // some record does not fit the columns
 	only         []chosenColumn // if set, the table gets no further columns
+	ambiguity    error          // the first name that would mix two fields in its column
+	recordType   []byte         // a buffer of fillChosen
 }
 
 func newTable(events bool, devices map[string]string) *table {
@@ -182,6 +190,12 @@ func (t *table) header() []byte {
 	if t.overflow {
 		names = append(names, "whole content")
 	}
+
+	var lastTitle string
+	if t.lasted {
+		lastTitle = ",cut"
+		titles = append(titles, "cut")
+	}
 	for _, name := range names {
 		for slices.Contains(titles, name) {
 			name = "content." + name
@@ -189,7 +203,7 @@ func (t *table) header() []byte {
 		titles = append(titles, name)
 		line = appendCell(append(line, ','), []byte(name))
 	}
-	return append(line, "\r\n"...)
+	return append(line, lastTitle+"\r\n"...)
 }
 
 // writeStart writes the header and the buffered rows.
@@ -206,7 +220,10 @@ func (t *table) writeStart(out io.Writer, buffer *rowBuffer) error {
 	})
 }
 
-func (t *table) appendRow(line []byte, r Record) []byte { return t.appendPadded(line, t.encode(r)) }
+func (t *table) appendRow(line []byte, r Record) ([]byte, error) {
+	line = t.appendPadded(line, t.encode(r))
+	return line, t.ambiguity
+}
 
 // encode returns the row of a record, which is valid until the next call. It adds the columns that
 // the record needs.
@@ -231,6 +248,9 @@ func (t *table) encode(r Record) csvRow {
 	t.line = line
 
 	row := csvRow{columns: len(t.cells), cells: line}
+	if t.lasted {
+		row.cut = []byte(r.Change.cut())
+	}
 	if !fits {
 		d := r.document()
 		if d.syntax == syntaxBinary {
@@ -255,6 +275,9 @@ func (t *table) appendPadded(line []byte, row csvRow) []byte {
 	}
 	if t.overflow {
 		line = append(append(line, ','), row.whole...)
+	}
+	if t.lasted {
+		line = append(append(line, ','), row.cut...)
 	}
 	return append(line, "\r\n"...)
 }

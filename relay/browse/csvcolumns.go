@@ -1,6 +1,7 @@
 package browse
 
 import (
+	"bufio"
 	"context"
 	"errors"
 	"fmt"
@@ -15,16 +16,13 @@ type Columns struct {
 	// Names are the whole paths of the fields that come first.
 	Names []string
 
-	// Only omits all other fields. A record without such a path then supplies the field that a
-	// term with that name would test, so temperature also stands for data.temperature.
+	// Only omits all other fields. A record without such a path then supplies the shallowest field whose
+	// path ends with the name, so temperature also stands for data.temperature. A tie is an error, and so
+	// are two paths within one type, unless one of them is the name itself.
 	Only bool
 
 	// Empty, if set with Only, receives each name for which no match had a value.
 	Empty func(name string)
-
-	// Ambiguous, if set with Only, is called once for each name that fits several fields of one
-	// match. It receives the path that fills the cell, and the next path.
-	Ambiguous func(name, used, other string)
 }
 
 // Check returns an error if the names exceed their limits, or if a name is empty or repeated.
@@ -46,69 +44,57 @@ func (c Columns) Check() error {
 	return nil
 }
 
+// heldBytes is the size of the first rows that wait in memory, because an ambiguous name discards them.
+const heldBytes = 1 << 20
+
 // chosenColumn is a column of a table with [Columns.Only].
 type chosenColumn struct {
-	field   *condition
-	best    nameFit // among the fields of the current record
-	several bool    // the name fits more than one of these fields
-	used    bool    // some record had a value
+	field  *condition
+	choice      // among the fields of the current record
+	whole  bool // the name has proved to be a whole path, so it fits no other field
+	used   bool // some record had a value
 
-	ambiguous func(name, used, other string) // nil after its call
+	paths map[string]string // the path of the values so far, by the type of their records
 }
 
-// nameFit says how well a column's name fits the path of a field.
-type nameFit uint8
-
-const (
-	fitsNot     nameFit = iota
-	fitsEnd             // the path ends with the name
-	fitsFolded          // the path is the name in another letter case
-	fitsExactly         // the path is the name
-)
-
-// prefers reports whether f fits the column better than the earlier fields of its record.
-func (c *chosenColumn) prefers(f field) bool {
-	fit := fitsExactly
-	isValue := !f.inList || c.field.walker.indexes
-	if !isValue || string(f.name()) != c.field.name {
-		named, whole := c.field.isNamed(f)
-		if !named {
-			return false
-		}
-
-		fit = fitsEnd
-		if whole {
-			fit = fitsFolded
-		}
+// fit is like [condition.fit], but a text of any kind is the field "value".
+func (c *chosenColumn) fit(f field) nameFit {
+	if len(f.path) == 0 && !f.inList && c.field.name == string(bareName) {
+		return fitsExactly
 	}
 
-	c.several = c.best != fitsNot
-	isBetter := fit > c.best
-	c.best = max(c.best, fit)
-	return isBetter
+	fit := c.field.fit(f)
+	if c.whole && fit != fitsExactly {
+		return fitsNot
+	}
+	return fit
 }
 
-// reportPaths calls c.ambiguous if the column's name fits two paths in d. The elements of a list share a path.
-func (c *chosenColumn) reportPaths(d document) {
-	var used string
-	c.field.walker.walk(d, func(f field) bool {
-		switch named, _ := c.field.isNamed(f); {
-		case !named || len(f.path) > maxPathLen:
-		case used == "":
-			used = string(f.path)
-		case used != string(f.path):
-			c.ambiguous(c.field.name, used, string(f.path))
-			c.ambiguous = nil
-		}
-		return c.ambiguous != nil
-	})
+// check returns an error if the current record's cell would mix two fields in the column.
+func (c *chosenColumn) check(recordType, cell []byte) error {
+	if tie := c.tie(c.field.name); tie != nil {
+		return &ambiguousError{*tie}
+	}
+	if len(cell) == 0 {
+		return nil
+	}
+
+	c.used = true
+	path, known := c.paths[string(recordType)]
+	if !known && len(c.paths) < maxGroups {
+		c.paths[string(recordType)] = string(c.path)
+	}
+	if known && path != string(c.path) {
+		return newAmbiguousError(c.field.name, shortenPath([]byte(path)), shortenPath(c.path))
+	}
+	return nil
 }
 
 // choose adds the first columns to an empty table.
 func (t *table) choose(c Columns) {
 	for _, name := range c.Names {
 		if c.Only {
-			t.only = append(t.only, chosenColumn{field: newCondition(term{name: name, operator: "="}), ambiguous: c.Ambiguous})
+			t.only = append(t.only, chosenColumn{field: newCondition(term{name: name, operator: "="})})
 		} else if t.events && name == "type" { // a fixed column
 			continue
 		}
@@ -123,6 +109,7 @@ func (t *table) fillChosen(d document) {
 		return
 	}
 
+	t.recordType = t.recordType[:0]
 	for _, indexes := range [...]bool{false, true} {
 		if !slices.ContainsFunc(t.only, func(c chosenColumn) bool { return c.field.walker.indexes == indexes }) {
 			continue
@@ -130,8 +117,11 @@ func (t *table) fillChosen(d document) {
 
 		t.walker.indexes = indexes
 		t.walker.walk(d, func(f field) bool {
+			if f.isType() {
+				t.recordType = append(t.recordType[:0], f.value...)
+			}
 			for i := range t.only {
-				if c := &t.only[i]; c.field.walker.indexes == indexes && c.prefers(f) {
+				if c := &t.only[i]; c.field.walker.indexes == indexes && c.prefers(f, c.fit(f)) {
 					t.cells[i] = t.cells[i][:0]
 					if !f.null && (indexes || !f.inList) {
 						t.cells[i] = appendCell(t.cells[i], f.value)
@@ -143,35 +133,55 @@ func (t *table) fillChosen(d document) {
 	}
 
 	for i := range t.only {
-		c := &t.only[i]
-		if c.best == fitsEnd && c.several && c.ambiguous != nil {
-			c.reportPaths(d)
+		if t.ambiguity == nil {
+			t.ambiguity = t.only[i].check(t.recordType, t.cells[i])
 		}
-		c.best = fitsNot
-		c.several = false
-		c.used = c.used || len(t.cells[i]) > 0
+		t.only[i].reset()
 	}
 }
 
-// saveChosen writes a table with [Columns.Only] in one pass, because its header is known.
+// saveChosen writes a table with [Columns.Only] in one pass, because its header is known. It starts
+// again if an ambiguous name is a whole path, unless it has written rows already.
 func (r *Reader) saveChosen(ctx context.Context, out io.Writer, t *table, empty func(string), q Query, progress func(done, total uint64)) (uint64, error) {
-	if _, err := out.Write(t.header()); err != nil {
-		return 0, err
+	held := bufio.NewWriterSize(out, heldBytes)
+	count, written, err := r.writeChosen(ctx, held, t, q, progress)
+	for err != nil && written == held.Buffered() && r.resolve(ctx, &q, err) {
+		held.Reset(out)
+		count, written, err = r.writeChosen(ctx, held, t, q, progress)
 	}
-	count, err := r.writeLines(ctx, out, q, progress, func(line []byte, record Record) []byte {
-		if record.State == Unreadable && r.Unlocked() && q.Skipped != nil { // no column shows the state
-			q.Skipped(record.Position)
-		}
-		return t.appendRow(line, record)
-	})
-	if err != nil || count == 0 || empty == nil {
+	if err != nil {
 		return count, err
 	}
 
 	for i, c := range t.only {
-		if !c.used {
+		if !c.used && count > 0 && empty != nil {
 			empty(t.names[i])
 		}
 	}
-	return count, nil
+	return count, held.Flush()
+}
+
+// writeChosen is one attempt of saveChosen. It also returns the number of bytes that it has written.
+func (r *Reader) writeChosen(ctx context.Context, out io.Writer, t *table, q Query, progress func(done, total uint64)) (count uint64, written int, err error) {
+	t.ambiguity = nil
+	for i, c := range t.only {
+		t.only[i] = chosenColumn{field: c.field, whole: slices.Contains(q.wholePaths, c.field.name), paths: make(map[string]string)}
+	}
+
+	written, err = out.Write(t.header())
+	if err != nil {
+		return 0, written, err
+	}
+	count, err = r.writeLines(ctx, out, q, progress, func(line []byte, record Record) ([]byte, error) {
+		if record.State == Unreadable && r.Unlocked() && q.Skipped != nil { // no column shows the state
+			q.Skipped(record.Position)
+		}
+
+		line, err := t.appendRow(line, record)
+		if err == nil {
+			written += len(line)
+		}
+		return line, err
+	})
+	return count, written, err
 }

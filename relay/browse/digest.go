@@ -29,12 +29,12 @@ type Digest struct {
 	ranges      []numberRange
 	lacksRanges bool // a term can find a number that ranges omits
 
-	// Only the blocks of events have these fields.
-	types          []typeCount // in the order of their newest events
-	resultBytes    int         // the most that grouping by type adds to a reduction
 	oldest, newest time.Time
+	table          []byte // compressed; nil if the block does not fit a table
 
-	table []byte // compressed; nil if the block has none
+	// Only the blocks of events have these fields.
+	types       []typeCount // in the order of their newest events
+	resultBytes int         // the most that grouping by type adds to a reduction
 }
 
 // numberRange covers the numbers in all fields whose folded paths have one last name.
@@ -103,6 +103,8 @@ type DigestBuilder struct {
 	ranges, types map[string]int // indexes in the digest's slices
 	walker        walker
 	normalizer    normalizer
+	table         *tableBuilder
+	hasTimes      bool
 }
 
 // NewDigestBuilder returns a builder for the block that starts at the position first.
@@ -111,6 +113,7 @@ func NewDigestBuilder(kind store.Kind, first uint64) *DigestBuilder {
 	return &DigestBuilder{
 		digest: Digest{multiplier: golden * uint32(2*first+1)}, events: kind == store.Events,
 		ranges: make(map[string]int), types: make(map[string]int), normalizer: normalizer{colors: true},
+		table: newTableBuilder(),
 	}
 }
 
@@ -132,17 +135,10 @@ func (b *DigestBuilder) addEvent(r *store.Record) {
 		return
 	}
 
-	d := &b.digest
-	if len(d.types) == 0 || e.TS.Before(d.oldest) {
-		d.oldest = e.TS
-	}
-	if len(d.types) == 0 || e.TS.After(d.newest) {
-		d.newest = e.TS
-	}
-
 	b.addText([]byte(e.ID))
-	b.walker.walk(document{syntaxJSON, e.Event}, b.addField)
+	b.addContent(r, document{syntaxJSON, e.Event}, e.TS)
 
+	d := &b.digest
 	i, known := b.types[string(e.Type)]
 	if !known {
 		i = len(d.types)
@@ -163,13 +159,32 @@ func (b *DigestBuilder) addEntry(r *store.Record) {
 		return
 	}
 
-	b.walker.walk(content, b.addField)
+	b.addContent(r, content, r.WrittenAt)
 	switch content.syntax {
 	case syntaxCBOR: // a word also finds a tag, which the walker skips
 		b.addText(content.source)
 	case syntaxText:
 		b.walker.walkPairs(content.source, func(f field, _ []byte) bool { return b.addField(f) })
 	}
+}
+
+// addContent adds the time and the fields of an entry or event.
+func (b *DigestBuilder) addContent(r *store.Record, content document, at time.Time) {
+	d := &b.digest
+	if !b.hasTimes || at.Before(d.oldest) {
+		d.oldest = at
+	}
+	if !b.hasTimes || at.After(d.newest) {
+		d.newest = at
+	}
+	b.hasTimes = true
+
+	b.table.beginRow(content)
+	b.walker.walk(content, func(f field) bool {
+		b.table.addField(f, b.walker.valueAt)
+		return b.addField(f)
+	})
+	b.table.endRow(r, at)
 }
 
 func (b *DigestBuilder) addField(f field) (more bool) {
@@ -236,6 +251,7 @@ func (b *DigestBuilder) Digest() *Digest {
 	}
 
 	d := b.digest
+	d.table = b.table.table()
 	if d.lacksRanges {
 		d.ranges = nil
 	}

@@ -247,12 +247,13 @@ func TestDigestCountsTypes(t *testing.T) {
 	}
 
 	r := newReducer(admin.ScanQuery{})
-	r.useDigest(d, 1, 3, true)
+	r.useDigest(d, positionRange{1, 3}, 1, 3)
 	if g := r.groups["=door"]; g == nil || g.Count != 3 || g.newest != 3 {
 		t.Errorf("two spellings of a type give the group %+v", g)
 	}
 
-	if newReducer(admin.ScanQuery{Since: first.Time.Add(1)}).useDigest(d, 1, 3, true) {
+	r = newReducer(admin.ScanQuery{Since: first.Time.Add(1)})
+	if r.useDigest(d, positionRange{1, 3}, 1, 3); len(r.groups) > 0 {
 		t.Error("the reducer counts a block before its period")
 	}
 }

@@ -22,7 +22,8 @@ type Blocks struct {
 // blockVisitor is a [Collector] or a [Reducer].
 type blockVisitor interface {
 	// useDigest reports whether d has answered for the positions from to to, which are in its block.
-	useDigest(d *Digest, from, to uint64, wholeBlock bool) bool
+	// It may stop earlier if the visitor wants no more.
+	useDigest(d *Digest, block positionRange, from, to uint64) bool
 	wantsMore() bool
 }
 
@@ -39,10 +40,9 @@ func (b Blocks) Scan(v blockVisitor, from, to uint64, read func(from, to uint64)
 		first := i*b.Size + 1
 		last := first + b.Size - 1
 		end := min(max(to, first), last)
-		wholeBlock := from == first && end == last
 
 		hasDigest := last <= digested && b.Digests[i] != nil
-		answered := hasDigest && v.useDigest(b.Digests[i], from, end, wholeBlock)
+		answered := hasDigest && v.useDigest(b.Digests[i], positionRange{first, last}, from, end)
 		if !answered {
 			if err := read(from, end); err != nil {
 				return err
@@ -69,7 +69,7 @@ func alignedSpan(span, before uint64) uint64 {
 	return span + (before-span-1)%BlockSize
 }
 
-func (c *Collector) useDigest(d *Digest, from, to uint64, _ bool) bool {
+func (c *Collector) useDigest(d *Digest, _ positionRange, from, to uint64) bool {
 	if c.mayMatchIn(d) {
 		return false
 	}
@@ -85,6 +85,9 @@ func (c *Collector) skipBlock(from, to uint64) {
 }
 
 func (c *Collector) mayMatchIn(d *Digest) bool {
+	if d.newest.Before(c.query.Since) || !c.query.Until.IsZero() && d.oldest.After(c.query.Until) {
+		return false
+	}
 	if len(c.query.Types) > 0 && !slices.ContainsFunc(d.types, c.selectsType) {
 		return false
 	}
@@ -137,11 +140,20 @@ func (c *condition) mayHoldIn(d *Digest) bool {
 
 func (r *Reducer) wantsMore() bool { return r.size < maxResultBytes && r.filter.wantsMore() }
 
-func (r *Reducer) useDigest(d *Digest, from, to uint64, wholeBlock bool) bool {
-	if !wholeBlock || !r.onlyCountsTypes(d) {
-		return r.filter.useDigest(d, from, to, wholeBlock)
+func (r *Reducer) useDigest(d *Digest, block positionRange, from, to uint64) bool {
+	switch {
+	case r.filter.useDigest(d, block, from, to):
+		return true
+	case block == positionRange{from, to} && r.onlyCountsTypes(d):
+		r.countTypes(d)
+		r.filter.skipBlock(from, to)
+		return true
+	default:
+		return d.table != nil && r.suitsTables() && r.useTable(d.table, block.first, from, to)
 	}
+}
 
+func (r *Reducer) countTypes(d *Digest) {
 	for _, t := range d.types {
 		if !r.filter.selectsType(t) {
 			continue
@@ -158,9 +170,6 @@ func (r *Reducer) useDigest(d *Digest, from, to uint64, wholeBlock bool) bool {
 			kind.group.Count += t.count - 1
 		}
 	}
-
-	r.filter.skipBlock(from, to)
-	return true
 }
 
 // onlyCountsTypes reports whether the types of a block are all that the reducer needs of it. It lists

@@ -32,15 +32,21 @@
 // of which reads two ranges of positions at once. A [Reducer] turns each scan of a range into counts,
 // points and a few rows. It runs in the relay, or in the reader if the relay lacks the key or the source cannot reduce.
 //
-// The numbers ([StatsRow]) of a field are the count, the extremes and the mean of its charted values,
-// for a group or for an hour, day or month. A change is a match whose value differs from the previous
+// A reading is what a match has in the charted field: a value, a gap or a skipped value. A value is a
+// number or a state, and a gap is null or a word for "offline". A report is a value or a gap with its
+// time. A value lasts until the next report of its group, and for at most seven days. A value that
+// lasts into a period from the days before it is carried. A timeline holds the reports of one group.
+//
+// The numbers ([StatsRow]) of a field are the count, the extremes and both means of its values, for a
+// group or for an hour, day or month. A change is a match whose value differs from the previous
 // value of its group, and a repeat is any other match with a value.
 //
 // The prefilter rules out most records by their bytes, without parsing them. A candidate is a
 // record that has passed the prefilter, and that the matcher tests in full.
 //
 // A block is [BlockSize] consecutive positions. The relay keeps a digest ([Digest]) of each full block,
-// with which a scan skips the block, or counts its types. Digests change no answer, so whatever the
+// with which a scan skips the block, or counts its types. A digest also has a table of the block's
+// values and times, which a reducer reads instead of the entries. Digests change no answer, so whatever the
 // matcher learns to find, [DigestBuilder] must add too.
 //
 // Folded text has one letter case and composed accents. A search compares only folded text.

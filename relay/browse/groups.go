@@ -7,7 +7,6 @@ import (
 	"errors"
 
 	"hearth/internal/base/escape"
-	"hearth/internal/series"
 	"hearth/relay/admin"
 )
 
@@ -27,14 +26,18 @@ type Group struct {
 	Value   string // shortened; safe to display
 	Term    string // finds the group's matches; empty if the value is missing or too long
 	Count   uint64
-	Newest  uint64       // a position
-	Charted uint64       // the newest position with a value for the chart, or 0
-	Stats   series.Stats // of the values for the chart
+	Newest  uint64        // a position
+	Charted uint64        // the newest position with a value for the chart, or 0
+	Numbers admin.Numbers // of the charted field; only [Summary.Groups] sets them
 
 	exact   string // the value as it is stored, unless it is too long for a term
 	named   uint64 // the position that has supplied the value
 	sortKey sortKey
+	carried admin.ValueReport // the last report before the period, if it lasts into the period
 }
+
+// hasReports reports whether the group has a value for the chart within the period.
+func (g *Group) hasReports() bool { return g.Charted > g.carried.Position }
 
 // Compare orders numbers before texts. The group without a value is last.
 func (g Group) Compare(other Group) int {
@@ -55,13 +58,19 @@ func newGrouper(name string) *grouper {
 	return &grouper{field: newCondition(term{name: name, operator: "="})}
 }
 
-// fold returns the bytes that all documents of a group share, which are empty if d has no value.
-// They are valid until the next call.
+// fold returns the bytes that all documents of a group share, which are empty if d has no value or
+// a tie. They are valid until the next call.
 func (g *grouper) fold(d document) []byte {
 	g.folded = g.folded[:0]
 	g.field.visitValue(d, g.foldValue)
+	if g.field.choice.rival != "" {
+		return nil
+	}
 	return g.folded
 }
+
+// ambiguity returns the tie in the last document, or nil.
+func (g *grouper) ambiguity() *admin.Ambiguity { return g.field.choice.tie(g.field.name) }
 
 func (g *grouper) foldValue(f field, ok bool) {
 	g.folded = g.folded[:0]

@@ -13,7 +13,7 @@ import (
 )
 
 func groupsOf(t *testing.T, field string, contents ...string) *Summary {
-	s := &Summary{aggregate: newAggregate(nil)}
+	s := &Summary{aggregate: newAggregate(nil, nil)}
 	g := newGrouper(field)
 	for i, content := range contents {
 		d := entry(content).document()

@@ -23,6 +23,11 @@ func (r *Reader) latestPages(ctx context.Context, q Query) iter.Seq2[Page, error
 		var page Page
 		for more := true; more; more = page.Done < page.Total {
 			_, err := s.Older(ctx, Round{})
+			if r.resolve(ctx, &q, err) {
+				s = r.Summarize(q, head)
+				_, err = s.Older(ctx, Round{})
+			}
+
 			page.Done, page.Total = s.Progress()
 			if !yield(page, err) || err != nil {
 				return

@@ -23,7 +23,6 @@ type rangeTask struct {
 
 	aggregate
 	found   Found // in forward order
-	periods []admin.ReducedPeriod
 	changes []admin.ReducedChange
 	scans   int
 }
@@ -38,7 +37,7 @@ func (t *rangeTask) run(ctx context.Context) (err error) {
 	}()
 
 	q := t.query
-	t.aggregate = newAggregate(q.Lines)
+	t.aggregate = newAggregate(q.Lines, q.Calendar)
 	t.pager.last = q.Scan.Before - 1
 	t.pager.actors = make(actorCache)
 	t.pager.skipped = func(position uint64) { t.found.skipped = append(t.found.skipped, position) }
@@ -122,13 +121,14 @@ func (t *rangeTask) reduceHere(ctx context.Context, q admin.ReduceQuery) (admin.
 
 // add merges the result of a scan that started at the position first.
 func (t *rangeTask) add(ctx context.Context, result admin.Reduction, first uint64) (err error) {
-	t.paths.Merge(result.Paths)
-	if rivals := t.paths.Rivals; rivals[1] != "" {
-		return ambiguousError(rivals[0], rivals[1])
+	if result.Ambiguity != nil {
+		return &ambiguousError{*result.Ambiguity}
 	}
 
+	mergeOmitted(&t.skipped, result.Skipped)
+	mergeOmitted(&t.invalid, result.Invalid)
 	for key, g := range result.Groups {
-		group := Group{Key: key, Count: g.Count, Charted: g.Charted, Stats: g.Stats}
+		group := Group{Key: key, Count: g.Count, Charted: g.Charted}
 		if g.Row != nil {
 			group.Newest = g.Row.Position
 			t.newest.put(key, *g.Row)
@@ -136,12 +136,12 @@ func (t *rangeTask) add(ctx context.Context, result admin.Reduction, first uint6
 		if err := t.addGroup(group); err != nil {
 			return err
 		}
+		t.addTimeline(key, g.Timeline)
 	}
 	for key, line := range result.Lines {
 		t.addLine(key, line)
 	}
 
-	t.periods = append(t.periods, result.Periods...)
 	t.changes = append(t.changes, result.Changes...)
 	if t.query.Changes == "" { // only the summary can tell which changes remain
 		t.found.Positions = appendBits(t.found.Positions, result.Listed, first)

@@ -67,15 +67,28 @@ type Query struct {
 	// Per divides the numbers of a summary into periods of this computer's time zone. It implies UserData.
 	Per series.Unit
 
-	// ShortNames lets the end of a path name the field of changes or numbers, as in a search.
-	// A name that fits several fields of a match is an error, unless it is exactly the path of one.
+	// ShortNames lets the end of a path name the field of changes or numbers, as in a search. It also
+	// makes a name an error if it would mix two fields, unless the name is a whole path.
 	ShortNames bool
+
+	// Now is the time until which the newest values last. The zero time stands for the start of the reading.
+	Now time.Time
+
+	// Warn, if set, receives what the numbers or changes leave out. The text is safe to display.
+	Warn func(text string)
 
 	// Skipped, if set, receives the entries that a search passes over because the key does not open them.
 	Skipped func(position uint64)
 
 	keyEntries   bool
-	changesAfter uint64 // see resumeAfter
+	changesAfter uint64   // see resumeAfter
+	wholePaths   []string // the names that are no short names after all
+}
+
+func (q *Query) warn(text string) {
+	if q.Warn != nil && text != "" {
+		q.Warn(text)
+	}
 }
 
 // Page is one step of an iteration.

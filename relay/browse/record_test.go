@@ -141,7 +141,7 @@ func csvRows(t *testing.T, records ...Record) [][]string {
 	}
 	data := table.header()
 	for _, r := range records {
-		data = table.appendRow(data, r)
+		data = table.appendPadded(data, table.encode(r))
 	}
 
 	rows, err := csv.NewReader(bytes.NewReader(data)).ReadAll()
@@ -232,7 +232,8 @@ func FuzzEntry(f *testing.F) {
 }
 
 func chartedValue(r Record, name string) (float64, series.StateSet, bool) {
-	return newValueFinder(name, false).find(r.document())
+	found := newValueFinder(name, false).read(r.document())
+	return found.value, found.states, found.kind == valueReading
 }
 
 func TestActorCacheIsBounded(t *testing.T) {

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	"hearth/internal/series"
 	"hearth/relay/admin"
@@ -17,12 +16,12 @@ const MaxLines = 8
 
 // The approximate sizes of the parts of a result in JSON. A row also has its data.
 const (
-	groupBytes  = 48
-	statsBytes  = 80
-	pointBytes  = 52
-	rowBytes    = 200
-	periodBytes = 150
-	changeBytes = 100
+	groupBytes    = 48
+	timelineBytes = 220
+	pointBytes    = 52
+	rowBytes      = 200
+	periodBytes   = 300
+	changeBytes   = 100
 )
 
 // Reducer builds an [admin.Reduction], in the relay or in a reader. It first gets all entries in
@@ -33,7 +32,9 @@ type Reducer struct {
 	namedTypes []string // the query's types and words, which can select the relay's own events
 	grouper    *grouper
 	values     *valueFinder
+	types      *valueFinder
 	changes    *changeFinder
+	periods    *periodFinder
 
 	kinds  map[string]*matchKind    // by the type as a JSON string
 	groups map[string]*reducedGroup // by their folded value
@@ -44,6 +45,10 @@ type Reducer struct {
 	invalid       []uint64                  // the positions of invalid envelopes, which a check will probably find damaged
 	groupRows     map[uint64]admin.GroupKey // by position
 	rows, samples excerpt
+
+	table  []byte          // the buffer of the current table
+	scans  []shapeScan     // likewise
+	tabled []positionRange // ascending; a table has supplied their values
 }
 
 type reducedGroup struct {
@@ -52,7 +57,8 @@ type reducedGroup struct {
 	needsRow bool
 	newest   uint64
 	rowSize  int
-	period   int // the number of its latest item in Reduction.Periods, counting from 1
+	timeline *timeline  // nil until it has a number
+	line     *chartLine // may be nil
 }
 
 // reducible is a match, as far as a reducer needs it.
@@ -61,13 +67,14 @@ type reducible struct {
 	size     int // stored bytes
 	content  document
 
-	time     time.Time
+	time     int64
 	envelope []byte // if set, it holds the time, which most matches do not need
 }
 
-func (m *reducible) at() time.Time {
+// at returns the time in Unix microseconds.
+func (m *reducible) at() int64 {
 	if m.envelope != nil {
-		m.time = locateTime(m.envelope)
+		m.time = locateTime(m.envelope).UnixMicro()
 		m.envelope = nil
 	}
 	return m.time
@@ -76,7 +83,8 @@ func (m *reducible) at() time.Time {
 // matchKind holds what the events of one type share.
 type matchKind struct {
 	userData bool
-	group    *reducedGroup // set by the first event, if the type decides the group
+	group    *reducedGroup  // set by the first event, if the type decides the group
+	typeKey  admin.GroupKey // set by the first value, if no field is grouped
 }
 
 // NewReducer returns a reducer for a query of s, or an error if the query is invalid.
@@ -103,7 +111,9 @@ func NewReducer(s admin.Stream, q admin.ReduceQuery) (*Reducer, error) {
 		filter:     filter,
 		namedTypes: Query{Search: q.Scan.Search, Text: q.Scan.Text, Types: q.Scan.Types}.namedTypes(),
 		grouper:    newGrouper(q.GroupBy),
-		values:     newValueFinder(q.Chart, q.ShortNames),
+		values:     newValueFinder(q.Chart, slices.Contains(q.ShortNames, q.Chart)),
+		types:      newValueFinder("type", false),
+		periods:    newPeriodFinder(q.Calendar),
 		changes:    newChangeFinder(q),
 		kinds:      make(map[string]*matchKind),
 		groups:     make(map[string]*reducedGroup),
@@ -126,7 +136,7 @@ func (r *Reducer) Add(record *store.Record) (more bool) {
 
 // addStored adds a match, of which it decodes less than eventRecord and entryRecord would.
 func (r *Reducer) addStored(record *store.Record) {
-	m := reducible{position: record.Seq, time: record.WrittenAt, size: len(record.Data)}
+	m := reducible{position: record.Seq, time: record.WrittenAt.UnixMicro(), size: len(record.Data)}
 	if !r.filter.events {
 		if r.readsFields() {
 			m.content = parse(record.Data)
@@ -159,7 +169,7 @@ func (r *Reducer) kindOf(quotedType []byte) *matchKind {
 // addRecord adds a match that a reader has fetched and decoded.
 func (r *Reducer) addRecord(record Record) {
 	kind := matchKind{userData: record.State.readable() && r.isUserType(record.Type)}
-	m := reducible{position: record.Position, time: record.Time, size: record.Size}
+	m := reducible{position: record.Position, time: record.Time.UnixMicro(), size: record.Size}
 	if r.readsFields() {
 		m.content = record.document()
 	}
@@ -173,6 +183,31 @@ func (r *Reducer) isUserType(name string) bool {
 }
 
 func (r *Reducer) add(m *reducible, kind *matchKind) {
+	r.list(m, kind)
+	if !kind.userData {
+		return
+	}
+
+	g := kind.group
+	if g == nil {
+		g = r.groupOf(r.grouper.fold(m.content))
+		r.refuse(r.grouper.ambiguity())
+	}
+	if r.query.GroupBy == "type" || r.query.GroupBy == "" {
+		kind.group = g
+	}
+	r.count(g, m)
+
+	found := r.values.read(m.content)
+	r.refuse(r.values.ambiguity())
+	if found.kind != noReading && kind.typeKey == 0 {
+		kind.typeKey = r.typeKey(m.content)
+	}
+	r.addReading(g, m, found, admin.ValueSource{Type: kind.typeKey, Path: r.values.shortPath()})
+}
+
+// list marks a match in the result, if the query lists it.
+func (r *Reducer) list(m *reducible, kind *matchKind) {
 	listed := r.query.List && (kind.userData || !r.query.UserData)
 	if r.query.Changes != "" {
 		listed = kind.userData && r.addChange(m)
@@ -180,18 +215,49 @@ func (r *Reducer) add(m *reducible, kind *matchKind) {
 	if listed {
 		r.result.Listed = setBit(r.result.Listed, m.position-r.query.Scan.After-1)
 	}
-	if !kind.userData {
-		return
+}
+
+// refusal returns a if it is the tie of a short name, and otherwise nil.
+func (r *Reducer) refusal(a *admin.Ambiguity) *admin.Ambiguity {
+	if a == nil || !slices.Contains(r.query.ShortNames, a.Name) {
+		return nil
+	}
+	return a
+}
+
+// refuse notes the first tie of a short name. a may be nil.
+func (r *Reducer) refuse(a *admin.Ambiguity) {
+	if r.result.Ambiguity == nil {
+		r.result.Ambiguity = r.refusal(a)
+	}
+}
+
+// addChange reports whether a match is a change within this scan.
+func (r *Reducer) addChange(m *reducible) bool {
+	isChange := r.changes.add(m)
+	r.refuse(r.changes.values.ambiguity())
+	if isChange {
+		r.size += changeBytes
+	}
+	return isChange
+}
+
+// groupOf returns the group for a result of [grouper.fold].
+func (r *Reducer) groupOf(value []byte) *reducedGroup {
+	if g := r.groups[string(value)]; g != nil {
+		return g
 	}
 
-	g := kind.group
-	if g == nil {
-		g = r.groupOf(m.content)
-	}
-	if r.query.GroupBy == "type" || r.query.GroupBy == "" {
-		kind.group = g
-	}
+	key := groupKey(value)
+	_, known := slices.BinarySearch(r.query.Known, key)
+	g := &reducedGroup{key: key, needsRow: r.query.GroupBy != "" && !known, line: r.lines[key]}
+	r.groups[string(value)] = g
+	r.size += groupBytes
+	return g
+}
 
+// count adds a match to its group.
+func (r *Reducer) count(g *reducedGroup, m *reducible) {
 	g.Count++
 	if g.needsRow {
 		r.size -= g.rowSize
@@ -199,77 +265,6 @@ func (r *Reducer) add(m *reducible, kind *matchKind) {
 		g.rowSize = rowBytes + inlineSize(m.size)
 		r.size += g.rowSize
 	}
-
-	value, states, ok := r.values.find(m.content)
-	if ok {
-		if g.Charted == 0 {
-			r.size += statsBytes
-		}
-		g.Charted = m.position
-		g.Stats.Add(value)
-		r.draw(g.key, m, value, states)
-	}
-	if r.query.Calendar != nil && (ok || r.query.Chart == "") {
-		r.addToPeriod(g, m, value)
-	}
-}
-
-// addChange reports whether a match is a change within this scan.
-func (r *Reducer) addChange(m *reducible) bool {
-	change, ok := r.changes.find(m)
-	if ok {
-		r.result.Changes = append(r.result.Changes, change)
-		r.size += changeBytes
-	}
-	return ok
-}
-
-func (r *Reducer) addToPeriod(g *reducedGroup, m *reducible, value float64) {
-	start := r.query.Calendar.Start(m.at())
-	if g.period == 0 || r.result.Periods[g.period-1].Start != start {
-		r.result.Periods = append(r.result.Periods, admin.ReducedPeriod{Group: g.key, Start: start})
-		r.size += periodBytes
-		g.period = len(r.result.Periods)
-	}
-
-	p := &r.result.Periods[g.period-1]
-	p.Newest = m.position
-	p.Stats.Add(value)
-}
-
-func (r *Reducer) groupOf(d document) *reducedGroup {
-	value := r.grouper.fold(d)
-	if g := r.groups[string(value)]; g != nil {
-		return g
-	}
-
-	key := groupKey(value)
-	_, known := slices.BinarySearch(r.query.Known, key)
-	g := &reducedGroup{key: key, needsRow: r.query.GroupBy != "" && !known}
-	r.groups[string(value)] = g
-	r.size += groupBytes
-	return g
-}
-
-// draw adds a value to the line of its group, unless all lines are taken.
-func (r *Reducer) draw(key admin.GroupKey, m *reducible, value float64, states series.StateSet) {
-	l := r.lines[key]
-	if l == nil {
-		if len(r.lines) == MaxLines || r.query.NoLines {
-			return
-		}
-		l = &chartLine{series: new(series.Series)}
-		r.lines[key] = l
-	}
-
-	before := l.series.MaxPoints()
-	if states == 0 {
-		l.series.Add(m.position, m.at(), value)
-	} else {
-		l.series.AddBoolean(m.position, m.at(), value)
-	}
-	l.states |= states
-	r.size += pointBytes * (l.series.MaxPoints() - before)
 }
 
 // Finish ends the scan, and returns the positions of the result's rows and points in ascending
@@ -285,6 +280,7 @@ func (r *Reducer) Finish() (shown []uint64) {
 	if r.query.Samples > 0 {
 		r.samples.positions = sample(shown, r.query.Samples)
 	}
+	shown = append(slices.DeleteFunc(shown, r.isTabled), r.samples.positions...)
 
 	if r.query.Rows > 0 {
 		r.rows.positions = lastN(appendBits(nil, r.result.Listed, r.query.Scan.After+1), r.query.Rows)
@@ -293,6 +289,9 @@ func (r *Reducer) Finish() (shown []uint64) {
 
 	r.result.Groups = make(map[admin.GroupKey]admin.ReducedGroup, len(r.groups))
 	for _, g := range r.groups {
+		if g.timeline != nil {
+			g.Timeline = g.timeline.part()
+		}
 		r.result.Groups[g.key] = g.ReducedGroup
 		if g.needsRow {
 			r.groupRows[g.newest] = g.key
@@ -336,8 +335,7 @@ func (r *Reducer) fill(position uint64, match func() admin.ScanMatch) {
 func (r *Reducer) Result() admin.Reduction {
 	r.result.Rows = r.rows.matches
 	r.result.Samples = r.samples.matches
-	r.result.Paths = r.values.paths
-	r.result.Paths.Merge(r.changes.values.paths)
+	r.result.Changes = r.changes.found
 	return r.result
 }
 

@@ -25,6 +25,7 @@ type csvRow struct {
 	columns int    // for fields
 	cells   []byte // with the commas between them
 	whole   []byte // the cell "whole content"; empty if all fields fit
+	cut     []byte // the last cell of a change
 }
 
 // rowBuffer holds the first rows of a CSV file, until the header is known. The caller must close it.
@@ -45,9 +46,8 @@ func (b *rowBuffer) add(row csvRow) bool {
 	}
 
 	b.open = append(b.open, byte(row.columns)) // at most maxColumns
-	for _, part := range [][]byte{row.cells, row.whole} {
-		b.open = binary.AppendUvarint(b.open, uint64(len(part)))
-		b.open = append(b.open, part...)
+	for _, part := range [][]byte{row.cells, row.whole, row.cut} {
+		b.open = appendSized(b.open, part)
 	}
 	if len(b.open) >= blockSize {
 		b.compress()
@@ -105,6 +105,7 @@ func (b *rowBuffer) each(visit func(csvRow) error) error {
 			row := csvRow{columns: int(rest[0])}
 			row.cells, rest = cutSized(rest[1:])
 			row.whole, rest = cutSized(rest)
+			row.cut, rest = cutSized(rest)
 			err = visit(row)
 		}
 		return err

@@ -40,7 +40,7 @@ func (r *Reader) Save(ctx context.Context, w io.Writer, f Format, q Query, progr
 	if f.csv {
 		count, err = r.saveCSV(ctx, out, f.columns, q, progress)
 	} else {
-		count, err = r.writeLines(ctx, out, q, progress, appendJSON)
+		count, err = r.writeLines(ctx, out, q, progress, func(line []byte, record Record) ([]byte, error) { return appendJSON(line, record), nil })
 	}
 	if err != nil {
 		return count, err
@@ -48,7 +48,7 @@ func (r *Reader) Save(ctx context.Context, w io.Writer, f Format, q Query, progr
 	return count, out.Flush()
 }
 
-func (r *Reader) writeLines(ctx context.Context, out io.Writer, q Query, progress func(done, total uint64), appendLine func([]byte, Record) []byte) (count uint64, err error) {
+func (r *Reader) writeLines(ctx context.Context, out io.Writer, q Query, progress func(done, total uint64), appendLine func([]byte, Record) ([]byte, error)) (count uint64, err error) {
 	var line []byte
 	for record, err := range r.Records(ctx, q, progress) {
 		if err != nil {
@@ -58,7 +58,10 @@ func (r *Reader) writeLines(ctx context.Context, out io.Writer, q Query, progres
 			continue
 		}
 
-		line = appendLine(line[:0], record)
+		line, err = appendLine(line[:0], record)
+		if err != nil {
+			return count, err
+		}
 		if _, err := out.Write(line); err != nil {
 			return count, err
 		}
@@ -74,7 +77,7 @@ func (r *Reader) omits(record Record) bool { return r.Unlocked() && record.State
 func appendJSON(line []byte, r Record) []byte {
 	if r.isEvent() {
 		line = append(line, r.Data...)
-		return append(r.Change.appendMember(line), '\n')
+		return append(r.Change.appendMembers(line), '\n')
 	}
 
 	line = fmt.Appendf(line, `{"seq":%d,"ts":"%s","epoch":%d,"writer":`, r.Position, store.AppendTime(nil, r.Time), r.Epoch)
@@ -95,7 +98,7 @@ func appendJSON(line []byte, r Record) []byte {
 		line = append(line, `,"text":`...)
 		line, _ = jsontext.AppendQuote(line, r.Content) // fails only for invalid UTF-8
 	}
-	return append(r.Change.appendMember(append(line, '}')), '\n')
+	return append(r.Change.appendMembers(append(line, '}')), '\n')
 }
 
 // AppendJSON appends the record as a line of [JSONLines].

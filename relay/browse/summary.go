@@ -1,15 +1,13 @@
 package browse
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"maps"
 	"slices"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
+	"hearth/internal/base/clock"
 	"hearth/internal/series"
 	"hearth/relay/admin"
 )
@@ -33,15 +31,22 @@ type Summary struct {
 	grouper *grouper
 	pager   *pager // nil before the first round
 
+	head           uint64 // at the start
 	oldest, newest uint64 // the covered positions
 	first, last    uint64 // the positions that the backward rounds must scan; set with pager
 	span           uint64 // positions in the next range
 
 	aggregate
-	rows      rowCache
-	calendar  *series.Calendar // nil without Query.Per
-	periods   map[periodKey]admin.ReducedPeriod
+	rows      *rowCache
+	chart     string // of the last round
 	stretches stretches
+	example   skipExample
+
+	lastTime time.Time       // of the last position, if Query.Before omits later positions
+	tested   map[string]bool // the results of searchTests
+
+	// lastChanges is not nil in a summary that looks back for another summary. It then replaces stretches.
+	lastChanges map[admin.GroupKey]admin.ReducedChange
 }
 
 // Round says what a round collects besides the groups.
@@ -64,9 +69,9 @@ type Found struct {
 	Rows      []Record // the newest matches of each range, in the same order
 	Samples   []Record // some matches with a value for the chart
 
-	// With [Query.Changes], a round can end the value of any listed position. An older report can also
-	// show that a listed position, of this round or an earlier round, only repeats its value.
-	Lasted  map[uint64]time.Duration
+	// With [Query.Changes], a round can end the value of any listed position; see [Query.Change]. It can also
+	// show that a listed position, of this round or an earlier round, is no change within the period.
+	Ends    map[uint64]time.Time
 	Repeats []uint64
 
 	skipped []uint64 // for Query.Skipped, in the order of Positions
@@ -78,11 +83,19 @@ type Found struct {
 func (r *Reader) Summarize(q Query, head uint64) *Summary {
 	q.UserData = q.UserData || q.LatestBy+q.Changes != "" || q.Per != ""
 	q.Backward = false
+	if q.Now.IsZero() {
+		q.Now = clock.Now()
+	}
+
+	var calendar *series.Calendar
+	if q.Per != "" {
+		calendar = series.NewCalendar(q.Per, time.Local)
+	}
 	return &Summary{
 		reader: r, query: q, grouper: newGrouper(q.LatestBy),
-		oldest: head + 1, newest: head, span: min(firstRange, 1+maxResultBytes/max(r.entrySize, 1)),
-		aggregate: newAggregate(nil), rows: rowCache{rows: make(map[admin.GroupKey]admin.ScanMatch)},
-		periods: make(map[periodKey]admin.ReducedPeriod), stretches: make(stretches),
+		head: head, oldest: head + 1, newest: head, span: min(firstRange, 1+maxResultBytes/max(r.entrySize, 1)),
+		aggregate: newAggregate(nil, calendar), rows: &rowCache{rows: make(map[admin.GroupKey]admin.ScanMatch)},
+		stretches: newStretches(q), tested: make(map[string]bool),
 	}
 }
 
@@ -109,10 +122,25 @@ func (s *Summary) Older(ctx context.Context, round Round) (Found, error) {
 		before -= size
 	}
 
-	found, err := s.run(ctx, round, ranges, true)
+	tasks, lines, err := s.reduceAll(ctx, round, ranges, true)
 	if s.shortenRanges(err) {
 		return s.Older(ctx, round)
 	}
+	if err != nil {
+		return Found{}, err
+	}
+
+	completes := before <= s.first && s.oldest > 1
+	if completes && s.lastChanges == nil {
+		carried, err := s.lookBack(ctx, round.Chart, s.changedField(round))
+		if err != nil {
+			return Found{}, err
+		}
+		tasks = append(tasks, carried)
+		lines = s.chooseLines(tasks, round.Preferred)
+	}
+
+	found, err := s.mergeAll(tasks, lines, true)
 	if err != nil {
 		return Found{}, err
 	}
@@ -137,10 +165,15 @@ func (s *Summary) Newer(ctx context.Context, round Round, head uint64) (Found, e
 		first += size
 	}
 
-	found, err := s.run(ctx, round, ranges, false)
+	tasks, lines, err := s.reduceAll(ctx, round, ranges, false)
 	if s.shortenRanges(err) {
 		return s.Newer(ctx, round, head)
 	}
+	if err != nil {
+		return Found{}, err
+	}
+
+	found, err := s.mergeAll(tasks, lines, false)
 	if err != nil {
 		return Found{}, err
 	}
@@ -162,6 +195,7 @@ func (s *Summary) shortenRanges(err error) bool {
 
 // prepare checks the query, and finds the positions of its period.
 func (s *Summary) prepare(ctx context.Context, round Round) error {
+	s.chart = round.Chart
 	if s.pager != nil {
 		return ctx.Err()
 	}
@@ -172,140 +206,16 @@ func (s *Summary) prepare(ctx context.Context, round Round) error {
 	if err != nil {
 		return err
 	}
-	p.userData = s.query.UserData
-	s.pager = p
-	if q.Per != "" {
-		s.calendar = series.NewCalendar(q.Per, time.Local)
-	}
-	s.first, s.last = p.nextScan.Range(s.newest)
-	return nil
-}
-
-type positionRange struct{ first, last uint64 }
-
-// run reduces adjoining ranges, which lead away from the covered range, and merges them.
-func (s *Summary) run(ctx context.Context, round Round, ranges []positionRange, backward bool) (Found, error) {
-	if len(ranges) == 0 {
-		return Found{}, nil
-	}
-
-	q := admin.ReduceQuery{
-		Scan: s.pager.nextScan, List: round.List, UserData: s.query.UserData, Rows: round.Rows,
-		GroupBy: s.query.LatestBy, Chart: round.Chart, Lines: s.widths(), Samples: round.Samples,
-		NoLines: round.NoLines, Calendar: s.calendar, ShortNames: s.query.ShortNames,
-	}
-	if round.List {
-		q.Changes = s.query.Changes
-	}
-	if backward {
-		q.Known = slices.Collect(maps.Keys(s.groups))
-	}
-	tasks, err := s.reduce(ctx, q, ranges)
-	if err != nil {
-		return Found{}, err
-	}
-
-	// A forward scan gives the free lines to the groups that it meets first. If that has left out a
-	// chosen group, all lines are now taken. So a summary repeats at most one round, and one for
-	// each preferred group.
-	q.Lines = s.chooseLines(tasks, round.Preferred)
-	if !round.NoLines && slices.ContainsFunc(tasks, func(t *rangeTask) bool { return !t.hasLines(q.Lines) }) {
-		tasks, err = s.reduce(ctx, q, ranges)
-		if err != nil {
-			return Found{}, err
-		}
-	}
-
-	for key := range s.lines {
-		if _, chosen := q.Lines[key]; !chosen {
-			delete(s.lines, key)
-		}
-	}
-
-	found := Found{Lasted: make(map[uint64]time.Duration)}
-	scans := 1
-	for _, t := range tasks {
-		if err := s.merge(t, q.Lines); err != nil {
-			return Found{}, err
-		}
-		if err := s.stretches.join(t.changes, backward, &found); err != nil {
-			return Found{}, err
-		}
-		found.add(t.found, backward)
-		scans = max(scans, t.scans)
-	}
-
-	if s.query.Skipped != nil {
-		for _, position := range found.skipped {
-			s.query.Skipped(position)
-		}
-	}
-
-	s.span = min(max(2*s.span/uint64(scans), 1), maxRange) // aims at two scans for a range
-	return found, nil
-}
-
-// reduce runs a task for each range at the same time.
-func (s *Summary) reduce(ctx context.Context, q admin.ReduceQuery, ranges []positionRange) ([]*rangeTask, error) {
-	var tasks []*rangeTask
-	group, ctx := errgroup.WithContext(ctx)
-	for _, r := range ranges {
-		q.Scan.After, q.Scan.Before = r.first-1, r.last+1
-		t := &rangeTask{pager: *s.pager, query: q, newest: &s.rows}
-		if t.pager.matcher != nil {
-			t.pager.matcher, _ = newMatcher(s.query.Text, s.query.Search) // prepare has checked the search
-		}
-
-		tasks = append(tasks, t)
-		group.Go(func() error { return t.run(ctx) })
-	}
-	return tasks, group.Wait()
-}
-
-// chooseLines gives the lines to the preferred groups, then to the groups that have a line, and then
-// to the groups with the newest values. A line starts only with the first values of its group, so
-// it lacks none.
-func (s *Summary) chooseLines(tasks []*rangeTask, preferred []admin.GroupKey) map[admin.GroupKey]series.Widths {
-	var added []*Group
-	for _, t := range tasks {
-		for key, g := range t.groups {
-			hadValues := s.groups[key] != nil && s.groups[key].Charted != 0
-			if g.Charted != 0 && !hadValues {
-				added = append(added, g)
-			}
-		}
-	}
-	slices.SortFunc(added, func(a, b *Group) int { return cmp.Compare(b.Charted, a.Charted) })
-
-	candidates := slices.Sorted(maps.Keys(s.lines))
-	for _, g := range added {
-		candidates = append(candidates, g.Key)
-	}
-
-	widths := s.widths()
-	lines := make(map[admin.GroupKey]series.Widths)
-	for _, key := range slices.Concat(preferred, candidates) {
-		if len(lines) < MaxLines && slices.Contains(candidates, key) {
-			lines[key] = widths[key]
-		}
-	}
-	return lines
-}
-
-// merge adds the groups, the periods and the chosen lines of a task.
-func (s *Summary) merge(t *rangeTask, chosen map[admin.GroupKey]series.Widths) error {
-	s.paths.Merge(t.paths)
-	for _, g := range t.groups {
-		if err := s.addGroup(*g); err != nil {
+	if round.Chart+q.Changes != "" && s.lastChanges == nil {
+		if err := s.findEdges(ctx, &p.nextScan); err != nil {
 			return err
 		}
 	}
-	for key, line := range reduceLines(t.lines) {
-		if _, ok := chosen[key]; ok {
-			s.addLine(key, line)
-		}
-	}
-	return s.addPeriods(t.periods)
+
+	p.userData = s.query.UserData
+	s.pager = p
+	s.first, s.last = p.nextScan.Range(s.newest)
+	return nil
 }
 
 // add appends the matches of a range. It may reorder them.
@@ -326,7 +236,16 @@ func (f *Found) add(other Found, backward bool) {
 func (s *Summary) Groups() []Group {
 	groups := make([]Group, 0, len(s.groups))
 	for _, g := range s.groups {
-		groups = append(groups, *g)
+		if g.Count == 0 && s.chart == "" { // it has only a value for a chart that has been dropped
+			continue
+		}
+
+		group := *g
+		periods := s.periodsOf(g)
+		for _, key := range slices.Sorted(maps.Keys(periods)) {
+			MergeNumbers(&group.Numbers, *periods[key])
+		}
+		groups = append(groups, group)
 	}
 	slices.SortFunc(groups, Group.Compare)
 	return groups

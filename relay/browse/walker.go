@@ -22,6 +22,9 @@ type field struct {
 
 func (f field) hasValue() bool { return !f.null && len(f.value) > 0 }
 
+// isType reports whether the field names the type of its event or entry.
+func (f field) isType() bool { return !f.inList && string(f.path) == "type" }
+
 // recentPath returns the path. Of a long path, it returns only the names that the previous field
 // lacked, because searching each whole path would take quadratic time.
 func (f field) recentPath() []byte {

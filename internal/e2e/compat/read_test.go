@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -88,7 +89,15 @@ func TestReductionOutput(t *testing.T) {
 	}
 }
 
-// Both versions print the same numbers and changes of a field.
+// addedNumbers matches the members and columns that numbers and changes have gained at the ends of their lines.
+var addedNumbers = map[string]*regexp.Regexp{
+	"--stats --json":   regexp.MustCompile(`,"time_mean":[^,]*,"seconds":[^,]*,"skipped":0`),
+	"--stats --csv":    regexp.MustCompile(`(,[^,\n]*){3}\r`),
+	"--changes --json": regexp.MustCompile(`,"cut":null`),
+	"--changes --csv":  regexp.MustCompile(`,(cut)?\r`),
+}
+
+// Both versions print the same numbers and changes of a field, in the same places.
 func TestNumbersOutput(t *testing.T) {
 	t.Parallel()
 	released, current := programsOfNewestRelease(t)
@@ -111,9 +120,13 @@ func TestNumbersOutput(t *testing.T) {
 		"--changes fan --csv",
 	} {
 		read := strings.Fields("read house " + flags)
-		want := released.run(t, read...)
+		want := strings.ReplaceAll(released.run(t, read...), "\r", "")
 		for _, p := range []*program{current, current.on(released.data), released.on(current.data)} {
-			if got := p.run(t, read...); got != want || got == "" {
+			got := p.run(t, read...)
+			if p.build == current.build {
+				got = addedNumbers[read[2]+" "+read[len(read)-1]].ReplaceAllString(got, "")
+			}
+			if got = strings.ReplaceAll(got, "\r", ""); got != want || got == "" {
 				t.Errorf("%q printed %q, want %q", read, got, want)
 			}
 		}

@@ -4,8 +4,9 @@ import (
 	"time"
 
 	"fyne.io/fyne/v2"
+	"fyne.io/fyne/v2/theme"
 
-	"hearth/internal/series"
+	"hearth/internal/base/wording"
 	"hearth/relay/browse"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/style"
@@ -14,7 +15,7 @@ import (
 
 const noChart = "No chart"
 
-// spanStep is the step in which the axis follows the clock. Each step draws the lines again.
+// spanStep is the step in which the axis and the mean over time follow the clock. Each step draws the lines again.
 const spanStep = 10 * time.Second
 
 // chart draws one numeric or boolean field of the matches, with one line for each group.
@@ -25,12 +26,14 @@ type chart struct {
 	marked uint64
 	keep   func(shell.ChartLines)
 
-	menu    *fieldSelect
-	line    *widgets.LineChart
-	legend  *legend
-	numbers *fyne.Container // of all values in the period
-	body    *fyne.Container // holds the legend and the lines
-	content *fyne.Container
+	menu      *fieldSelect
+	line      *widgets.LineChart
+	legend    *legend
+	numbers   *fyne.Container    // of all values in the period
+	notice    *widgets.Paragraph // says what the numbers leave out
+	noticeBox *fyne.Container
+	body      *fyne.Container // holds the legend and the lines
+	content   *fyne.Container
 }
 
 // newChart returns a chart that is off. It calls onSelect for a click, and keep with the places
@@ -43,14 +46,16 @@ func newChart(s *state, onSelect func(position uint64), keep func(shell.ChartLin
 		line:    widgets.NewLineChart(onSelect),
 		legend:  newLegend(s),
 		numbers: widgets.NewContainer(new(flowLayout)),
+		notice:  widgets.NewMessage(theme.ColorNameWarning),
 	}
-	for range browse.StatsTitles {
+	for range browse.StatsSkipped { // the notice counts the skipped values
 		c.numbers.Add(widgets.Caption(""))
 	}
 	c.line.OnPeriod = func(since, until time.Time) { s.choosePeriod(roundedPeriod(since, until).saved()) }
 	c.line.OnPositions = func(first, last uint64) { s.choosePeriod(shell.ViewPeriod{First: first, Last: last}) }
 
-	c.body = widgets.HeaderBody(widgets.VBox(0, c.legend.content, c.numbers), c.line)
+	c.noticeBox = widgets.VBox(0, c.notice)
+	c.body = widgets.HeaderBody(widgets.VBox(0, c.legend.content, c.numbers, c.noticeBox), c.line)
 	c.content = widgets.NewContainer(widgets.TopMargin(style.SmallGap/2), widgets.Padded(c.body, style.Gap, style.SmallGap/2))
 	return c
 }
@@ -59,6 +64,7 @@ func newChart(s *state, onSelect func(position uint64), keep func(shell.ChartLin
 func (c *chart) height(width float32) float32 {
 	widgets.WrappedHeight(c.legend.content, width-2*style.Gap)
 	widgets.WrappedHeight(c.numbers, width-2*style.Gap)
+	widgets.WrappedHeight(c.noticeBox, width-2*style.Gap)
 	return c.content.MinSize().Height
 }
 
@@ -118,14 +124,23 @@ func (c *chart) show(s chartSnapshot) {
 	}
 
 	c.legend.set(s)
-	c.showNumbers(s.stats)
+	c.showNumbers(s)
 	c.redraw()
 }
 
-func (c *chart) showNumbers(stats series.Stats) {
-	c.numbers.Hidden = stats.Count == 0
-	for i, text := range browse.StatsTexts(stats) {
-		c.numbers.Objects[i].(*widgets.Label).Set(browse.StatsTitles[i] + " " + text)
+func (c *chart) showNumbers(s chartSnapshot) {
+	c.numbers.Hidden = s.numbers.Reports.Count+s.numbers.Lasting.Count == 0
+	texts := browse.StatsTexts(s.numbers)
+	for i, label := range c.numbers.Objects {
+		label.(*widgets.Label).Set(browse.StatsTitles[i] + " " + texts[i])
+		label.(*widgets.Label).Hidden = texts[i] == ""
+	}
+
+	listsWords := c.numbers.Hidden && c.state.OnlyChanges // the log shows what the chart skips
+	if s.notice == "" || listsWords {
+		c.notice.SetOrHide("")
+	} else {
+		c.notice.SetOrHide(wording.Capitalize(s.notice) + ".")
 	}
 }
 

@@ -28,11 +28,12 @@ type chartData struct {
 
 // chartSnapshot is a chart after a step. It never changes.
 type chartSnapshot struct {
-	lines  []widgets.Line
-	plot   widgets.Plot
-	stats  series.Stats // of all groups, also of those without a line
-	others int          // the number of groups without a line
-	offers []string     // fields by which the single line could be divided
+	lines   []widgets.Line
+	plot    widgets.Plot
+	numbers admin.Numbers // of all groups, also of those without a line
+	notice  string        // what the numbers leave out
+	others  int           // the number of groups without a line
+	offers  []string      // fields by which the single line could be divided
 
 	grouped       bool
 	groups        []browse.Group   // also the groups without values
@@ -53,7 +54,13 @@ func (d *chartData) newConsumer(round *browse.Round) consumer {
 			return nil, err
 		}
 
+		notice, err := summary.SkipNotice(ctx)
+		if err != nil {
+			return nil, err
+		}
+
 		snapshot := d.snapshot(summary, places)
+		snapshot.notice = notice
 		return func() { d.apply(snapshot) }, nil
 	}}
 	if d.groupField != "" {
@@ -89,9 +96,13 @@ func (d *chartData) snapshot(summary *browse.Summary, places shell.ChartLines) c
 		length = format.MaxTitleLen
 	}
 
+	for _, g := range s.groups {
+		browse.MergeNumbers(&s.numbers, g.Numbers)
+	}
+	s.numbers.Timeless = s.numbers.Timeless || len(groups) > 1 // their times overlap
+
 	var drawable, skipped []admin.GroupKey
 	for _, g := range groups {
-		s.stats.Merge(g.Stats)
 		if summary.HasLine(g.Key) {
 			drawable = append(drawable, g.Key)
 		} else if isTicked(places, g.Key) {
@@ -110,7 +121,7 @@ func (d *chartData) snapshot(summary *browse.Summary, places shell.ChartLines) c
 		}
 
 		values, states := summary.Line(g.Key)
-		line := widgets.Line{Series: values, Color: color}
+		line := widgets.Line{Series: values, Lasting: summary.Lasting(g.Key), Color: color}
 		if s.grouped {
 			line.Name = names.Shorten(groupLabel(g, d.groupField), length)
 		}

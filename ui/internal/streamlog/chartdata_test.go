@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"hearth/ui/internal/format"
 	"hearth/ui/internal/uitest/screentest"
 )
 
@@ -96,6 +97,10 @@ func TestLinesSurviveMidnight(t *testing.T) {
 	saved := s.marshalViews()
 
 	s.pass(2 * time.Hour)
+	s.Drain()
+	s.wantColors("abcdefgh") // their values last
+
+	s.pass(8 * format.Day)
 	for _, c := range [][2]string{{"j", "j......."}, {"i", "ji......"}, {"hc", "jic....h"}, {"gfedba", "abcdefgh"}} {
 		h.Publish(letterEvents(c[0])...)
 		h.Reload()

@@ -3,9 +3,13 @@ package streamlog
 import (
 	"slices"
 
+	"hearth/relay/browse"
 	"hearth/ui/internal/style"
 	"hearth/ui/internal/widgets"
 )
+
+// expendableNumbers lists a group's numbers in the order in which they give way.
+var expendableNumbers = []int{browse.StatsCount, browse.StatsSkipped, browse.StatsMean, browse.StatsTimeMean, browse.StatsMin, browse.StatsMax}
 
 // columnFitter narrows and hides columns until they fit a width.
 type columnFitter struct {
@@ -100,7 +104,7 @@ func fairShare(demands []float32, room float32) float32 {
 func (f columnFitter) fitFields() (crowdedOut int) {
 	f.hideFor(numberColumn, 0)
 
-	for _, i := range []int{0, 3, 1, 2} { // the count goes first, and the extremes last
+	for _, i := range expendableNumbers {
 		if f.grouped {
 			f.hideFor(statsColumn+i, 0)
 		}

@@ -49,8 +49,9 @@ const (
 	// minFieldWidth fits a few letters of a title.
 	minFieldWidth = 44
 
-	// longestLasted is as wide as a duration of up to a year.
-	longestLasted = "8760h00m00s"
+	// longestLasted is as wide as a duration of up to a year, and longestCut adds the edge of a period.
+	longestLasted = "8760h00m00s so far"
+	longestCut    = "at least 168h00m00s so far"
 )
 
 // widestTime has the widest day and month.
@@ -154,6 +155,9 @@ func (s *columnSizer) wantedColumns(l *listing, columns []widgets.Column, width 
 	case groups != nil && groups.per != "":
 		show(valueColumn, wording.Capitalize(string(groups.per)), labelWidth(groups.shown.longestValue))
 		show(numberColumn, "Matches", numberWidth).Hidden = s.state.Chart != ""
+		newest := show(fieldColumn, "Newest", labelWidth(groups.shown.longestNewest+"."))
+		newest.Align = fyne.TextAlignTrailing
+		newest.Hidden = s.state.Chart == ""
 	case groups != nil:
 		f.name = show(valueColumn, fieldTitle(groups.field, *s.known), groups.valueWidth)
 		show(numberColumn, "Matches", numberWidth)
@@ -188,7 +192,11 @@ func (s *columnSizer) wantedColumns(l *listing, columns []widgets.Column, width 
 	}
 
 	if l.selection.Changes != "" {
-		c := show(statsColumn, "Lasted", labelWidth(longestLasted))
+		longest := longestLasted
+		if !l.selection.Since.IsZero() || !l.selection.Until.IsZero() {
+			longest = longestCut
+		}
+		c := show(statsColumn, "Lasted", labelWidth(longest))
 		c.Align = fyne.TextAlignTrailing
 		f.fields = slices.Insert(f.fields, min(1, len(f.fields)), fittedField{Column: c, minWidth: c.Width})
 	}
@@ -200,6 +208,7 @@ func (s *columnSizer) wantedColumns(l *listing, columns []widgets.Column, width 
 			text := groups.shown.longestNumbers[i] + "." // an equally long number can have a digit instead of a point
 			show(statsColumn+i, title, labelWidth(text)).Align = fyne.TextAlignTrailing
 		}
+		columns[statsColumn+browse.StatsSkipped].Hidden = !groups.shown.skips
 	}
 
 	if s.state.shows(contentKey) && s.state.Per == "" {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"hearth/internal/series"
 	"hearth/relay/browse"
 	"hearth/ui/internal/shell"
 	"hearth/ui/internal/widgets"
@@ -21,11 +20,14 @@ func (s *state) sortKeys() []string {
 	for i, field := range s.fields() {
 		fieldKeys[i] = fieldKey(field)
 	}
+	if s.Per != "" && s.Chart != "" {
+		fieldKeys[0] = fieldKey(s.Chart)
+	}
 	if s.shows(contentKey) {
 		keys[contentColumn] = contentKey
 	}
 	if s.showsNumbers() {
-		copy(keys[statsColumn:], []string{"count", "min", "max", "mean"})
+		copy(keys[statsColumn:], []string{"count", "min", "max", "mean", "time_mean", "skipped"})
 	}
 	return keys
 }
@@ -64,11 +66,17 @@ func (v *View) applyOrder() {
 
 // sort puts rows into the table's order. Blank cells are last in both directions. Periods start with the newest.
 func (t *groupTable) sort(rows []groupRow) {
+	byValue := widgets.SortOrder{Column: valueColumn, Descending: t.per != ""}
+	chosen := t.order
+	if t.per != "" && chosen.Column == unsorted {
+		chosen = byValue
+	}
+
 	slices.SortFunc(rows, func(a, b groupRow) int {
-		if order := a.compare(b, t.order); order != 0 {
+		if order := a.compare(b, chosen); order != 0 {
 			return order
 		}
-		return a.compare(b, widgets.SortOrder{Column: valueColumn, Descending: t.per != ""})
+		return a.compare(b, byValue)
 	})
 }
 
@@ -88,12 +96,11 @@ func (g groupRow) compare(other groupRow, o widgets.SortOrder) int {
 		order = cmp.Compare(g.Newest, other.Newest)
 	case contentColumn:
 		order = slices.CompareFunc(g.newest.content, other.newest.content, func(a, b widgets.Segment) int { return cmp.Compare(a.Text, b.Text) })
-	case statsColumn, statsColumn + 1, statsColumn + 2, statsColumn + 3:
-		number := func(s series.Stats) float64 {
-			return []float64{float64(s.Count), s.Min, s.Max, s.Mean()}[o.Column-statsColumn]
-		}
-		order = cmp.Compare(number(g.Stats), number(other.Stats))
-		blank, otherBlank = g.Stats.Count == 0, other.Stats.Count == 0
+	case statsColumn, statsColumn + 1, statsColumn + 2, statsColumn + 3, statsColumn + 4, statsColumn + 5:
+		a, hasA := browse.StatsValue(g.Numbers, o.Column-statsColumn)
+		b, hasB := browse.StatsValue(other.Numbers, o.Column-statsColumn)
+		order = cmp.Compare(a, b)
+		blank, otherBlank = !hasA || !g.hasNumbers(), !hasB || !other.hasNumbers()
 	default:
 		a, b := g.newest.cells[o.Column-fieldColumn], other.newest.cells[o.Column-fieldColumn]
 		order = a.Compare(b)

@@ -31,7 +31,8 @@ type groupTable struct {
 	shown, latest groupSnapshot // differ while the log is paused
 	provisional   bool          // the shown rows lack the cells of a new column
 	order         widgets.SortOrder
-	valueWidth    float32 // of the widest value that was measured
+	selected      admin.GroupKey // of the last row that the user has selected
+	valueWidth    float32        // of the widest value that was measured
 }
 
 // groupSnapshot is the table after a step. Only the order of its rows changes.
@@ -42,8 +43,10 @@ type groupSnapshot struct {
 	times   timeRange
 	values  int
 	matches int
+	skips   bool // some group has a skipped value
 
 	longestValue   string
+	longestNewest  string // of a period
 	longestNumbers [numberColumns]string
 }
 
@@ -54,6 +57,7 @@ func (s *groupSnapshot) add(g groupRow) {
 		s.values++
 	}
 
+	s.skips = s.skips || g.Numbers.Skipped > 0
 	if len(g.Value) > len(s.longestValue) {
 		s.longestValue = g.Value
 	}
@@ -70,12 +74,15 @@ type groupRow struct {
 	earlier string // the field whose cell is from an earlier match, if any
 }
 
-// numbers returns the cells for the charted field's numbers, which are blank without a value.
+// hasNumbers reports whether the group has the charted field, or a value that lasts into the period.
+func (g groupRow) hasNumbers() bool { return g.Numbers.Newest != 0 }
+
+// numbers returns the cells for the charted field's numbers.
 func (g groupRow) numbers() (cells [numberColumns]string) {
-	if g.Stats.Count == 0 {
+	if !g.hasNumbers() {
 		return cells
 	}
-	return browse.StatsTexts(g.Stats)
+	return browse.StatsTexts(g.Numbers)
 }
 
 func newGroupTable(field string, columns []string, q browse.Query, onRows func([]row)) *groupTable {
@@ -226,6 +233,12 @@ func (t *groupTable) clear() {
 func (t *groupTable) index(position uint64) int {
 	if position == 0 {
 		return -1
+	}
+
+	// A value can last into several periods.
+	selected := slices.IndexFunc(t.shown.rows, func(r groupRow) bool { return r.Newest == position && r.Key == t.selected })
+	if selected >= 0 {
+		return selected
 	}
 	return slices.IndexFunc(t.shown.rows, func(r groupRow) bool { return r.Newest == position })
 }

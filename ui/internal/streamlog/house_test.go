@@ -208,7 +208,11 @@ func TestHouseTableOvernight(t *testing.T) {
 		s.pass(passed)
 		if h.Now.Day() != day {
 			clear(counts)
-			clear(watts)
+			for name, value := range watts {
+				if value != "" { // it lasts into the day, and keeps its row
+					counts[name] = 0
+				}
+			}
 		}
 
 		var due []string

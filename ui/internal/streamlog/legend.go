@@ -21,9 +21,15 @@ type legend struct {
 	menu           *lineMenu
 	items, content *fyne.Container
 
-	lines  []widgets.Line // without their series
+	lines  []legendEntry
 	offers []string
 	others int
+}
+
+// legendEntry is a line without its values.
+type legendEntry struct {
+	Name  string
+	Color int
 }
 
 func newLegend(s *state) *legend {
@@ -37,9 +43,9 @@ func (l *legend) set(s chartSnapshot) {
 	wasGrouped := l.menu.button.Visible()
 	l.menu.set(s)
 
-	var lines []widgets.Line
+	var lines []legendEntry
 	for _, line := range s.lines {
-		lines = append(lines, widgets.Line{Name: line.Name, Color: line.Color})
+		lines = append(lines, legendEntry{Name: line.Name, Color: line.Color})
 	}
 	sameItems := slices.Equal(lines, l.lines) && slices.Equal(s.offers, l.offers) && s.others == l.others
 	if sameItems && s.grouped == wasGrouped {
@@ -94,6 +100,10 @@ func (l *flowLayout) Layout(objects []fyne.CanvasObject, size fyne.Size) {
 	l.height = 0
 	var at fyne.Position
 	for _, o := range objects {
+		if !o.Visible() {
+			continue
+		}
+
 		need := o.MinSize()
 		if at.X > 0 && at.X+need.Width > size.Width {
 			at = fyne.NewPos(0, l.height)

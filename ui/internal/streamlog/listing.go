@@ -49,7 +49,7 @@ type listing struct {
 	newer  []uint64 // later matches, ascending
 	cutoff uint64   // the oldest searched position once there are maxMatches; otherwise 0
 
-	lasted map[uint64]time.Duration // of the changes that have ended
+	ends map[uint64]time.Time // of the changes that have ended
 
 	hint    string // why nothing matches, if the entries show that
 	hintJob *shell.Job
@@ -95,7 +95,7 @@ func (l *listing) newConsumer(round *browse.Round, backward bool) consumer {
 func (l *listing) newMatchConsumer(round *browse.Round, backward bool) consumer {
 	var positions, repeats []uint64
 	var rows []row
-	lasted := map[uint64]time.Duration{}
+	ends := map[uint64]time.Time{}
 	fields := l.fields
 	charted := l.charted
 	round.List = !backward || !l.truncated()
@@ -104,7 +104,7 @@ func (l *listing) newMatchConsumer(round *browse.Round, backward bool) consumer 
 	visit := func(found browse.Found) {
 		positions = append(positions, found.Positions...)
 		repeats = append(repeats, found.Repeats...)
-		maps.Copy(lasted, found.Lasted)
+		maps.Copy(ends, found.Ends)
 		for _, r := range found.Rows[:min(len(found.Rows), round.Rows)] {
 			rows = append(rows, newRow(r, l.query, fields, "", charted))
 			round.Rows--
@@ -116,7 +116,7 @@ func (l *listing) newMatchConsumer(round *browse.Round, backward bool) consumer 
 		} else {
 			l.newer = append(l.newer, positions...)
 		}
-		maps.Copy(l.lasted, lasted)
+		maps.Copy(l.ends, ends)
 		l.drop(repeats)
 		if slices.Equal(fields, l.fields) && charted == l.charted {
 			l.store(rows)
@@ -338,8 +338,11 @@ func (l *listing) load(position uint64) {
 	charted := l.charted
 	q := l.query
 	q.After, q.Before = l.match(last)-1, l.match(first)+1
-	for n := last; n >= first && l.selection.Changes != ""; n-- {
-		q.Only = append(q.Only, l.match(n))
+	if l.selection.Changes != "" {
+		q.Since = time.Time{} // a value can last into the period
+		for n := last; n >= first; n-- {
+			q.Only = append(q.Only, l.match(n))
+		}
 	}
 	l.job = l.env.StartJob(func(ctx context.Context) (func(), error) {
 		rows, err := readRows(ctx, l.reader, q, fields, charted, last-first+1)

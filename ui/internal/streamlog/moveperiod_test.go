@@ -115,7 +115,7 @@ func TestMovingPeriodKeepsItsPlace(t *testing.T) {
 	uitest.WantText(t, s.Content, lastHour, "in 60 matches")
 	uitest.WantNoText(t, s.Content, "no answer")
 
-	s.pass(9 * time.Hour)
+	s.pass(8 * 24 * time.Hour) // no value lasts this long
 	h.Publish(doors("ajar")[0])
 	h.Reload()
 	uitest.WantText(t, s.list, "ajar")

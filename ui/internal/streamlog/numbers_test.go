@@ -2,22 +2,24 @@ package streamlog
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"hearth/relay/browse"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 )
 
-// wantCells compares each row's group, and its numbers or duration.
+// wantCells compares each row's group, and the numbers of its reports or its duration.
 func (s fixture) wantCells(want ...string) {
 	s.T.Helper()
 	var got []string
 	for i := range s.rows().Count() {
 		cells := s.rows().Row(i).Cells
-		got = append(got, strings.TrimSpace(cells[valueColumn]+" "+strings.Join(cells[statsColumn:contentColumn], " ")))
+		got = append(got, strings.TrimSpace(cells[valueColumn]+" "+strings.Join(cells[statsColumn:statsColumn+browse.StatsTimeMean], " ")))
 	}
 	if !slices.Equal(got, want) {
 		s.T.Errorf("the cells are\n%q, want\n%q", got, want)
@@ -33,12 +35,12 @@ func TestNumbersOfGroups(t *testing.T) {
 	uitest.WantText(t, s.chart.content, "Count 3", "Lowest -2.5", "Highest 20", "Mean of reports 9.83")
 
 	s.choose("Group by", "By room")
-	uitest.WantText(t, s.columns.header, "Count Lowest Highest Mean of reports")
+	uitest.WantText(t, s.columns.header, "Count Lowest Highest Mean of reports Mean over time")
 	s.columns.header.SortBy(statsColumn + 3)
 	s.wantCells("hall 1 20 20 20.00", "attic 2 -2.5 12 4.75", "den")
 
 	s.choose("Save matches…", "CSV of the numbers")
-	if got := s.saveAs("rooms.csv"); !strings.HasSuffix(got, "\n\"attic\",,2,-2.5,12,4.75\r\n\"hall\",,1,20,20,20\r\n") {
+	if got := s.saveAs("rooms.csv"); !regexp.MustCompile(`\n"attic",,2,-2.5,12,4.75,.*,0\r\n"hall",,1,20,20,20,.*,0\r\n$`).MatchString(got) {
 		t.Errorf("saved %q", got)
 	}
 
@@ -65,19 +67,22 @@ func TestGroupByDay(t *testing.T) {
 	s.Open(s.stream) // empties the menus
 	s.Drain()
 	s.choose("Chart", "kwh")
-	s.wantCells(first + " 2 1 2 1.50")
+	s.wantCells(second+" 0", first+" 2 1 2 1.50")
 	h.Publish(`{"type":"washer","kwh":5}`)
 	h.Reload()
 	s.wantCells(second+" 1 5 5 5.00", first+" 2 1 2 1.50")
-	uitest.WantText(t, s.Content, "Group by: day", "Day", "2 days in 5 matches")
+	if got := s.rows().Row(1).Cells[fieldColumn]; got != "2" {
+		t.Errorf("the newest value of the first day is %q", got)
+	}
+	uitest.WantText(t, s.Content, "Group by: day", "Day Newest", "2 days in 5 matches")
 
 	s.openGroup(1)
 	s.Drain()
 	s.wantRows(3, 2, 1)
 	s.tap("‹ Groups")
 	s.choose("Save matches…", "JSON lines, exact")
-	want := fmt.Sprintf(`{"group":null,"period":%q,"count":1,"min":5,"max":5,"mean":5}`+"\n", midnight.Format(time.RFC3339))
-	if got := s.saveAs("days.jsonl"); !strings.HasSuffix(got, want) || strings.Count(got, "\n") != 2 {
+	want := fmt.Sprintf(`{"group":null,"period":%q,"count":1,"min":5,"max":5,"mean":5,"time_mean":`, midnight.Format(time.RFC3339))
+	if got := s.saveAs("days.jsonl"); !strings.Contains(got, want) || strings.Count(got, "\n") != 2 {
 		t.Errorf("saved %q", got)
 	}
 }

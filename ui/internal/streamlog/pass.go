@@ -32,8 +32,9 @@ type pass struct {
 	chart   *chartData // may be nil
 
 	head           uint64
-	oldest, newest uint64 // the covered positions
-	progress       string // as in "40 %"
+	oldest, newest uint64    // the covered positions
+	progress       string    // as in "40 %"
+	now            time.Time // until which the values of the last step have lasted
 	job            *shell.Job
 	stopped        bool
 	wentBack       bool  // the last step was backward
@@ -150,16 +151,25 @@ func (p *pass) prefersNewer() bool {
 	return p.wentBack && p.newest < p.head && !pausedGroups
 }
 
+// lastsLonger reports whether the charted values may have lasted longer since the last step.
+func (p *pass) lastsLonger(now time.Time) bool {
+	hadEnded := !p.query.Until.IsZero() && p.query.Until.Before(p.now)
+	return p.chart != nil && !now.Equal(p.now) && !hadEnded
+}
+
 // step starts the next step, unless a step is running or nothing is left to do.
 func (p *pass) step() {
 	if p.stopped || *p.offScreen || p.job.Running() {
 		return
 	}
 	backward := p.needsOlder() && !p.prefersNewer()
-	if !backward && !p.stale && p.newest >= p.head {
+	now := p.env.Now().Truncate(spanStep)
+	if !backward && !p.stale && p.newest >= p.head && !p.lastsLonger(now) {
 		return
 	}
 
+	p.now = now
+	p.summary.SetNow(now)
 	st := &step{summary: p.summary, backward: backward, head: p.head, duration: stepTime}
 	if p.listing != nil {
 		st.consumers = append(st.consumers, p.listing.newConsumer(&st.round, backward))

@@ -204,9 +204,9 @@ func TestChartSpansItsPeriod(t *testing.T) {
 
 	for name, ticks := range map[string]string{
 		allTime:   `^8 8.5 9 (10:00 )?12:00 .* 15 Jun 02:00 04:00$`, // the first event can be just after 10:00
-		today:     `^8 15 Jun 01:00 .* 08:00$`,
+		today:     `^8 8.5 9 15 Jun 01:00 .* 08:00$`,
 		yesterday: `^9 14 Jun 02:00 .* 22:00$`,
-		lastNight: `^8 22:00 23:00 15 Jun .* 06:00$`,
+		lastNight: `^8 8.5 9 22:00 23:00 15 Jun .* 06:00$`,
 		lastWeek:  `^8 8.5 9 12:00 9 Jun .* 15 Jun$`,
 	} {
 		s.filter.period.menu.SetSelected(name)

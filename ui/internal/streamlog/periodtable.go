@@ -7,8 +7,8 @@ import (
 	"hearth/relay/browse"
 )
 
-// newPeriodConsumer is like newConsumer for a table of hours, days or months. Its rows show no
-// entry, so a sample of the matches supplies the fields for the menus.
+// newPeriodConsumer is like newConsumer for a table of hours, days or months. Its rows show only
+// the newest value of the charted field, so a sample of the matches supplies the fields for the menus.
 func (t *groupTable) newPeriodConsumer(round *browse.Round, backward bool) consumer {
 	var sample []row
 	round.List = t.latest.matches == 0
@@ -26,10 +26,18 @@ func (t *groupTable) newPeriodConsumer(round *browse.Round, backward bool) consu
 			s.matches += int(g.Count)
 		}
 
-		for _, p := range summary.StatsRows() {
+		periods, err := summary.StatsRows()
+		if err != nil {
+			return nil, err
+		}
+		for _, p := range periods {
 			key := admin.GroupKey(p.Period.Unix()) + 1<<63 // sorts by time, also before 1970
-			g := browse.Group{Key: key, Value: t.per.Label(p.Period), Count: p.Count, Newest: p.Newest, Stats: p.Stats}
-			s.add(groupRow{Group: g, newest: &row{Time: p.Period}})
+			g := browse.Group{Key: key, Value: t.per.Label(p.Period), Count: p.Reports.Count, Newest: p.Newest, Numbers: p.Numbers}
+			newest := browse.NewestCell(p.Numbers)
+			s.add(groupRow{Group: g, newest: &row{Time: p.Period, cells: []browse.Cell{newest}}})
+			if len(newest.Text) > len(s.longestNewest) {
+				s.longestNewest = newest.Text
+			}
 		}
 		return func() { t.apply(s, sample, backward) }, nil
 	}}

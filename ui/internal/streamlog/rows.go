@@ -93,8 +93,9 @@ func (v *logRows) Row(i int) widgets.RowState {
 	}
 
 	state := v.entryRow(r)
-	lasted, ended := v.listing.lasted[position]
-	state.Cells[statsColumn] = (&browse.Change{Lasted: lasted, Ended: ended}).String()
+	if q := &v.listing.selection; q.Changes != "" {
+		state.Cells[statsColumn] = q.Change(r.Time, v.listing.ends[position], v.env.Now()).String()
+	}
 	return state
 }
 
@@ -176,5 +177,8 @@ func (v *logRows) SelectedRow() int {
 func (v *logRows) SelectRow(i int) {
 	v.motion.moved()
 	v.goTo.cancel()
+	if groups := v.listing.groups; groups != nil {
+		groups.selected = groups.shown.rows[i].Key
+	}
 	(*View)(v).openEntry(v.position(i), v.list.ScrollTo)
 }

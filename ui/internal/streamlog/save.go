@@ -74,6 +74,7 @@ func (v *View) save(title, path string, numbers bool) {
 	reader := v.reader
 	kind := v.kind
 	query := v.listing.selection
+	query.Now = v.env.Now()
 	field := v.state.Chart
 
 	transfer := shell.Transfer{Title: title, Noun: "Saving", Amount: percent}

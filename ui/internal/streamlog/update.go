@@ -99,7 +99,7 @@ func (v *View) newListing(p period) *listing {
 	l := &listing{
 		env: v.env, reader: v.reader, selection: selection, query: query, fields: v.state.fields(), charted: v.state.Chart,
 		onRows: v.onRows, onChange: v.render,
-		head: v.stream.Head, top: v.stream.Head, rows: map[uint64]row{}, lasted: map[uint64]time.Duration{},
+		head: v.stream.Head, top: v.stream.Head, rows: map[uint64]row{}, ends: map[uint64]time.Time{},
 	}
 
 	if v.state.showsGroups() {

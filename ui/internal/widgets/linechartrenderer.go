@@ -209,7 +209,7 @@ func (r *lineChartRenderer) draw(width, height int) image.Image {
 	return img
 }
 
-// drawHeldValues draws a faint line from each held value to the end of the axis. The image must be
+// drawHeldValues draws a faint line from each held value to its end. The image must be
 // blank. It fades as a whole, because overlapping faint lines would add up to a solid line.
 func (r *lineChartRenderer) drawHeldValues(img *image.RGBA, path *vector.Rasterizer, scale float32) {
 	if !slices.ContainsFunc(r.chart.lines, func(l plotLine) bool { return l.holds }) {
@@ -220,7 +220,7 @@ func (r *lineChartRenderer) drawHeldValues(img *image.RGBA, path *vector.Rasteri
 	for _, line := range r.chart.lines {
 		if line.holds {
 			path.Reset(img.Rect.Dx(), img.Rect.Dy())
-			r.trace(path, []point{line.last, {x: end, value: line.last.value}}, scale)
+			r.trace(path, []point{line.last, {x: min(end, line.heldUntil), value: line.last.value}}, scale)
 			path.Draw(img, img.Bounds(), image.NewUniform(r.color(line.color)), image.Point{})
 		}
 	}

@@ -15,9 +15,14 @@ const MaxLines = len(style.LineColors)
 
 // Line is a series with the name that a chart shows for it, if any.
 type Line struct {
-	Name   string
-	Series *series.Series
-	Color  int // index in [style.LineColors]
+	Name    string
+	Series  *series.Series
+	Lasting series.Lasting
+	Color   int // index in [style.LineColors]
+}
+
+func (l Line) isBoolean() bool {
+	return l.Series.IsBoolean() && (len(l.Lasting.Lead) == 0 || l.Lasting.LeadIsBoolean)
 }
 
 // Plot is the content of a [LineChart]. The zero value is empty.
@@ -33,12 +38,13 @@ type Plot struct {
 }
 
 type plotLine struct {
-	name    string
-	color   fyne.ThemeColorName
-	strokes [][]point // the corners of each unbroken part
-	last    point
-	boolean bool
-	holds   bool // the last value continues to the end of the axis
+	name      string
+	color     fyne.ThemeColorName
+	strokes   [][]point // the corners of each unbroken part
+	last      point
+	boolean   bool
+	holds     bool // the last value continues to heldUntil, or to the end of the axis
+	heldUntil int64
 }
 
 // point is a [series.Point] on the plot's axis.
@@ -69,7 +75,7 @@ func NewPlot(lines []Line) Plot {
 	plot := Plot{
 		States:     [2]string{"false", "true"},
 		byPosition: longest.Series.Axis() == series.Position,
-		boolean:    !slices.ContainsFunc(lines, func(l Line) bool { return !l.Series.IsBoolean() }),
+		boolean:    !slices.ContainsFunc(lines, func(l Line) bool { return !l.isBoolean() }),
 	}
 	for _, line := range lines {
 		plot.add(line, longest.Series.Axis())
@@ -95,19 +101,20 @@ func (p *Plot) add(line Line, axis series.Axis) {
 		holds: axis == series.Time && line.Series.HoldsLastValue(),
 	}
 
-	for _, stroke := range line.Series.Strokes(axis) {
+	for _, stroke := range line.Lasting.Strokes(line.Series, axis) {
 		corners := make([]point, len(stroke))
 		for i, at := range stroke {
 			corners[i] = point{x: axis.X(at), at: at.At, value: at.Value, position: at.Position}
 			p.points = append(p.points, linePoint{corners[i], index})
 		}
 
-		if line.Series.IsBoolean() {
+		if line.isBoolean() {
 			corners = steps(corners)
 			drawn.boolean = true
 		}
 		drawn.strokes = append(drawn.strokes, corners)
 		drawn.last = corners[len(corners)-1]
+		drawn.heldUntil = line.Lasting.End(stroke[len(stroke)-1])
 	}
 	p.lines = append(p.lines, drawn)
 }

@@ -66,7 +66,7 @@ func TestLinesHaveTheirColorAndName(t *testing.T) {
 		return seriesWithGaps(gaps, func(s *series.Series, i int, at time.Time) { s.Add(uint64(i+1), at, value) })
 	}
 	c := showChart(t, new(series.Series), func(time.Time) {})
-	c.Set(NewPlot([]Line{{"attic", level(20), 3}, {"cellar", level(10), 4}}))
+	c.Set(NewPlot([]Line{{Name: "attic", Series: level(20), Color: 3}, {Name: "cellar", Series: level(10), Color: 4}}))
 	size := c.view.plot.Size()
 	img := c.view.draw(int(size.Width), int(size.Height)).(*image.RGBA)
 

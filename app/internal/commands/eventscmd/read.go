@@ -38,7 +38,7 @@ type Read struct {
 	After          *string      `help:"Start after this position." placeholder:"N"`
 	Last           *uint        `help:"Print only the last N of the existing matches." placeholder:"N" xor:"counted"`
 	LatestBy       []string     `help:"After the search, print only the newest match of each value of this field, such as room." placeholder:"FIELD" sep:"none" xor:"live,stored"`
-	Stats          []string     `help:"Print the count, lowest, highest and mean of this field's values." placeholder:"FIELD" sep:"none" xor:"live,stored,counted"`
+	Stats          []string     `help:"Print the count, lowest, highest and both means of this field's values." placeholder:"FIELD" sep:"none" xor:"live,stored,counted"`
 	Changes        []string     `help:"After the search, print only the matches that change this field's value, and how long each value lasted." placeholder:"FIELD" sep:"none" xor:"live,stored,counted"`
 	GroupBy        []string     `help:"With --stats or --changes, treat each value of this field apart." placeholder:"FIELD" sep:"none"`
 	Per            *series.Unit `help:"With --stats, print a row for each hour, day or month of local time." placeholder:"UNIT" enum:"hour,day,month"`
@@ -74,7 +74,9 @@ With --cursor-file, each run continues where the previous run ended. --last, --s
 
 Input: a time is 15:00, yesterday 15:00, 2026-12-28, RFC 3339, an age such as 2h, @1798603335, or the English output of date. --since and --until include their own time.
 
-Output: --json marks an entry that it cannot show with the "state" encrypted, stream key or unreadable, and gives binary content in "base64". --csv writes UTF-8 with a byte order mark and a header, so give each run its own file. Text is in the column "value", binary content in "base64", and an entry with a field that has no column in "whole content". --columns takes up to 100 fields, named as in a search. If a name fits several fields of an entry, the column has the first, and the command warns. A missing value is blank. With --stats, a row has group, period, count, min, max and the mean of the reports. With --changes, "lasted" holds the seconds until the next change, if there is one. These two flags refuse a name that fits several fields of an entry, and --stats also refuses a name that fits both a state and a number.
+Output: --json marks an entry that it cannot show with the "state" encrypted, stream key or unreadable, and gives binary content in "base64". --csv writes UTF-8 with a byte order mark and a header, so give each run its own file. Text is in the column "value", binary content in "base64", and an entry with a field that has no column in "whole content". --columns takes up to 100 fields, named as in a search. A missing value is blank.
+
+Numbers: with --stats, a row has group, period, count, min, max, mean, time_mean, seconds and skipped. "mean" is the mean of the reports, and "time_mean" weighs each value by how long it lasted. With --changes, "lasted" holds the seconds until the next change or the end of the period, and "cut" names the edges of the period that cut them. The command refuses a short name that would mix two fields in a column, a group or a row.
 
 Warning: the cursor passes an entry as soon as a pipe has taken it. If the next program stops, the next run skips the entries that it had not processed. The manual shows a job that skips nothing, also for live entries.
 
@@ -88,7 +90,7 @@ Examples:
   hearth read house --since yesterday --until yesterday --csv > house.csv
   hearth read mqtt --latest-by type --csv --columns temperature,battery
   hearth read house --stats celsius --group-by room --per day
-  hearth read mqtt --changes contact --since today
+  hearth read mqtt --changes contact --since yesterday --until yesterday
   hearth read log --follow --last 10
   hearth read log --cursor-file log.cursor >> log.txt`
 }
@@ -139,6 +141,7 @@ func (c Read) Run(ctx context.Context, out io.Writer, cli *kong.Context) error {
 	p := c.newPrinter(out, cli.Stderr)
 	c.checkOutput(p)
 	q.Skipped = p.warnSkipped
+	q.Warn = p.warnOnce
 	if hint := browse.SearchWarning(q.Search); hint != "" {
 		p.warnf("%s", hint)
 	}
@@ -200,7 +203,9 @@ func (c Read) read(ctx context.Context, relay *attach.Client, p *printer, q brow
 	if err != nil {
 		return err
 	}
-	if c.GroupBy != nil && p.records > 0 && reader.LacksMatches(ctx, q, q.LatestBy) {
+
+	lacksGroups := c.GroupBy != nil && p.records > 0 && reader.LacksMatches(ctx, q, q.LatestBy)
+	if lacksGroups && !reader.LacksMatches(ctx, q, "") { // the rows may all last into the period
 		p.warnf("no match has the field %s, so all matches form one group", escape.Quote(q.LatestBy))
 	}
 	c.explainEmpty(ctx, p, reader, q)
@@ -221,13 +226,16 @@ func (c Read) explainEmpty(ctx context.Context, p *printer, r *browse.Reader, q 
 		hint = ""
 	}
 
+	field := cmp.Or(strings.Join(c.Stats, ""), q.Changes, q.LatestBy)
 	switch {
+	case hint == "" && needsField && r.HasPair(ctx, q, field):
+		p.warnf("%s is in name=value pairs of a text, which only --search reads; numbers, changes and groups need JSON or CBOR", escape.Quote(field))
 	case hint != "" && hint != browse.SearchWarning(q.Search):
 		p.warnf("nothing matches. %s", hint)
 	case hint == "" && c.Stats != nil:
-		p.warnf("nothing matches, or no match has a number or a state such as on or off in the field %s", escape.Quote(c.Stats[0]))
+		p.warnf("nothing matches, or no match has a number or a state such as on or off in the field %s", escape.Quote(field))
 	case hint == "" && q.Changes+q.LatestBy != "":
-		p.warnf("nothing matches, or no match has a value in the field %s; a list or an object is not a value", escape.Quote(cmp.Or(q.Changes, q.LatestBy)))
+		p.warnf("nothing matches, or no match has a value in the field %s; a list or an object is not a value", escape.Quote(field))
 	}
 }
 

@@ -31,6 +31,7 @@ type printer struct {
 	position atomic.Uint64 // all matches up to here are written; unused for CSV
 	lines    countingWriter
 	records  uint64 // matches so far
+	warned   string // the last text of warnOnce
 
 	// All entries in this range that do not open have had their warning.
 	firstSkipped, lastSkipped uint64
@@ -39,7 +40,6 @@ type printer struct {
 func (c Read) newPrinter(out, warnings io.Writer) *printer {
 	p := &printer{warnings: warnings, json: c.JSON, csv: c.CSV, columns: c.columns()}
 	p.columns.Empty = p.warnEmpty
-	p.columns.Ambiguous = p.warnAmbiguous
 	if file, ok := out.(*os.File); ok {
 		p.file = file
 		p.escaped = term.IsTerminal(int(file.Fd()))
@@ -117,9 +117,12 @@ func (p *printer) warnEmpty(column string) {
 	p.warnf("no match has a value in the field %s; a list or an object is not a value", escape.Quote(column))
 }
 
-func (p *printer) warnAmbiguous(column, used, other string) {
-	p.warnf("the column %s shows %s, but its name also fits %s; write the whole path to choose a field",
-		escape.Quote(column), escape.Quote(used), escape.Quote(other))
+// warnOnce prints a warning unless it repeats the last one, because --last reads the matches twice.
+func (p *printer) warnOnce(text string) {
+	if text != p.warned {
+		p.warned = text
+		p.warnf("%s", text)
+	}
 }
 
 func (p *printer) warnf(format string, args ...any) {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"hearth/app/internal/terminal"
@@ -28,6 +29,11 @@ func (p *printer) printStats(ctx context.Context, r *browse.Reader, q browse.Que
 	}
 	p.records = uint64(len(rows))
 
+	columns := len(browse.StatsTitles)
+	if !slices.ContainsFunc(rows, func(row browse.StatsRow) bool { return row.Skipped > 0 }) {
+		columns = browse.StatsSkipped
+	}
+
 	table := terminal.NewTable(p.out)
 	printRow := func(group, period, numbers string) {
 		if q.LatestBy != "" {
@@ -39,10 +45,13 @@ func (p *printer) printStats(ctx context.Context, r *browse.Reader, q browse.Que
 		fmt.Fprintln(table, numbers)
 	}
 
-	printRow("GROUP", "PERIOD", strings.ToUpper(strings.Join(browse.StatsTitles[:], "\t")))
+	printRow("GROUP", "PERIOD", strings.ToUpper(strings.Join(browse.StatsTitles[:columns], "\t")))
 	for _, row := range rows {
-		numbers := browse.StatsTexts(row.Stats)
-		printRow(cmp.Or(row.Group.Value, "-"), q.Per.Label(row.Period), strings.Join(numbers[:], "\t"))
+		numbers := browse.StatsTexts(row.Numbers)
+		for i, text := range numbers {
+			numbers[i] = cmp.Or(text, "-")
+		}
+		printRow(cmp.Or(row.Group.Value, "-"), q.Per.Label(row.Period), strings.Join(numbers[:columns], "\t"))
 	}
 	_ = table.Flush() // p.out keeps the error
 	return p.out.Flush()
