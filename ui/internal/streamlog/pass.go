@@ -154,7 +154,8 @@ func (p *pass) prefersNewer() bool {
 // lastsLonger reports whether the charted values may have lasted longer since the last step.
 func (p *pass) lastsLonger(now time.Time) bool {
 	hadEnded := !p.query.Until.IsZero() && p.query.Until.Before(p.now)
-	return p.chart != nil && !now.Equal(p.now) && !hadEnded
+	hasStepped := !now.Truncate(spanStep).Equal(p.now.Truncate(spanStep))
+	return p.chart != nil && hasStepped && !hadEnded
 }
 
 // step starts the next step, unless a step is running or nothing is left to do.
@@ -163,7 +164,7 @@ func (p *pass) step() {
 		return
 	}
 	backward := p.needsOlder() && !p.prefersNewer()
-	now := p.env.Now().Truncate(spanStep)
+	now := p.env.Now()
 	if !backward && !p.stale && p.newest >= p.head && !p.lastsLonger(now) {
 		return
 	}
