@@ -116,6 +116,14 @@ func (p *Plot) add(line Line, axis series.Axis) {
 		drawn.last = corners[len(corners)-1]
 		drawn.heldUntil = line.Lasting.End(stroke[len(stroke)-1])
 	}
+
+	if line.Series.Len() == 0 && len(drawn.strokes) > 0 { // a solid line would hide that the sensor is silent
+		lead := drawn.strokes[0]
+		drawn.strokes[0] = lead[:1]
+		drawn.last = lead[0]
+		drawn.holds = true
+		drawn.heldUntil = lead[1].x
+	}
 	p.lines = append(p.lines, drawn)
 }
 

@@ -59,6 +59,14 @@ func TestNoLineCrossesAnOutage(t *testing.T) {
 	}
 }
 
+func TestValueFromBeforeThePeriodIsHeld(t *testing.T) {
+	lead := []series.Point{{Position: 1, At: 100, Value: 21}, {Position: 1, At: 500, Value: 21}}
+	plot := NewPlot([]Line{{Series: new(series.Series), Lasting: series.Lasting{Lead: lead}}})
+	if l := plot.lines[0]; plot.boolean || !l.holds || l.last.x != 100 || l.heldUntil != 500 || len(l.strokes[0]) != 1 {
+		t.Errorf("the line is %+v", l)
+	}
+}
+
 func TestLinesHaveTheirColorAndName(t *testing.T) {
 	day := repeatGaps(144, 10*time.Minute)
 	gaps := slices.Concat(day, repeatGaps(2, 60*time.Hour), day)
