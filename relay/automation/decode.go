@@ -59,6 +59,8 @@ type decoder struct {
 	jsonscan.Scanner
 	path []pathElem
 	errs []FieldError
+
+	untyped string // the path of the first item in a list of events that is no event in any form
 }
 
 // pathElem is one element of the path to a value.

@@ -1,6 +1,8 @@
 package automation
 
 import (
+	"fmt"
+
 	"hearth/internal/base/cause"
 	"hearth/relay/automation/jsonscan"
 )
@@ -33,13 +35,21 @@ func DecodePublication(body []byte) (Publication, error) {
 		p = Publication{Events: []NewEvent{{Event: d.event()}}, form: formBare}
 	case isMany:
 		p = d.events()
+		if d.untyped != "" {
+			return p, d.missingType(d.untyped + ": ")
+		}
 	default:
 		p = Publication{Events: []NewEvent{d.newEvent()}, form: formSingle}
 		if !isSingle {
-			return p, &Rejection{Type: ValidationFailed, Message: missingTypeMessage, Errors: d.errs, Cause: cause.MissingType}
+			return p, d.missingType("")
 		}
 	}
 	return p, d.rejection()
+}
+
+// missingType returns the rejection of an object without a type. Its message starts with prefix.
+func (d *decoder) missingType(prefix string) *Rejection {
+	return &Rejection{Type: ValidationFailed, Message: prefix + missingTypeMessage, Errors: d.errs, Cause: cause.MissingType}
 }
 
 // peekForm reports whether the next object is a bare event, a wrapped event or a list,
@@ -86,7 +96,7 @@ func (d *decoder) eventList() (list []NewEvent, bare []int) {
 	list = []NewEvent{}
 	d.list("a list", MaxEvents, "events", func(i int) {
 		d.enter("", i)
-		e, isBare := d.listItem()
+		e, isBare := d.listItem(i)
 		d.leave()
 
 		list = append(list, e)
@@ -97,15 +107,19 @@ func (d *decoder) eventList() (list []NewEvent, bare []int) {
 	return list, bare
 }
 
-// listItem reads a bare or wrapped event.
-func (d *decoder) listItem() (e NewEvent, isBare bool) {
+// listItem reads the bare or wrapped event at an index.
+func (d *decoder) listItem(index int) (e NewEvent, isBare bool) {
 	if !d.expectObject() {
 		return NewEvent{}, false
 	}
 
-	isBare, _, _ = d.peekForm()
+	isBare, isWrapped, _ := d.peekForm()
 	if isBare {
 		return NewEvent{Event: d.event()}, true
+	}
+
+	if !isWrapped && d.untyped == "" {
+		d.untyped = fmt.Sprintf("events.%d", index)
 	}
 	return d.newEvent(), false
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"hearth/internal/base/cause"
 	"hearth/relay/automation"
 )
 
@@ -122,5 +123,18 @@ func TestBadPublications(t *testing.T) {
 				t.Errorf("field errors (-want +got):\n%s\n%v", diff, err)
 			}
 		})
+	}
+}
+
+func TestMissingTypeIsNamed(t *testing.T) {
+	for body, want := range map[string]string{
+		`{"room":"attic"}`: `"type" is missing`,
+		`{"events":[{"room":"attic"},{"room":"hall"}]}`:        `events.0: "type" is missing`,
+		`{"events":[{"event":{"type":"x"}},{"room":"attic"}]}`: `events.1: "type" is missing`,
+	} {
+		_, err := automation.DecodePublication([]byte(body))
+		if cause.Of(err) != cause.MissingType || !strings.HasPrefix(err.Error(), want) {
+			t.Errorf("%s: got %v, want %s", body, err, want)
+		}
 	}
 }
