@@ -5,12 +5,14 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"path/filepath"
 	"time"
 
 	"hearth/internal/base/testhook"
 	"hearth/internal/base/wake"
 	"hearth/relay/admin"
 	"hearth/relay/adminservice"
+	"hearth/relay/datafolder"
 	"hearth/relay/store"
 	"hearth/relay/store/blobstore"
 )
@@ -34,7 +36,9 @@ var errCorruptDatabase = errors.New("the database is corrupt")
 func (r *Relay) startBackgroundReads() {
 	if testhook.NoVerify == "" {
 		r.background.Go(r.verifyLoop)
-		r.background.Go(func() { r.digests.Run(r.ctx, r.store, verifyDelay) })
+
+		path := filepath.Join(r.dir, datafolder.DigestsFile)
+		r.background.Go(func() { r.digests.Run(r.ctx, r.store, path, verifyDelay, r.options.Logger) })
 	}
 }
 

@@ -2,7 +2,10 @@ package adminservice
 
 import (
 	"context"
+	"log/slog"
+	"testing"
 
+	"hearth/relay/browse"
 	"hearth/relay/store"
 )
 
@@ -10,7 +13,8 @@ import (
 func NewSmallDigests(blockSize uint64, room int) *Digests {
 	d := NewDigests(func() int { return 0 })
 	d.blockSize = blockSize
-	d.room = room
+	d.limit = room
+	d.set = newDigestSet(room)
 	return d
 }
 
@@ -30,4 +34,25 @@ func (sv StoreView) CountDigests(ctx context.Context, name string) (n int) {
 		}
 	}
 	return n
+}
+
+// Load does what [Digests.Run] does before it builds. The caller must call closeFile.
+func (d *Digests) Load(ctx context.Context, db Reader, path string, log *slog.Logger) (closeFile func()) {
+	d.log = log
+	d.file = &digestFile{path: path}
+	d.load(ctx, db)
+	return d.file.close
+}
+
+// CatchUp builds the digests that d lacks.
+func (d *Digests) CatchUp(ctx context.Context, db Reader) { d.catchUp(ctx, db) }
+
+// Of returns the digests of a stream's blocks.
+func (d *Digests) Of(s store.Stream) []*browse.Digest { return d.blocks(s).Digests }
+
+// SetProgramSum imitates another build of the program until the test ends.
+func SetProgramSum(t testing.TB, sum uint32) {
+	old := programSum
+	programSum = func() (uint32, error) { return sum, nil }
+	t.Cleanup(func() { programSum = old })
 }

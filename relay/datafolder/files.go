@@ -19,6 +19,7 @@ const (
 	folderStatFile = "folder-id.json"     // what the file system last reported about folder-id
 	AlertsFile     = "alerts.json"
 	AddressesFile  = "addresses.json" // the last address of each access key
+	DigestsFile    = "digests"        // a cache for searches and charts, with content of the streams
 	FetchesFile    = "fetches.json"
 	UnsentFile     = "unsent.json"      // the problems that a channel has not accepted
 	SuspectsFile   = "corrupt.json"     // what the next start verifies first

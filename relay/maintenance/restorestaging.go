@@ -109,6 +109,12 @@ func FinishRestore(dir string) (aside string, err error) {
 	for _, ready := range list {
 		asideDir := filepath.Join(dir, asidePrefix+strings.TrimPrefix(filepath.Base(ready), readyPrefix))
 		asideDir = strings.TrimSuffix(asideDir, losslessSuffix)
+
+		// The digests hold content of the old streams. The sync below makes their removal durable.
+		if err := appstate.Remove(filepath.Join(dir, datafolder.DigestsFile)); err != nil {
+			return "", err
+		}
+
 		readyErr := durable.SyncFolder(ready)
 		syncErr := durable.SyncFolder(dir)
 		if err := errors.Join(readyErr, syncErr); err != nil {
