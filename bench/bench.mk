@@ -41,9 +41,10 @@ bench-buckets: bench-program ## Benchmark off-site backups against restic, and b
 	@scripts/apt-install.sh restic age time iproute2
 	@weed=$$($(FIND_WEED)) && scripts/confine.sh bench/buckets.sh $(BENCH) .cache/bench/bin/hearth "$$weed" .cache/bench
 
-bench-read: build ## Benchmark hearth read against sqlite3
-	@scripts/apt-install.sh sqlite3
-	@go run ./bench/read $(BENCH) bin/hearth
+bench-read: build ## Benchmark hearth read against sqlite3 and DuckDB
+	@scripts/apt-install.sh sqlite3 python3 python3-venv
+	@scripts/python-venv.sh .cache/bench/python duckdb==2.0.1
+	@go run ./bench/read $(BENCH) bin/hearth .cache/bench/python/bin/python
 
 bench-growth: bench-program ## Compare the CPU time of everyday commands in a house, and in one of ten times its size
 	@go test ./bench/read -run '^$$' -bench Growth -benchtime 2s -timeout 30m -hearth '$(CURDIR)/.cache/bench/bin/hearth'

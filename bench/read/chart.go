@@ -129,26 +129,40 @@ func complete(ctx context.Context, summary *browse.Summary, round browse.Round) 
 
 // describeLines lists the type, the count and the extremes of each line.
 func describeLines(ctx context.Context, summary *browse.Summary) (string, error) {
+	rows, err := lineRows(ctx, summary)
 	var lines []string
+	for _, row := range rows {
+		lines = append(lines, fmt.Sprintf("%s %d %g %g\n", row.Group, row.Count, row.Min, row.Max))
+	}
+
+	slices.Sort(lines)
+	return strings.Join(lines, ""), err
+}
+
+// lineRows returns the count and the extremes of each line. The line of a group has its type as the name.
+func lineRows(ctx context.Context, summary *browse.Summary) (rows []statsRow, err error) {
 	for _, g := range summary.Groups() {
 		line, _ := summary.Line(g.Key)
 		if line == nil {
 			continue
-		}
-		newest, err := summary.Newest(ctx, g.Key)
-		if err != nil {
-			return "", err
 		}
 
 		var values []float64
 		for _, p := range slices.Concat(line.Strokes(series.Time)...) {
 			values = append(values, p.Value)
 		}
-		lines = append(lines, fmt.Sprintf("%s %d %g %g\n", newest.Type, line.Len(), slices.Min(values), slices.Max(values)))
-	}
+		row := statsRow{Count: int(line.Len()), Min: slices.Min(values), Max: slices.Max(values)}
 
-	slices.Sort(lines)
-	return strings.Join(lines, ""), nil
+		if g.Key != browse.NoValue {
+			newest, err := summary.Newest(ctx, g.Key)
+			if err != nil {
+				return nil, err
+			}
+			row.Group = newest.Type
+		}
+		rows = append(rows, row)
+	}
+	return rows, nil
 }
 
 // bytesRead returns the bytes that this process has read from files and sockets.

@@ -47,7 +47,7 @@ func BenchmarkGrowth(b *testing.B) {
 			h := housetest.House{End: house.End, Span: time.Duration(days) * housetest.Day, Rules: true}
 			fill := func(ctx context.Context, r *relay) error { return addRooms(ctx, r, days*roomsPerDay) }
 			work := func(ctx context.Context, r *relay) error { return measureWork(ctx, b, r) }
-			if err := run(*hearth, h, fill, work); err != nil {
+			if err := run(&relay{program: *hearth}, h.Store, fill, work); err != nil {
 				b.Fatal(err)
 			}
 		})

@@ -1,10 +1,12 @@
 //go:build linux
 
-// Read measures searching and saving with "hearth read", and the scans of a chart, beside sqlite3.
+// Read measures searching and saving with "hearth read", and the scans of a chart, beside sqlite3 and DuckDB.
 //
 // Usage:
 //
-//	go run ./bench/read [-only-year] [-year DAYS] bin/hearth
+//	go run ./bench/read [-only-year] [-year DAYS] [-keep FOLDER] bin/hearth PYTHON
+//
+// PYTHON is the path of a Python that has the package duckdb.
 package main
 
 import (
@@ -14,6 +16,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"io/fs"
 	"log"
 	"os"
 	"os/signal"
@@ -34,28 +37,54 @@ const (
 func main() {
 	onlyYear := flag.Bool("only-year", false, "skip the measurements of a million events")
 	yearDays := flag.Int("year", 365, "days of the long history")
+	keep := flag.String("keep", "", "`folder` that keeps the long history for later runs, which then ignore -year")
 	flag.Parse()
-	if flag.NArg() != 1 {
-		log.Fatal("usage: read [-only-year] [-year DAYS] HEARTH")
+	if flag.NArg() != 2 {
+		log.Fatal("usage: read [-only-year] [-year DAYS] [-keep FOLDER] HEARTH PYTHON")
+	}
+
+	program := flag.Arg(0)
+	python, err := filepath.Abs(flag.Arg(1))
+	if err != nil {
+		log.Fatal(err)
 	}
 
 	if !*onlyYear {
-		if err := run(flag.Arg(0), house, fill, memory, search, saveShort, chart, latency, searchBound, goToTime, searchUnlocked); err != nil {
+		if err := run(&relay{program: program}, house.Store, fill, memory, search, saveShort, chart, latency, searchBound, goToTime, searchUnlocked); err != nil {
 			log.Fatal(err)
 		}
 	}
 
 	longHouse := housetest.House{End: house.End, Span: time.Duration(*yearDays) * housetest.Day}
-	if err := run(flag.Arg(0), longHouse, year); err != nil {
+	store := longHouse.Store
+	if *keep != "" {
+		store = keeping(*keep, longHouse)
+	}
+	if err := run(&relay{program: program, python: python}, store, year); err != nil {
 		log.Fatal(err)
 	}
 }
 
-// run stores a house, and starts a relay on it for each step.
-func run(program string, house housetest.House, steps ...func(context.Context, *relay) error) error {
+// storeFunc fills a new data folder.
+type storeFunc = func(ctx context.Context, dir string) error
+
+// keeping returns a function that copies a data folder. It first stores a house there, if the folder is missing.
+func keeping(kept string, house housetest.House) storeFunc {
+	return func(ctx context.Context, dir string) error {
+		if _, err := os.Stat(kept); errors.Is(err, fs.ErrNotExist) {
+			if err := house.Store(ctx, kept); err != nil {
+				return errors.Join(err, os.RemoveAll(kept))
+			}
+		}
+		return os.CopyFS(dir, os.DirFS(kept))
+	}
+}
+
+// run fills a data folder, and starts the relay on it for each step.
+func run(r *relay, store storeFunc, steps ...func(context.Context, *relay) error) error {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
-	program, err := filepath.Abs(program)
+	program, err := filepath.Abs(r.program)
 	if err != nil {
 		return err
 	}
@@ -65,13 +94,14 @@ func run(program string, house housetest.House, steps ...func(context.Context, *
 	}
 	defer func() { _ = os.RemoveAll(dir) }()
 
-	if err := house.Store(ctx, filepath.Join(dir, "data")); err != nil {
+	if err := store(ctx, filepath.Join(dir, "data")); err != nil {
 		return err
 	}
 
-	r := &relay{program: program, dir: dir}
+	r.program = program
+	r.dir = dir
 	for _, step := range steps {
-		if err := r.start(ctx); err != nil {
+		if err := r.startWithoutDigests(ctx); err != nil {
 			return err
 		}
 

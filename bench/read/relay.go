@@ -17,12 +17,14 @@ import (
 
 	"hearth/bench/internal/measure"
 	"hearth/relay/adminhttp"
+	"hearth/relay/datafolder"
 )
 
 // relay is a relay process with its data in a temporary folder.
 type relay struct {
 	program, dir string
-	events       int // in mqtt, and in batches; set by fill
+	python       string // has DuckDB
+	events       int    // in mqtt, and in batches; set by fill
 	process      *measure.Process
 	run          measure.RunFile
 }
@@ -31,7 +33,7 @@ type relay struct {
 func (r *relay) command(ctx context.Context, program string, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, program, args...)
 	cmd.Dir = r.dir
-	cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + r.dir, "LANG=en_US.UTF-8", "HEARTH_DATA=" + filepath.Join(r.dir, "data")}
+	cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + r.dir, "LANG=en_US.UTF-8", "TZ=UTC", "HEARTH_DATA=" + filepath.Join(r.dir, "data")}
 	cmd.Stderr = os.Stderr
 	return cmd
 }
@@ -48,21 +50,29 @@ func (r *relay) start(ctx context.Context) error {
 	}
 	r.process = process
 
-	r.run, err = process.WaitRunFile(100*time.Millisecond, filepath.Join(r.dir, "data"))
+	r.run, err = process.WaitRunFile(5*time.Millisecond, filepath.Join(r.dir, "data"))
 	if err != nil {
 		return fmt.Errorf("%w: %s", err, &log)
 	}
 	return nil
 }
 
-// restarter returns a task that restarts the relay. From ten seconds after its start, a relay
+// startWithoutDigests is like start, but first deletes the digests that earlier measurements have left.
+func (r *relay) startWithoutDigests(ctx context.Context) error {
+	if err := os.RemoveAll(filepath.Join(r.dir, "data", datafolder.DigestsFile)); err != nil {
+		return err
+	}
+	return r.start(ctx)
+}
+
+// restarter returns a task that restarts the relay without digests. From ten seconds after its start, a relay
 // verifies all streams and builds their digests, which would change the later rounds of a measurement.
 func (r *relay) restarter(ctx context.Context) func() error {
 	return func() error {
 		if err := r.process.Stop(); err != nil {
 			return err
 		}
-		return r.start(ctx)
+		return r.startWithoutDigests(ctx)
 	}
 }
 

@@ -15,14 +15,9 @@ import (
 	"hearth/relay/relaytest/housetest"
 )
 
-// statsQuery selects the numbers of a field for each device.
-const statsQuery = `SELECT type, count(*), min(value), max(value), avg(value) FROM
-	(SELECT json_extract(line, '$.event.type') AS type, json_extract(line, '$.event.` + statsField + `') AS value FROM mqtt)
-	WHERE value IS NOT NULL GROUP BY type`
+const yearRounds = 3
 
-const statsField = "data.temperature"
-
-// year times the searches of a long history in a relay that has built its digests.
+// year times the searches and numbers of a long history in a relay that has built its digests.
 func year(ctx context.Context, r *relay) error {
 	client := adminhttp.NewClient(adminhttp.At(r.run.URL, r.run.Token))
 	defer client.Close()
@@ -34,7 +29,8 @@ func year(ctx context.Context, r *relay) error {
 		return err
 	}
 
-	const importLines = `"$0" read mqtt --json | sqlite3 lines.db 'CREATE TABLE mqtt(line TEXT)' '.mode ascii' '.separator \t \n' '.import /dev/stdin mqtt'`
+	const importLines = `"$0" read mqtt --json >lines.json
+		sqlite3 lines.db 'CREATE TABLE mqtt(line TEXT)' '.mode ascii' '.separator \t \n' '.import lines.json mqtt'`
 	if err := r.command(ctx, "sh", "-ec", importLines, r.program).Run(); err != nil {
 		return err
 	}
@@ -49,14 +45,13 @@ func year(ctx context.Context, r *relay) error {
 		{[]string{"--search", rareWord}, browse.Query{Search: rareWord}, list, fmt.Sprintf(wordQuery, "mqtt")},
 		{[]string{"--search", rareComparison}, browse.Query{Search: rareComparison}, list, fmt.Sprintf(comparisonQuery, "mqtt")},
 		{[]string{"--latest-by", "type"}, browse.Query{LatestBy: "type"}, browse.Round{}, fmt.Sprintf(latestQuery, "mqtt")},
-		{[]string{"--stats", statsField, "--group-by", "type", "--json"}, browse.Query{LatestBy: "type"}, browse.Round{Chart: statsField}, statsQuery},
 	} {
 		lines, err := countLines(ctx, r, "sqlite3", "lines.db", work.sqlite)
 		if err != nil {
 			return err
 		}
 
-		s, err := medians(3,
+		s, err := medians(yearRounds,
 			printing(ctx, r, lines, r.program, append([]string{"read", "mqtt"}, work.flags...)...),
 			func() error {
 				return complete(ctx, browse.NewReader(client, stream).Summarize(work.query, stream.Head), work.round)
@@ -68,7 +63,11 @@ func year(ctx context.Context, r *relay) error {
 		}
 		fmt.Printf("%s, %d lines: hearth read %.3f s, the window's scans %.3f s, sqlite3 %.3f s: %.1f × its speed\n", work.flags, lines, s[0], s[1], s[2], s[2]/s[0])
 	}
-	return nil
+
+	if err := numbers(ctx, r, browse.NewReader(client, stream), stream); err != nil {
+		return err
+	}
+	return restart(ctx, r)
 }
 
 // waitUntilQuiet waits until the relay has verified its streams. It builds the digests meanwhile, and sooner.
