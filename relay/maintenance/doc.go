@@ -20,6 +20,8 @@
 //   - The aside folder, before-restore-TIME, holds the old data of a restore or a repair until the
 //     user deletes it. An erasure deletes the old database instead.
 //
+// All three delete the file of digests, which holds content of the old data.
+//
 // A diff says what a restore would do to a stream, to the access keys or to the hooks.
 //
 // The live blobs are the relay's own blob store: the folder blobs, or the bucket that the setting
