@@ -36,7 +36,7 @@ func storeDigests(t *testing.T) (dir, backup string) {
 	return dir, srv.BackUp(t)
 }
 
-// The clock stands still, so the digests cannot come from a build after the delay.
+// The fake clock has not advanced at the scan, so the digests cannot come from a build after the delay.
 func TestStartHasDigestsAtOnce(t *testing.T) {
 	dir, _ := storeDigests(t)
 	path := filepath.Join(dir, datafolder.DigestsFile)

@@ -151,7 +151,7 @@ func lineRows(ctx context.Context, summary *browse.Summary) (rows []statsRow, er
 		for _, p := range slices.Concat(line.Strokes(series.Time)...) {
 			values = append(values, p.Value)
 		}
-		row := statsRow{Count: int(line.Len()), Min: slices.Min(values), Max: slices.Max(values)}
+		row := statsRow{Count: line.Len(), Min: slices.Min(values), Max: slices.Max(values)}
 
 		if g.Key != browse.NoValue {
 			newest, err := summary.Newest(ctx, g.Key)

@@ -13,8 +13,8 @@ import (
 //go:embed duckdb_query.py
 var duckDBScript string
 
-// DuckDB has two sources with the same columns. The view "lines" parses the JSON lines for each query, and
-// is told which members to read. The table "columns" holds the parsed values.
+// DuckDB has two sources with the same columns. The view "lines" parses three members of the JSON lines
+// for each query. The table "columns" holds the parsed values.
 const (
 	duckDBLines   = "lines"
 	duckDBColumns = "columns"

@@ -25,8 +25,8 @@ func (d *Digests) load(ctx context.Context, db Reader) {
 	d.set = set
 }
 
-// readFile returns the digests in the valid records of the file. It fails unless the database
-// has all their blocks, as it may not after the user has replaced it by hand.
+// readFile returns the digests in the valid records of the file. It fails if the database
+// lacks one of their blocks, as after the user has replaced the database by hand.
 func (d *Digests) readFile(ctx context.Context, db Reader) (*digestSet, error) {
 	if err := d.file.open(); err != nil {
 		return nil, err

@@ -60,7 +60,7 @@ type decoder struct {
 	path []pathElem
 	errs []FieldError
 
-	untyped string // the path of the first item in a list of events that is no event in any form
+	untyped string // the path of the first list item that has neither a type nor an event
 }
 
 // pathElem is one element of the path to a value.
