@@ -45,7 +45,7 @@ type Task struct {
 	Ahead func(channel string) int
 
 	// Send is [outbox.Outbox.Send], through which all requests to channels pass.
-	Send func(channel, server string, send func() outbox.Status) outbox.Status
+	Send func(channel, server, token string, send func() outbox.Status) outbox.Status
 
 	// Slow is called with the progress so far while a channel is slow to respond.
 	Slow func(outbox.Delivery)

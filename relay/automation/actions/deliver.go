@@ -104,7 +104,7 @@ func (a *attempt) send(ctx context.Context, name string, m message) error {
 	}
 
 	var err error
-	status := a.Send(name, channel.server(), func() outbox.Status {
+	status := a.Send(name, channel.server(), channel.Token, func() outbox.Status {
 		err = a.push(ctx, channel, m)
 		return statusOf(err)
 	})

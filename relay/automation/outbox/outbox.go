@@ -4,7 +4,7 @@
 // alerts still reach the desktop and other channels, and joins the queue of its rule and
 // channel. Only the first alert of a queue is retried, so an outage costs the same for
 // one alert as for thousands, and a storm competes with another rule as one sender.
-// After a 429, the server pauses for all rules and channels; see [Outbox.Send].
+// After a 429, the server pauses briefly for all rules and channels; see [Outbox.Send].
 //
 // The runs are the durable state. An [Outbox] is an index of them in memory.
 package outbox
@@ -54,8 +54,8 @@ type Outbox struct {
 
 	mu      sync.Mutex
 	rules   map[ruleStream]map[string]*queue // by channel
-	pauses  map[string]*pause                // by server
-	servers map[string]string                // by channel, as of its last attempt
+	pauses  map[pauseKey]*pause
+	servers map[string]string // by channel, as of its last attempt
 }
 
 // ruleStream identifies a rule in a stream.
@@ -90,7 +90,7 @@ func New(logger *slog.Logger, changed func()) *Outbox {
 		logger:  logger,
 		changed: changed,
 		rules:   make(map[ruleStream]map[string]*queue),
-		pauses:  make(map[string]*pause),
+		pauses:  make(map[pauseKey]*pause),
 		servers: make(map[string]string),
 	}
 }

@@ -18,25 +18,38 @@ type pause struct {
 	cause     string    // the last 429
 }
 
-// Send calls send, which makes one request to the server of a channel, and returns its result.
-// During the server's pause, it returns the status [Limited] without calling send.
+// pauseKey names the requests that a pause limits: all requests to a server, or those of one account.
+type pauseKey struct {
+	server    string
+	ofAccount bool
+	token     string // of the account; empty for requests without a token
+}
+
+// Send calls send, which makes one request with a token to the server of a channel, and returns its
+// result. During a pause, it returns the status [Limited] without calling send.
 //
-// A 429 starts a pause, which grows like the delay of a queue up to maxProbeDelay, or lasts as
-// long as the server asks, up to [MaxWait]. Until maxDelay has passed without such a pause, the
-// server gets one request at a time, and none for minDelay after a delivery. Otherwise a refusal
-// would follow each delivery, which is more than ntfy forgives.
-func (o *Outbox) Send(channel, server string, send func() Status) Status {
+// A 429 starts a pause, which grows like the delay of a queue up to maxProbeDelay. If the server asks
+// for a longer wait, only the requests with the same token wait that long, up to [MaxWait], because a
+// daily quota belongs to one account. Until maxDelay has passed without a pause, the server gets one
+// request at a time, and none for minDelay after a delivery. Otherwise a refusal would follow each
+// delivery, which is more than ntfy forgives.
+func (o *Outbox) Send(channel, server, token string, send func() Status) Status {
 	o.setServer(channel, server)
-	if p := o.recentPause(server); p != nil {
-		p.request.Lock()
-		defer p.request.Unlock()
-	}
-	if s, paused := o.pauseStatus(server); paused {
-		return s
+	keys := []pauseKey{{server: server, ofAccount: true, token: token}, {server: server}}
+	for _, key := range keys {
+		if p := o.recentPause(key); p != nil {
+			p.request.Lock()
+			defer p.request.Unlock()
+		}
+		if s, paused := o.pauseStatus(key); paused {
+			return s
+		}
 	}
 
 	s := send()
-	o.updatePause(server, s)
+	for _, key := range keys {
+		o.updatePause(key, s)
+	}
 	return s
 }
 
@@ -46,21 +59,21 @@ func (o *Outbox) setServer(channel, server string) {
 	o.servers[channel] = server
 }
 
-// recentPause returns the pause of a server, or nil if it ended more than maxDelay ago.
-func (o *Outbox) recentPause(server string) *pause {
+// recentPause returns a pause, or nil if it ended more than maxDelay ago.
+func (o *Outbox) recentPause(key pauseKey) *pause {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if p := o.pauses[server]; p != nil && time.Since(p.until) > maxDelay {
-		delete(o.pauses, server)
+	if p := o.pauses[key]; p != nil && time.Since(p.until) > maxDelay {
+		delete(o.pauses, key)
 	}
-	return o.pauses[server]
+	return o.pauses[key]
 }
 
-// pauseStatus reports whether a server is paused, and returns the status of an alert that must wait.
-func (o *Outbox) pauseStatus(server string) (s Status, paused bool) {
+// pauseStatus reports whether a pause lasts, and returns the status of an alert that must wait.
+func (o *Outbox) pauseStatus(key pauseKey) (s Status, paused bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	p := o.pauses[server]
+	p := o.pauses[key]
 	if p == nil {
 		return Status{}, false
 	}
@@ -72,11 +85,11 @@ func (o *Outbox) pauseStatus(server string) (s Status, paused bool) {
 	return Status{State: Limited, Error: p.cause, RetryAfter: int(math.Ceil(wait.Seconds()))}, true
 }
 
-// updatePause records the result of a request to a server.
-func (o *Outbox) updatePause(server string, s Status) {
+// updatePause records the result of a request.
+func (o *Outbox) updatePause(key pauseKey, s Status) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	p := o.pauses[server]
+	p := o.pauses[key]
 	if p != nil && s.State == Delivered {
 		p.since = time.Time{}
 		p.delivered = time.Now()
@@ -87,7 +100,7 @@ func (o *Outbox) updatePause(server string, s Status) {
 
 	if p == nil {
 		p = new(pause)
-		o.pauses[server] = p
+		o.pauses[key] = p
 	}
 	now := time.Now()
 	if p.since.IsZero() {
@@ -96,6 +109,9 @@ func (o *Outbox) updatePause(server string, s Status) {
 
 	backoff := min(minDelay+now.Sub(p.since)/delayDivisor, maxProbeDelay)
 	requested := min(time.Duration(s.RetryAfter)*time.Second, MaxWait)
+	if !key.ofAccount {
+		requested = min(requested, maxProbeDelay)
+	}
 	if until := now.Add(max(backoff, requested)); until.After(p.until) {
 		p.until = until
 	}

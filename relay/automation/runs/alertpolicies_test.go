@@ -282,6 +282,49 @@ func TestRetryAfterPausesAllRules(t *testing.T) {
 	})
 }
 
+// An account's daily quota pauses another account on that server for a minute only.
+func TestQuotaPausesOnlyItsAccount(t *testing.T) {
+	var refused atomic.Int32
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Header.Get("Authorization") == "Bearer paid" {
+			_, _ = w.Write([]byte(`{"id":"a1","event":"message"}`))
+			return
+		}
+		refused.Add(1)
+		w.Header().Set("Retry-After", "50000")
+		w.WriteHeader(http.StatusTooManyRequests)
+	}))
+	defer server.Close()
+
+	for _, token := range []string{"", "free"} {
+		refused.Store(0)
+		synctest.Test(t, func(t *testing.T) {
+			do, _ := alertActions(map[string]*pushServer{
+				"phone": {url: server.URL, token: token}, "tablet": {url: server.URL, token: token}, "pager": {url: server.URL, token: "paid"},
+			})
+			p := newTestPool(t, do)
+			fire := func(channel string) []string {
+				p.putAlert(channel, "", channel)
+				ids := p.fire(channel, "cellar", 1, true)
+				sleep(time.Second)
+				return ids
+			}
+
+			fire("phone")
+			paid := fire("pager")
+			p.wantStatus(store.Retrying, paid...)
+			sleep(time.Minute)
+			p.wantStatus(store.Succeeded, paid...)
+
+			fire("tablet")
+			sleep(time.Hour)
+			if n := refused.Load(); n != 1 {
+				t.Errorf("the token %q was refused %d times, want once", token, n)
+			}
+		})
+	}
+}
+
 // While a burst drains at ntfy's default rate, the server refuses no further request. A rule with
 // few alerts passes the burst, also on a topic of its own.
 func TestTopicsShareRateLimit(t *testing.T) {

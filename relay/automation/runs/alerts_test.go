@@ -26,6 +26,7 @@ import (
 // during a request.
 type pushServer struct {
 	url      string
+	token    string       // of its channel
 	status   atomic.Int32 // 0 accepts, and 429 accepts while there are tokens
 	tokens   atomic.Int32
 	requests atomic.Int32
@@ -77,7 +78,7 @@ func alertActions(channels map[string]*pushServer) (do testActions, desktop *pus
 	desktop = new(pushServer)
 	settings := actions.Settings{Channels: make(map[string]actions.Channel)}
 	for name, s := range channels {
-		settings.Channels[name] = actions.Channel{Type: "ntfy", URL: s.url, Topic: "topic"}
+		settings.Channels[name] = actions.Channel{Type: "ntfy", URL: s.url, Topic: "topic", Token: s.token}
 	}
 	run := func(ctx context.Context, task *actions.Task) ([]byte, error) {
 		return actions.New(actions.Options{
