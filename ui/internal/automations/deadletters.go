@@ -75,7 +75,9 @@ func newDeadLetters(env *shell.Env, onDone func(error), showAll func()) *deadLet
 		v.updateLayout()
 	})
 	v.title.Truncate, v.title.TruncateMiddle = true, true
-	open := widgets.NewButton("Open stream", func() { env.Navigate(shell.Link{To: shell.ToStream, Stream: v.selected.StreamRef}) })
+	open := widgets.NewButton("Open stream", func() {
+		env.Navigate(shell.Link{To: shell.ToStream, Stream: v.selected.StreamRef, Position: v.selected.Position})
+	})
 	open.Importance = widget.LowImportance
 	done := widgets.NewIconButton("Acknowledge", theme.ConfirmIcon(), v.acknowledge)
 	v.event = container.NewVBox(widgets.Padded(widgets.VBox(10, v.title, v.reason, widgets.HBoxLeft(done, open), v.errorText,

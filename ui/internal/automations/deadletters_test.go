@@ -7,11 +7,13 @@ import (
 	"strings"
 	"testing"
 
+	"fyne.io/fyne/v2"
 	"fyne.io/fyne/v2/test"
 
 	"hearth/internal/testutil/needtest"
 	"hearth/relay/admin"
 	"hearth/ui/internal/format"
+	"hearth/ui/internal/shell"
 	"hearth/ui/internal/uitest"
 	"hearth/ui/internal/uitest/screentest"
 )
@@ -128,6 +130,15 @@ func TestStopRetryAll(t *testing.T) {
 	}
 }
 
+// wantOpenStream checks that the button in pane leads to an event in the stream "house".
+func wantOpenStream(t *testing.T, s *screentest.Fixture[*Screen], pane fyne.CanvasObject, position uint64) {
+	t.Helper()
+	test.Tap(uitest.FindButton(t, pane, "Open stream"))
+	if l := s.Links[len(s.Links)-1]; l.To != shell.ToStream || l.Stream.Name != "house" || l.Position != position {
+		t.Errorf("link = %+v, want event %d of house", l, position)
+	}
+}
+
 func TestRetryAndSkipDeadLetter(t *testing.T) {
 	s, v := openAutomations(t)
 	s.SaveRule(`{"name": "call", "streams": ["house"], "when": {"filter": {"kind": "on", "types": ["bell"]}}, "then": {"action": "publish", "params": {"event": {"type": "ring", "message": "{{event.door}} rings"}}}, "retry": {"max_attempts": 1}}`)
@@ -137,6 +148,7 @@ func TestRetryAndSkipDeadLetter(t *testing.T) {
 	v.runs.failed.list.Select(0)
 	s.Drain()
 	uitest.WantText(t, v.runs.failed.body, "call", "dead letter", "Attempt 1")
+	wantOpenStream(t, s, v.runs.failed.pane.Content, 5)
 	test.Tap(v.runs.failed.pane.retry)
 	s.WaitFor("a second attempt", func() bool {
 		return len(v.runs.failed.pane.run.Attempts) == 2 && v.runs.failed.pane.run.Status == admin.RunDeadLettered
@@ -158,6 +170,7 @@ func TestAcknowledgeDeadLetter(t *testing.T) {
 	s.WaitFor("a dead letter", func() bool { return len(v.runs.failed.all) == 1 })
 	v.runs.failed.list.Select(0)
 	uitest.WantText(t, v.runs.failed.detail, "Evaluation failed at event 5 of house", "door")
+	wantOpenStream(t, s, v.runs.failed.event, 5)
 	test.Tap(uitest.FindButton(t, v.runs.failed.detail, "Acknowledge"))
 	s.Drain()
 	s.WaitFor("none", func() bool { return len(v.runs.failed.all) == 0 })

@@ -57,7 +57,7 @@ func newRunPane(env *shell.Env, onToggle func()) *runPane {
 	p.skip = widgets.NewButton("Skip", func() { p.operate(admin.SkipRun) })
 	p.stop = widgets.NewButton("Cancel", func() { p.operate(admin.CancelRun) })
 	copyID := widgets.NewCopyButton("", func() string { return p.ref.ID })
-	open := widgets.NewButton("Open stream", func() { p.env.Navigate(shell.Link{To: shell.ToStream, Stream: p.ref.StreamRef}) })
+	open := widgets.NewButton("Open stream", p.openStream)
 	open.Importance = widget.LowImportance
 	body := container.NewVScroll(widgets.Padded(widgets.VBox(10, p.attempts, p.info), style.Gap, style.SmallGap))
 	p.ItemPane = widgets.NewItemPane(
@@ -77,6 +77,15 @@ func (p *runPane) open(ref admin.RunRef) {
 	p.ref, p.run = ref, admin.Run{}
 	p.ShowError("")
 	p.reloader.Reload()
+}
+
+// openStream shows the last event that has caused the run, or else the position at which the rule fired.
+func (p *runPane) openStream() {
+	position := p.run.FiredAt
+	if n := len(p.run.Matched); n > 0 {
+		position = p.run.Matched[n-1]
+	}
+	p.env.Navigate(shell.Link{To: shell.ToStream, Stream: p.ref.StreamRef, Position: position})
 }
 
 func (p *runPane) reload() {
