@@ -147,6 +147,14 @@ func (a *attempt) scope() json.RawMessage {
 	return a.Run.Scope
 }
 
+// scopeType returns the event type in the run's scope, or "".
+func (a *attempt) scopeType() string {
+	value, _ := rules.Decode(a.scope()) // the engine wrote it
+	scope, _ := value.(rules.Object)
+	name, _ := scope["type"].(string)
+	return name
+}
+
 // readError makes a missing event a permanent failure.
 func readError(err error) error {
 	if _, missing := errors.AsType[*store.NotFoundError](err); missing {
@@ -238,7 +246,7 @@ func (a *attempt) bindEvents(ctx context.Context, limit int) error {
 		}
 	}
 	if len(events) == 0 { // an absence that counted from saving
-		a.vars = a.vars.With("event", rules.Object{}).With("type", "").With("ts", a.Run.CreatedAt).With("events", events)
+		a.vars = a.vars.With("event", rules.Object{}).With("type", a.scopeType()).With("ts", a.Run.CreatedAt).With("events", events)
 		return nil
 	}
 	name, err := store.Text(latest.Type)

@@ -63,13 +63,16 @@ func describeLateJob(name string, since, late time.Time) string {
 }
 
 // lastEvent returns the hook or other source, the type and the time of the newest matched
-// event. Without a readable one, it returns the types that the rule matches.
+// event. Without a readable one, it returns the scope's type, or the types that the rule matches.
 func (a *attempt) lastEvent(ctx context.Context) (sender, eventType string, at time.Time) {
 	var e automation.Envelope
 	list, err := matched(ctx, a.options.Log, a.Run, 1)
 	if err != nil || len(list) == 0 || json.Unmarshal(list[0], &e) != nil {
 		if _, absence := a.Rule.When.Pattern.(rules.Absence); !absence {
 			at = a.Run.CreatedAt
+		}
+		if name := a.scopeType(); name != "" {
+			return "", name, at
 		}
 		if types, all := a.Rule.EventTypes(); !all {
 			return "", strings.Join(types, " or "), at

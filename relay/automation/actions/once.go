@@ -24,7 +24,11 @@ func (a *attempt) sendsOnce(ctx context.Context, method string) (bool, error) {
 	if a.BeforeSend == nil || rules.IsIdempotent(method) {
 		return false, nil
 	}
+	if a.isStrictOnce() {
+		return true, nil
+	}
 
+	// Without StrictOnce, states, absences and ticks are exempt.
 	// A deadline fires at a later position than the events that it has matched.
 	if a.Run.Active != nil || !slices.Contains(a.Run.Matched, a.Run.FiredSeq) {
 		return false, nil
@@ -39,6 +43,14 @@ func (a *attempt) sendsOnce(ctx context.Context, method string) (bool, error) {
 		return false, permanent(invalidParams, err)
 	}
 	return string(envelope.Type) != `"tick"`, nil
+}
+
+func (a *attempt) isStrictOnce() bool { return a.Rule != nil && a.Rule.StrictOnce }
+
+// hidesAnswer reports whether a status says only that a proxy has given up waiting for the device.
+// A status that the rule lists keeps the meaning that the rule gives it.
+func (w webhookAction) hidesAnswer(status int) bool {
+	return status == http.StatusGatewayTimeout && !slices.Contains(w.retryOn, status) && !slices.Contains(w.failOn, status)
 }
 
 // roundTripOnce is like roundTrip, but the failure is permanent if the whole request has left. It calls

@@ -7,11 +7,13 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"strconv"
 	"strings"
 	"sync/atomic"
 	"testing"
 
 	"hearth/relay/automation"
+	"hearth/relay/automation/rules"
 	"hearth/relay/store"
 )
 
@@ -77,6 +79,48 @@ func TestUnansweredRequests(t *testing.T) {
 		p.options.Log = sampleLog(strings.Replace(string(record.Data), `"button"`, `"tick"`, 1))
 		wantFailure(t, p.sendOnce(event, "GET", url, allowSend), "unreachable", false)
 	})
+}
+
+// In a new rule, false also holds for a state and a deadline, and a proxy's 504 is no answer.
+func TestStrictOnce(t *testing.T) {
+	p, url := newReceiver(t, func(w http.ResponseWriter, r *http.Request) {
+		status, err := strconv.Atoi(r.URL.Path[1:])
+		if err != nil {
+			panic(http.ErrAbortHandler)
+		}
+		w.WriteHeader(status)
+	})
+	event := p.newRun(`{"type":"button"}`)
+	state := event
+	state.Active = new(false)
+	deadline := event
+	deadline.FiredSeq++
+
+	const unanswered = automation.ReasonUnanswered
+	for name, test := range map[string]struct {
+		run                   store.RuleRun
+		path, params          string
+		reason, earlierReason string
+	}{
+		"event":      {event, "/lost", `"method":"GET"`, unanswered, unanswered},
+		"state":      {state, "/lost", `"method":"GET"`, unanswered, "unreachable"},
+		"deadline":   {deadline, "/lost", `"method":"GET"`, unanswered, "unreachable"},
+		"PUT":        {state, "/lost", `"method":"PUT"`, "unreachable", "unreachable"},
+		"500":        {state, "/500", `"method":"GET"`, "http_500", "http_500"},
+		"502":        {state, "/502", `"method":"GET"`, "http_502", "http_502"},
+		"503":        {state, "/503", `"method":"GET"`, "http_503", "http_503"},
+		"504":        {event, "/504", `"method":"GET"`, unanswered, "http_504"},
+		"504 of PUT": {event, "/504", `"method":"PUT"`, "http_504", "http_504"},
+		"listed 504": {event, "/504", `"retry_on":[504]`, "http_504", "http_504"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			action := newAction(t, "webhook", fmt.Sprintf(`{"url":%q,%s}`, url+test.path, test.params))
+			for strict, reason := range map[bool]string{true: test.reason, false: test.earlierReason} {
+				_, err := p.Do(t.Context(), &Task{Run: test.run, Action: action, Rule: &rules.Rule{StrictOnce: strict}, BeforeSend: allowSend})
+				wantFailure(t, err, reason, reason == unanswered)
+			}
+		})
+	}
 }
 
 // No request uses the connection of an earlier request, so net/http repeats none, and a connection

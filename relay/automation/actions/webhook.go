@@ -139,10 +139,16 @@ func (w webhookAction) send(ctx context.Context, a *attempt, transport *http.Tra
 	if err != nil {
 		return nil, err
 	}
-	if once {
-		return w.roundTripOnce(transport, request, a.BeforeSend)
+	if !once {
+		return w.roundTrip(transport, request)
 	}
-	return w.roundTrip(transport, request)
+
+	response, err := w.roundTripOnce(transport, request, a.BeforeSend)
+	if err == nil && a.isStrictOnce() && w.hidesAnswer(response.StatusCode) {
+		defer response.Body.Close()
+		return nil, Unanswered(w.statusFailure(response, "", ""))
+	}
+	return response, err
 }
 
 // roundTrip sends a request without following redirects.

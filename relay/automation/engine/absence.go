@@ -102,14 +102,24 @@ func (h historyReader) initialStates(ctx context.Context, stream store.Stream, v
 	if changedAt > 0 && v.isAbsence() {
 		states, err = h.rearm(ctx, stream, v, changedAt, armed)
 	}
-	if err != nil || len(states) > 0 || !v.absence().FromSave {
+	if err != nil || !v.absence().CountsFromSave() || v.absence().FromSave && len(states) > 0 {
 		return states, err
 	}
-	return h.fromSave(ctx, stream, v)
+
+	unmatched, err := h.fromSave(ctx, stream, v)
+	if err != nil {
+		return nil, err
+	}
+	for scope, s := range states {
+		if s.Deadline != 0 || unmatched[scope] == nil {
+			unmatched[scope] = s
+		}
+	}
+	return unmatched, nil
 }
 
-// fromSave returns the deadline of a rule that counts from saving and has no match. An edit does not
-// postpone the deadline of a job.
+// fromSave returns the deadlines of the scopes that count from saving while they have no match. An edit
+// does not postpone the deadline of a job.
 func (h historyReader) fromSave(ctx context.Context, stream store.Stream, v *version) (latestMatches, error) {
 	saved, err := h.savedAt(ctx, stream.Ref, v)
 	if err != nil {
@@ -125,7 +135,11 @@ func (h historyReader) fromSave(ctx context.Context, stream store.Stream, v *ver
 	}
 
 	saved, err = h.streamTime(ctx, stream, saved)
-	return latestMatches{rules.UnscopedKey: {Scope: rules.Object{}, Deadline: saved.UnixMicro() + int64(v.absence().Within)}}, err
+	states := make(latestMatches)
+	for key, scope := range v.spec.ScopesFromSave() {
+		states[key] = &rules.State{Scope: scope, Deadline: saved.UnixMicro() + int64(v.absence().Within)}
+	}
+	return states, err
 }
 
 // absence returns the rule's pattern, or the zero value if it is of another kind.
@@ -201,7 +215,7 @@ func (v *evaluator) createStream(ctx context.Context, set *ruleset) error {
 		return nil
 	}
 	for _, rule := range set.streams[v.ref.Name] {
-		if !rule.active() || !rule.absence().FromSave {
+		if !rule.active() || !rule.absence().CountsFromSave() {
 			continue
 		}
 		event, err := dueEvent(v.ref.Name, rule.Name, rule.At.UnixMicro())

@@ -2,6 +2,7 @@ package engine
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -68,6 +69,10 @@ func TestAbsenceAcrossChanges(t *testing.T) {
 		fromSave, scoped = `,"from_save":true`, `,"scope":{"fields":["n"]}`
 	)
 	rule := func(within, pattern, rest string) string { return absenceRule("backup", within, pattern, rest) }
+	watching := func(within, watch string) string { // the type "dead" never reports
+		text := strings.Replace(rule(within, `,"watch_types":`+watch, `,"scope":{"fields":["type"]}`), `"backup"`, `"backup","dead"`, 1)
+		return strings.Replace(text, `"note"`, `"notify"`, 1)
+	}
 	for _, test := range []struct {
 		name   string
 		steps  []string
@@ -91,6 +96,13 @@ func TestAbsenceAcrossChanges(t *testing.T) {
 		{"from save, earlier event", []string{backup, rule("1d", fromSave, "")}, " armed", []float64{24}},
 		{"from save, changed", []string{rule("1d", fromSave, ""), rule("2d", fromSave, "")}, "armed armed", []float64{49}},
 		{"from save, replayed", []string{rule("1d", fromSave, ""), replay}, "armed armed", []float64{24}},
+		{"listed types", []string{watching("1d", "true")}, "armed", []float64{24, 24}},
+		{"listed types, event", []string{watching("1d", "true"), backup}, "armed armed", []float64{24, 25}},
+		{"listed types, recent event", []string{backup, watching("1d", "true")}, " armed", []float64{24, 25}},
+		{"listed types, old event", []string{backup, other, watching("30m", "true")}, "  overdue", []float64{2.5, 2.5}},
+		{"listed types, changed", []string{watching("1d", "false"), backup, watching("1d", "true")}, "waiting armed armed", []float64{25, 26}},
+		{"listed types, changed late", []string{backup, other, watching("30m", "false"), watching("30m", "true")}, "  waiting overdue", []float64{3.5, 3.5}},
+		{"listed types, replayed", []string{watching("1d", "true"), backup, replay}, "armed armed armed", []float64{24, 25}},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -127,8 +139,17 @@ func TestAbsenceAcrossChanges(t *testing.T) {
 				for _, r := range p.runs() {
 					fired = append(fired, r.CreatedAt.Sub(start).Round(time.Minute).Hours())
 					x, err := NewInspector(options).Explain(t.Context(), automation.Caller{Space: home.Space}, home.Name, "a", r.FiredSeq)
-					if err != nil || len(x.Firings) != 1 || x.Firings[0].FiringID != r.ID {
-						t.Errorf("Explain = %+v, %v; want firing %s", x, err, r.ID)
+					var got, want []string
+					for _, f := range x.Firings {
+						got = append(got, f.FiringID)
+					}
+					for _, other := range p.runs() {
+						if other.FiredSeq == r.FiredSeq {
+							want = append(want, other.ID)
+						}
+					}
+					if err != nil || !slices.Equal(got, want) {
+						t.Errorf("Explain = %+v, %v; want the firings %s", x, err, want)
 					}
 				}
 				equal(t, "states", test.states, strings.Join(states, " "))

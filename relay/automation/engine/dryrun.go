@@ -64,9 +64,17 @@ func (a *Inspector) DryRun(ctx context.Context, c automation.Caller, stream stri
 		return automation.DryRunResult{}, err
 	}
 
+	hidden, err := a.warnOfHiddenOutput(ctx, ref, rule)
+	if err != nil {
+		return automation.DryRunResult{}, err
+	}
+
 	alert, alertWarning := a.previewAlert(ctx, ref, run)
 	run.Alert = alert
 	run.summarize(info.Head, a.now(), unwatched, alertWarning)
+	if hidden != "" { // it explains a missing field
+		run.Warnings = slices.Insert(run.Warnings, 0, hidden)
+	}
 	return run.DryRunResult, nil
 }
 
@@ -184,7 +192,7 @@ func (r *dryRun) finish(now time.Time) error {
 	for _, deadline := range r.sim.memory.Deadlines() {
 		next = min(next, deadline)
 	}
-	if p := r.sim.absence(); p.FromSave && next == never && r.Fired == 0 {
+	if p := r.sim.absence(); p.CountsFromSave() && next == never && r.Fired == 0 {
 		next = now.UnixMicro() + int64(p.Within)
 	}
 	if next != never {

@@ -67,6 +67,8 @@ func (a *Inspector) describeUnwatched(ctx context.Context, stream store.Stream, 
 	keys := slices.Sorted(maps.Keys(scopes))
 	names := rules.ListScopes(keys[:min(len(keys), maxNamedScopes)], len(keys))
 	switch {
+	case run.sim.absence().CountsFromSave():
+		return []string{"Silent already: " + names + ". For such a sensor, the rule counts from when you save it."}, nil
 	case run.sim.isAbsence():
 		return []string{"Silent already: " + names + ". Such a sensor is not watched until it reports again."}, nil
 	case keys[0] == rules.UnscopedKey:

@@ -1,11 +1,32 @@
 package engine
 
 import (
+	"context"
 	"fmt"
 	"slices"
 
 	"hearth/relay/automation"
+	"hearth/relay/store"
 )
+
+// warnOfHiddenOutput is like hiddenOutputWarning for the rule of a dry run, and the stored rules of a stream.
+func (a *Inspector) warnOfHiddenOutput(ctx context.Context, ref store.Ref, v *version) (string, error) {
+	if len(v.spec.OutputPaths()) == 0 { // spares parsing the other rules
+		return "", nil
+	}
+	stored, _, err := a.store.Rules(ctx, ref.Space)
+	if err != nil {
+		return "", fmt.Errorf("reading rules: %w", err)
+	}
+
+	var inStream []*version
+	for _, r := range stored {
+		if other := newVersion(r); slices.Contains(other.spec.Streams, ref.Name) {
+			inStream = append(inStream, other)
+		}
+	}
+	return hiddenOutputWarning(v, inStream), nil
+}
 
 // hiddenOutputWarning returns a warning if v reads an output that the events of another rule in its
 // stream hide, and otherwise "".

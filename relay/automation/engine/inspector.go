@@ -29,6 +29,7 @@ const (
 type historyStore interface {
 	Page(ctx context.Context, r store.Read) (store.Page, error)
 	Stream(ctx context.Context, ref store.Ref) (store.Stream, error)
+	Rules(ctx context.Context, space string) (list []store.Rule, revision uint64, err error)
 	RuleHistory(ctx context.Context, space, rule string, before uint64, limit int) ([]store.Rule, error)
 	StandingOf(ctx context.Context, ref store.Ref, rule string) (store.Standing, error)
 	Record(ctx context.Context, ref store.Ref, seq uint64) (store.Record, error)

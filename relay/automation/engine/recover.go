@@ -143,7 +143,7 @@ func (r *reset) recoverAbsence(ctx context.Context, stored map[string]*rules.Sta
 		}
 
 		states[key] = s
-		if s.Deadline != 0 && len(s.Members) == 0 && !r.rule.absence().FromSave {
+		if s.Deadline != 0 && len(s.Members) == 0 && !r.rule.absence().CountsFromSave() {
 			delete(states, key) // a firing needs an event
 		}
 	}

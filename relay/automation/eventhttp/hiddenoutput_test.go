@@ -158,8 +158,12 @@ func TestHiddenOutputWarning(t *testing.T) {
 		"other type":        {cel("type.startsWith('switch') && event.output == true"), ""},
 	}
 	for name, test := range tests {
-		h.mustSend(t, fmt.Sprintf(`{"type":"install_rule","rule":{"name":%q,"when":{"filter":%s},"then":{"action":"notify","params":{"text":%q}}}}`,
-			name, test.filter, "done "+test.text))
+		rule := fmt.Sprintf(`{"name":%q,"when":{"filter":%s},"then":{"action":"notify","params":{"text":%q}}}`, name, test.filter, "done "+test.text)
+		tried := h.do(t, http.MethodPost, "/reflex/v1/streams/house/rules/test", jsonHeaderWith(), strings.NewReader(`{"rule":`+rule+`}`))
+		if bytes.Contains(tried.body, []byte("events hide the output")) != strings.HasPrefix(name, "warns") {
+			t.Errorf("%s: unexpected dry run %s", name, tried.body)
+		}
+		h.mustSend(t, `{"type":"install_rule","rule":`+rule+`}`)
 	}
 
 	statuses := decode[[]automation.RuleStatus](t, h.get(t, nil, "/streams/house/rules"))

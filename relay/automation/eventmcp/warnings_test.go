@@ -11,9 +11,9 @@ func TestDryRunWarnings(t *testing.T) {
 	s := r.connect(credentials{}, nil)
 	r.call(s, "publish_event", `{"stream_id":"home","event":{"type":"a","c":"09","n":1}}`, nil)
 	for filter, want := range map[string]string{
-		`{"kind":"where","field":"c","op":"gt","value":"30°C"}`: "when.filter.value",
-		`{"kind":"where","field":"c","op":"eq","value":5}`:      "event 1",
-		`{"kind":"cel","expression":"int(event.n) / 0 > 1"}`:    "division by zero",
+		`{"kind":"where","field":"c","op":"gt","value":"30"}`: "when.filter.value",
+		`{"kind":"where","field":"c","op":"eq","value":5}`:    "event 1",
+		`{"kind":"cel","expression":"int(event.n) / 0 > 1"}`:  "division by zero",
 	} {
 		var got struct{ Warnings json.RawMessage }
 		rule := `{"name":"r","when":{"filter":` + filter + `},"then":{"action":"worker"}}`
@@ -31,6 +31,7 @@ func TestMisleadingSpellingIsRefused(t *testing.T) {
 	for filter, want := range map[string]string{
 		`{"kind":"where","field":"id","op":"eq","value":123E45}`: "for an ID",
 		`{"kind":"where","field":"a","op":"gt","to_field":"b"}`:  "in CEL",
+		`{"kind":"where","field":"c","op":"gt","value":"30°C"}`:  "without quotes or unit",
 	} {
 		rule := `{"name":"r","when":{"filter":` + filter + `},"then":{"action":"worker"}}`
 		refused := r.call(s, "test_rule", `{"stream_id":"home","rule":`+rule+`}`, nil)

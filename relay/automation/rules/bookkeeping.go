@@ -19,8 +19,8 @@ const blankType = "\x00"
 
 // excludeBookkeeping keeps a filter that passes a blank event from passing the bookkeeping of other
 // rules, because two such rules would trigger each other. It spares the types that the rule asks
-// for, and the filter of stored, the rule's current version. It reports whether it has changed r.
-func (r *Rule) excludeBookkeeping(stored []byte) bool {
+// for, and the filter of old, the rule's current version. It reports whether it has changed r.
+func (r *Rule) excludeBookkeeping(old *Rule) bool {
 	if r.When.Filter.types() != nil { // most rules need no outline
 		return false
 	}
@@ -30,8 +30,7 @@ func (r *Rule) excludeBookkeeping(stored []byte) bool {
 		return false
 	}
 
-	old, err := Parse(stored)
-	if err == nil && Text(old.When.Filter.canonical()) == Text(r.When.Filter.canonical()) {
+	if old != nil && Text(old.When.Filter.canonical()) == Text(r.When.Filter.canonical()) {
 		return false
 	}
 

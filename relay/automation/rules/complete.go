@@ -2,6 +2,7 @@ package rules
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"hearth/internal/base/input"
@@ -25,35 +26,55 @@ var (
 	defaultExclusion = Default{"filter", "not on rule_fired, run_started and the like", "it ignores the events about other rules, unless it names their types"}
 )
 
-// Complete sets enabled, from_save and grace if text, from which r was parsed, omits them. They keep
-// their values in stored, the rule's current version, which is nil for a new rule. Complete returns
-// the values that differ from those of [Parse].
+// Complete sets the fields that text, from which r was parsed, omits and whose default depends on the
+// rule. Most keep their values in stored, the rule's current version, which is nil for a new rule.
+// Complete returns the values that differ from those of [Parse].
 //
-// The stored form omits false flags, so a text in that form keeps them. In any form, a new filter that
-// passes unrelated events gets a test that excludes the bookkeeping of rules.
+// The stored form omits a false from_save or grace, so a text in that form keeps them. The other
+// defaults apply to any form.
 func (r *Rule) Complete(text, stored []byte) (chosen []Default) {
-	if r.excludeBookkeeping(stored) {
+	old := parseStored(stored)
+	if r.excludeBookkeeping(old) {
 		chosen = append(chosen, defaultExclusion)
 	}
 
 	given := decodeObject(text)
-	chosen = append(chosen, r.completeRepeat(given, stored)...)
-	if isStoredForm(given) {
-		return chosen
-	}
-
-	old, err := Parse(stored)
-	if err == nil && !old.Enabled && !given.hasAll("enabled") {
+	if old != nil && !old.Enabled && !given.hasAll("enabled") {
 		r.Enabled = false
 		chosen = append(chosen, staysDisabled)
 	}
+	if !isStoredForm(given) {
+		chosen = append(chosen, r.completeAbsence(given, old)...)
+	}
+	chosen = append(chosen, r.completeOffline(old)...)
+	chosen = append(chosen, r.completeText(old)...)
 
+	// These come last, because they ask whether the completed rule has changed.
+	chosen = append(chosen, r.completeWatchTypes(old)...)
+	return append(chosen, r.completeRepeat(given, old)...)
+}
+
+// parseStored returns a rule's current version, or nil if it is missing or invalid.
+func parseStored(stored []byte) *Rule {
+	old, err := Parse(stored)
+	if err != nil {
+		return nil
+	}
+	return &old
+}
+
+// completeAbsence sets from_save and grace. given holds the rule's members.
+func (r *Rule) completeAbsence(given Object, old *Rule) (chosen []Default) {
 	absence, isAbsence := r.When.Pattern.(Absence)
 	if !isAbsence {
-		return chosen
+		return nil
 	}
 	model := r.newAbsence()
-	previous, wasAbsence := old.When.Pattern.(Absence)
+	var previous Absence
+	wasAbsence := false
+	if old != nil {
+		previous, wasAbsence = old.When.Pattern.(Absence)
+	}
 	if wasAbsence {
 		model = inherit(previous, old.newAbsence(), model)
 	}
@@ -97,19 +118,20 @@ func (r *Rule) newAbsence() Absence {
 		Notifies:   r.Then.Name == "notify",
 		Expires:    r.MaxAge != 0,
 		ByType:     byType && len(r.Scope.Fields) == 0,
-		ReadsEvent: r.Then.readsEvent(),
+		ReadsEvent: readsAny(r.Then.Params, "event", "events", "type", "ts"),
 	}
 
 	fromSave, grace := traits.Defaults()
 	return Absence{FromSave: fromSave, Grace: grace}
 }
 
-// readsEvent reports whether an expression in the parameters reads a matched event.
-func (a Action) readsEvent() bool {
-	params := node{value: a.Params}
-	for _, template := range params.templates() {
-		for _, variable := range []string{"event", "events", "type", "ts"} {
-			if slices.Contains(template.pathsWith(variable), variable) {
+// readsAny reports whether an expression in an action's parameters reads one of the variables or dotted paths.
+func readsAny(params Object, paths ...string) bool {
+	root := node{value: params}
+	for _, template := range root.templates() {
+		for _, path := range paths {
+			variable, _, _ := strings.Cut(path, ".")
+			if slices.Contains(template.pathsWith(variable), path) {
 				return true
 			}
 		}
@@ -125,12 +147,17 @@ func isStoredForm(rule Object) bool {
 
 // Complete is like [Rule.Complete] for the field timezone. A new cron schedule gets the time zone of
 // this computer. If that zone has no name, the error is an *InvalidError.
+// So it is for a new or changed cron expression that cannot work.
 func (s *Schedule) Complete(text, stored []byte) ([]Default, error) {
+	old, err := ParseSchedule(stored)
+	keepsCron := s.Cron != nil && old.Cron != nil && s.Cron.text == old.Cron.text
+	if s.Cron != nil && s.Cron.fault != "" && !keepsCron {
+		return nil, &InvalidError{What: "schedule", Errors: []FieldError{{Loc: []string{"cron"}, Msg: s.Cron.fault, Type: "cron"}}}
+	}
 	if decodeObject(text).hasAll("timezone") {
 		return nil, nil
 	}
 
-	old, err := ParseSchedule(stored)
 	hadZone := err == nil && (old.Cron != nil || old.Zone != time.UTC) // an interval stores UTC, but has no use for it
 	if hadZone {
 		s.Zone = old.Zone

@@ -141,6 +141,7 @@ func TestCompleteRepeat(t *testing.T) {
 
 		spec := complete(test.text)
 		_, got, _ := strings.Cut(strings.TrimSuffix(spec, "}"), `"safe_to_repeat":`)
+		got = strings.Replace(got, `false,"strict_once":true`, "false", 1)
 		if got != test.want {
 			t.Errorf("%s: safe_to_repeat = %q, want %q", name, got, test.want)
 		}
@@ -149,7 +150,11 @@ func TestCompleteRepeat(t *testing.T) {
 		}
 	}
 
-	for text, want := range map[string]int{once: 0, rule(ticks + calls + `,"safe_to_repeat":false`): 1} {
+	for text, want := range map[string]int{
+		once: 0,
+		rule(ticks + calls + `,"safe_to_repeat":false`): 0,
+		rule(ticks + puts + `,"safe_to_repeat":false`):  1,
+	} {
 		if r, _ := Parse([]byte(text)); len(r.Warnings) != want {
 			t.Errorf("%s: warnings = %v, want %d", text, r.Warnings, want)
 		}

@@ -30,6 +30,7 @@ type Cron struct {
 	dayAndWeekday        bool
 	fixed                bool   // neither minute nor hour starts with *
 	warning              string // a probable mistake
+	fault                string // a certain mistake
 }
 
 // bitSet is a set of integers below 64.
@@ -151,7 +152,7 @@ func (c *Cron) parseItem(u cronField, item string) (bitSet, error) {
 			return 0, fmt.Errorf("invalid step %.20q in the %s field", item, u.name)
 		}
 		if size := u.hi - u.lo + 1; by > cmp.Or(len(u.names), size) {
-			c.warning = fmt.Sprintf("step %d exceeds the %s field, so only the first value matches; for an interval, use every, as in every: 90m", by, u.name)
+			c.fault = fmt.Sprintf("step %d exceeds the %s field, so only the first value matches; for an interval, use every, as in every: 90m", by, u.name)
 			by = size // avoids overflow
 		}
 	}

@@ -86,4 +86,5 @@
 // a rule with all defaults. A submitted rule also passes [Rule.Complete] and [Rule.CheckSpelling].
 // Parse also reads stored rules, so its defaults never change, and it refuses nothing that a release
 // has accepted. A new default belongs in Complete, and a new refusal in CheckSpelling.
+// A fault is a warning that is all but certain: a stored rule keeps the warning, and a new rule is refused.
 package rules

@@ -342,7 +342,7 @@ func (e *Envelope) Time() time.Time { return time.UnixMicro(e.TS).UTC() }
 
 // cause returns the envelope's time, or the scheduled time of a tick, which can be written late.
 func (e *Envelope) cause() int64 {
-	if e.Type != "tick" {
+	if e.Type != tickType {
 		return e.TS
 	}
 

@@ -20,6 +20,7 @@ type (
 
 		pattern *limitedRegexp // set if Op is "matches"
 		bit     uint64         // the test's bit in Diagnostics.Compared
+		ignored List           // the words for "offline" whose result is unknown
 	}
 
 	// All matches if every filter matches.

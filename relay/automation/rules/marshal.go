@@ -24,10 +24,19 @@ func (r Rule) MarshalJSON() ([]byte, error) {
 	if r.MaxAge != 0 { // omitted otherwise, so that stored rules keep their JSON
 		members = append(members, record{{"expires", r.MaxAge.String()}}...)
 	}
-	if r.SafeToRepeat != nil {
-		members = append(members, record{{"safe_to_repeat", *r.SafeToRepeat}}...)
+	members = members.withFlag("safe_to_repeat", r.SafeToRepeat)
+	if r.StrictOnce {
+		members = append(members, record{{"strict_once", true}}...)
 	}
 	return readable.append(nil, members), nil
+}
+
+// withFlag appends an optional flag, unless it is nil.
+func (r record) withFlag(name string, flag *bool) record {
+	if flag == nil {
+		return r
+	}
+	return append(r, record{{name, *flag}}...)
 }
 
 func (r Retry) canonical() record {
@@ -70,7 +79,7 @@ func (p Absence) canonical() record {
 	if p.Grace {
 		r = append(r, record{{"grace", true}}...)
 	}
-	return r
+	return r.withFlag("watch_types", p.WatchTypes)
 }
 
 func (p StatePattern) canonical() record {
@@ -85,7 +94,7 @@ func (p StatePattern) canonical() record {
 		{"until", until},
 		{"until_for", durationOrNull(p.UntilFor)},
 		{"fire", p.Fire},
-	}
+	}.withFlag("ignore_offline", p.IgnoreOffline)
 }
 
 func durationOrNull(d Duration) any {

@@ -8,6 +8,8 @@ import (
 	"math/big"
 	"strconv"
 	"strings"
+
+	"hearth/internal/base/input"
 )
 
 // Number is a JSON number: an exact integer of up to 1,000 digits, or a float.
@@ -46,15 +48,15 @@ func parseNumber(text string) Number {
 // the cost of a comparison.
 const maxDecimalText = 100
 
-// parseDecimalText parses text such as "-4.5", " 007" or "1e3". Like the search in a stream's log,
-// it ignores surrounding white space, and takes a leading plus sign for that of a phone number.
+// parseDecimalText parses text such as "-4.5", "+3", " 007" or "1e3". Like the search in a stream's
+// log, it ignores surrounding white space, and refuses a phone number.
 func parseDecimalText(text string) (n Number, ok bool) {
 	if len(text) > maxDecimalText {
 		return Number{}, false
 	}
 
 	text = strings.TrimSpace(text)
-	if text == "" || text[0] == '+' || strings.Trim(text, "+-.0123456789eE") != "" {
+	if text == "" || input.IsPhoneNumber(text) || strings.Trim(text, "+-.0123456789eE") != "" {
 		return Number{}, false
 	}
 	if _, err := strconv.ParseFloat(text, 64); errors.Is(err, strconv.ErrSyntax) {

@@ -1,6 +1,8 @@
 package rules
 
 import (
+	"slices"
+
 	"cel.dev/cel-go/cel"
 	"cel.dev/cel-go/common/ast"
 	"cel.dev/cel-go/common/operators"
@@ -113,4 +115,23 @@ func combine(f Filter, judge func(test Filter) truth) truth {
 		return combine(f.Filter, judge).not()
 	}
 	return judge(f)
+}
+
+// mayPass reports whether an outline can pass an event with the given fields, at a suitable time and
+// with suitable values in the fields for which isOpen is true.
+func mayPass(f Filter, fields Object, isOpen func(field string) bool) bool {
+	event, err := ReadEvent([]byte(Text(fields)))
+	if err != nil {
+		return false
+	}
+
+	e := &Envelope{Type: plainText(fields["type"]), Event: event}
+	return isFalse != combine(f, func(test Filter) truth {
+		if in := inputsOf(test); in.time || slices.ContainsFunc(in.fields, isOpen) {
+			return isUnknown
+		}
+
+		ok, _ := test.matches(e) // false after an error
+		return truthOf(ok)
+	})
 }

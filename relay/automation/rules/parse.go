@@ -66,6 +66,10 @@ func parse[T any](what string, text []byte, read func(node) T) (result T, err er
 func (p node) rule() Rule {
 	rule := defaults()
 	rule.Terms = p.v.terms
+	rule.StrictOnce = p.at("strict_once").flag()
+	members, _ := p.value.(Object)
+	delete(members, "strict_once") // Hearth writes it, so an error does not offer it
+
 	member, ok := p.object("name", "description", "streams", "when", "scope", "then", "retry", "ordering", "on_dead_letter",
 		"start", "timeout", "expires", "safe_to_repeat", "enabled")
 	if !ok {
@@ -101,25 +105,23 @@ func (p node) rule() Rule {
 	if m := member("expires"); m.value != nil {
 		rule.MaxAge = m.duration()
 	}
-	if m := member("safe_to_repeat"); m.present {
-		rule.SafeToRepeat = new(m.boolean())
-	}
+	rule.SafeToRepeat = member("safe_to_repeat").optionalFlag()
 	if m := member("enabled"); m.present {
 		rule.Enabled = m.boolean()
 	}
-	if a, _ := rule.When.Pattern.(Absence); a.FromSave && len(rule.Scope.Fields) > 0 {
-		member("scope").fail("from_save", "cannot be combined with from_save: a scope is unknown before its first event; for a grace period, use grace")
-	}
+	p.checkAbsence(&rule)
 	if _, ok := rule.When.Pattern.(StatePattern); ok {
 		p.checkStatePattern(&rule)
 	}
 	if len(p.v.errors) == 0 {
 		rule.ofJob = jobrule.Is(rule.Name, rule.Streams, rule.When.Filter.types().sorted())
-		member("safe_to_repeat").warnOfRepeats(rule)
+		member("safe_to_repeat").warnOfRepeats(&rule)
 		p.warnOfReports(&rule)
 		member("then").warnOfActive(&rule)
+		rule.applyIgnoreOffline()
 	}
 	rule.Warnings = p.v.warnings
+	rule.faults = p.v.faults
 	return rule
 }
 
@@ -169,8 +171,11 @@ func (p node) pattern() Pattern {
 			return s
 		}
 	case "absence":
-		if get, ok := p.object("kind", "within", "from_save", "grace"); ok {
-			return Absence{Within: get("within").duration(), FromSave: get("from_save").flag(), Grace: get("grace").flag()}
+		if get, ok := p.object("kind", "within", "from_save", "grace", "watch_types"); ok {
+			return Absence{
+				Within: get("within").duration(), FromSave: get("from_save").flag(), Grace: get("grace").flag(),
+				WatchTypes: get("watch_types").optionalFlag(),
+			}
 		}
 	case "state":
 		return p.statePattern()
@@ -207,7 +212,7 @@ func (p node) filter() Filter {
 		if get, ok := p.object("kind", "types"); ok {
 			types := get("types").stringList(1, MaxTypes, MaxType)
 			get("types").checkTypes(types)
-			get("types").checkTypography()
+			get("types").checkTypography(node.fault)
 			return On{Types: types}
 		}
 	case "where":
@@ -266,7 +271,11 @@ func (p node) where() Filter {
 	}
 	w.bit = p.v.testBit()
 	w.Op = get("op").oneOf(ops...)
-	get("value").checkTypography()
+	report := node.fault
+	if w.Op == "contains" || w.Op == "matches" { // a part of a text may well have such characters
+		report = node.warn
+	}
+	get("value").checkTypography(report)
 	get("value").checkTypes(w.types().sorted())
 	switch value := get("value"); w.Op {
 	case "lt", "le", "gt", "ge":

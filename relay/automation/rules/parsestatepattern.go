@@ -1,12 +1,12 @@
 package rules
 
 func (p node) statePattern() Pattern {
-	get, ok := p.object("kind", "is", "for", "until", "until_for", "fire")
+	get, ok := p.object("kind", "is", "for", "until", "until_for", "fire", "ignore_offline")
 	if !ok {
 		return Each{}
 	}
 
-	pattern := StatePattern{Is: get("is").filter(), Fire: FireStart}
+	pattern := StatePattern{Is: get("is").filter(), Fire: FireStart, IgnoreOffline: get("ignore_offline").optionalFlag()}
 	if m := get("for"); m.value != nil {
 		pattern.For = m.duration()
 	}

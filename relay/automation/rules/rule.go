@@ -20,16 +20,20 @@ type Rule struct {
 	// SafeToRepeat allows repeating a request that got no response; see repeat.go. Nil allows it too.
 	SafeToRepeat *bool
 
+	// StrictOnce makes a false in SafeToRepeat hold for every trigger, and for the status 504.
+	StrictOnce bool
+
 	// Warnings lists values that are valid but probably mistakes.
 	Warnings []FieldError
 
 	// Terms selects the words of the warnings, and of what an evaluation or a [Tally] reports.
 	Terms Terms
 
-	types       typeSet // the event types that the rule can match
-	outline     Filter  // of the filter of a state or an absence; see the function outline
-	needsFields bool    // the filter cannot match an event without fields
-	ofJob       bool    // it watches a job, so its fields and senders cause no warning
+	faults      []FieldError // the Warnings for which a new or changed rule is refused
+	types       typeSet      // the event types that the rule can match
+	outline     Filter       // of the filter of a state or an absence; see the function outline
+	needsFields bool         // the filter cannot match an event without fields
+	ofJob       bool         // it watches a job, so its fields and senders cause no warning
 }
 
 // Values of Rule.Ordering.
@@ -121,6 +125,10 @@ type (
 
 		// Grace postpones near deadlines after downtime, which FromSave does too.
 		Grace bool
+
+		// WatchTypes is like FromSave for each type that the filter lists, in a rule whose scope
+		// is the type. Nil means false.
+		WatchTypes *bool
 	}
 )
 
@@ -160,6 +168,9 @@ func (r *Rule) FiresEnds() bool {
 // SetsRetry reports whether the rule's retry policy differs from the default. Rules are
 // stored with their defaults, so one that spells them out does not count.
 func (r *Rule) SetsRetry() bool { return r.Retry != defaults().Retry }
+
+// isSet reports whether an optional flag is true.
+func isSet(flag *bool) bool { return flag != nil && *flag }
 
 // defaults returns a rule with the default for every optional field.
 func defaults() Rule {

@@ -1,6 +1,9 @@
 package rules
 
-import "time"
+import (
+	"cmp"
+	"time"
+)
 
 // Schedule defines when ticks are published. See [ParseSchedule].
 type Schedule struct {
@@ -78,8 +81,8 @@ func (p node) cron() *Cron {
 	c, err := ParseCron(text)
 	if err != nil {
 		p.fail("cron", "%v", err)
-	} else if c.warning != "" {
-		p.warn("cron", "%s", c.warning)
+	} else if warning := cmp.Or(c.fault, c.warning); warning != "" {
+		p.warn("cron", "%s", warning)
 	}
 	return c
 }

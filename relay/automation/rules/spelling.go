@@ -12,12 +12,18 @@ import (
 // Some spellings are valid, but do not mean what they seem to. Parse must accept them, because it
 // also reads stored rules. So this file checks a rule when a client submits it.
 
-// CheckSpelling returns an *InvalidError if r is new or changed, and text, from which r was parsed,
-// has [MisleadingSpellings]. Enabling or disabling does not count. Call it after [Rule.Complete], with
-// the same arguments.
+// CheckSpelling returns an *InvalidError if r is new or changed, and cannot do what it says: it has a
+// warning that is all but certain, it omits a safe_to_repeat for which no default is safe, or text, from
+// which r was parsed, has [MisleadingSpellings]. Enabling or disabling does not count as a change.
+// Call it after [Rule.Complete], with the same arguments.
 func (r *Rule) CheckSpelling(text, stored []byte) error {
-	found := MisleadingSpellings(text)
-	if len(found) == 0 || r.isUnchanged(stored) {
+	old := parseStored(stored)
+	found := slices.Concat(r.faults, MisleadingSpellings(text))
+	if r.lacksRepeat(old) {
+		found = append(found, mustChoose)
+	}
+
+	if len(found) == 0 || r.isUnchanged(old) {
 		return nil
 	}
 	return &InvalidError{What: "rule", Errors: found}
@@ -37,14 +43,14 @@ func MisleadingSpellings(text []byte) []FieldError {
 	return slices.CompactFunc(root.v.errors, func(a, b FieldError) bool { return a.String() == b.String() })
 }
 
-// isUnchanged reports whether r differs from the stored rule at most in Enabled. A rule without
-// streams counts as having the stored streams.
-func (r *Rule) isUnchanged(stored []byte) bool {
-	old, err := Parse(stored)
-	if err != nil {
+// isUnchanged reports whether r differs from the stored rule, which may be nil, at most in Enabled.
+// A rule without streams counts as having the stored streams.
+func (r *Rule) isUnchanged(stored *Rule) bool {
+	if stored == nil {
 		return false
 	}
 
+	old := *stored
 	old.Enabled = r.Enabled
 	streams := slices.Compact(slices.Sorted(slices.Values(r.Streams)))
 	if r.Streams == nil || slices.Equal(streams, slices.Sorted(slices.Values(old.Streams))) {

@@ -81,7 +81,7 @@ func (v *evaluation) load(scope string) (*State, error) {
 	case Sequence:
 		valid = s.Deadline == 0 && len(s.Members) < len(p.Steps)
 	case Absence:
-		valid = (s.Deadline == 0 || p.FromSave) && len(s.Members) == 0 || s.Deadline != 0 && len(s.Members) == 1
+		valid = (s.Deadline == 0 || p.CountsFromSave()) && len(s.Members) == 0 || s.Deadline != 0 && len(s.Members) == 1
 	case StatePattern:
 		valid = s.fitsStatePattern()
 	default:

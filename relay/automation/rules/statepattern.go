@@ -9,6 +9,9 @@ type StatePattern struct {
 	Until    Filter   // nil means that Is is false
 	UntilFor Duration // 0 means at once
 	Fire     string   // FireStart, FireEnd or FireBoth
+
+	// IgnoreOffline makes a word for "offline" an unknown result; see offline.go. Nil means false.
+	IgnoreOffline *bool
 }
 
 // Values of StatePattern.Fire.

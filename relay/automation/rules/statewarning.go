@@ -25,8 +25,9 @@ func (p node) warnOfReports(r *Rule) {
 
 	pattern, isState := r.When.Pattern.(StatePattern)
 	filter := p.child("when", nil, true).child("filter", nil, true)
-	if isState && slices.ContainsFunc(slices.Concat(conjuncts(r.When.Filter), conjuncts(r.outline)), pattern.hiddenBy) {
-		filter.warn("state", "must pass the reports that start the %s and the reports that end it", r.Terms.pick("state", "condition"))
+	if isState {
+		filter.checkHidden(r, &pattern)
+		p.at("when").at("pattern").at("until").checkLimits(r.Terms, &pattern)
 	}
 	if isState && inputsOf(r.When.Filter).time {
 		filter.warn("state", "tests the time, so a state stays active if its end comes at another time; %s", moveToIs(r.Terms))
@@ -34,6 +35,39 @@ func (p node) warnOfReports(r *Rule) {
 
 	if types := r.sharedTypes(); types != "" {
 		filter.warn("state", "%s", r.describeShared(types, "type"))
+	}
+}
+
+// checkHidden reports a part of the filter at p that hides the start or the end of a state.
+func (p node) checkHidden(r *Rule, pattern *StatePattern) {
+	parts := slices.Concat(conjuncts(r.When.Filter), conjuncts(r.outline))
+	i := slices.IndexFunc(parts, pattern.hiddenBy)
+	if i < 0 {
+		return
+	}
+
+	cure := r.Terms.pick(`remove the test that repeats "is"`, "remove the test that repeats “Starts if”")
+	mayBeMeant := pattern.Until != nil && inputsOf(pattern.Until).onlyField() != inputsOf(pattern.Is).onlyField() // another field may end it
+	if on, byType := parts[i].(On); byType {
+		cure = "list the types of both"
+		canStart := len(on.types().intersect(pattern.Is.types())) > 0
+		mayBeMeant = canStart && pattern.Until == nil && pattern.Fire == FireStart // it fires for each scope's first event
+	}
+
+	report := node.fault
+	if mayBeMeant {
+		report = node.warn
+	}
+	report(p, "state", "must pass the reports that start the %s and the reports that end it; %s", r.Terms.pick("state", "condition"), cure)
+}
+
+// checkLimits reports at p if the limits of a state's start and end overlap, as when they are swapped.
+func (p node) checkLimits(t Terms, pattern *StatePattern) {
+	start, hasStart := limitOf(pattern.Is)
+	end, hasEnd := limitOf(pattern.Until)
+	if hasStart && hasEnd && start.overlaps(end) {
+		p.fault("state", "a value can be both %s and %s, so its repeats start and end the %s in turn; leave a gap between the limits, as with above 65 and below 55",
+			start, end, t.pick("state", "condition"))
 	}
 }
 
@@ -68,7 +102,7 @@ func (p *StatePattern) canCycle(on On) bool {
 	return len(starts) > 0 && (!byType || len(starts) < len(all))
 }
 
-// warnOfActive warns if the action at p reads the variable active, whose value cannot vary in r.
+// warnOfActive reports if the action at p reads the variable active, whose value cannot vary in r.
 func (p node) warnOfActive(r *Rule) {
 	pattern, isState := r.When.Pattern.(StatePattern)
 	if pattern.Fire == FireBoth || r.Then.Name == "worker" { // a worker's expressions are not evaluated
@@ -80,10 +114,14 @@ func (p node) warnOfActive(r *Rule) {
 	switch {
 	case i < 0:
 	case isState:
-		templates[i].warn("active", "active is always %t, because the rule fires only at the %s of the %s", pattern.Fire == FireStart, pattern.Fire,
+		report := node.fault
+		if pattern.Fire == FireEnd { // the rule may only switch off
+			report = node.warn
+		}
+		report(templates[i], "active", "active is always %t, because the rule fires only at the %s of the %s", pattern.Fire == FireStart, pattern.Fire,
 			r.Terms.pick("state; add fire: both to the pattern", "condition; under Fire, choose “At the start and at the end”"))
 	default:
-		templates[i].warn("active", "active has a value only %s", r.Terms.pick("in a rule with the pattern state and fire: both", "with “A condition holds”"))
+		templates[i].fault("active", "active has a value only %s", r.Terms.pick("in a rule with the pattern state and fire: both", "with “A condition holds”"))
 	}
 }
 

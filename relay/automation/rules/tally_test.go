@@ -119,7 +119,7 @@ func TestSuggestedConversionWorks(t *testing.T) {
 			events = append(events, fmt.Sprintf(`w "data":{%q:%q}`, field, gust))
 		}
 
-		for _, test := range [][2]string{{"gt", "25"}, {"eq", "31"}} {
+		for _, test := range [][2]string{{"eq", "31"}, {"eq", "9.2"}} {
 			_, warning := dryRun(t, parseWithFilter(t, where("data."+field, test[0], test[1])), events...)
 			_, cure, _ := strings.Cut(warning, "replace this test with ")
 			cure, _, _ = strings.Cut(cure, "\n")

@@ -62,6 +62,8 @@ func (f Where) test(e *Envelope) (truth, error) {
 	switch {
 	case err != nil:
 		return isUnknown, err
+	case contains(f.ignored, v):
+		return isUnknown, nil
 	case f.Op == "exists":
 		return truthOf(found == (f.Value == true)), nil
 	case !found:

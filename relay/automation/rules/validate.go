@@ -49,9 +49,10 @@ const maxErrors = 20
 type validator struct {
 	errors      []FieldError
 	warnings    []FieldError
-	terms       Terms // of the warnings
-	nodes       int   // filters so far
-	expressions int   // CEL expressions so far
+	faults      []FieldError // the warnings that are all but certain
+	terms       Terms        // of the warnings
+	nodes       int          // filters so far
+	expressions int          // CEL expressions so far
 	testCount   int
 }
 
@@ -185,6 +186,14 @@ func (p node) boolean() bool {
 
 // flag returns a boolean that is false if it is absent.
 func (p node) flag() bool { return p.present && p.boolean() }
+
+// optionalFlag returns a boolean, or nil if it is absent.
+func (p node) optionalFlag() *bool {
+	if !p.present {
+		return nil
+	}
+	return new(p.boolean())
+}
 
 // count returns an integer from 1 to limit.
 func (p node) count(limit int) int {

@@ -118,6 +118,18 @@ func (p node) warn(kind, format string, args ...any) {
 	}
 }
 
+// fault is like warn for a value with which the rule all but certainly cannot work. Only a stored
+// rule may keep it; see [Rule.CheckSpelling].
+func (p node) fault(kind, format string, args ...any) {
+	p.warn(kind, format, args...)
+	if len(p.v.faults) < maxErrors {
+		p.v.faults = append(p.v.faults, FieldError{Loc: p.loc, Msg: fmt.Sprintf(format, args...), Type: kind})
+	}
+}
+
+// A reporter is node.warn or node.fault.
+type reporter func(p node, kind, format string, args ...any)
+
 // quantity matches text that is meant as a number, such as "30", "30,5" or "30 °C", but
 // not dates and times of day.
 var quantity = lazyregexp.New(`^[\s\p{Zs}]*[+-]?\d+([.,]\d+)?\D*$`)
@@ -128,35 +140,39 @@ var (
 	typographicQuotes = lazyregexp.New(`^[“”„‘’‚«»‹›].*[“”‘’«»‹›"']$`)
 )
 
-// checkTypography warns about such text in a value, or in the elements of a list.
-func (p node) checkTypography() {
+// checkTypography reports such text in a value, or in the elements of a list.
+func (p node) checkTypography(report reporter) {
 	switch v := p.value.(type) {
 	case List:
 		for i, element := range v {
-			p.child(strconv.Itoa(i), element, true).checkTypography()
+			p.child(strconv.Itoa(i), element, true).checkTypography(report)
 		}
 	case string:
 		if typographicMinus().MatchString(v) {
-			p.warn("comparison", "%s is text and never matches a number; write its sign as a plain -, as in -12", formatValue(v))
+			report(p, "comparison", "%s is text and never matches a number; write its sign as a plain -, as in -12", formatValue(v))
 		}
 		if typographicQuotes().MatchString(v) {
-			p.warn("comparison", `the curly quotes in %s are part of the text; write straight quotes (") or none`, formatValue(v))
+			report(p, "comparison", `the curly quotes in %s are part of the text; write straight quotes (") or none`, formatValue(v))
 		}
 	}
 }
 
-// checkOrdered warns about an unsuitable value for lt, le, gt or ge.
+// checkOrdered reports an unsuitable value for lt, le, gt or ge.
 func (p node) checkOrdered(f Where) {
+	const noNumber = "%s is text and never matches a number; write a number without quotes or unit, such as 30.5"
+
 	switch v := p.value.(type) {
 	case Number:
 	case string:
 		if decimal().MatchString(v) {
 			p.warn("comparison", "%s is text, which never matches a JSON number; to compare numbers, remove the quotes", formatValue(v))
-		} else if v == "" || quantity().MatchString(v) {
-			p.warn("comparison", "%s is text and never matches a number; write a number without quotes or unit, such as 30.5", formatValue(v))
+		} else if _, isDecimal := parseDecimalText(v); v == "" || isDecimal && quantity().MatchString(v) { // it can order a field's text
+			p.warn("comparison", noNumber, formatValue(v))
+		} else if quantity().MatchString(v) {
+			p.fault("comparison", noNumber, formatValue(v))
 		}
 	default:
-		p.warn("comparison", "%s never matches with the value %s; write a number, such as 30.5", p.v.terms.pick(f.Op, "the test"), formatValue(v))
+		p.fault("comparison", "%s never matches with the value %s; write a number, such as 30.5", p.v.terms.pick(f.Op, "the test"), formatValue(v))
 	}
 }
 
@@ -177,12 +193,12 @@ func (f Where) conversionCure(t Terms) string {
 // wildcard matches the wildcards of shells, and those of MQTT, which are whole levels of a topic.
 var wildcard = lazyregexp.New(`\*|(^|/)[+#](/|$)`)
 
-// checkTypes warns about event types that are written as patterns.
+// checkTypes reports event types that are written as patterns.
 func (p node) checkTypes(types []string) {
 	for _, name := range types {
 		if symbol := strings.Trim(wildcard().FindString(name), "/"); symbol != "" {
 			cure := p.v.terms.pick("list each type, or use a where filter with field: type and op: matches", "tick each type in the list")
-			p.warn("wildcard", "the %s in %s is not a wildcard; %s", symbol, formatValue(name), cure)
+			p.fault("wildcard", "the %s in %s is not a wildcard; %s", symbol, formatValue(name), cure)
 		}
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 )
 
 // This file judges the values that a test cannot compare. Text that reads as a number or a state
@@ -44,10 +43,7 @@ func mixedWithText(a, b string) string {
 	return ""
 }
 
-// isOffline reports whether v is the text with which bridges replace the value of a sensor that they cannot reach.
-func isOffline(v any) bool { return v == "unavailable" || v == "unknown" }
-
-// asksIfOffline reports whether a test's value, or an element of it, is such a text.
+// asksIfOffline reports whether a test's value, or an element of it, is a word for "offline".
 func asksIfOffline(v any) bool {
 	list, _ := v.(List)
 	return isOffline(v) || slices.ContainsFunc(list, isOffline)
@@ -97,7 +93,7 @@ func (f Where) warnOfMixed(e *Envelope, v any, kind string) {
 
 	var cure string
 	text, _ := v.(string)
-	if _, isDecimal := parseDecimalText(strings.TrimPrefix(text, "+")); isDecimal { // double() accepts the sign
+	if _, isDecimal := parseDecimalText(text); isDecimal {
 		cure = f.conversionCure(e.terms)
 	} else if f.isQuotedLiteral() {
 		cure = "; remove the quotes"

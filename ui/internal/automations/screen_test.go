@@ -68,7 +68,7 @@ func TestRuleTemplates(t *testing.T) {
 func TestRuleThatCannotFire(t *testing.T) {
 	s, v := openAutomations(t)
 	s.SaveRule(`{"name": "cold", "streams": ["house"], "then": {"action": "worker"}, "when": {
-		"filter": {"kind": "where", "field": "c", "op": "gt", "value": "30°C"}, "pattern": {"kind": "absence", "within": "1d"}}}`)
+		"filter": {"kind": "where", "field": "c", "op": "gt", "value": "30"}, "pattern": {"kind": "absence", "within": "1d"}}}`)
 	uitest.WantText(t, v.rules.list, "warning")
 	uitest.WantText(t, v.rules.detail.content, "Warning: when.filter.value", "waiting for the first event")
 }

@@ -45,8 +45,11 @@ func ruleSchema() *jsonschema.Schema {
 		property{"start", choice("Where evaluation starts in an existing stream.", rules.StartNow, rules.StartBeginning)},
 		property{"timeout", orNull(durationSchema("The time limit for one attempt."))},
 		property{"expires", orNull(durationSchema("Skips a run that has not succeeded this long after its event, tick or deadline."))},
-		property{"safe_to_repeat", &jsonschema.Schema{Type: "boolean", Description: "Whether a webhook's request that an event has caused is sent again " +
-			"if it gets no response. If omitted, it is false for a new rule without its own retry."}},
+		property{"safe_to_repeat", &jsonschema.Schema{Type: "boolean", Description: "Whether a webhook's request is sent again if it gets no response. " +
+			"If omitted, it is true for a new rule with its own retry, and otherwise false. A rule for a state, an absence or ticks gets no false: " +
+			"it gets true if its request reads active or event.schedule, and must otherwise set it, unless the method is PUT or DELETE."}},
+		property{"strict_once", &jsonschema.Schema{Type: "boolean", Description: "Set by the relay in a new or changed rule whose safe_to_repeat is false. " +
+			"Without it, states, absences, ticks and the status 504 are retried."}},
 		property{"enabled", &jsonschema.Schema{Type: "boolean", Description: "If omitted, a new rule is enabled, and an installed rule keeps its value."}},
 	)
 	schema.Title = "Rule"
@@ -127,6 +130,9 @@ func patternSchema() *jsonschema.Schema {
 			}}, property{"grace", &jsonschema.Schema{
 				Type: "boolean", Description: "After the relay was off or asleep, allow time for the next event. " +
 					"If omitted, an installed absence keeps its value, and a new alert without expires gets it.",
+			}}, property{"watch_types", &jsonschema.Schema{
+				Type: "boolean", Description: "Count from when the rule is saved for each listed type that has not matched yet. " +
+					"Needs the scope type, the action notify and no expires. If omitted, a new or changed rule that fits gets it.",
 			}}),
 			variant("state", "Fires once when a condition starts or ends, however often it is reported. Not allowed with dedupe, throttle, expires or ordering none.", "is")(
 				property{"is", refer("Filter")},
@@ -134,6 +140,10 @@ func patternSchema() *jsonschema.Schema {
 				property{"until", orNull(&jsonschema.Schema{Ref: refer("Filter").Ref, Description: "The test that ends the state; null means that \"is\" is false."})},
 				property{"until_for", orNull(durationSchema("How long \"until\" must hold before the state ends; null means at once."))},
 				property{"fire", choice("When to fire. The action reads active, which is true at the start.", rules.FireStart, rules.FireEnd, rules.FireBoth)},
+				property{"ignore_offline", &jsonschema.Schema{
+					Type: "boolean", Description: "A where test ignores the values unavailable and unknown, unless the rule names them. " +
+						"If omitted, an installed rule keeps its value, and a new rule that tests text gets it.",
+				}},
 			),
 		},
 	}
