@@ -26,7 +26,7 @@ type applyFlags struct {
 	Files  []string `arg:"" name:"file" type:"path" help:"Files to apply, or - for standard input."`
 	Stream string   `help:"Stream for definitions that do not specify one." placeholder:"STREAM"`
 	DryRun bool     `help:"Show the changes without applying them."`
-	Force  bool     `help:"Change a rule even if a device may stay on, because an active state loses its end."`
+	Force  bool     `help:"Apply a change even if a device may stay on, because an active state loses its end or a schedule drops its next tick."`
 	JSON   bool     `help:"Print JSON."`
 }
 
@@ -36,7 +36,7 @@ type rulesApplyCommand struct{ applyFlags }
 func (rulesApplyCommand) Help() string {
 	return `Installs new rules and schedules and updates changed ones. Those not in the files are left alone; remove them with "hearth rules archive" or "hearth schedules delete". A dry run of each new or changed rule then shows a misspelled stream, type or device. The output lists each default that Hearth chooses, such as for an omitted safe_to_repeat or timezone; an installed definition keeps its values.
 
-If a definition is invalid or a limit is exceeded, nothing changes. On a linked computer, --dry-run cannot tell whether the relay allows a rule's address, program, secret or channel. A rule whose condition or scope changed restarts at the end of its streams. A state rule keeps its states, and an absence rule keeps counting from the last matching event. A changed schedule restarts, so it does not tick for a time that has passed.
+If a definition is invalid or a limit is exceeded, nothing changes. On a linked computer, --dry-run cannot tell whether the relay allows a rule's address, program, secret or channel. A rule whose condition or scope changed restarts at the end of its streams. A state rule keeps its states, and an absence rule keeps counting from the last matching event. A changed schedule restarts, so it does not tick for a time that has passed. If that drops the next tick of a rule that calls a device, the change needs --force.
 
 Input: a file is YAML or JSON, in UTF-8 or in UTF-16 with a byte order mark. It has at most 4 MiB, and all definitions together have at most 16 MiB. A file holds one rule or schedule, a list, several documents, or an object with "rules" and "schedules" lists.
 
@@ -87,14 +87,18 @@ func (c applyFlags) Run(ctx context.Context, out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	all.printWarnings(os.Stderr)
 	return c.withClient(ctx, func(relay *client) error {
 		plan, err := relay.plan(ctx, all)
 		if err != nil {
 			return err
 		}
+		all.printWarnings(os.Stderr) // after the plan, which refuses a new rule for some of them
+
 		if !c.Force {
 			if err := relay.checkEndsKept(ctx, plan); err != nil {
+				return err
+			}
+			if err := relay.checkTicksKept(ctx, plan); err != nil {
 				return err
 			}
 		}
@@ -316,6 +320,9 @@ func (c applyFlags) printPlan(out io.Writer, plan []*planStep) error {
 
 		fmt.Fprintln(t, terminal.Printable(a.Name+": "+a.Summary))
 		for _, d := range a.Defaults {
+			if text, _ := d.Value.(string); d.Field == "text" { // a sentence
+				d.Value = "“" + terminal.Printable(text) + "”"
+			}
 			fmt.Fprintf(t, "  default %s: %v, so %s\n", d.Field, d.Value, d.Effect)
 		}
 		for _, note := range a.notes {

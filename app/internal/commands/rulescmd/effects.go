@@ -2,6 +2,7 @@ package rulescmd
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -9,6 +10,7 @@ import (
 
 	"hearth/app/internal/attach"
 	"hearth/app/internal/terminal"
+	"hearth/internal/base/cause"
 	"hearth/internal/base/clock"
 	"hearth/relay/admin"
 	"hearth/relay/automation"
@@ -40,15 +42,50 @@ func (s *planStep) addNextTick(warnings io.Writer, now time.Time) {
 	s.NextTick = s.def.schedule.Next(now)
 	s.notes = append(s.notes, "its next tick is at "+formatTick(s.def.schedule, s.NextTick))
 
+	if _, dropped := s.droppedTick(now); dropped != "" {
+		terminal.PrintWarning(warnings, s.def.errorAt(nil, errors.New(dropped)).Error())
+	}
+}
+
+// droppedTick describes the near tick that the change of a schedule drops, or returns "". old is the
+// installed schedule.
+func (s *planStep) droppedTick(now time.Time) (old rules.Schedule, description string) {
 	old, err := rules.ParseSchedule(s.before)
-	if err != nil || old.Cron == nil { // a new schedule, or an interval, which has no time of day
-		return
+	if err != nil || old.Cron == nil { // a rule, a new schedule, or an interval, which has no time of day
+		return old, ""
 	}
-	if tick := old.Next(now); rules.DropsTick(now.In(old.Zone), tick, s.NextTick) {
-		const format = "this change drops the tick at %s, and the next tick is at %s; if a rule switches a device off at that tick, switch it off yourself"
-		warning := fmt.Errorf(format, formatTick(old, tick), formatTick(s.def.schedule, s.NextTick))
-		terminal.PrintWarning(warnings, s.def.errorAt(nil, warning).Error())
+
+	tick := old.Next(now)
+	next := s.def.schedule.Next(now)
+	if !rules.DropsTick(now.In(old.Zone), tick, next) {
+		return old, ""
 	}
+	return old, fmt.Sprintf("this change drops the tick at %s, and the next tick is at %s", formatTick(old, tick), formatTick(s.def.schedule, next))
+}
+
+// checkTicksKept fails if a plan drops a tick at which an installed rule may switch a device off.
+func (r *client) checkTicksKept(ctx context.Context, plan []*planStep) error {
+	var errs terminal.ErrorList
+	for _, step := range plan {
+		old, dropped := step.droppedTick(clock.Now())
+		if dropped == "" {
+			continue
+		}
+
+		installed, err := r.installedRules(ctx)
+		if err != nil {
+			return err
+		}
+		if i := slices.IndexFunc(installed, func(rule rules.Rule) bool { return rule.CallsDeviceAt(&old) }); i >= 0 {
+			err := fmt.Errorf("%s, so a device that rule %q calls could stay on", dropped, installed[i].Name)
+			errs = append(errs, step.def.errorAt(nil, err))
+		}
+	}
+
+	if len(errs) > 0 {
+		return cause.WithHint(errs, "nothing was changed; wait until that tick has passed, or switch the device yourself and add --force")
+	}
+	return nil
 }
 
 // formatTick formats a tick in the time zone of its schedule, as the summary does.
