@@ -53,8 +53,9 @@ type editor[D definition] struct {
 	list    Callbacks
 	preview livePreview
 
-	previewed preview     // the last result of preview
-	saveCheck livePreview // the dry run before saving; leaving the definition cancels it
+	previewed  preview     // the last result of preview
+	previewErr error       // its error
+	saveCheck  livePreview // the dry run before saving; leaving the definition cancels it
 
 	opened    admin.RuleRef // zero for a new definition
 	ref       admin.RuleRef // the space and the last known name of text
@@ -81,7 +82,7 @@ type editor[D definition] struct {
 
 func newEditor[D definition](env *shell.Env, list Callbacks, kind editorKind[D]) *editor[D] {
 	e := &editor[D]{env: env, kind: kind, list: list, title: widgets.Title(""), source: newTextArea()}
-	e.preview = livePreview{env: env, onResult: e.showResult}
+	e.preview = livePreview{env: env, onResult: e.showPreview}
 	e.saveCheck.env = env
 	e.title.Truncate, e.title.TruncateMiddle = true, true
 	e.templates = widgets.NewIconButton("Templates", theme.MenuDropDownIcon(), func() {
@@ -218,6 +219,12 @@ func (e *editor[D]) warning() string {
 		return "Changing the name creates a new " + e.kind.noun + ": “" + format.RuleName(e.opened) + "” is kept."
 	}
 	return ""
+}
+
+// showPreview displays and keeps the result of a dry run of the current text.
+func (e *editor[D]) showPreview(p preview, err error) {
+	e.previewErr = err
+	e.showResult(p, err)
 }
 
 // showResult displays a preview or an error, and the form's errors.

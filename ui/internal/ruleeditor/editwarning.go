@@ -52,12 +52,12 @@ func (v *Rule) confirmLostEnds(space, text string, next func()) {
 }
 
 // confirmSave asks whether to save despite a message, and calls next if so.
-func (v *Rule) confirmSave(title, message string, next func()) {
-	widgets.Confirm(widgets.WindowOf(v.Content), title, message, "Save anyway", func(yes bool) {
+func (e *editor[D]) confirmSave(title, message string, next func()) {
+	widgets.Confirm(widgets.WindowOf(e.Content), title, message, "Save anyway", func(yes bool) {
 		if yes {
 			next()
 		} else {
-			v.save.Enable()
+			e.save.Enable()
 		}
 	})
 }

@@ -1,9 +1,12 @@
 package ruleeditor
 
 import (
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
+
+	"hearth/relay/admin"
 )
 
 func TestPreviewHasTheTermsOfTheForm(t *testing.T) {
@@ -52,11 +55,13 @@ func TestPreviewHasTheTermsOfTheForm(t *testing.T) {
 	} {
 		rule := fmt.Sprintf("name: r\nstreams: [%s]\n%s\nthen: {action: notify, params: {text: %q}}", house.Name, test.when, "a"+test.text)
 		p, err := v.dryRun(t.Context(), house.Space, rule, true)
-		if err != nil {
+		got := p.facts + "\n" + strings.Join(v.warningLines(p), "\n")
+		if refusal, ok := errors.AsType[*admin.TextError](err); ok {
+			got = refusal.Mistakes[0].Reason
+		} else if err != nil {
 			t.Fatalf("%v\n%s", err, rule)
 		}
 
-		got := p.facts + "\n" + strings.Join(v.warningLines(p), "\n")
 		if !strings.Contains(got, test.want) || fileWords.MatchString(got) {
 			t.Errorf("the preview lacks %q, or has a term of the file:\n%s\n\n%s", test.want, got, rule)
 		}

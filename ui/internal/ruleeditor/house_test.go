@@ -104,7 +104,9 @@ func TestWarningsUseTheWordsOfTheForm(t *testing.T) {
 	v.CreateFor(house, "z/+")
 	f := v.ruleForm
 	s.set("Text", "{{active}}")
-	s.wantPreview(`Event type: the + in "z/+" is not a wildcard; tick each type`, "Text: active has a value only with")
+	s.tap("Save")
+	uitest.WantText(t, s.row("Event type"), `The + in "z/+" is not a wildcard; tick each type`)
+	uitest.WantText(t, s.row("Text"), "Active has a value only with")
 
 	s.set("Event type", "LAM")
 	s.choose(f.types, "lamp")
@@ -112,7 +114,11 @@ func TestWarningsUseTheWordsOfTheForm(t *testing.T) {
 	f.state.is.field.SetText("state")
 	f.state.is.value.SetText("ON")
 	f.state.until.value.SetText("off")
-	s.wantPreview(`state was never "off"`, "No event matched the end.", "under Fire, choose")
+	s.tap("Save")
+	uitest.WantText(t, s.row("Text"), "under Fire, choose")
+
+	s.set("Text", "Lit")
+	s.wantPreview(`state was never "off"`, "No event matched the end.")
 	if v.def.types != "lamp" {
 		t.Errorf("the types are %q, want the tick to replace the search", v.def.types)
 	}
@@ -132,11 +138,19 @@ func TestWarningsUseTheWordsOfTheForm(t *testing.T) {
 
 func TestSaveWaitsForThePreview(t *testing.T) {
 	s, v := newRuleFixture(t)
-	v.CreateFor(house, "wrong/+")
+	v.CreateFor(house, "bell")
+	v.def.cooldown = "P5M"
+	v.onFormEdit()
 	v.submit()
 	uitest.WantText(t, v.footer.content, "Trying the rule")
-	s.wantPreview("is not a wildcard")
-	uitest.WantText(t, s.Dialog(), "is not a wildcard")
+	s.wantPreview("means 150 days")
+	uitest.WantText(t, s.Dialog(), "means 150 days")
+
+	s.TapDialog("Cancel")
+	v.CreateFor(house, "wrong/+")
+	v.submit()
+	s.Drain()
+	uitest.WantText(t, s.row("Event type"), "is not a wildcard; tick each type")
 }
 
 func TestLeavingCancelsSave(t *testing.T) {

@@ -109,26 +109,25 @@ func (v *Rule) onSamples() {
 func (v *Rule) dryRun(ctx context.Context, space, text string, forForm bool) (preview, error) {
 	trial, err := v.env.Owner.TryRule(ctx, admin.StreamRef{Space: space}, text, forForm)
 	if r, timed := parseTimedRule(space, text); timed && err == nil {
-		ticks, warnings, err := previewTicks(ctx, v.env, r.schedule.ref(), r.schedule.marshal())
-		p := previewOf("Next runs "+ticks, trial)
-		p.warnings = append(p.warnings, warnings...)
-		return p, err
+		ticks, err := tryTicks(ctx, v.env, r.schedule.ref(), r.schedule.marshal())
+		return previewOf("Next runs "+ticks.String(), trial), err
 	}
 	return dryRunSummary(trial, v.env.Now()), err
 }
 
-// saveRule saves text, after asking about warnings, about private addresses, about lost ends and,
-// if it enables a disabled rule, about the waiting events.
+// saveRule saves text, after asking about warnings, about private addresses, about lost ends, about a
+// dropped tick and, if it enables a disabled rule, about the waiting events.
 func (v *Rule) saveRule(ref admin.RuleRef, text string) {
 	put := func() {
 		v.put(text, func(ctx context.Context) (admin.RuleRef, error) { return putRule(ctx, v.env.Owner, ref, text) })
 	}
+	confirmBacklog := func() {
+		query := admin.BacklogQuery{RuleRef: ref, Text: text}
+		ConfirmBacklog(v.env, widgets.WindowOf(v.Content), query, put, v.fail)
+	}
 	v.confirmWarnings(ref.Space, text, func() {
 		v.allowAddresses(text, v.fail, func() {
-			v.confirmLostEnds(ref.Space, text, func() {
-				query := admin.BacklogQuery{RuleRef: ref, Text: text}
-				ConfirmBacklog(v.env, widgets.WindowOf(v.Content), query, put, v.fail)
-			})
+			v.confirmLostEnds(ref.Space, text, func() { v.confirmDroppedTick(ref.Space, text, confirmBacklog) })
 		})
 	})
 }
@@ -136,26 +135,29 @@ func (v *Rule) saveRule(ref admin.RuleRef, text string) {
 // confirmWarnings calls next, after asking if a dry run has warnings. It uses the preview, unless
 // that is still for an earlier text.
 func (v *Rule) confirmWarnings(space, text string, next func()) {
-	ask := func(p preview) {
-		if len(p.warnings) == 0 {
+	ask := func(p preview, err error) {
+		switch {
+		case cause.Has[*admin.TextError](err): // saving would refuse it too, but not in the form's words
+			v.fail(err)
+		case len(p.warnings) == 0:
 			next()
-			return
+		default:
+			paragraphs := strings.Join(v.warningLines(p), "\n\n")
+			v.confirmSave("Save a rule that may not work?", paragraphs, next)
 		}
-		paragraphs := strings.Join(v.warningLines(p), "\n\n")
-		v.confirmSave("Save a rule that may not work?", paragraphs, next)
 	}
 	if !v.preview.isRunning() {
-		ask(v.previewed)
+		ask(v.previewed, v.previewErr)
 		return
 	}
 
 	v.preview.request(nil)
-	v.showResult(preview{facts: "Trying the rule on past events…"}, nil)
+	v.showPreview(preview{facts: "Trying the rule on past events…"}, nil)
 	v.saveCheck.onResult = func(p preview, err error) {
 		if v.text == text {
-			v.showResult(p, err)
+			v.showPreview(p, err)
 		}
-		ask(p) // after an error, saving reports an invalid rule
+		ask(p, err)
 	}
 	forForm := !v.asText.Checked
 	v.saveCheck.request(func(ctx context.Context) (preview, error) { return v.dryRun(ctx, space, text, forForm) })

@@ -100,6 +100,45 @@ func TestSafeToRepeat(t *testing.T) {
 	uitest.WantNoText(t, v.Content, "Safe to repeat")
 }
 
+// Where no default is safe, the form asks, and saves nothing until it has an answer.
+func TestFormAsksAboutRepeats(t *testing.T) {
+	url, _ := startReceiver(t)
+	s, v := newRuleFixture(t)
+	v.Create(nil)
+	s.set("Name", "feed the fish")
+	s.set("When", "At a set time")
+	s.set("Then", "Call a webhook")
+	s.set("URL", url)
+	s.tap("Send test")
+	s.TapDialog("Allow")
+	s.tap("Save")
+	uitest.WantText(t, s.row("No answer"), "Choose whether Hearth sends the request again.")
+	uitest.WantNoText(t, v.Content, "Safe to repeat")
+
+	for _, answer := range repeatAnswers[1:] {
+		s.set("No answer", answer.Name)
+		s.mustSave()
+		rule := s.reopen(v)
+		uitest.WantText(t, s.row("No answer"), answer.Name)
+		if !strings.Contains(rule.Text, `"safe_to_repeat": `+answer.Value) {
+			t.Errorf("after %q, the rule is %s", answer.Name, rule.Text)
+		}
+	}
+
+	// A request that names the wanted state needs no answer.
+	v.CreateFor(house, "leak")
+	s.set("When", "A condition holds")
+	v.ruleForm.state.is.field.SetText("wet")
+	v.ruleForm.state.is.value.SetText("true")
+	s.set("Fire", "At the start and at the end")
+	s.set("Then", "Call a webhook")
+	s.set("URL", url)
+	uitest.WantText(t, v.Content, "No answer")
+	s.set("URL", url+"?closed={{ active }}")
+	uitest.WantNoText(t, v.Content, "No answer")
+	s.mustSave()
+}
+
 // A rule that was stored without safe_to_repeat shows that it repeats, and an edit keeps that.
 func TestRepeatOfAnEarlierRule(t *testing.T) {
 	r, ok := parseRule("default", `{"name":"a","when":{"filter":{"kind":"on","types":["bell"]}},`+

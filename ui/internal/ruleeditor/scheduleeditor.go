@@ -27,20 +27,25 @@ func NewSchedule(env *shell.Env, list Callbacks) *Schedule {
 			if s, ok := parseSchedule(space, text); ok {
 				ref.Name = s.ref().Name
 			}
-			ticks, warnings, err := previewTicks(ctx, env, ref, text)
-			return preview{"Next ticks " + ticks, warnings}, err
+			ticks, err := tryTicks(ctx, env, ref, text)
+			return preview{facts: "Next ticks " + ticks.String()}, err
 		},
-		save: func(ref admin.RuleRef, text string) {
-			v.put(text, func(ctx context.Context) (admin.RuleRef, error) {
-				schedule, err := env.Owner.PutSchedule(ctx, admin.StreamRef{Space: ref.Space}, text)
-				return format.ScheduleRef(schedule), err
-			})
-		},
+		save: v.saveSchedule,
 	})
 	for _, t := range scheduleTemplates {
 		v.addTemplate(t.title, func() { v.createFrom(t.fill) })
 	}
 	return v
+}
+
+// saveSchedule saves text, after asking about a dropped tick.
+func (v *Schedule) saveSchedule(ref admin.RuleRef, text string) {
+	v.confirmDroppedTick(ref.Space, text, func() {
+		v.put(text, func(ctx context.Context) (admin.RuleRef, error) {
+			schedule, err := v.env.Owner.PutSchedule(ctx, admin.StreamRef{Space: ref.Space}, text)
+			return format.ScheduleRef(schedule), err
+		})
+	})
 }
 
 // Create starts a new schedule from the first template.

@@ -29,7 +29,7 @@ type simpleRule struct {
 	cooldown   string // minimum time between firings; may be empty
 	expires    string // age at which a run is skipped; may be empty
 	action     action
-	repeat     repeatChoice // applies if offersRepeat
+	repeat     repeatChoice
 
 	base ruleJSON // supplies the fields that the form lacks
 }
@@ -60,6 +60,7 @@ type ruleJSON struct {
 	Timeout      jsontext.Value `json:"timeout,omitzero"`
 	Expires      string         `json:"expires,omitempty"`
 	SafeToRepeat *bool          `json:"safe_to_repeat,omitzero"` // if nil, the relay chooses
+	StrictOnce   bool           `json:"strict_once,omitzero"`
 	Enabled      jsontext.Value `json:"enabled,omitzero"`
 }
 
@@ -81,11 +82,12 @@ type allJSON struct {
 }
 
 type patternJSON struct {
-	Kind     trigger        `json:"kind"`
-	AtLeast  jsontext.Value `json:"at_least,omitzero"`
-	Within   string         `json:"within,omitempty"`
-	FromSave *bool          `json:"from_save,omitzero"` // if nil, the relay chooses
-	Grace    *bool          `json:"grace,omitzero"`     // likewise
+	Kind       trigger        `json:"kind"`
+	AtLeast    jsontext.Value `json:"at_least,omitzero"`
+	Within     string         `json:"within,omitempty"`
+	FromSave   *bool          `json:"from_save,omitzero"`   // if nil, the relay chooses
+	Grace      *bool          `json:"grace,omitzero"`       // likewise
+	WatchTypes *bool          `json:"watch_types,omitzero"` // likewise
 	stateJSON
 }
 
@@ -179,7 +181,7 @@ func parseTypes(filter jsontext.Value) (types string, ok bool) {
 
 func (r *simpleRule) parsePattern(p patternJSON) bool {
 	r.trigger = cmp.Or(p.Kind, triggerEach)
-	if p.Grace != nil && r.trigger != triggerAbsence {
+	if (p.Grace != nil || p.WatchTypes != nil) && r.trigger != triggerAbsence {
 		return false
 	}
 	if !r.isState() && string(encode(p.stateJSON)) != "{}" {
@@ -300,11 +302,14 @@ func (r *simpleRule) marshalPattern() patternJSON {
 	}
 }
 
-// marshalAbsence returns the pattern of an absence. The form has no control for grace, so the relay
-// chooses it for a new rule.
+// marshalAbsence returns the pattern of an absence. The form has no control for grace and
+// watch_types, so the relay chooses them for a new rule.
 func (r *simpleRule) marshalAbsence() patternJSON {
 	base := r.base.When.Pattern
 	p := patternJSON{Kind: triggerAbsence, Within: r.silence, Grace: base.Grace}
+	if watches := base.WatchTypes; watches != nil && !*watches { // the relay keeps a true while it fits the rule
+		p.WatchTypes = watches
+	}
 	if r.canCountFromSave() {
 		p.FromSave = new(r.fromSave)
 	}
@@ -342,6 +347,7 @@ func (r *simpleRule) validate() mistakes {
 	var m mistakes
 	m.require(r.name, "name", "Enter a name.")
 	r.action.validate(&m)
+	r.validateRepeat(&m)
 	if r.notifiesTwice() {
 		r.action.validateEnd(&m)
 	}

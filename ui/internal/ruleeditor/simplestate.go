@@ -24,6 +24,7 @@ type simpleState struct {
 	is, until            condition
 	startWait, endWait   string // may be empty
 	fire                 string
+	ignoreOffline        *bool // has no control
 
 	parsed string // the result of tests before any edit
 
@@ -39,6 +40,8 @@ type stateJSON struct {
 	Until    jsontext.Value `json:"until,omitempty"`
 	UntilFor string         `json:"until_for,omitempty"`
 	Fire     string         `json:"fire,omitempty"`
+
+	IgnoreOffline *bool `json:"ignore_offline,omitzero"` // if nil, the relay chooses
 }
 
 func newState() simpleState {
@@ -50,6 +53,7 @@ func (s *simpleState) parse(p stateJSON, types []string) bool {
 	s.startWait = formatDuration(p.For)
 	s.endWait = formatDuration(p.UntilFor)
 	s.fire = cmp.Or(p.Fire, fireStart)
+	s.ignoreOffline = p.IgnoreOffline
 	if !slices.Contains([]string{fireStart, fireEnd, fireBoth}, s.fire) {
 		return false
 	}
@@ -130,7 +134,7 @@ func (s *simpleState) needsEnd() bool {
 }
 
 func (s *simpleState) marshal() stateJSON {
-	p := stateJSON{For: strings.TrimSpace(s.startWait), UntilFor: strings.TrimSpace(s.endWait), Fire: s.fire}
+	p := stateJSON{For: strings.TrimSpace(s.startWait), UntilFor: strings.TrimSpace(s.endWait), Fire: s.fire, IgnoreOffline: s.ignoreOffline}
 	if s.byType {
 		p.Is = marshalFilter(splitNames(s.startTypes))
 		p.Until = marshalFilter(splitNames(s.endTypes))

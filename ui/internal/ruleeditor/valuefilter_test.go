@@ -95,7 +95,7 @@ func TestStoredStateKeepsItsFilter(t *testing.T) {
 		until  = `, "until": {"kind": "where", "field": "state", "op": "eq", "value": "closed"}`
 		onlyIf = `{"kind": "all", "of": [` + on + `, {"kind": "where", "field": "state", "op": "in", "value": [%s]}]}`
 		source = `{"name": "r", "streams": ["house"], "then": {"action": "notify", "params": {"title": "a"}}, "when": {"filter": %s,
-			"pattern": {"kind": "state", "for": "1h", "is": {"kind": "where", "field": "state", "op": "eq", "value": "open"}%s}}}`
+			"pattern": {"kind": "state", "for": "1h", "ignore_offline": false, "is": {"kind": "where", "field": "state", "op": "eq", "value": "open"}%s}}}`
 	)
 	s, v := newRuleFixture(t)
 	for _, text := range []string{
