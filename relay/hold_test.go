@@ -61,7 +61,11 @@ func (h holdTest) putFeeder() {
 func (h holdTest) putState(name, fire, more string) {
 	const is = `{"kind":"where","field":"on","op":"eq","value":true}`
 	when := fmt.Sprintf(`,"pattern":{"kind":"state","is":%s,"for":"PT1M","until_for":"PT1M","fire":%q}`, is, fire)
-	h.put(house, name, "report", when, h.call(name+"/{{ active }}"), more)
+	active := "{{ active }}"
+	if fire == "start" { // such a rule may not read it
+		active = "true"
+	}
+	h.put(house, name, "report", when, h.call(name+"/"+active), more)
 }
 
 func (h holdTest) report(on bool) {

@@ -159,7 +159,8 @@ func TestWaitingEndIsReported(t *testing.T) {
 		c.reopen()
 		for _, name := range []string{"heater", "pump"} {
 			const rule = `{"name":%q,"when":{"filter":{"kind":"on","types":["%[1]s.on","%[1]s.off"]},
-				"pattern":{"kind":"state","is":{"kind":"on","types":["%[1]s.on"]},"fire":"end"}},"then":{"action":"webhook","params":{"url":%q}}}`
+				"pattern":{"kind":"state","is":{"kind":"on","types":["%[1]s.on"]},"fire":"end"}},"then":{"action":"webhook","params":{"url":%q}},
+				"safe_to_repeat":true}`
 			_, err := c.service.PutRule(c.t.Context(), inSpace("home"), fmt.Sprintf(rule, name, device.URL))
 			c.must(err)
 			c.sleep(time.Second)

@@ -299,7 +299,7 @@ func TestRecipeSilentSensorIgnoresRetainedReports(t *testing.T) {
 
 		r.send(withRetained(power, true))
 		r.wait(59)
-		r.wait(1, "tele/washer/SENSOR has stopped reporting.")
+		r.wait(1, "zigbee2mqtt/hall_motion has stopped reporting.", "tele/washer/SENSOR has stopped reporting.") // the first was dead already
 
 		r.send(withRetained(power, true))
 		r.wait(121)
