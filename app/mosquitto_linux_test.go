@@ -241,7 +241,8 @@ func TestMosquittoRetainedKeepsSilence(t *testing.T) {
 
 	m.shell(m.blocks("A sensor is silent", "2h", "1ms")[0])
 	m.wantAlerts(1, "tele/washer/SENSOR has stopped reporting.")
-	m.wantFirings(1, rule)
+	m.wantAlerts(1, "zigbee2mqtt/hall_motion has stopped reporting.")
+	m.wantFirings(2, rule)
 	m.wantNoRuleWarnings()
 }
 
