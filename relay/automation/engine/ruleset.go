@@ -32,6 +32,8 @@ type version struct {
 	spellings     []rules.FieldError // found on first use, to keep the start fast
 	spellingsOnce sync.Once
 
+	missingDefaults func() []string // caches that method of spec; nil if err is set
+
 	statuses sync.Map // *streamStatus by stream name
 }
 
@@ -137,6 +139,7 @@ func newVersionInTerms(r store.Rule, terms rules.Terms) *version {
 	v := &version{Rule: r}
 	if v.spec, v.err = rules.ParseInTerms(r.Spec, terms); v.err == nil {
 		v.types, v.anyType = v.spec.EventTypes()
+		v.missingDefaults = sync.OnceValue(v.spec.MissingDefaults)
 	}
 	return v
 }

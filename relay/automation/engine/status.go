@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -82,6 +83,7 @@ func (e *Engine) RuleHealth(ctx context.Context, ref store.Ref, rule string, las
 	var lastReport time.Time
 	health.Active, lastReport, err = e.activeScopes(ctx, ref, v)
 	if err != nil || !v.active() {
+		health.Warning = v.withMissingDefaults("") // they matter once the rule is enabled again
 		return health, err
 	}
 
@@ -90,6 +92,7 @@ func (e *Engine) RuleHealth(ctx context.Context, ref store.Ref, rule string, las
 	if hidden := hiddenOutputWarning(v, set.streams[ref.Name]); hidden != "" { // it explains a missing field
 		health.Warning = hidden
 	}
+	health.Warning = v.withMissingDefaults(health.Warning)
 	if err != nil || !v.spec.Waits() {
 		return health, err
 	}
@@ -167,6 +170,20 @@ func (e *Engine) warning(ctx context.Context, ref store.Ref, v *version, lastFir
 
 	warning, _ := log.latest()
 	return cmp.Or(warning, firstWarning(v.warnings())), nil
+}
+
+// withMissingDefaults appends the rule's [rules.Rule.MissingDefaults] to a warning, which may be empty.
+// No other warning may hide them, because the steps of an upgrade rely on them.
+func (v *version) withMissingDefaults(warning string) string {
+	if v.err != nil {
+		return warning
+	}
+
+	warnings := v.missingDefaults()
+	if warning != "" {
+		warnings = slices.Concat([]string{warning}, warnings)
+	}
+	return strings.Join(warnings, ". Also, ")
 }
 
 // unarmedStatus returns the status of an absence rule without a deadline.

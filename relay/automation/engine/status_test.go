@@ -145,3 +145,22 @@ func TestRestoreHoldsRunsOfDueTicks(t *testing.T) {
 		})
 	}
 }
+
+// A rule of an earlier release names each default that it lacks, also beside another warning and while it is off.
+func TestHealthNamesMissingDefaults(t *testing.T) {
+	p := newTestEngine(t, 0)
+	for _, enabled := range []bool{true, false} {
+		p.put(fmt.Sprintf(`{"name":"pump","enabled":%t,"safe_to_repeat":false,"then":{"action":"webhook"},"when":{"filter":{"kind":"on","types":["leak.*"]},
+			"pattern":{"kind":"state","is":{"kind":"where","field":"s","op":"eq","value":"on"}}}}`, enabled))
+		health, err := p.RuleHealth(t.Context(), home, "pump", time.Time{})
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		for part, want := range map[string]bool{"not a wildcard": enabled, "false does not hold": true, `"unknown" ends the state`: true} {
+			if strings.Contains(health.Warning, part) != want {
+				t.Errorf("enabled: %t; got %q, want %q: %t", enabled, health.Warning, part, want)
+			}
+		}
+	}
+}

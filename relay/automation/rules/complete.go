@@ -54,6 +54,18 @@ func (r *Rule) Complete(text, stored []byte) (chosen []Default) {
 	return append(chosen, r.completeRepeat(given, old)...)
 }
 
+// MissingDefaults returns a warning for each default that a stored rule lacks, if a device is then
+// switched twice or switched back.
+func (r *Rule) MissingDefaults() (warnings []string) {
+	if r.repeatsAnyway() {
+		warnings = append(warnings, "safe_to_repeat: false does not hold for states, absences and ticks in this rule; to make it hold, add strict_once: true")
+	}
+	if r.endsWhenOffline() {
+		warnings = append(warnings, `a report of "unavailable" or "unknown" ends the state; add ignore_offline: true to the pattern, or false if that is meant`)
+	}
+	return warnings
+}
+
 // parseStored returns a rule's current version, or nil if it is missing or invalid.
 func parseStored(stored []byte) *Rule {
 	old, err := Parse(stored)

@@ -77,10 +77,10 @@ func TestRulesOfEarlierRelease(t *testing.T) {
 		}
 
 		r, _ := mustSubmit(t, stored, stored)
-		if r.EndsWhenOffline() {
+		if r.endsWhenOffline() {
 			ending = append(ending, r.Name)
 		}
-		if !r.RepeatsAnyway() {
+		if !r.repeatsAnyway() {
 			continue
 		}
 
@@ -88,7 +88,7 @@ func TestRulesOfEarlierRelease(t *testing.T) {
 		strict := strings.Replace(string(stored), "{", `{"strict_once":true,`, 1)
 		edited := strings.Replace(string(stored), `"description":""`, `"description":"edited"`, 1)
 		for _, text := range []string{strict, edited} {
-			if r, _ := mustSubmit(t, []byte(text), stored); !r.StrictOnce || r.RepeatsAnyway() {
+			if r, _ := mustSubmit(t, []byte(text), stored); !r.StrictOnce || r.repeatsAnyway() {
 				t.Errorf("%s: false does not hold", text)
 			}
 		}

@@ -50,9 +50,9 @@ func (r *Rule) applyIgnoreOffline() {
 	}
 }
 
-// EndsWhenOffline reports whether a word for "offline" can end the state of a stored rule, although
+// endsWhenOffline reports whether a word for "offline" can end the state of a stored rule, although
 // the rule neither names that word nor sets IgnoreOffline.
-func (r *Rule) EndsWhenOffline() bool {
+func (r *Rule) endsWhenOffline() bool {
 	marked := r.markOffline()
 	return marked.canEnd && marked.pattern.IgnoreOffline == nil
 }

@@ -57,7 +57,7 @@ func TestOfflineEndsNoState(t *testing.T) {
 		completed, spec := mustSubmit(t, text, nil)
 		reloaded, _ := Parse(spec)
 		for _, r := range []Rule{completed, reloaded} {
-			if got := edges(t, r, test.reports); got != test.want || r.EndsWhenOffline() {
+			if got := edges(t, r, test.reports); got != test.want || r.endsWhenOffline() {
 				t.Errorf("%s: got %q, want %q without a note", test.pattern, got, test.want)
 			}
 		}
@@ -66,7 +66,7 @@ func TestOfflineEndsNoState(t *testing.T) {
 		edited := strings.Replace(string(text), "{", `{"description":"edited",`, 1)
 		earlier, _ := mustSubmit(t, []byte(edited), []byte(storedForm(t, string(text))))
 		differs := test.before != test.want
-		if got := edges(t, earlier, test.reports); got != test.before || earlier.EndsWhenOffline() != differs {
+		if got := edges(t, earlier, test.reports); got != test.before || earlier.endsWhenOffline() != differs {
 			t.Errorf("%s, stored earlier: got %q, want %q with a note: %t", test.pattern, got, test.before, differs)
 		}
 	}

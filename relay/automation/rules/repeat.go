@@ -34,9 +34,9 @@ func IsIdempotent(method string) bool { return method == http.MethodPut || metho
 // SendsOnce reports whether the rule forbids repeating a request that may have been carried out.
 func (r *Rule) SendsOnce() bool { return r.SafeToRepeat != nil && !*r.SafeToRepeat }
 
-// RepeatsAnyway reports whether a stored rule forbids repeats, but makes them for a state, an absence
+// repeatsAnyway reports whether a stored rule forbids repeats, but makes them for a state, an absence
 // or a tick.
-func (r *Rule) RepeatsAnyway() bool {
+func (r *Rule) repeatsAnyway() bool {
 	isExempt := r.SendsOnce() && !r.StrictOnce && r.canRepeatEffect()
 	return isExempt && (r.Waits() || r.mayMatchTick(""))
 }

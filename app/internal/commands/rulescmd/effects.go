@@ -2,6 +2,7 @@ package rulescmd
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -86,6 +87,21 @@ func (r *client) checkTicksKept(ctx context.Context, plan []*planStep) error {
 		return cause.WithHint(errs, "nothing was changed; wait until that tick has passed, or switch the device yourself and add --force")
 	}
 	return nil
+}
+
+// installedRules returns the valid rules of the space.
+func (r *client) installedRules(ctx context.Context) (installed []rules.Rule, err error) {
+	var list []json.RawMessage
+	if _, err := r.get(ctx, "/rules", &list); err != nil {
+		return nil, err
+	}
+
+	for _, text := range list {
+		if rule, err := rules.Parse(text); err == nil {
+			installed = append(installed, rule)
+		}
+	}
+	return installed, nil
 }
 
 // formatTick formats a tick in the time zone of its schedule, as the summary does.

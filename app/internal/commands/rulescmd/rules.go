@@ -4,7 +4,6 @@ package rulescmd
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"io"
 	"net/url"
@@ -82,48 +81,11 @@ func (c rulesListCommand) Run(ctx context.Context, out io.Writer) error {
 			fmt.Fprintf(t, "%s\t%s\t%s\t%d\t%s\t%d\t%s\n", terminal.Printable(status.Rule), status.Stream, formatState(status.RuleStatus), status.Lag,
 				formatUnfinished(status.Waiting, status.Running), status.DeadLetters, fired)
 		})
-		if err != nil || c.JSON {
-			return err
+		if !c.JSON {
+			printRuleNotes(out, all)
 		}
-
-		printRuleNotes(out, all)
-		installed, err := relay.installedRules(ctx)
-		printEarlierDefaults(out, installed, streams)
 		return err
 	})
-}
-
-// installedRules returns the valid rules of the space.
-func (r *client) installedRules(ctx context.Context) (installed []rules.Rule, err error) {
-	var list []json.RawMessage
-	if _, err := r.get(ctx, "/rules", &list); err != nil {
-		return nil, err
-	}
-
-	for _, text := range list {
-		if rule, err := rules.Parse(text); err == nil {
-			installed = append(installed, rule)
-		}
-	}
-	return installed, nil
-}
-
-// printEarlierDefaults names the rules in the given streams that an earlier release has stored, and
-// that treat a device differently than a new rule with the same text would.
-func printEarlierDefaults(out io.Writer, installed []rules.Rule, streams []string) {
-	for _, rule := range installed {
-		if !slices.ContainsFunc(rule.Streams, func(name string) bool { return slices.Contains(streams, name) }) {
-			continue
-		}
-
-		if rule.RepeatsAnyway() {
-			terminal.PrintWarning(out, rule.Name+": safe_to_repeat: false does not hold for states, absences and ticks in this rule; to make it hold, add strict_once: true")
-		}
-		if rule.EndsWhenOffline() {
-			terminal.PrintWarning(out, rule.Name+`: a report of "unavailable" or "unknown" ends its state; `+
-				"add ignore_offline: true to its pattern, or ignore_offline: false if that is meant")
-		}
-	}
 }
 
 // printRuleNotes prints what is too long for the table: the active scopes, and the warnings.
