@@ -81,7 +81,7 @@ func TestUnansweredRequests(t *testing.T) {
 	})
 }
 
-// In a new rule, false also holds for a state and a deadline, and a proxy's 504 is no answer.
+// In a new rule, false also holds for a state and a deadline, and a proxy's 504 counts as a lost response.
 func TestStrictOnce(t *testing.T) {
 	p, url := newReceiver(t, func(w http.ResponseWriter, r *http.Request) {
 		status, err := strconv.Atoi(r.URL.Path[1:])

@@ -122,7 +122,7 @@ func TestWarnsOfMissingFields(t *testing.T) {
 		dedupe("data.room"): none,
 		strings.Replace(filter(whereJSON("data.leak", "eq", "false")), `"then"`, `"scope":{"fields":["room"]},"then"`, 1): inData,
 
-		pattern(`"kind":"state","is":` + room):                                         inData,
+		pattern(`"kind":"state","ignore_offline":true,"is":` + room):                   inData,
 		pattern(`"kind":"state","is":` + leak + `,"until":` + typo):                    nowhere,
 		pattern(`"kind":"sequence","within":"1h","steps":[` + leak + "," + room + "]"): inData,
 

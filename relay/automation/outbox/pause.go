@@ -39,7 +39,7 @@ func (o *Outbox) Send(channel, server, token string, send func() Status) Status 
 	for _, key := range keys {
 		if p := o.recentPause(key); p != nil {
 			p.request.Lock()
-			defer p.request.Unlock()
+			defer p.request.Unlock() //nolint:gocritic // both locks are held during the request
 		}
 		if s, paused := o.pauseStatus(key); paused {
 			return s

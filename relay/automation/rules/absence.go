@@ -5,7 +5,7 @@ import "slices"
 var defaultWatchTypes = Default{"watch_types", true, "it also fires for a listed type that is silent already"}
 
 // CountsFromSave reports whether a scope can have a deadline before its first event.
-func (a Absence) CountsFromSave() bool { return a.FromSave || isSet(a.WatchTypes) }
+func (p Absence) CountsFromSave() bool { return p.FromSave || isSet(p.WatchTypes) }
 
 // ScopesFromSave returns the scopes of an absence that count from saving until their first event, by key.
 func (r *Rule) ScopesFromSave() map[string]Object {

@@ -171,7 +171,7 @@ func (r *Rule) mayQuote(field string) bool {
 // name returns the last part of the field's path.
 func (r reading) name() string { return r.field[strings.LastIndexByte(r.field, '.')+1:] }
 
-// value returns the expression for the field. It fails for a text that is no number, and so cannot quote it.
+// value returns the expression for the field. It fails for a text that is not a number, and so cannot quote it.
 // Rounding spares a whole number its ".0".
 func (r reading) value() string { return "math.round(double(" + CELSelector(r.field) + "), 6)" }
 

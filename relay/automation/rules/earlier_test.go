@@ -65,11 +65,11 @@ func TestRulesOfEarlierRelease(t *testing.T) {
 	for i, stored := range specs {
 		disabled := []byte(strings.Replace(string(stored), `"enabled":true`, `"enabled":false`, 1))
 		for name, test := range map[string]struct{ text, stored, want []byte }{
-			"file":              {drafts[i].JSON, stored, stored},
-			"file, while off":   {drafts[i].JSON, disabled, disabled},
-			"shown":             {stored, stored, stored},
-			"disabled":          {disabled, stored, disabled},
-			"enabled once more": {stored, disabled, stored},
+			"file":            {drafts[i].JSON, stored, stored},
+			"file, while off": {drafts[i].JSON, disabled, disabled},
+			"shown":           {stored, stored, stored},
+			"disabled":        {disabled, stored, disabled},
+			"enabled again":   {stored, disabled, stored},
 		} {
 			if _, got := mustSubmit(t, test.text, test.stored); string(got) != string(test.want) {
 				t.Errorf("%s: got %s, want %s", name, got, test.want)

@@ -61,7 +61,7 @@ func (l limit) String() string {
 	return limitWords[l.op] + " " + strings.TrimSuffix(Text(l.value), ".0")
 }
 
-// overlaps reports whether l and other face each other, and a value of their field passes both.
+// overlaps reports whether l and other are a lower and an upper limit of one field, and a value passes both.
 func (l limit) overlaps(other limit) bool {
 	isLower := func(l limit) bool { return l.op == "gt" || l.op == "ge" }
 	if l.field != other.field || isLower(l) == isLower(other) {

@@ -110,7 +110,7 @@ func (r *Rule) dependsOnTime() bool {
 }
 
 // NamesState reports whether each request of a is idempotent, or names the wanted state through
-// active or event.schedule. Such a request is no toggle.
+// active or event.schedule. Such a request is not a toggle.
 func (a Action) NamesState() bool {
 	return !slices.ContainsFunc(a.Steps(), func(s Step) bool {
 		return s.isUnsafeRequest() && !readsAny(s.Members.object("params"), "active", "event.schedule")

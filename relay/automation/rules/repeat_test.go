@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// repeatOf returns what becomes of safe_to_repeat when a rule is submitted: "true", "false", "" or "choose".
+// repeatOf returns the safe_to_repeat of a submitted rule: "true", "false", "" or "choose".
 func repeatOf(t *testing.T, text, stored []byte) string {
 	t.Helper()
 	r, _, err := submit(t, text, stored)

@@ -82,7 +82,7 @@ func (r *simpleRule) parseRepeat() {
 		return
 	}
 
-	if r.dependsOnTime() { // otherwise a false may be a default, which is no answer for another trigger
+	if r.dependsOnTime() { // otherwise a false may be a default, which must not answer the question
 		r.repeat.answer = strconv.FormatBool(r.repeat.safe)
 		r.repeat.safe = r.repeat.safe && !r.repeat.implied
 	}
