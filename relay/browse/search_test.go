@@ -262,7 +262,7 @@ func TestCopiedSearchFindsItsRecord(t *testing.T) {
 func TestSearchOrdersTextLikeRules(t *testing.T) {
 	texts := []string{
 		"4", "5", "5.0", "-4.5", " 7\n", "007", ".5", "6.", "-.5", "1e1", "1E-1", "6e+0", "1e400",
-		"+1234567", "+", "+-7", "-+7", "", "-", ".", "e", "1e", "--7", "7-", "7,5", "7 °C", "0x7", "1_0", "inf", "NaN", "1.2.3", "2026-01-01",
+		"+7", "+3.5", "+1234567", "+", "+-7", "-+7", "", "-", ".", "e", "1e", "--7", "7-", "7,5", "7 °C", "0x7", "1_0", "inf", "NaN", "1.2.3", "2026-01-01",
 	}
 	for op, symbol := range map[string]string{"lt": "<", "le": "<=", "gt": ">", "ge": ">="} {
 		const spec = `{"name":"r","when":{"filter":{"kind":"where","field":"c","op":%q,"value":5}},"then":{"action":"a"}}`
