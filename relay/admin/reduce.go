@@ -28,8 +28,9 @@ type ReduceQuery struct {
 	UserData bool `json:"user_data,omitempty"` // the list covers only user data too
 	Rows     int  `json:"rows,omitempty"`      // limits Reduction.Rows; at most 1,000
 
-	GroupBy string     `json:"group_by,omitempty"` // a field, named as in a search
-	Known   []GroupKey `json:"known,omitempty"`    // the groups that need no row
+	GroupBy    string     `json:"group_by,omitempty"`    // a field, named as in a search
+	WholeGroup bool       `json:"whole_group,omitempty"` // GroupBy is only a whole path
+	Known      []GroupKey `json:"known,omitempty"`       // the groups that need no row
 
 	// Chart is the whole path of a field. Lines names up to eight groups to draw. If it names fewer,
 	// the first other groups with a value get the remaining lines.

@@ -24,7 +24,7 @@ var routeHashes = map[int]string{
 	2: "3ec63597338b2a2a",
 	3: "a9102675df9b3afe",
 	4: "25b454be2dcece96",
-	5: "40244b58d0c0d311",
+	5: "6441f7184ebae1b5",
 }
 
 func TestRevisionFollowsRoutes(t *testing.T) {

@@ -2,10 +2,12 @@ package adminservice_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"hearth/internal/base/testhook"
 	"hearth/relay/browse"
 	"hearth/relay/relaytest"
 )
@@ -73,7 +75,8 @@ func TestNoReadingIsLeftOutOrMixedIn(t *testing.T) {
 		{whole, "columns", "state", "", `,"state" , ,"on" ,` + asWhole + `"update.state"`},
 		{whole, "stats", "state", "", ":1/1/0" + asWhole + `"a.state"`},
 		{whole, "changes", "state", "", "2" + asWhole + `"a.state"`},
-		{whole, "changes", "", "state", "1 2" + asWhole + `"a.state"`},
+		{whole, "changes", "", "state", "2" + asWhole + `"a.state"`},
+		{`{"state":1}|{"a":{"state":2}}|{"a":{"state":3},"b":{"state":4}}`, "columns", "state", "", `,"state" ,1 , ,` + asWhole + `"a.state"`},
 
 		{"21|22,5|unknown| ", "stats", "value", "", `:1/21/1 skipped 1 value that is no number or state, such as "22,5"`},
 		{"1| |1|\t|2", "changes", "value", "", "1 5"},
@@ -86,7 +89,13 @@ func TestNoReadingIsLeftOutOrMixedIn(t *testing.T) {
 			`{"s":[{"c":1}]}`, "stats", "c", "",
 			":0//1 skipped 1 value that is no number or state, such as a field within a list; to count it, choose the field s[0].c",
 		},
-		{`{"c":{"v":1}}`, "stats", "c", "", ":0//1 skipped 1 value that is no number or state, such as an object; choose a field within c"},
+		{`{"c":{"v":1}}`, "stats", "c", "", ":0//1 skipped 1 value that is no number or state, such as the object c; to count a part of it, choose that field"},
+		{
+			`{"r":{"t":1}}|{"r":[{"t":99}]}`, "stats", "r.t", "",
+			":1/1/1 skipped 1 value that is no number or state, such as a field within a list; to count it, choose the field r[0].t",
+		},
+		{"20|NaN|null|\xf9\x7e\x00", "stats", "value", "", ":1/20/0"},
+		{"20|null|20", "changes", "value", "", "1"},
 		{`{"c":35,"rh":NaN}|{"c":1,}|[INFO] c|{"c":`, "stats", "c", "", ":1/35/0 skipped 2 entries that are invalid JSON, such as entry 4"},
 		{`{"c":35,"rh":NaN}|{"rh":2}`, "stats", "rh", "", ":1/2/0"},
 	} {
@@ -121,6 +130,82 @@ func TestNoMeanOverTimeIfTheSearchTestsTheField(t *testing.T) {
 		q.Since = time.Now().Add(time.Minute)
 		if rows, err := r.Stats(t.Context(), q, "c[0]", func(_, _ uint64) {}); err != nil || (len(rows) == 1) != exists {
 			t.Errorf("%s: a later period has %d rows: %v", search, len(rows), err)
+		}
+	}
+}
+
+func TestNoValueLastsIfItsEndIsHidden(t *testing.T) {
+	srv := relaytest.Start(t, t.TempDir())
+	srv.Append(t, "notes", 1, []byte(`{"room":"hall","d":{"state":"OFF"}}`), []byte(`{"room":"hall","d":{"state":"ON"}}`))
+	r := browse.NewReader(srv.Owner().(browse.Source), srv.Stream(t, "notes"))
+
+	for _, test := range []struct {
+		q     browse.Query
+		lasts bool
+	}{
+		{browse.Query{Search: "hall", LatestBy: "room"}, true},
+		{browse.Query{LatestBy: "state"}, false},
+		{browse.Query{Search: "hall off"}, false},
+		{browse.Query{Search: `"ON"`}, false},
+		{browse.Query{Text: "off"}, false},
+		{browse.Query{Search: "d.state=off"}, false},
+	} {
+		q := test.q
+		q.ShortNames = true
+		q.Now = time.Now().Add(time.Hour)
+		q.Until = q.Now.Add(-time.Minute)
+		q.Changes = "state"
+		if c := q.Change(time.Now(), time.Time{}, q.Now); c.Ended != test.lasts {
+			t.Errorf("%+v: the last change is %+v", test.q, c)
+		}
+
+		q.Since = time.Now().Add(time.Minute)
+		changes := readRecords(t, r, q)
+		q.Changes = ""
+		rows, err := r.Stats(t.Context(), q, "state", func(_, _ uint64) {})
+		if err != nil || (len(rows) > 0) != test.lasts || (len(changes) > 0) != test.lasts {
+			t.Errorf("%+v: a later period has %d rows and %d changes: %v", test.q, len(rows), len(changes), err)
+		}
+	}
+}
+
+func TestEntryFromTheFutureStartsNoPeriod(t *testing.T) {
+	srv := relaytest.Start(t, t.TempDir())
+	t.Cleanup(func() { testhook.ClockOffset.Store(0) })
+	for i, age := range []time.Duration{-400 * 24 * time.Hour, 8 * time.Hour, 0} {
+		testhook.ClockOffset.Store(int64(-age))
+		srv.Append(t, "notes", 1, fmt.Append(nil, i))
+	}
+
+	r := browse.NewReader(srv.Owner().(browse.Source), srv.Stream(t, "notes"))
+	if got := readAs(t, r, "changes", "value", browse.Query{Since: time.Now().Add(-time.Hour)}); got != "2 3" {
+		t.Errorf("the changes are %s", got)
+	}
+}
+
+func TestManyGroupsBeforeAShortPeriod(t *testing.T) {
+	srv := relaytest.Start(t, t.TempDir())
+	t.Cleanup(func() { testhook.ClockOffset.Store(0) })
+	for name, earlier := range map[string]int{"fit": 10_000, "exceed": 10_001} {
+		var entries [][]byte
+		for i := range earlier {
+			entries = append(entries, fmt.Appendf(nil, `{"id":%d,"c":1}`, i))
+		}
+		testhook.ClockOffset.Store(int64(-2 * time.Hour))
+		for batch := range slices.Chunk(entries, 5000) {
+			srv.Append(t, name, 1, batch...)
+		}
+		testhook.ClockOffset.Store(0)
+		srv.Append(t, name, 1, []byte(`{"id":"new","c":2}`))
+
+		r := browse.NewReader(srv.Owner().(browse.Source), srv.Stream(t, name))
+		for mode, last := range map[string]string{"stats": "new:1/2/0", "changes": fmt.Sprint(earlier + 1)} {
+			got := readAs(t, r, mode, "c", browse.Query{LatestBy: "id", Since: time.Now().Add(-time.Hour)})
+			carries := strings.Count(got, " ") == earlier && strings.HasSuffix(got, last)
+			warns := strings.HasPrefix(got, last+" left out the values from before the period")
+			if carries != (name == "fit") || warns == carries {
+				t.Errorf("%s of %s: %.200s", mode, name, got)
+			}
 		}
 	}
 }

@@ -37,7 +37,8 @@ func modelReports(all []browse.Record, q browse.Query) (earlier, within []modelR
 	begun := false
 	for _, r := range all {
 		inPeriod := !r.Time.Before(q.Since) && (q.Until.IsZero() || !r.Time.After(q.Until))
-		begun = begun || inPeriod
+		begun = begun || inPeriod && r.Time.Before(q.Now.Add(24*time.Hour))
+		inPeriod = inPeriod && (begun || q.Since.IsZero() || r.Type != "")
 
 		var content struct {
 			Type string
@@ -46,7 +47,7 @@ func modelReports(all []browse.Record, q browse.Query) (earlier, within []modelR
 		}
 		_ = json.Unmarshal(r.Content, &content)
 		selected := map[string]bool{"": true, `type="plug"`: content.Type == "plug", "type!=plug": content.Type != "plug", "attic": string(content.Room) == `"attic"`}
-		if content.Data.C == nil || r.Type == "rule_fired" || !selected[q.Search] || q.Types != nil && r.Type != q.Types[0] {
+		if content.Data.C == nil || r.Type == "rule_fired" || !selected[q.Search] || len(q.Types) > 0 && r.Type != q.Types[0] {
 			continue
 		}
 
@@ -228,7 +229,7 @@ func modelChanges(all []browse.Record, q browse.Query) map[uint64]browse.Change 
 		}
 	}
 	for _, r := range within {
-		if s := sequences[r.group]; hasValue(r) && (s == nil || s[len(s)-1].value != r.value) {
+		if s := sequences[r.group]; hasValue(r) && (len(s) == 0 || s[len(s)-1].value != r.value) {
 			sequences[r.group] = append(s, r)
 		}
 	}

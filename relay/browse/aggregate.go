@@ -9,6 +9,7 @@ import (
 type aggregate struct {
 	groups map[admin.GroupKey]*Group
 	lines  map[admin.GroupKey]*chartLine
+	values int // the groups that have a value and a match
 
 	timelines        map[admin.GroupKey]*timeline // of the groups that have the charted field, or of all groups for a calendar alone
 	periods          *periodFinder
@@ -53,6 +54,9 @@ func (a *aggregate) addGroup(added Group) error {
 		g = &Group{Key: added.Key}
 		a.groups[g.Key] = g
 	}
+	if g.Count == 0 && added.Count > 0 && g.Key != NoValue { // a group that is only carried does not count
+		a.values++
+	}
 	g.Count += added.Count
 	g.Newest = max(g.Newest, added.Newest)
 	g.Charted = max(g.Charted, added.Charted)
@@ -60,11 +64,7 @@ func (a *aggregate) addGroup(added Group) error {
 		g.carried = added.carried
 	}
 
-	values := len(a.groups)
-	if a.groups[NoValue] != nil {
-		values--
-	}
-	if values > maxGroups {
+	if a.values > maxGroups {
 		return ErrTooManyValues
 	}
 	return nil

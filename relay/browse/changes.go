@@ -37,6 +37,8 @@ func (q *Query) Change(at, next, now time.Time) *Change {
 	case !next.IsZero():
 		c.Ended = true
 		end = next
+	case q.hidesEnds(q.Changes, allStates):
+		return c
 	case periodEnded:
 		c.Ended = true
 		c.CutEnd = true
@@ -67,11 +69,16 @@ func (c *Change) String() string {
 	return text
 }
 
+// formatLasted rounds a duration to its two largest units.
 func formatLasted(d time.Duration) string {
-	if d < time.Minute {
+	switch {
+	case d < time.Minute:
 		return d.Round(time.Millisecond).String()
+	case d < time.Hour:
+		return input.FormatDuration(d.Round(time.Second))
+	default:
+		return input.FormatDuration(d.Round(time.Minute))
 	}
-	return input.FormatDuration(d.Round(time.Second))
 }
 
 // cut names the edges of the period that cut the duration, or returns "".
@@ -159,6 +166,10 @@ func (r *Reader) firstChanges(ctx context.Context, q Query) (*Summary, changeBat
 	if err != nil {
 		return nil, changeBatch{}, err
 	}
+	if s.carriesNothing {
+		q.warn(manyEarlierGroups)
+	}
+
 	var found Found
 	if err := s.stretches.join(carried.changes, false, &found); err != nil {
 		return nil, changeBatch{}, err

@@ -26,6 +26,7 @@ type condition struct {
 	normalizer normalizer
 	walker     walker
 	choice     choice // of visitValue
+	wholePath  bool   // for a column or a group, the name fits only its exact path
 }
 
 // newCondition prepares a term.

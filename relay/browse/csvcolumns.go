@@ -50,9 +50,9 @@ const heldBytes = 1 << 20
 // chosenColumn is a column of a table with [Columns.Only].
 type chosenColumn struct {
 	field  *condition
-	choice      // among the fields of the current record
-	whole  bool // the name has proved to be a whole path, so it fits no other field
-	used   bool // some record had a value
+	choice        // among the fields of the current record
+	used   bool   // some record had a value
+	hidden string // the first other path that the whole path has kept out
 
 	paths map[string]string // the path of the values so far, by the type of their records
 }
@@ -62,25 +62,26 @@ func (c *chosenColumn) fit(f field) nameFit {
 	if len(f.path) == 0 && !f.inList && c.field.name == string(bareName) {
 		return fitsExactly
 	}
-
-	fit := c.field.fit(f)
-	if c.whole && fit != fitsExactly {
-		return fitsNot
-	}
-	return fit
+	return c.field.fit(f)
 }
 
-// check returns an error if the current record's cell would mix two fields in the column.
-func (c *chosenColumn) check(recordType, cell []byte) error {
-	if tie := c.tie(c.field.name); tie != nil {
+// check returns an error if the current record's cell would mix two fields in the column. If the name is
+// the whole path of that type's values, it clears the cell instead.
+func (c *chosenColumn) check(recordType []byte, cell *[]byte) error {
+	path, known := c.paths[string(recordType)]
+	if path == c.field.name && c.best != fitsExactly {
+		if len(*cell) > 0 && c.hidden == "" {
+			c.hidden = shortenPath(c.path)
+		}
+		*cell = (*cell)[:0]
+	} else if tie := c.tie(c.field.name); tie != nil {
 		return &ambiguousError{*tie}
 	}
-	if len(cell) == 0 {
+	if len(*cell) == 0 {
 		return nil
 	}
 
 	c.used = true
-	path, known := c.paths[string(recordType)]
 	if !known && len(c.paths) < maxGroups {
 		c.paths[string(recordType)] = string(c.path)
 	}
@@ -134,7 +135,7 @@ func (t *table) fillChosen(d document) {
 
 	for i := range t.only {
 		if t.ambiguity == nil {
-			t.ambiguity = t.only[i].check(t.recordType, t.cells[i])
+			t.ambiguity = t.only[i].check(t.recordType, &t.cells[i])
 		}
 		t.only[i].reset()
 	}
@@ -157,6 +158,9 @@ func (r *Reader) saveChosen(ctx context.Context, out io.Writer, t *table, empty 
 		if !c.used && count > 0 && empty != nil {
 			empty(t.names[i])
 		}
+		if c.hidden != "" {
+			q.warnOfWholePath(t.names[i], c.hidden)
+		}
 	}
 	return count, held.Flush()
 }
@@ -165,7 +169,8 @@ func (r *Reader) saveChosen(ctx context.Context, out io.Writer, t *table, empty 
 func (r *Reader) writeChosen(ctx context.Context, out io.Writer, t *table, q Query, progress func(done, total uint64)) (count uint64, written int, err error) {
 	t.ambiguity = nil
 	for i, c := range t.only {
-		t.only[i] = chosenColumn{field: c.field, whole: slices.Contains(q.wholePaths, c.field.name), paths: make(map[string]string)}
+		c.field.wholePath = slices.Contains(q.wholePaths, c.field.name)
+		t.only[i] = chosenColumn{field: c.field, paths: make(map[string]string)}
 	}
 
 	written, err = out.Write(t.header())

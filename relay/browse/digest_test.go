@@ -253,7 +253,7 @@ func TestDigestCountsTypes(t *testing.T) {
 	}
 
 	r = newReducer(admin.ScanQuery{Since: first.Time.Add(1)})
-	if r.useDigest(d, positionRange{1, 3}, 1, 3); len(r.groups) > 0 {
+	if !r.useDigest(d, positionRange{1, 3}, 1, 3) || len(r.groups) > 0 {
 		t.Error("the reducer counts a block before its period")
 	}
 }

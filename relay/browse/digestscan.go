@@ -21,7 +21,7 @@ type Blocks struct {
 
 // blockVisitor is a [Collector] or a [Reducer].
 type blockVisitor interface {
-	// useDigest reports whether d has answered for the positions from to to, which are in its block.
+	// useDigest reports whether d has answered for the positions between from and to, which are in its block.
 	// It may stop earlier if the visitor wants no more.
 	useDigest(d *Digest, block positionRange, from, to uint64) bool
 	wantsMore() bool

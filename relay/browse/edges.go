@@ -3,6 +3,7 @@ package browse
 import (
 	"cmp"
 	"context"
+	"errors"
 	"maps"
 	"slices"
 	"time"
@@ -10,6 +11,12 @@ import (
 	"hearth/internal/series"
 	"hearth/relay/admin"
 )
+
+// maxClockLead is how far the relay's clock may be ahead of the reader's clock.
+const maxClockLead = 24 * time.Hour
+
+// manyEarlierGroups warns of a look back that has failed.
+const manyEarlierGroups = "left out the values from before the period, because its previous seven days have more than 10,000 groups"
 
 // endOfPeriod returns the first time after the period, if the period has ended by now.
 func (q *Query) endOfPeriod(now time.Time) (end time.Time, ended bool) {
@@ -47,7 +54,12 @@ func (s *Summary) findEdges(ctx context.Context, scan *admin.ScanQuery) error {
 	}
 
 	// The times of entries can decrease, so the period's first entry says which entries precede the period.
+	// An entry from the future has a wrong time, and must not start every later period.
 	q := Query{Since: s.query.Since, Until: s.query.Until, After: s.query.After, Before: s.head + 1, Limit: 1, Preview: true}
+	if latest := s.query.Now.Add(maxClockLead); q.Until.IsZero() || q.Until.After(latest) {
+		q.Until = latest
+	}
+
 	first := q.Before
 	for record, err := range s.reader.Records(ctx, q, nil) {
 		if err != nil {
@@ -63,6 +75,9 @@ func (s *Summary) findEdges(ctx context.Context, scan *admin.ScanQuery) error {
 // last report, if that is carried into the period.
 func (s *Summary) lookBack(ctx context.Context, chart, changes string) (*rangeTask, error) {
 	carried := &rangeTask{aggregate: newAggregate(nil, nil)}
+	if changes != "" && s.query.hidesEnds(changes, allStates) {
+		changes = ""
+	}
 	since := s.query.Since
 	if since.IsZero() || chart+changes == "" || since.After(s.query.Now) {
 		return carried, nil
@@ -82,13 +97,18 @@ func (s *Summary) lookBack(ctx context.Context, chart, changes string) (*rangeTa
 	earlier.rows = s.rows
 	earlier.lastChanges = make(map[admin.GroupKey]admin.ReducedChange)
 	for earlier.oldest > 1 {
-		if _, err := earlier.Older(ctx, Round{Chart: chart, NoLines: true, List: changes != ""}); err != nil {
+		_, err := earlier.Older(ctx, Round{Chart: chart, NoLines: true, List: changes != ""})
+		if errors.Is(err, ErrTooManyValues) { // a shorter period could not avoid the error
+			s.carriesNothing = true
+			return carried, nil
+		}
+		if err != nil {
 			return nil, err
 		}
 	}
 
 	for key, t := range earlier.timelines {
-		if t.Last.Position != 0 && !t.Last.Gap && !s.searchTests(cmp.Or(t.Last.Path, chart)) {
+		if t.Last.Position != 0 && !t.Last.Gap && !s.hidesEnds(cmp.Or(t.Last.Path, chart), t.Last.States) {
 			carried.groups[key] = &Group{Key: key, Newest: earlier.groups[key].Newest, Charted: t.Last.Position, carried: t.Last}
 		}
 	}
@@ -96,27 +116,6 @@ func (s *Summary) lookBack(ctx context.Context, chart, changes string) (*rangeTa
 		return cmp.Compare(a.Position, b.Position)
 	})
 	return carried, nil
-}
-
-// searchTests reports whether a term of the search tests the field with this path. The matches then
-// lack the reports that end a value, so no value is known to last.
-func (s *Summary) searchTests(path string) bool {
-	tested, known := s.tested[path]
-	if known {
-		return tested
-	}
-
-	f := field{path: []byte(listIndex().ReplaceAllString(path, ""))}
-	tested = slices.ContainsFunc(parseSearch(s.query.Search).terms, func(t term) bool {
-		t.name = listIndex().ReplaceAllString(t.name, "")
-		if t.operator == "" || t.name == "" {
-			return false
-		}
-		named, _ := newCondition(t).isNamed(f)
-		return named
-	})
-	s.tested[path] = tested
-	return tested
 }
 
 // carriedUntil returns when a group's value from before the period ends, in Unix microseconds.
@@ -147,7 +146,7 @@ func (s *Summary) periodsOf(g *Group) map[int64]*admin.Numbers {
 	}
 
 	for key, n := range whole.Periods {
-		if s.chart == "" || s.searchTests(cmp.Or(n.Path, s.chart)) {
+		if s.chart == "" || s.hidesEnds(cmp.Or(n.Path, s.chart), n.States) {
 			n.Timeless = true
 			if n.Reports.Count+n.Skipped == 0 {
 				delete(whole.Periods, key)

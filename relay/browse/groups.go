@@ -53,9 +53,11 @@ type grouper struct {
 	folded []byte
 }
 
-// newGrouper returns a grouper for a field that is named as in a term.
-func newGrouper(name string) *grouper {
-	return &grouper{field: newCondition(term{name: name, operator: "="})}
+// newGrouper returns a grouper for a field that is named as in a term, or only by its whole path.
+func newGrouper(name string, wholePath bool) *grouper {
+	field := newCondition(term{name: name, operator: "="})
+	field.wholePath = wholePath
+	return &grouper{field: field}
 }
 
 // fold returns the bytes that all documents of a group share, which are empty if d has no value or

@@ -14,7 +14,7 @@ import (
 
 func groupsOf(t *testing.T, field string, contents ...string) *Summary {
 	s := &Summary{aggregate: newAggregate(nil, nil)}
-	g := newGrouper(field)
+	g := newGrouper(field, false)
 	for i, content := range contents {
 		d := entry(content).document()
 		key := groupKey(g.fold(d))
@@ -74,7 +74,7 @@ func TestGroupsHaveALimit(t *testing.T) {
 	if first := g.Groups()[0]; first.Value != "0" || first.Count != 2 || first.Newest != 3 {
 		t.Errorf("got %+v", first)
 	}
-	if err := g.addGroup(Group{Key: 1}); !errors.Is(err, ErrTooManyValues) {
+	if err := g.addGroup(Group{Key: 1, Count: 1}); !errors.Is(err, ErrTooManyValues) {
 		t.Errorf("a further value: %v", err)
 	}
 }

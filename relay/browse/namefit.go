@@ -32,6 +32,8 @@ func (c *condition) fit(f field) nameFit {
 		return fitsNot
 	case whole && isValue && string(f.name()) == c.name:
 		return fitsExactly
+	case c.wholePath:
+		return fitsNot
 	case whole:
 		return fitsFolded
 	case isValue:
@@ -90,7 +92,12 @@ func (e *ambiguousError) Error() string {
 }
 
 // Hint returns the remedy.
-func (e *ambiguousError) Hint() string { return "write the whole path of the field that you mean" }
+func (e *ambiguousError) Hint() string {
+	if slices.Contains(e.Paths[:], e.Name) { // it is too late for resolve
+		return "the output has values of both fields; select the entries of one field with a search"
+	}
+	return "write the whole path of the field that you mean"
+}
 
 // isShort reports whether a name of q may be the end of a path, and so can be ambiguous.
 func (q *Query) isShort(name string) bool {
@@ -113,8 +120,12 @@ func (r *Reader) resolve(ctx context.Context, q *Query, err error) (again bool) 
 	if other == e.Name {
 		other = e.Paths[1]
 	}
-	q.warn(fmt.Sprintf("%s is taken as a whole path, although it also fits %s", escape.Quote(e.Name), escape.Quote(other)))
+	q.warnOfWholePath(e.Name, other)
 	return true
+}
+
+func (q *Query) warnOfWholePath(name, other string) {
+	q.warn(fmt.Sprintf("%s is taken as a whole path, although it also fits %s", escape.Quote(name), escape.Quote(other)))
 }
 
 // hasPath reports whether some match of q has a field with this whole path. After an error, it reports false.

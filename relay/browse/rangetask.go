@@ -138,6 +138,9 @@ func (t *rangeTask) add(ctx context.Context, result admin.Reduction, first uint6
 		}
 		t.addTimeline(key, g.Timeline)
 	}
+	if err := t.checkPeriods(); err != nil {
+		return err
+	}
 	for key, line := range result.Lines {
 		t.addLine(key, line)
 	}

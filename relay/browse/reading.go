@@ -35,10 +35,16 @@ func newReading(f field) reading {
 	}
 
 	word := string(bytes.TrimSpace(escape.StripColors(f.value)))
-	if f.null || strings.EqualFold(word, "unavailable") || strings.EqualFold(word, "unknown") {
+	if isNull(f) || strings.EqualFold(word, "unavailable") || strings.EqualFold(word, "unknown") {
 		return reading{kind: gapReading}
 	}
 	return reading{kind: skippedReading}
+}
+
+// isNull reports whether a field is null or NaN, also as a line of text or in CBOR.
+func isNull(f field) bool {
+	word := bytes.TrimSpace(f.value)
+	return f.null || !f.quoted && len(word) > 0 && (bytes.Equal(word, nullWord) || isNaN(word))
 }
 
 // valueFinder finds the charted or changing field of documents. Its choice depends only on the names
@@ -107,10 +113,15 @@ func (v *valueFinder) fit(f field) nameFit {
 		return fitsNot
 	}
 
+	lacksIndex := f.inList && !v.short.walker.indexes
+	if lacksIndex && len(f.path) <= maxPathLen && v.short.mayEndWith(f.path[len(f.path)-1]) {
+		f.path = listIndex().ReplaceAll(f.path, nil)
+	}
+
 	switch named, _ := v.short.isNamed(f); {
 	case !named:
 		return fitsNot
-	case f.opens == '{' || f.inList && !v.short.walker.indexes:
+	case f.opens == '{' || lacksIndex:
 		return fitsLoosely
 	default:
 		return fitsEnd

@@ -110,7 +110,7 @@ func NewReducer(s admin.Stream, q admin.ReduceQuery) (*Reducer, error) {
 		query:      q,
 		filter:     filter,
 		namedTypes: Query{Search: q.Scan.Search, Text: q.Scan.Text, Types: q.Scan.Types}.namedTypes(),
-		grouper:    newGrouper(q.GroupBy),
+		grouper:    newGrouper(q.GroupBy, q.WholeGroup),
 		values:     newValueFinder(q.Chart, slices.Contains(q.ShortNames, q.Chart)),
 		types:      newValueFinder("type", false),
 		periods:    newPeriodFinder(q.Calendar),

@@ -30,6 +30,7 @@ func (s *Summary) reduceAll(ctx context.Context, round Round, ranges []positionR
 		Scan: s.pager.nextScan, List: round.List, UserData: s.query.UserData, Rows: round.Rows,
 		GroupBy: s.query.LatestBy, Chart: round.Chart, Lines: s.widths(), Samples: round.Samples,
 		NoLines: round.NoLines, Calendar: s.periods.calendar, Changes: s.changedField(round), LastReports: s.lastChanges != nil,
+		WholeGroup: slices.Contains(s.query.wholePaths, s.query.LatestBy),
 	}
 	for _, name := range []string{q.GroupBy, q.Chart, q.Changes} {
 		if s.query.isShort(name) {

@@ -322,7 +322,7 @@ func FuzzSearch(f *testing.F) {
 		if row := record.Row(search).String(); row != escape.TerminalLine(row) {
 			t.Errorf("unsafe row %q", row)
 		}
-		g := newGrouper(search)
+		g := newGrouper(search, false)
 		group := Group{Key: groupKey(g.fold(record.document()))}
 		g.label(&group, record.document())
 		if (group.Key == NoValue) != (group.Value == "") {

@@ -31,17 +31,17 @@ func (s *Summary) SkipNotice(ctx context.Context) (string, error) {
 			s.example = skipExample{position: record.Position, text: finder.describeSkipped(record.document())}
 		}
 		count := countOf(s.skipped, "value that is", "values that are")
-		parts = append(parts, fmt.Sprintf("%s no number or state, such as %s", count, s.example.text))
+		parts = append(parts, fmt.Sprintf("skipped %s no number or state, such as %s", count, s.example.text))
 	}
 
 	if s.invalid.Count > 0 {
 		count := countOf(s.invalid, "entry that is", "entries that are")
-		parts = append(parts, fmt.Sprintf("%s invalid JSON, such as entry %s", count, humanize.Comma(int64(s.invalid.Newest))))
+		parts = append(parts, fmt.Sprintf("skipped %s invalid JSON, such as entry %s", count, humanize.Comma(int64(s.invalid.Newest))))
 	}
-	if len(parts) == 0 {
-		return "", nil
+	if s.carriesNothing {
+		parts = append(parts, manyEarlierGroups)
 	}
-	return escape.TerminalLine("skipped " + strings.Join(parts, "; also skipped ")), nil
+	return escape.TerminalLine(strings.Join(parts, "; also ")), nil
 }
 
 func countOf(o admin.Omitted, singular, plural string) string {
@@ -59,7 +59,7 @@ func (v *valueFinder) describeSkipped(d document) string {
 	case f.inList:
 		return "a field within a list; to count it, choose the field " + shortenPath(f.path)
 	case f.opens == '{':
-		return "an object; choose a field within " + shortenPath(f.path)
+		return "the object " + shortenPath(f.path) + "; to count a part of it, choose that field"
 	default:
 		return f.empty
 	}

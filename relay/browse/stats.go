@@ -23,9 +23,9 @@ type StatsRow struct {
 	Period time.Time // the local start; zero without [Query.Per]
 }
 
-func (s *Summary) checkPeriods() error {
+func (a *aggregate) checkPeriods() error {
 	count := 0
-	for _, t := range s.timelines {
+	for _, t := range a.timelines {
 		count += len(t.Periods)
 	}
 	if count > maxPeriods {

@@ -26,7 +26,7 @@ type lastChange struct {
 
 func newChangeFinder(q admin.ReduceQuery) *changeFinder {
 	return &changeFinder{
-		values: newValueFinder(q.Changes, slices.Contains(q.ShortNames, q.Changes)), group: newGrouper(cmp.Or(q.GroupBy, "type")),
+		values: newValueFinder(q.Changes, slices.Contains(q.ShortNames, q.Changes)), group: newGrouper(cmp.Or(q.GroupBy, "type"), q.WholeGroup),
 		lastReports: q.LastReports, last: make(map[string]*lastChange),
 	}
 }
@@ -34,7 +34,7 @@ func newChangeFinder(q admin.ReduceQuery) *changeFinder {
 // add reports whether a match extends c.found, because its value differs from its group's previous value.
 func (c *changeFinder) add(m *reducible) bool {
 	f, isValue := c.values.find(m.content)
-	if !isValue || f.null {
+	if !isValue || isNull(f) {
 		return false
 	}
 
@@ -125,7 +125,11 @@ func (s stretches) join(changes []admin.ReducedChange, backward bool, found *Fou
 		found.Positions = append(found.Positions, c.Position)
 	}
 
-	if len(s.groups) > maxGroups+1 { // one has no value
+	limit := maxGroups + 1 // one has no value
+	if !s.since.IsZero() {
+		limit *= 2 // as many may be carried
+	}
+	if len(s.groups) > limit {
 		return ErrTooManyValues
 	}
 	return nil

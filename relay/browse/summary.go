@@ -42,8 +42,9 @@ type Summary struct {
 	stretches stretches
 	example   skipExample
 
-	lastTime time.Time       // of the last position, if Query.Before omits later positions
-	tested   map[string]bool // the results of searchTests
+	lastTime       time.Time             // of the last position, if Query.Before omits later positions
+	hidden         map[chartedField]bool // the results of hidesEnds
+	carriesNothing bool                  // the days before the period have too many groups
 
 	// lastChanges is not nil in a summary that looks back for another summary. It then replaces stretches.
 	lastChanges map[admin.GroupKey]admin.ReducedChange
@@ -92,10 +93,10 @@ func (r *Reader) Summarize(q Query, head uint64) *Summary {
 		calendar = series.NewCalendar(q.Per, time.Local)
 	}
 	return &Summary{
-		reader: r, query: q, grouper: newGrouper(q.LatestBy),
+		reader: r, query: q, grouper: newGrouper(q.LatestBy, false),
 		head: head, oldest: head + 1, newest: head, span: min(firstRange, 1+maxResultBytes/max(r.entrySize, 1)),
 		aggregate: newAggregate(nil, calendar), rows: &rowCache{rows: make(map[admin.GroupKey]admin.ScanMatch)},
-		stretches: newStretches(q), tested: make(map[string]bool),
+		stretches: newStretches(q), hidden: make(map[chartedField]bool),
 	}
 }
 

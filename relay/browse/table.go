@@ -211,8 +211,7 @@ func (t *tableBuilder) addCell(column *columnBuilder, c pendingCell) {
 // keeps reports whether the table needs a value. A chart skips every value that a table drops.
 func (t *tableBuilder) keeps(c pendingCell) bool {
 	value := t.text[c.value:c.cell.End]
-	isNull := t.text[c.cell.Start]&cellNull != 0
-	if c.isDigits || newReading(field{value: value, null: isNull}).kind != skippedReading {
+	if c.isDigits || newReading(cellField(uint64(t.text[c.cell.Start]), value)).kind != skippedReading {
 		return true
 	}
 	if len(value) > maxLabelLen {

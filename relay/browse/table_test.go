@@ -16,7 +16,7 @@ import (
 )
 
 // reduceBlock reduces one block, from its table or from its entries. It reports false if the table cannot answer.
-func reduceBlock(t rapid.TB, q admin.ReduceQuery, useTable bool, block ...Record) (admin.Reduction, bool) {
+func reduceBlock(q admin.ReduceQuery, useTable bool, block ...Record) (admin.Reduction, bool) {
 	stream := admin.Stream{Head: uint64(len(block))}
 	kind := store.Entries
 	if block[0].isEvent() {
@@ -58,8 +58,8 @@ func wantSameReduction(t rapid.TB, chart, group, search string, short bool, bloc
 		q.ShortNames = []string{chart, group}
 	}
 
-	got, answered := reduceBlock(t, q, true, block...)
-	if want, _ := reduceBlock(t, q, false, block...); answered && !reflect.DeepEqual(got, want) {
+	got, answered := reduceBlock(q, true, block...)
+	if want, _ := reduceBlock(q, false, block...); answered && !reflect.DeepEqual(got, want) {
 		gotJSON, _ := json.Marshal(got)
 		wantJSON, _ := json.Marshal(want)
 		t.Fatalf("the table gives\n%s, and the entries give\n%s", gotJSON, wantJSON)
@@ -73,16 +73,16 @@ func TestTableEqualsItsEntries(t *testing.T) {
 		"[]", "{}", "[1,2]", `{"c":3}`, `[{"c":4}]`, `"` + strings.Repeat("x", 70) + `"`, `"` + strings.Repeat(" ", 70) + `5"`,
 	})
 	names := rapid.SampledFrom([]string{"c", "c", "C", "d", "", "value", "d.c", "TYPE", `\u0063`})
-	fields := rapid.SampledFrom([]string{"c", "c", "d", "d.c", "c[0]", "value", "VALUE", "type", ""})
+	fields := rapid.SampledFrom([]string{"c", "c", "d", "d.c", "c.c", "c[0]", "value", "VALUE", "type", ""})
 	object := rapid.Custom(func(t *rapid.T) string {
 		text := `{"type":` + rapid.SampledFrom([]string{`"a"`, `"A"`, `"b"`, `"5"`, `"rule_fired"`}).Draw(t, "type")
 		for range rapid.IntRange(0, 3).Draw(t, "members") {
-			text += fmt.Sprintf(`,"%s":%s`, names.Draw(t, "name"), values.Draw(t, "value"))
+			text += `,"` + names.Draw(t, "name") + `":` + values.Draw(t, "value")
 		}
 		return text + "}"
 	})
 	others := rapid.SampledFrom([]string{
-		"21", "+3.5\n", "on", "21,5", " ", "", "unknown", "type=a c=1", `{"c":1,}`, `{"c":NaN,"d":2}`, "[1,2]", `{"c":1}`, `{"type":7,"c":1}`,
+		"21", "+3.5\n", "on", "21,5", "nan", "null", " ", "", "unknown", "type=a c=1", `{"c":1,}`, `{"c":NaN,"d":2}`, "[1,2]", `{"c":1}`, `{"type":7,"c":1}`,
 		"\xa1\x61c\xd9\x03\xec\x15", "\xf9\x7e\x00", "\x81\x01",
 	})
 

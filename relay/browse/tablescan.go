@@ -121,7 +121,7 @@ func (r *Reducer) kindOfShape(d document) (kind *matchKind, ok bool) {
 	return r.kindOf(quotedType), true
 }
 
-// useTable adds the positions from to to of a block that starts at first, until the result is full. It
+// useTable adds the positions between from and to of a block that starts at first, until the result is full. It
 // reports false, and adds nothing, if the table cannot answer the query.
 func (r *Reducer) useTable(table []byte, first, from, to uint64) bool {
 	raw, err := tableDecoder().DecodeAll(table, r.table[:0])

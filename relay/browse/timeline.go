@@ -63,7 +63,7 @@ type timeline struct {
 }
 
 func newTimeline(periods *periodFinder) *timeline {
-	return &timeline{Timeline: admin.Timeline{Periods: make(map[int64]*admin.Numbers)}, periods: periods}
+	return &timeline{Periods: make(map[int64]*admin.Numbers), periods: periods}
 }
 
 // numbersAt returns the numbers of the period that contains a time, and makes that period current.

@@ -8,14 +8,18 @@ import (
 	"hearth/ui/internal/widgets"
 )
 
-// expendableNumbers lists a group's numbers in the order in which they give way.
-var expendableNumbers = []int{browse.StatsCount, browse.StatsSkipped, browse.StatsMean, browse.StatsTimeMean, browse.StatsMin, browse.StatsMax}
+// These list a group's numbers in the order in which they give way. The extremes of a state say little.
+var (
+	expendableNumbers  = []int{browse.StatsCount, browse.StatsSkipped, browse.StatsMean, browse.StatsTimeMean, browse.StatsMin, browse.StatsMax}
+	expendableOfStates = []int{browse.StatsMin, browse.StatsMax, browse.StatsCount, browse.StatsSkipped, browse.StatsMean, browse.StatsTimeMean}
+)
 
 // columnFitter narrows and hides columns until they fit a width.
 type columnFitter struct {
-	columns []widgets.Column
-	width   float32
-	grouped bool
+	columns    []widgets.Column
+	width      float32
+	grouped    bool
+	onlyStates bool // the groups' numbers are of states
 
 	name   *widgets.Column // the type, or the value of a group
 	fields []fittedField
@@ -104,7 +108,11 @@ func fairShare(demands []float32, room float32) float32 {
 func (f columnFitter) fitFields() (crowdedOut int) {
 	f.hideFor(numberColumn, 0)
 
-	for _, i := range expendableNumbers {
+	expendable := expendableNumbers
+	if f.onlyStates {
+		expendable = expendableOfStates
+	}
+	for _, i := range expendable {
 		if f.grouped {
 			f.hideFor(statsColumn+i, 0)
 		}

@@ -50,8 +50,11 @@ const (
 	minFieldWidth = 44
 
 	// longestLasted is as wide as a duration of up to a year, and longestCut adds the edge of a period.
-	longestLasted = "8760h00m00s so far"
-	longestCut    = "at least 168h00m00s so far"
+	longestLasted = "8760h00m so far"
+	longestCut    = "at least 168h00m so far"
+
+	// usualLasted is the least that the column shows of a duration.
+	usualLasted = "at least 23h59m"
 )
 
 // widestTime has the widest day and month.
@@ -198,7 +201,7 @@ func (s *columnSizer) wantedColumns(l *listing, columns []widgets.Column, width 
 		}
 		c := show(statsColumn, "Lasted", labelWidth(longest))
 		c.Align = fyne.TextAlignTrailing
-		f.fields = slices.Insert(f.fields, min(1, len(f.fields)), fittedField{Column: c, minWidth: c.Width})
+		f.fields = slices.Insert(f.fields, min(1, len(f.fields)), fittedField{Column: c, minWidth: labelWidth(usualLasted)})
 	}
 	if groups != nil && s.state.showsNumbers() {
 		for i, title := range browse.StatsTitles {
@@ -208,6 +211,7 @@ func (s *columnSizer) wantedColumns(l *listing, columns []widgets.Column, width 
 			text := groups.shown.longestNumbers[i] + "." // an equally long number can have a digit instead of a point
 			show(statsColumn+i, title, labelWidth(text)).Align = fyne.TextAlignTrailing
 		}
+		f.onlyStates = !groups.shown.hasNumber
 		columns[statsColumn+browse.StatsSkipped].Hidden = !groups.shown.skips
 	}
 

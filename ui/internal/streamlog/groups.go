@@ -37,13 +37,14 @@ type groupTable struct {
 
 // groupSnapshot is the table after a step. Only the order of its rows changes.
 type groupSnapshot struct {
-	rows    []groupRow
-	columns []string // the fields of the rows' cells
-	names   *format.NameSet
-	times   timeRange
-	values  int
-	matches int
-	skips   bool // some group has a skipped value
+	rows      []groupRow
+	columns   []string // the fields of the rows' cells
+	names     *format.NameSet
+	times     timeRange
+	values    int
+	matches   int
+	hasNumber bool // some value is no state
+	skips     bool // some group has a skipped value
 
 	longestValue   string
 	longestNewest  string // of a period
@@ -57,6 +58,7 @@ func (s *groupSnapshot) add(g groupRow) {
 		s.values++
 	}
 
+	s.hasNumber = s.hasNumber || g.Numbers.HasNumber
 	s.skips = s.skips || g.Numbers.Skipped > 0
 	if len(g.Value) > len(s.longestValue) {
 		s.longestValue = g.Value

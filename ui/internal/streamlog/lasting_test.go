@@ -109,7 +109,8 @@ func TestSkippedValuesAreShown(t *testing.T) {
 	for i := range s.rows().Count() {
 		skipped = append(skipped, s.rows().Row(i).Cells[statsColumn+browse.StatsSkipped])
 	}
-	if slices.Sort(skipped); !slices.Equal(skipped, []string{"0", "0", "1"}) {
+	slices.Sort(skipped)
+	if !slices.Equal(skipped, []string{"0", "0", "1"}) {
 		t.Errorf("the rows have skipped %q", skipped)
 	}
 }

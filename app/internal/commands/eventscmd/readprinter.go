@@ -114,7 +114,7 @@ func (p *printer) sync() error {
 }
 
 func (p *printer) warnEmpty(column string) {
-	p.warnf("no match has a value in the field %s; a list or an object is not a value", escape.Quote(column))
+	p.warnf("no match has a value in the field %s; a list, an object or a name=value pair of a text is not a value", escape.Quote(column))
 }
 
 // warnOnce prints a warning unless it repeats the last one, because --last reads the matches twice.
