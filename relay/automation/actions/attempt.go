@@ -176,6 +176,8 @@ var variables = map[string]any{
 	"stream": "", // stream name
 	"secret": rules.Object{},
 	"steps":  rules.Object{}, // outputs of earlier steps, by name
+
+	rules.SummaryVariable: "",
 }
 
 var language = rules.NewLanguage(variables)
@@ -185,6 +187,9 @@ func (a *attempt) bindVariables(ctx context.Context, used map[string]bool) error
 	a.vars = rules.Bind().With("rule", a.Run.Rule).With("stream", a.Run.Ref.Name)
 	if used["active"] {
 		a.vars = a.vars.With("active", a.active())
+	}
+	if used[rules.SummaryVariable] && a.Rule != nil {
+		a.vars = a.vars.With(rules.SummaryVariable, a.summarize(ctx, time.Now()))
 	}
 	if used["scope"] {
 		if err := a.bind("scope", a.scope()); err != nil {

@@ -12,12 +12,44 @@ import (
 	"hearth/relay/admin/jobs/jobrule"
 	"hearth/relay/automation"
 	"hearth/relay/automation/rules"
+	"hearth/relay/store"
 )
+
+// summarize is like describeFiring, but quotes the numbers that have crossed the rule's limits, if there are any.
+func (a *attempt) summarize(ctx context.Context, now time.Time) string {
+	values := a.describeValues(ctx)
+	if values == "" {
+		return a.describeFiring(ctx, now)
+	}
+	if p, isCount := a.Rule.When.Pattern.(rules.Count); isCount {
+		values = fmt.Sprintf("%d events, the last with %s", p.AtLeast, values)
+	}
+
+	_, eventType, at := a.lastEvent(ctx)
+	return fmt.Sprintf("%s%s: %s, %s.", eventType, a.describeScope(eventType), values, formatRecent(at, now))
+}
+
+// describeValues applies [rules.Rule.DescribeValues] to the newest matched event. It returns "" if that is unreadable.
+func (a *attempt) describeValues(ctx context.Context) string {
+	list, err := matched(ctx, a.options.Log, a.Run, 1)
+	if err != nil || len(list) == 0 {
+		return ""
+	}
+	envelope, err := store.ReadEnvelope(list[0])
+	if err != nil {
+		return ""
+	}
+	event, err := rules.ReadEvent(envelope.Event)
+	if err != nil {
+		return ""
+	}
+	return a.Rule.DescribeValues(event, a.Run.Active == nil || *a.Run.Active)
+}
 
 // describeFiring returns the default text of an alert. It quotes no event data but the
 // scope, because the text may go to a public server.
 func (a *attempt) describeFiring(ctx context.Context, now time.Time) string {
-	scope := a.describeScope()
+	scope := a.describeScope("")
 	if active := a.Run.Active; active != nil {
 		change := "Ended"
 		if *active {
@@ -43,7 +75,7 @@ func (a *attempt) describeFiring(ctx context.Context, now time.Time) string {
 			return describeLateJob(cmp.Or(sender, eventType), at, late)
 		}
 		if sender == "" {
-			return fmt.Sprintf("No %s event%s since %s.", eventType, scope, formatRecent(at, now))
+			return fmt.Sprintf("No %s event%s since %s.", eventType, a.describeScope(eventType), formatRecent(at, now))
 		}
 		return fmt.Sprintf("%s%s has not reported since %s.", sender, scope, formatRecent(at, now))
 	case rules.Count:
@@ -90,13 +122,14 @@ func (a *attempt) lastEvent(ctx context.Context) (sender, eventType string, at t
 	return sender, e.Event.Type, at
 }
 
-// describeScope returns the scope's values in parentheses after a space, or "".
-func (a *attempt) describeScope() string {
+// describeScope returns the scope's values in parentheses after a space, or "". It omits an empty value,
+// and the value that the sentence has already.
+func (a *attempt) describeScope(named string) string {
 	value, _ := rules.Decode([]byte(a.Run.ScopeKey)) // the engine wrote it
 	list, _ := value.(rules.List)
 	var texts []string
 	for _, v := range list {
-		if text, err := formatValue(v); err == nil {
+		if text, err := formatValue(v); err == nil && text != "" && text != named {
 			texts = append(texts, text)
 		}
 	}

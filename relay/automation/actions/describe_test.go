@@ -66,7 +66,8 @@ func TestDefaultTextQuotesTheValue(t *testing.T) {
 	}{
 		{each(join("all", cold, code, where("note", "gt", "a"))), nil, "attic: c 12.47 (below 14)"},
 		{each(join("all", cold, where("c", "gt", "0.5"), damp)), nil, "attic: c 12.47 (below 14 and above 0.5), h 70 (at least 65)"},
-		{each(join("any", cold, where("c", "gt", "30"))), nil, "attic: c 12.47 (below 14 or above 30)"},
+		{each(join("any", cold, where("c", "gt", "30"))), nil, "attic: c 12.47 (below 14)"},
+		{each(join("any", cold, where("note", "gt", "5"), where("h", "lt", "5"))), nil, "attic: c 12.47 (below 14)"},
 		{each(`{kind: cel, expression: "has(event.data.h) && double(event.data.h) > -1.0"}`), nil, "attic: h 70 (above -1)"},
 		{each(where("in", "le", "3")) + ", scope: {fields: [service]}", nil, "attic (auth): in 3 (at most 3)"},
 		{"when: {filter: " + cold + ", pattern: {kind: count, at_least: 3, within: 1h}}", nil, "attic: 3 events, the last with c 12.47 (below 14)"},
@@ -77,23 +78,28 @@ func TestDefaultTextQuotesTheValue(t *testing.T) {
 		{pattern(both + where("c", "lt", "10")), new(false), "attic: c 12.47 (no longer below 10)"},
 		{pattern(both + where("c", "lt", "10") + ", until: " + where("c", "gt", "12")), new(false), "attic: c 12.47 (above 12)"},
 		{pattern(both + join("all", cold, damp)), new(true), "attic: c 12.47 (below 14), h 70 (at least 65)"},
-		{pattern(both + join("all", cold, damp)), new(false), "attic: ended"},
-		{pattern(both + code + ", until: " + cold), new(true), "attic: started"},
+		{pattern(both + join("all", where("c", "lt", "10"), damp)), new(false), "attic: c 12.47 (no longer below 10)"},
+		{pattern(both + code + ", until: " + cold), new(false), "attic: c 12.47 (below 14)"},
 
 		{each(code), nil, ""},
 		{each(join("all", where("code", "gt", "0"), code)), nil, ""},
 		{each(`{kind: cel, expression: "event.data.code > 0 && event.data.code != 1"}`), nil, ""},
-		{each(join("any", cold, where("note", "gt", "5"))), nil, ""},
+		{"when: {filter: " + cold + ", pattern: {" + both + code + "}}", new(true), ""},
 		{each("{kind: not, filter: " + where("note", "gt", "5") + "}"), nil, ""},
-		{each(where("null", "gt", "5")), nil, ""},
 		{"when: {filter: " + cold + ", pattern: {kind: absence, within: 1h}}", nil, ""},
 	} {
 		rule := newAlertRule(t, test.members)
 		run.Active = test.active
+		run.ScopeKey = map[bool]string{true: `["auth"]`, false: "[]"}[rule.Scope.Fields != nil]
 		got := p.alertText(rule, run)
 		if _, hasText := rule.Then.Params["text"]; hasText != (test.want != "") || hasText && got != test.want+when {
 			t.Errorf("%s: got %q, want %q", test.members, got, test.want)
 		}
+	}
+
+	run.Active = new(true)
+	if got := p.alertText(newAlertRule(t, pattern(both+code+", until: "+cold)), run); !strings.HasPrefix(got, "Started") {
+		t.Errorf("a start without a limit says %q", got)
 	}
 }
 
@@ -103,7 +109,7 @@ func TestAlertOfTypeWithoutEvent(t *testing.T) {
 	rule := newAlertRule(t, "when: {filter: {kind: on, types: [attic, cellar]}, pattern: {kind: absence, within: 1h}}, scope: {fields: [type]}")
 	run := store.RuleRun{Ref: home, ID: "fir_1", Rule: "r", ScopeKey: `["cellar"]`, Scope: []byte(`{"type":"cellar"}`)}
 
-	if got := p.alertText(rule, run); !strings.HasPrefix(got, "No cellar event") {
+	if got := p.alertText(rule, run); !strings.HasPrefix(got, "No cellar event since") {
 		t.Errorf("the default text is %q", got)
 	}
 	rule.Then.Params["text"] = "{{ type }} is silent"

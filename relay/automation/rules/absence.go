@@ -36,10 +36,18 @@ func (r *Rule) watchableTypes() []string {
 }
 
 // completeWatchTypes sets WatchTypes if a new or changed absence omits it and can have it. It keeps a
-// stored false.
+// stored false. A rule of several streams gets no default, because each stream would miss the others' types.
 func (r *Rule) completeWatchTypes(old *Rule) []Default {
 	absence, isAbsence := r.When.Pattern.(Absence)
-	if !isAbsence || absence.WatchTypes != nil || len(r.watchableTypes()) == 0 || r.isUnchanged(old) {
+	if !isAbsence || absence.WatchTypes != nil || r.isUnchanged(old) {
+		return nil
+	}
+
+	streams := r.Streams
+	if streams == nil && old != nil {
+		streams = old.Streams
+	}
+	if len(streams) > 1 || len(r.watchableTypes()) == 0 {
 		return nil
 	}
 

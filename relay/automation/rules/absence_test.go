@@ -32,6 +32,7 @@ func TestAbsenceWatchesListedTypes(t *testing.T) {
 		"excluded type":   {rule(without(onPIR), "", byType), nil, `["pir_b"]`},
 		"no list":         {rule(where("type", "matches", "^pir"), "", byType), nil, ""},
 		"other scope":     {rule(onBoth, "", "{action: notify}, scope: {fields: [type, room]}"), nil, ""},
+		"two streams":     {rule(onBoth, "", byType+", streams: [up, down]"), nil, ""},
 		"expires":         {rule(onBoth, "", byType+", expires: 1m"), nil, ""},
 		"timer":           {timer, nil, ""},
 		"becomes a timer": {timer, watching, ""},

@@ -1,7 +1,6 @@
 package rules
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -9,192 +8,121 @@ import (
 )
 
 // A new alert without a text gets one that quotes the values that have crossed the rule's limits. The
-// text may go to a public server, and a position or a balance is such a value too. So the text is a
-// template in the rule, where its owner can read and change it, and a stored rule does not get it.
+// text may go to a public server, and a position or a balance is such a value too. So the rule shows
+// that text, where its owner can replace it, and a stored rule does not get it.
+
+// SummaryVariable names the variable of an action that describes its firing with [Rule.DescribeValues].
+const SummaryVariable = "summary_with_values"
+
+const summaryText = "{{ " + SummaryVariable + " }}"
+
+var defaultText = Default{"text", summaryText, "the alert quotes the value that has crossed a limit"}
 
 // maxReadings limits the values in an alert, which should fit into a line.
 const maxReadings = 3
 
-// completeText gives each alert of a new rule that omits its text the result of alertText. It keeps
-// such a text in step with the limits when the rule changes.
+// completeText gives summaryText to each alert that omits its text, if the rule has a limit, and is new
+// or has that text already.
 func (r *Rule) completeText(old *Rule) (chosen []Default) {
-	var before string
-	getsText := old == nil
-	if old != nil {
-		before = old.alertText()
-		getsText = slices.ContainsFunc(old.Then.Steps(), func(s Step) bool { return s.Members.object("params")["text"] == before && before != "" })
+	hasSummary := func(s Step) bool { return s.Members.object("params")["text"] == summaryText }
+	if old != nil && !slices.ContainsFunc(old.Then.Steps(), hasSummary) || !r.hasLimits() {
+		return nil
 	}
 
-	text := r.alertText()
 	for _, step := range r.Then.Steps() {
 		params := step.Members.object("params")
-		written, _ := params["text"].(string)
-		isDefault := written != "" && written == before || text != "" && withoutLimits(written) == withoutLimits(text)
-		isOmitted := getsText && !params.hasAll("text")
-		if step.Members["action"] != "notify" || !isDefault && !isOmitted {
+		if step.Members["action"] != "notify" || params.hasAll("text") {
 			continue
 		}
 
-		delete(params, "text")
-		if text == "" {
-			continue
-		}
 		if params == nil {
 			params = Object{}
 			step.Members["params"] = params
 		}
-		params["text"] = text
-		chosen = []Default{{"text", text, "the alert quotes the value that has crossed the limit"}}
+		params["text"] = summaryText
+		chosen = []Default{defaultText}
 	}
 	return chosen
 }
 
-// describedLimit matches the result of limit.String.
-var describedLimit = lazyregexp.New(`(below|at most|above|at least) [-+.\de]+`)
+// hasLimits reports whether some firing of the rule can quote a value.
+func (r *Rule) hasLimits() bool {
+	p, _ := r.When.Pattern.(StatePattern)
+	starts, _ := r.firingLimits(true)
+	ends, _ := r.firingLimits(false)
+	return len(starts) > 0 && p.Fire != FireEnd || len(ends) > 0 && p.Fire != FireStart
+}
 
-func withoutLimits(text string) string { return describedLimit().ReplaceAllString(text, "") }
-
-// alertText returns the template for an alert such as "attic: temperature 12.47 (below 14), Sun 05:31."
-// It returns "" unless the event that fires the rule is certain to have a number that the rule orders.
-func (r *Rule) alertText() string {
-	var values string
+// firingLimits returns the limits that an alert may quote. active tells the start of a state from its end. The
+// event that fires the rule has passed such a limit, or else has ended a state by failing it.
+func (r *Rule) firingLimits(active bool) (limits []limit, passed bool) {
+	tests := r.When.Filter
+	passed = true
 	switch p := r.When.Pattern.(type) {
-	case Each:
-		values = r.readings().template()
+	case Absence:
+		return nil, false
 	case Sequence:
-		values = r.readings(p.Steps[len(p.Steps)-1]).template()
-	case Count:
-		if last := r.readings().template(); last != "" {
-			values = fmt.Sprintf("%d events, the last with %s", p.AtLeast, last)
+		tests = All{Of: []Filter{p.Steps[len(p.Steps)-1], tests}}
+	case StatePattern: // its filter passes both the start and the end
+		tests = p.Is
+		if !active && p.Until != nil {
+			tests = p.Until
 		}
-	case StatePattern:
-		values = r.stateValues(p)
+		passed = active || p.Until != nil
 	}
-	if values == "" {
-		return ""
-	}
-
-	var scope []string
-	for _, field := range r.Scope.Fields {
-		if field != "type" {
-			scope = append(scope, "{{ scope["+Text(field)+"] }}")
-		}
-	}
-	if len(scope) > 0 {
-		return "{{ type }} (" + strings.Join(scope, ", ") + "): " + values + ", {{ shortTime(ts) }}."
-	}
-	return "{{ type }}: " + values + ", {{ shortTime(ts) }}."
-}
-
-// stateValues returns the template for the values that start or end a state, or "".
-func (r *Rule) stateValues(p StatePattern) string {
-	start := r.readings(p.Is)
-	var end readings
-	if l, isLimit := limitOf(p.Is); p.Until != nil {
-		end = r.readings(p.Until)
-	} else if isLimit && r.mayQuote(l.field) {
-		end = readings{{l.field, "no longer " + l.String()}}
-	}
-
-	switch {
-	case p.Fire == FireStart:
-		return start.template()
-	case p.Fire == FireEnd:
-		return end.template()
-	case len(start) == 0 && len(end) == 0:
-		return ""
-	case len(start) == 1 && len(end) == 1 && start[0].field == end[0].field && start[0] != end[0]:
-		return readings{{start[0].field, "{{ active ? '" + start[0].limits + "' : '" + end[0].limits + "' }}"}}.template()
-	}
-	return "{{ active ? " + start.expression("started") + " : " + end.expression("ended") + " }}"
-}
-
-// A reading is a field that an alert quotes, with the limits that its value has passed.
-type reading struct{ field, limits string }
-
-type readings []reading
-
-// readings returns the fields that hold a number whenever an event passes the given tests and the
-// rule's filter.
-func (r *Rule) readings(tests ...Filter) (list readings) {
-	for _, part := range conjuncts(outline(All{Of: append(tests, r.When.Filter)})) {
-		found, ok := readingOf(part)
-		i := slices.IndexFunc(list, func(earlier reading) bool { return earlier.field == found.field })
-		switch {
-		case !ok || !r.mayQuote(found.field):
-		case i >= 0:
-			list[i].limits += " and " + found.limits
-		case len(list) < maxReadings:
-			list = append(list, found)
-		}
-	}
-	return list
-}
-
-// readingOf reports whether f is a limit, or a choice among the limits of one field.
-func readingOf(f Filter) (found reading, ok bool) {
-	alternatives := []Filter{f}
-	if choice, isChoice := f.(Any); isChoice {
-		alternatives = choice.Of
-	}
-
-	var limits []string
-	for i, alternative := range alternatives {
-		l, isLimit := limitOf(alternative)
-		if !isLimit || i > 0 && l.field != found.field {
-			return reading{}, false
-		}
-		found.field = l.field
-		limits = append(limits, l.String())
-	}
-	found.limits = strings.Join(limits, " or ")
-	return found, true
+	return slices.DeleteFunc(limitsIn(outline(tests)), func(l limit) bool { return r.testsEquality(l.field) }), passed
 }
 
 // celEquality matches the operators with which an expression tests for equality.
 var celEquality = lazyregexp.New(`[=!]=|\bin\b`)
 
-// mayQuote reports whether a template can select a field, and the rule does not test it for equality
-// with a value. Such a value may be a door's code.
-func (r *Rule) mayQuote(field string) bool {
+// testsEquality reports whether the rule compares a field with a value, which may be a door's code.
+func (r *Rule) testsEquality(field string) (isCompared bool) {
 	isValue := func(v any) bool { return v != nil && !isOffline(v) }
-	isCompared := false
 	combine(outline(Any{Of: r.When.filters()}), func(test Filter) truth {
 		expression, _ := test.(CEL)
-		testsEquality := slices.ContainsFunc(literals(test), isValue) || celEquality().MatchString(expression.Expression)
-		isCompared = isCompared || testsEquality && slices.Contains(inputsOf(test).fields, field)
+		compares := slices.ContainsFunc(literals(test), isValue) || celEquality().MatchString(expression.Expression)
+		isCompared = isCompared || compares && slices.Contains(inputsOf(test).fields, field)
 		return isUnknown
 	})
-	return !isCompared && filterLanguage.parse(CELSelector(field)) != nil
+	return isCompared
 }
 
-// name returns the last part of the field's path.
-func (r reading) name() string { return r.field[strings.LastIndexByte(r.field, '.')+1:] }
+// DescribeValues returns the numbers with which an event has fired the rule, as in "temperature 12.47
+// (below 14)", or "". active is false for the end of a state.
+func (r *Rule) DescribeValues(e *Event, active bool) string {
+	limits, passed := r.firingLimits(active)
+	var fields []string
+	crossed := make(map[string][]string)
+	for _, l := range limits {
+		value, ok := e.number(l.field)
+		if !ok || l.where().passes(value) != passed {
+			continue
+		}
 
-// value returns the expression for the field. It fails for a text that is not a number, and so cannot quote it.
-// Rounding spares a whole number its ".0".
-func (r reading) value() string { return "math.round(double(" + CELSelector(r.field) + "), 6)" }
+		if crossed[l.field] == nil {
+			fields = append(fields, l.field)
+		}
+		crossed[l.field] = append(crossed[l.field], l.String())
+	}
 
-// template returns a template for "temperature 12.47 (below 14)".
-func (list readings) template() string {
 	var parts []string
-	for _, r := range list {
-		parts = append(parts, fmt.Sprintf("%s {{ %s }} (%s)", r.name(), r.value(), r.limits))
+	for _, field := range fields[:min(len(fields), maxReadings)] {
+		words := strings.Join(crossed[field], " and ")
+		if !passed {
+			words = "no longer " + words
+		}
+
+		value, _ := e.number(field)
+		name := field[strings.LastIndexByte(field, '.')+1:]
+		parts = append(parts, name+" "+value.shortText()+" ("+words+")")
 	}
 	return strings.Join(parts, ", ")
 }
 
-// expression is like template, but returns an operand in the spelling that the form splits into a
-// start and an end. An empty list yields the fallback.
-func (list readings) expression(fallback string) string {
-	if len(list) == 0 {
-		return "'" + fallback + "'"
-	}
-
-	var formats, values []string
-	for _, r := range list {
-		formats = append(formats, r.name()+" %s ("+r.limits+")")
-		values = append(values, r.value())
-	}
-	return fmt.Sprintf("dyn('%s'.format([%s]))", strings.Join(formats, ", "), strings.Join(values, ", "))
+// number returns a field as an ordering test reads it.
+func (e *Event) number(field string) (n Number, ok bool) {
+	value, _, _ := e.field(field) // an unreadable field has no value
+	n, ok = Where{Op: "lt", Value: Int(0)}.operand(value).(Number)
+	return n, ok
 }

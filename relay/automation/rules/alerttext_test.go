@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// An alert's default text follows an edit of the limit, but the owner's own text stays.
+// A new alert with a limit keeps its default text across edits, and the owner's own text stays.
 func TestAlertTextAcrossEdits(t *testing.T) {
 	t.Parallel()
 	file := func(test, params string) []byte {
@@ -13,20 +13,14 @@ func TestAlertTextAcrossEdits(t *testing.T) {
 	}
 	cold, colder := where("c", "lt", "14"), where("c", "lt", "10")
 	_, stored := mustSubmit(t, file(cold, ""), nil)
-	edit := func(from, to string) []byte { return []byte(strings.Replace(string(stored), from, to, 1)) }
-	shown := edit(`"value":14`, `"value":10`)
-	_, updated := mustSubmit(t, shown, stored)
 
 	for name, test := range map[string]struct {
 		text, stored []byte
 		want         string
 	}{
-		"same file":           {file(cold, ""), stored, "(below 14)"},
-		"edited file":         {file(colder, ""), stored, "(below 10)"},
-		"shown and edited":    {shown, stored, "(below 10)"},
-		"and applied again":   {shown, updated, "(below 10)"},
-		"another field":       {edit(`"field":"c"`, `"field":"d"`), stored, "event.d"},
-		"now tests equality":  {edit(`"op":"lt"`, `"op":"eq"`), stored, ""},
+		"same file":           {file(cold, ""), stored, summaryText},
+		"edited file":         {file(colder, ""), stored, summaryText},
+		"now tests equality":  {file(where("c", "eq", "14"), ""), stored, ""},
 		"own text":            {file(colder, "text: below 14"), stored, "below 14"},
 		"own text, no limit":  {file(onPIR, "text: below 14"), stored, "below 14"},
 		"declines":            {file(cold, "text: ''"), nil, ""},
@@ -39,7 +33,7 @@ func TestAlertTextAcrossEdits(t *testing.T) {
 	}
 
 	_, spec := mustSubmit(t, ruleJSON(t, "filter: "+cold, "{action: steps, params: {steps: [{action: exec}, {action: notify}]}}"), nil)
-	if strings.Count(string(spec), "(below 14)") != 1 {
+	if strings.Count(string(spec), summaryText) != 1 {
 		t.Errorf("%s: want the text in the second step", spec)
 	}
 }

@@ -23,7 +23,6 @@ const (
 	joinFunction      = "join"
 	localTimeFunction = "localTime"
 	roundFunction     = "math.round"
-	shortTimeFunction = "shortTime"
 )
 
 // maxDecimals limits the decimals of math.round and format. A float64 has no more.
@@ -50,13 +49,9 @@ func commonFunctions() []cel.EnvOption {
 // hostFunctions returns the functions that depend on the computer. Filters lack them, so
 // that firing depends only on the log.
 func hostFunctions() []cel.EnvOption {
-	return []cel.EnvOption{
-		cel.Function(localTimeFunction,
-			cel.Overload("local_time", []*cel.Type{cel.DynType}, cel.StringType, cel.FunctionBinding(localTime)),
-			cel.Overload("local_time_zone", []*cel.Type{cel.DynType, cel.StringType}, cel.StringType, cel.FunctionBinding(localTime))),
-		cel.Function(shortTimeFunction,
-			cel.Overload("short_time", []*cel.Type{cel.TimestampType}, cel.StringType, cel.UnaryBinding(shortTime))),
-	}
+	return []cel.EnvOption{cel.Function(localTimeFunction,
+		cel.Overload("local_time", []*cel.Type{cel.DynType}, cel.StringType, cel.FunctionBinding(localTime)),
+		cel.Overload("local_time_zone", []*cel.Type{cel.DynType, cel.StringType}, cel.StringType, cel.FunctionBinding(localTime)))}
 }
 
 // trimmedConversion makes a conversion from text ignore surrounding white space, such as
@@ -195,9 +190,4 @@ func localTime(args ...ref.Val) ref.Val {
 		}
 	}
 	return types.String(at.In(zone).Format("2006-01-02 15:04 MST"))
-}
-
-// shortTime returns the weekday and the local time of a timestamp, as in "Sun 05:31".
-func shortTime(at ref.Val) ref.Val {
-	return types.String(at.(types.Timestamp).Local().Format("Mon 15:04"))
 }

@@ -16,7 +16,9 @@ func submit(t *testing.T, text, stored []byte) (r Rule, spec []byte, err error) 
 		if err != nil {
 			return r, nil, err
 		}
-		r.Streams = []string{"house"}
+		if r.Streams == nil {
+			r.Streams = []string{"house"}
+		}
 		r.Complete(text, stored)
 		if err := r.CheckSpelling(text, stored); err != nil {
 			return r, nil, err

@@ -33,6 +33,10 @@ func TestRuleThatCannotWorkIsRefused(t *testing.T) {
 		{state(onPIR, "is: "+onDoor), alert, "list the types"},
 		{state(onPIR, "is: "+wet+", until: "+expression("double(event.h) < 70.0")), alert, "both above 65 and below 70"},
 		{state(onPIR, "is: "+where("h", "ge", "65")+", until: "+where("h", "le", "65")), alert, "leave a gap"},
+		{state(where("h", "gt", "60"), "is: "+wet+", until: "+where("h", "lt", "55")), alert, "no value of h that ends"},
+		{state(expression("double(event.h) >= 70.0"), "is: "+wet), alert, "no value of h that ends"},
+		{state(where("h", "lt", "60"), "is: "+wet), alert, "no value of h that starts"},
+		{state(where("s", "in", "['on']"), "is: "+where("s", "eq", "'on'")), alert, "no value of s that ends"},
 
 		// These may be meant.
 		{each(where("h", "gt", "'65'")), alert, ""},
@@ -66,6 +70,17 @@ func TestRuleThatCannotWorkIsRefused(t *testing.T) {
 
 	for _, until := range []string{where("h", "lt", "65"), where("h", "le", "65"), where("h", "gt", "90"), where("c", "lt", "70")} {
 		mustSubmit(t, ruleJSON(t, state(onPIR, "is: "+wet+", until: "+until), alert), nil)
+	}
+
+	for _, when := range []string{
+		state(onPIR, "is: "+where("people", "gt", "0")+", until: "+where("people", "lt", "1")),
+		state(where("h", "gt", "64.5"), "is: "+wet),
+		state(where("h", "gt", "0"), "is: "+wet+", until: "+where("h", "lt", "0.5")),
+		state(where("s", "ne", "unavailable"), "is: "+where("s", "eq", "'on'")),
+		state(where("s", "in", "[0, 1]"), "is: "+where("s", "eq", "'1'")),
+		state("{kind: any, of: ["+where("h", "gt", "70")+", "+onDoor+"]}", "is: "+wet),
+	} {
+		mustSubmit(t, ruleJSON(t, when, alert), nil)
 	}
 }
 

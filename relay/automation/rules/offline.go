@@ -14,9 +14,15 @@ var offlineWords = List{"unavailable", "unknown"}
 var defaultIgnoreOffline = Default{"ignore_offline", true, `a report of "unavailable" or "unknown" ends no state, unless the rule names that word`}
 
 // isOffline reports whether v is one of offlineWords.
-func isOffline(v any) bool {
-	_, isText := v.(string)
-	return isText && slices.Contains(offlineWords, v)
+func isOffline(v any) bool { return hasWord(offlineWords, v) }
+
+// hasWord reports whether v is a text that a list has in any letter case.
+func hasWord(list List, v any) bool {
+	text, isText := v.(string)
+	return isText && slices.ContainsFunc(list, func(element any) bool {
+		word, isWord := element.(string)
+		return isWord && strings.EqualFold(word, text)
+	})
 }
 
 // completeOffline sets IgnoreOffline if the rule omits it and it has an effect. A stored rule on which
@@ -90,6 +96,11 @@ func (r *Rule) markOffline() (m offlineMarks) {
 	m.pattern = pattern
 	m.pattern.Is = mark(pattern.Is, false)
 	m.pattern.Until = mark(pattern.Until, true)
+	if pattern.Until == nil && pattern.UntilFor != 0 { // a word that passes Is would cancel the wait for the end
+		canEnd := m.canEnd
+		m.pattern.isWhileActive = mark(pattern.Is, true)
+		m.canEnd = canEnd
+	}
 	return m
 }
 
@@ -98,7 +109,7 @@ func (r *Rule) markOffline() (m offlineMarks) {
 func (r *Rule) takesForReading(w Where, word any) bool {
 	isNamed := false
 	combine(Any{Of: r.When.filters()}, func(test Filter) truth {
-		if other, _ := test.(Where); other.Field == w.Field && strings.Contains(Text(other.Value), plainText(word)) {
+		if other, _ := test.(Where); other.Field == w.Field && other.names(word) {
 			isNamed = true
 		}
 		return isUnknown
@@ -113,6 +124,12 @@ func (r *Rule) takesForReading(w Where, word any) bool {
 
 	isCompared := w.Field != "type" && (w.Op == "exists" || w.accepts(word))
 	return isCompared && !isNamed && passesFilter != isFalse
+}
+
+// names reports whether f's value is a word, has it as an element, or is a pattern with it.
+func (f Where) names(word any) bool {
+	inPattern := f.Op == "matches" && strings.Contains(strings.ToLower(plainText(f.Value)), plainText(word))
+	return inPattern || hasWord(append(List{f.Value}, literals(f)...), word)
 }
 
 // passesWord reports whether f passes an event whose field has a short text.

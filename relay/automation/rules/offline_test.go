@@ -43,6 +43,8 @@ func TestOfflineEndsNoState(t *testing.T) {
 		{on + ", until: " + not(on), reports, ignored, ended},
 		{on + ", until: " + where("s", "contains", "'no'"), "on unknown no", "+on -no", "+on -unknown"},
 		{on + ", until: " + where("s", "eq", "'off'"), reports, ignored, ignored},
+		{on, "on Unavailable UNKNOWN off", ignored, "+on -Unavailable"},
+		{where("s", "eq", "unknown_person"), "unknown_person unknown off", "+unknown_person -off", "+unknown_person -unknown"},
 		{on + ", for: 2s", "on unavailable unknown off", "+unknown -off", ""},
 
 		// The rule names the word, asks for any other value, uses CEL, or declines.
@@ -69,6 +71,15 @@ func TestOfflineEndsNoState(t *testing.T) {
 		if got := edges(t, earlier, test.reports); got != test.before || earlier.endsWhenOffline() != differs {
 			t.Errorf("%s, stored earlier: got %q, want %q with a note: %t", test.pattern, got, test.before, differs)
 		}
+	}
+}
+
+func TestOfflineCancelsNoWaitForTheEnd(t *testing.T) {
+	t.Parallel()
+	pattern := "{kind: state, fire: both, until_for: 2s, is: " + where("s", "ne", "'off'") + "}"
+	r, _ := mustSubmit(t, ruleJSON(t, "filter: "+onPIR+", pattern: "+pattern, "{action: worker}"), nil)
+	if got := edges(t, r, "on off unavailable off"); got != "+on -off" {
+		t.Errorf("got %q, want the end two seconds after the first off", got)
 	}
 }
 

@@ -12,6 +12,7 @@ type StatePattern struct {
 
 	// IgnoreOffline makes a word for "offline" an unknown result; see offline.go. Nil means false.
 	IgnoreOffline *bool
+	isWhileActive Filter // if not nil, it replaces Is in an active scope
 }
 
 // Values of StatePattern.Fire.
@@ -28,6 +29,8 @@ func (p *StatePattern) test(e *Envelope, active bool) (result truth, err error) 
 	switch {
 	case !active:
 		result, err = p.Is.test(e)
+	case p.isWhileActive != nil:
+		result, err = Not{p.isWhileActive}.test(e)
 	case p.Until == nil:
 		result, err = Not{p.Is}.test(e)
 	default:

@@ -43,6 +43,7 @@ func (p node) checkHidden(r *Rule, pattern *StatePattern) {
 	parts := slices.Concat(conjuncts(r.When.Filter), conjuncts(r.outline))
 	i := slices.IndexFunc(parts, pattern.hiddenBy)
 	if i < 0 {
+		p.checkExcluded(r, pattern)
 		return
 	}
 
@@ -59,6 +60,21 @@ func (p node) checkHidden(r *Rule, pattern *StatePattern) {
 		report = node.warn
 	}
 	report(p, "state", "must pass the reports that start the %s and the reports that end it; %s", r.Terms.pick("state", "condition"), cure)
+}
+
+// checkExcluded reports if the filter at p passes no value that starts a state, or no value that ends it.
+func (p node) checkExcluded(r *Rule, pattern *StatePattern) {
+	end := pattern.Until
+	if end == nil {
+		end = Not{pattern.Is}
+	}
+
+	for edge, test := range []Filter{pattern.Is, end} {
+		if excludes(r.When.Filter, test) && !excludes(test, test) { // a dry run explains a test that contradicts itself
+			p.fault("state", "passes no value of %s that %s the %s; remove its test of that field", inputsOf(test).onlyField(),
+				[]string{"starts", "ends"}[edge], r.Terms.pick("state", "condition"))
+		}
+	}
 }
 
 // checkLimits reports at p if the limits of a state's start and end overlap, as when they are swapped.

@@ -62,7 +62,7 @@ func (f Where) test(e *Envelope) (truth, error) {
 	switch {
 	case err != nil:
 		return isUnknown, err
-	case contains(f.ignored, v):
+	case f.ignored != nil && hasWord(f.ignored, v):
 		return isUnknown, nil
 	case f.Op == "exists":
 		return truthOf(found == (f.Value == true)), nil

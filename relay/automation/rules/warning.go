@@ -164,7 +164,7 @@ func (p node) checkOrdered(f Where) {
 	switch v := p.value.(type) {
 	case Number:
 	case string:
-		if decimal().MatchString(v) {
+		if decimal().MatchString(strings.TrimPrefix(v, "+")) {
 			p.warn("comparison", "%s is text, which never matches a JSON number; to compare numbers, remove the quotes", formatValue(v))
 		} else if _, isDecimal := parseDecimalText(v); v == "" || isDecimal && quantity().MatchString(v) { // it can order a field's text
 			p.warn("comparison", noNumber, formatValue(v))

@@ -35,7 +35,7 @@ var priorities = []widgets.Option[string]{
 }
 
 const (
-	eventTextHint   = "By default, what happened and when; a new rule adds the value that passed its limit. "
+	eventTextHint   = "By default, what happened and when; a new rule with a limit gets {{ summary_with_values }}, which adds the value. "
 	absenceTextHint = "By default, a sentence like “nightly job has not reported since Thu 03:00.”"
 	endTextHint     = "The all-clear, such as “The door is closed again.”"
 	activeHint      = "The action runs at the start and at the end. Where they differ, write {{ active ? 'on' : 'off' }}."

@@ -320,9 +320,6 @@ func (c applyFlags) printPlan(out io.Writer, plan []*planStep) error {
 
 		fmt.Fprintln(t, terminal.Printable(a.Name+": "+a.Summary))
 		for _, d := range a.Defaults {
-			if text, _ := d.Value.(string); d.Field == "text" { // a sentence
-				d.Value = "“" + terminal.Printable(text) + "”"
-			}
 			fmt.Fprintf(t, "  default %s: %v, so %s\n", d.Field, d.Value, d.Effect)
 		}
 		for _, note := range a.notes {
