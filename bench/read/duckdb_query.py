@@ -15,6 +15,7 @@ import duckdb
 def main(database: str, sql: str) -> None:
     start = time.perf_counter()
     with duckdb.connect(database, config={"threads": 1}) as connection:
+        connection.execute("SET enable_progress_bar = false")  # it would go to the standard output
         cursor = connection.execute(sql)
         names = [column[0] for column in cursor.description]
         rows = cursor.fetchall()
