@@ -173,7 +173,7 @@ func (c *condition) isNamed(f field) (named, whole bool) {
 		}
 		return named, named
 	}
-	if !c.mayEndWith(f.path[len(f.path)-1]) {
+	if !c.mayName(f.path) {
 		return false, false
 	}
 
@@ -202,8 +202,13 @@ func (c *condition) containsPath(f field) bool {
 	})
 }
 
-// mayEndWith rules out most paths by their last byte.
-func (c *condition) mayEndWith(last byte) bool {
+// mayName rules out most paths by their last byte.
+func (c *condition) mayName(path []byte) bool {
+	if len(path) == 0 {
+		return true
+	}
+
+	last := path[len(path)-1]
 	for _, name := range c.names {
 		if name[len(name)-1]|caseBit == last|caseBit {
 			return true
@@ -279,7 +284,7 @@ func (c *condition) visitValue(d document, visit func(f field, ok bool)) {
 
 	w := &c.walker
 	w.walk(d, func(f field) bool {
-		if c.choice.prefers(f, c.fit(f)) {
+		if c.mayName(f.path) && c.choice.prefers(f, c.fit(f)) {
 			visit(f, f.empty == "" && (!f.inList || w.indexes))
 		}
 		return c.choice.best != fitsExactly

@@ -85,7 +85,7 @@ func (v *valueFinder) find(d document) (found field, isValue bool) {
 	}
 
 	v.walker.walk(d, func(f field) bool {
-		if v.prefers(f, v.fit(f)) {
+		if v.mayName(f.path) && v.prefers(f, v.fit(f)) {
 			v.value = append(v.value[:0], f.value...)
 			found = f
 		}
@@ -95,6 +95,11 @@ func (v *valueFinder) find(d document) (found field, isValue bool) {
 	found.path = v.path
 	found.value = v.value
 	return found, v.best > fitsLoosely && found.opens == 0 && found.empty == ""
+}
+
+// mayName rules out most paths, faster than fit would.
+func (v *valueFinder) mayName(path []byte) bool {
+	return len(path) == len(v.name) || len(path) == 0 || v.short != nil && v.short.mayName(path)
 }
 
 // fit rates a field. Depth does not count, because a plug has both POWER and ENERGY.Power.
@@ -114,7 +119,7 @@ func (v *valueFinder) fit(f field) nameFit {
 	}
 
 	lacksIndex := f.inList && !v.short.walker.indexes
-	if lacksIndex && len(f.path) <= maxPathLen && v.short.mayEndWith(f.path[len(f.path)-1]) {
+	if lacksIndex && len(f.path) <= maxPathLen {
 		f.path = listIndex().ReplaceAll(f.path, nil)
 	}
 

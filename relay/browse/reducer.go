@@ -197,6 +197,9 @@ func (r *Reducer) add(m *reducible, kind *matchKind) {
 		kind.group = g
 	}
 	r.count(g, m)
+	if r.query.Chart == "" && r.query.Calendar == nil {
+		return
+	}
 
 	found := r.values.read(m.content)
 	r.refuse(r.values.ambiguity())

@@ -24,12 +24,11 @@ func (r *Reducer) typeKey(d document) admin.GroupKey {
 
 // addReading adds the charted field of a match to the numbers and the line of its group.
 func (r *Reducer) addReading(g *reducedGroup, m *reducible, found reading, source admin.ValueSource) {
-	countsMatches := r.query.Chart == "" && r.query.Calendar != nil
 	if found.kind == invalidReading {
 		mergeOmitted(&r.result.Invalid, admin.Omitted{Count: 1, Newest: m.position})
 		return
 	}
-	if found.kind == noReading && !countsMatches {
+	if found.kind == noReading && r.query.Chart != "" { // without a field, a calendar counts the matches
 		return
 	}
 

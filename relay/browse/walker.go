@@ -89,7 +89,9 @@ func (w *walker) walk(d document, visit func(field) bool) {
 		}
 
 		f := field{path: w.path, shared: w.shared, value: value, quoted: token[0] == '"', depth: len(w.levels), index: index}
-		f.null = string(token) == "null" || d.syntax == syntaxJSON && isNaN(token)
+		if !f.quoted && !isDigit(token[0]) {
+			f.null = string(token) == "null" || d.syntax == syntaxJSON && isNaN(token)
+		}
 		f.inList = w.top().inList
 		switch token[0] {
 		case ']':
