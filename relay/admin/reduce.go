@@ -106,7 +106,7 @@ type Numbers struct {
 	Value   float64 `json:"value,omitempty"`   // at that position
 
 	States    series.StateSet `json:"states,omitempty"`
-	HasNumber bool            `json:"has_number,omitempty"` // some value is no state
+	HasNumber bool            `json:"has_number,omitempty"` // some value is not a state
 	Timeless  bool            `json:"timeless,omitempty"`   // Lasting has no meaning
 
 	ValueSource        // of the first value

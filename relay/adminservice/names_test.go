@@ -78,21 +78,21 @@ func TestNoReadingIsLeftOutOrMixedIn(t *testing.T) {
 		{whole, "changes", "", "state", "2" + asWhole + `"a.state"`},
 		{`{"state":1}|{"a":{"state":2}}|{"a":{"state":3},"b":{"state":4}}`, "columns", "state", "", `,"state" ,1 , ,` + asWhole + `"a.state"`},
 
-		{"21|22,5|unknown| ", "stats", "value", "", `:1/21/1 skipped 1 value that is no number or state, such as "22,5"`},
+		{"21|22,5|unknown| ", "stats", "value", "", `:1/21/1 skipped 1 value that is neither a number nor a state, such as "22,5"`},
 		{"1| |1|\t|2", "changes", "value", "", "1 5"},
 		{
 			`{"type":"a","E":{"Power":8}}|{"type":"b","E":{"Power":[450,1900]}}`, "stats", "power", "type",
-			"a:1/8/0 b:0//1 skipped 1 value that is no number or state, such as a list; for its first element, choose the field power[0]",
+			"a:1/8/0 b:0//1 skipped 1 value that is neither a number nor a state, such as a list; for its first element, choose the field power[0]",
 		},
 		{`{"E":{"Power":[450,1900]}}`, "stats", "power[0]", "", ":1/450/0"},
 		{
 			`{"s":[{"c":1}]}`, "stats", "c", "",
-			":0//1 skipped 1 value that is no number or state, such as a field within a list; to count it, choose the field s[0].c",
+			":0//1 skipped 1 value that is neither a number nor a state, such as a field within a list; to count it, choose the field s[0].c",
 		},
-		{`{"c":{"v":1}}`, "stats", "c", "", ":0//1 skipped 1 value that is no number or state, such as the object c; to count a part of it, choose that field"},
+		{`{"c":{"v":1}}`, "stats", "c", "", ":0//1 skipped 1 value that is neither a number nor a state, such as the object c; to count a part of it, choose that field"},
 		{
 			`{"r":{"t":1}}|{"r":[{"t":99}]}`, "stats", "r.t", "",
-			":1/1/1 skipped 1 value that is no number or state, such as a field within a list; to count it, choose the field r[0].t",
+			":1/1/1 skipped 1 value that is neither a number nor a state, such as a field within a list; to count it, choose the field r[0].t",
 		},
 		{"20|NaN|null|\xf9\x7e\x00", "stats", "value", "", ":1/20/0"},
 		{"20|null|20", "changes", "value", "", "1"},

@@ -82,7 +82,7 @@ type Query struct {
 
 	keyEntries   bool
 	changesAfter uint64   // see resumeAfter
-	wholePaths   []string // the names that are no short names after all
+	wholePaths   []string // the names that have proved to be whole paths
 }
 
 func (q *Query) warn(text string) {

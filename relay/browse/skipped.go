@@ -31,7 +31,7 @@ func (s *Summary) SkipNotice(ctx context.Context) (string, error) {
 			s.example = skipExample{position: record.Position, text: finder.describeSkipped(record.document())}
 		}
 		count := countOf(s.skipped, "value that is", "values that are")
-		parts = append(parts, fmt.Sprintf("skipped %s no number or state, such as %s", count, s.example.text))
+		parts = append(parts, fmt.Sprintf("skipped %s neither a number nor a state, such as %s", count, s.example.text))
 	}
 
 	if s.invalid.Count > 0 {

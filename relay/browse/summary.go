@@ -71,7 +71,7 @@ type Found struct {
 	Samples   []Record // some matches with a value for the chart
 
 	// With [Query.Changes], a round can end the value of any listed position; see [Query.Change]. It can also
-	// show that a listed position, of this round or an earlier round, is no change within the period.
+	// show that a listed position, of this round or an earlier round, is not a change within the period.
 	Ends    map[uint64]time.Time
 	Repeats []uint64
 

@@ -80,7 +80,7 @@ type shapeBuilder struct {
 
 type columnBuilder struct {
 	cells   []byte
-	last    []byte // the last cell that is no repeat
+	last    []byte // the last cell that is not a repeat
 	repeats int    // of last; they are not yet in cells
 }
 

@@ -30,7 +30,7 @@ func isDigits(text string) bool {
 const phoneDigits = 7
 
 // IsPhoneNumber reports whether text is a plus sign and a whole number of seven or more digits.
-// Such text is no reading, whereas "+3.5" and "+21" are.
+// Such text is not a reading, whereas "+3.5" and "+21" are.
 func IsPhoneNumber(text string) bool {
 	digits, hasPlus := strings.CutPrefix(text, "+")
 	return hasPlus && len(digits) >= phoneDigits && isDigits(digits)

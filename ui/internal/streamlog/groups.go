@@ -43,7 +43,7 @@ type groupSnapshot struct {
 	times     timeRange
 	values    int
 	matches   int
-	hasNumber bool // some value is no state
+	hasNumber bool // some value is not a state
 	skips     bool // some group has a skipped value
 
 	longestValue   string

@@ -101,7 +101,7 @@ func TestSkippedValuesAreShown(t *testing.T) {
 
 	s.Publish(`{"type":"climate","room":"den","c":"22,5"}`)
 	s.Reload()
-	uitest.WantText(t, s.chart.content, `Skipped 1 value that is no number or state, such as "22,5".`)
+	uitest.WantText(t, s.chart.content, `Skipped 1 value that is neither a number nor a state, such as "22,5".`)
 	uitest.WantText(t, s.columns.header, "Skipped")
 
 	s.columns.header.SortBy(statsColumn + browse.StatsSkipped)
