@@ -181,6 +181,9 @@ func TestEntryFromTheFutureStartsNoPeriod(t *testing.T) {
 	if got := readAs(t, r, "changes", "value", browse.Query{Since: time.Now().Add(-time.Hour)}); got != "2 3" {
 		t.Errorf("the changes are %s", got)
 	}
+	if got := readAs(t, r, "stats", "value", browse.Query{Since: time.Now().AddDate(1, 0, 0)}); got != ":1/0/0" {
+		t.Errorf("a period in the future has the numbers %s", got)
+	}
 }
 
 func TestManyGroupsBeforeAShortPeriod(t *testing.T) {

@@ -56,7 +56,9 @@ func (s *Summary) findEdges(ctx context.Context, scan *admin.ScanQuery) error {
 	// The times of entries can decrease, so the period's first entry says which entries precede the period.
 	// An entry from the future has a wrong time, and must not start every later period.
 	q := Query{Since: s.query.Since, Until: s.query.Until, After: s.query.After, Before: s.head + 1, Limit: 1, Preview: true}
-	if latest := s.query.Now.Add(maxClockLead); q.Until.IsZero() || q.Until.After(latest) {
+	latest := s.query.Now.Add(maxClockLead)
+	endsLater := q.Until.IsZero() || q.Until.After(latest)
+	if endsLater && q.Since.Before(latest) {
 		q.Until = latest
 	}
 
