@@ -294,12 +294,15 @@ func TestRecipeSilentSensorIgnoresRetainedReports(t *testing.T) {
 	withDowntimes(t, func(r *recipeTest) {
 		r.apply("A sensor is silent")
 		r.send(withRetained(zigbeeMotion("false"), true))
+		r.wait(5) // alerts that are due at once have no order
 		r.send(withRetained(power, false))
 		r.wait(60)
 
 		r.send(withRetained(power, true))
-		r.wait(59)
-		r.wait(1, "zigbee2mqtt/hall_motion has stopped reporting.", "tele/washer/SENSOR has stopped reporting.") // the first was dead already
+		r.wait(54)
+		r.wait(1, "zigbee2mqtt/hall_motion has stopped reporting.") // it was dead already
+		r.wait(4)
+		r.wait(1, "tele/washer/SENSOR has stopped reporting.")
 
 		r.send(withRetained(power, true))
 		r.wait(121)
